@@ -34,11 +34,17 @@ function sizes(from: Height, id = 0): readonly number[] {
   return Array.from({ length: count }, (_, i) => ledger.header(from + i)?.header.transactions ?? 0)
 }
 
-/** Submits entries through all replicas at once, and waits until all are final. */
+/** Submits entries through all replicas at once, and waits until all are final and in the ledger of replica 0. */
 async function burst(entries: number): Promise<void> {
   const made = ALL.flatMap((id) => Array.from({ length: entries }, async () => ({ id, entry: await encoded(id) })))
   const submissions = (await Promise.all(made)).map(({ id, entry }) => network.submit(id, entry))
-  for (const outcome of await Promise.all(submissions)) expect(outcome.kind).toBe('final')
+  let height = 0
+  for (const outcome of await Promise.all(submissions)) {
+    if (outcome.kind !== 'final') expect.fail(outcome.code)
+    height = Math.max(height, outcome.block.sealed.header.height)
+  }
+  // A block is announced once it is final, and written a moment later.
+  await until(() => network.get(0).ledger.tip().header.height >= height, `block ${height} in the ledger`)
 }
 
 const encoded = (organization: number) =>
