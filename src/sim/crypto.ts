@@ -1,5 +1,6 @@
 import { createECDH } from 'node:crypto'
 import { fromHex, toHex, utf8 } from '../base/bytes.js'
+import { hashParts } from '../crypto/hash-parts.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { Signer } from '../ports.js'
@@ -73,11 +74,8 @@ function pointOf(secret: Uint8Array): string {
 const SIGNATURE_LENGTH = 64
 
 function seal(secret: Uint8Array, message: Uint8Array): Uint8Array {
-  const input = new Uint8Array(secret.length + message.length)
-  input.set(secret)
-  input.set(message, secret.length)
   const signature = new Uint8Array(SIGNATURE_LENGTH)
-  signature.set(sha256(input))
+  signature.set(hashParts(sha256, secret, message))
   return signature
 }
 

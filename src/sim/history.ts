@@ -116,7 +116,7 @@ export class History {
       if (this.#grows) this.#reconfiguration.start()
       for (const round of this.#plan.rounds) {
         if (this.#failed() || world.scheduler.nowMs >= endMs) break
-        await this.#runRound(round)
+        await this.#runRound(round, endMs)
       }
       if (!this.#failed()) await this.#end()
     } finally {
@@ -135,7 +135,7 @@ export class History {
     if (problem !== undefined) this.world.violate(kind, machine.address, problem)
   }
 
-  async #runRound(round: Round): Promise<void> {
+  async #runRound(round: Round, endMs: SimMs): Promise<void> {
     const { scheduler } = this.world
     const healMs = scheduler.nowMs + round.lastsMs
     for (const fault of round.faults) {
@@ -153,7 +153,7 @@ export class History {
       await loseQuorum(this.world, lost)
       await this.#heal()
     }
-    const restsMs = scheduler.nowMs + round.restMs
+    const restsMs = Math.min(scheduler.nowMs + round.restMs, endMs)
     // Leaders change with every view, and replicas that left accept no transactions.
     if (round.served !== undefined && !this.#grows && !this.#failed()) {
       await this.#calm.serve(round.served, this.#failed)

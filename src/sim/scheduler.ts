@@ -75,19 +75,22 @@ export class Scheduler {
   }
 
   /** Advances time up to and including an instant, or until a condition holds at the end of an instant. */
-  async runUntil(endMs: SimMs, done: () => boolean = () => false): Promise<void> {
-    while (!done()) {
-      if (this.#soon.length === 0) {
-        const next = this.#heap.next
-        if (next === undefined || next.at > endMs) {
-          this.nowMs = Math.max(this.nowMs, endMs)
-          return
-        }
-        this.nowMs = next.at
+  runUntil(endMs: SimMs, done: () => boolean = () => false): Promise<void> {
+    return repeatSettled(() => !done() && this.#advance(endMs))
+  }
+
+  /** Runs the next instant. Returns `false` if there is none up to the end. */
+  #advance(endMs: SimMs): boolean {
+    if (this.#soon.length === 0) {
+      const next = this.#heap.next
+      if (next === undefined || next.at > endMs) {
+        this.nowMs = Math.max(this.nowMs, endMs)
+        return false
       }
-      this.#runInstant()
-      await settled()
+      this.nowMs = next.at
     }
+    this.#runInstant()
+    return true
   }
 
   #runInstant(): void {
@@ -108,5 +111,29 @@ export class Scheduler {
   }
 }
 
-/** Resolves when every promise that can settle has settled: one turn of the event loop, 0.7 µs. */
-const settled = (): Promise<void> => new Promise(setImmediate)
+/** Steps that share one turn of the event loop, and with it one system call. */
+const STEPS_PER_TURN = 64
+
+/**
+ * Repeats a step until it returns `false`. Each step is an immediate. Between two immediates, Node settles all promises
+ * and reports unhandled rejections.
+ */
+function repeatSettled(step: () => boolean): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let queued = 1
+    let isOver = false
+    const next = (): void => {
+      if (isOver) return
+      queued -= 1
+      try {
+        isOver = !step()
+      } catch (error) {
+        isOver = true
+        reject(error)
+      }
+      if (isOver) resolve()
+      else if (queued === 0) for (; queued < STEPS_PER_TURN; queued++) setImmediate(next)
+    }
+    next()
+  })
+}

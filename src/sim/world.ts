@@ -215,8 +215,8 @@ export class World {
     if (name === 'ledger-rolled-back' && !machine.faulty && !isByzantine(machine)) {
       this.violate('accused', machine.address, 'of a ledger that lost blocks')
     }
-    const liars = this.machines.some(isByzantine)
-    if (name.startsWith('misbehaviour.') && !liars) this.violate('accused', machine.address, name)
+    if (name.startsWith('misbehaviour.') && !this.machines.some(isByzantine))
+      this.violate('accused', machine.address, name)
   }
 
   /** A replica learned of a signed message of its own that its log lacks. */
