@@ -1,3 +1,4 @@
+import type { Writable } from '../base/writable.js'
 import {
   type Abstention,
   type BlockRecord,
@@ -184,30 +185,28 @@ export function encodeFrame(frame: Frame): Uint8Array {
 const ABSTENTIONS: readonly (Abstention | undefined)[] = [undefined, 'barred', 'lost', 'following', 'asking', 'twin']
 
 /** A replica that names no oldest block holds all blocks; one that names no snapshot serves none. */
-function statusToWire({
-  oldest,
-  snapshot,
-  finality,
-  silent,
-  lanes,
-  instance,
-  twins,
-  roundTrips,
-  ready,
-  ...core
-}: Status): wire.Status.$Properties {
+function statusToWire(status: Status): wire.Status.$Properties {
+  const { finality, ready } = status
   return {
-    ...core,
-    lanes: lanes as HeldLane[],
-    twins: twins as Twin[],
-    roundTrips: roundTrips as RoundTrip[],
-    ...(instance === 0 ? {} : { instance }),
-    ...(silent === undefined ? {} : { silent: ABSTENTIONS.indexOf(silent) }),
-    ...(oldest === 0 ? {} : { oldest }),
-    ...(snapshot === 0 ? {} : { snapshot }),
-    ...(finality === undefined ? {} : { finality: certificateToWire(finality) }),
-    ...(ready === undefined ? {} : { ready: { ...ready, header: digestBytes(ready.header) } }),
-  }
+    view: status.view,
+    regency: status.regency,
+    asked: status.asked,
+    executed: status.executed,
+    finalized: status.finalized,
+    oldest: status.oldest,
+    snapshot: status.snapshot,
+    silent: ABSTENTIONS.indexOf(status.silent),
+    silentUntil: status.silentUntil,
+    awaitsSync: status.awaitsSync,
+    roundTripMs: status.roundTripMs,
+    ping: status.ping ?? null,
+    instance: status.instance,
+    lanes: status.lanes as HeldLane[],
+    twins: status.twins as Twin[],
+    roundTrips: status.roundTrips as RoundTrip[],
+    finality: finality === undefined ? null : certificateToWire(finality),
+    ready: ready === undefined ? null : { ...ready, header: digestBytes(ready.header) },
+  } satisfies Record<keyof Status, unknown>
 }
 
 /** Decodes a frame and checks its bounds. Returns `undefined` if it is malformed. */
@@ -216,7 +215,7 @@ export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefine
   if (carried === undefined) return undefined
   if (carried.envelope) return { kind: 'envelope', bytes: carried.envelope }
   if (carried.batch) return { kind: 'batch', bytes: carried.batch }
-  if (carried.status) return decodeStatus(carried.status)
+  if (carried.status) return decodeStatus(carried.status as wire.Status)
   if (carried.fetch) return decodeFetch(carried.fetch)
   if (carried.reply) return decodeReply(sha256, carried.reply)
   if (carried.snapshotRequest) return decodeSnapshotRequest(carried.snapshotRequest)
@@ -265,46 +264,41 @@ function decodeCompare(carried: wire.Compare.$Properties): Frame | undefined {
   return header === undefined || !isCount(height) ? undefined : { kind: 'compare', height, header }
 }
 
-function decodeStatus(carried: wire.Status.$Properties): Frame | undefined {
-  const counts = carried as Readonly<Record<string, number | undefined>>
-  const numbers = {
-    view: counts.view ?? 0,
-    regency: counts.regency ?? 0,
-    asked: counts.asked ?? 0,
-    executed: counts.executed ?? 0,
-    finalized: counts.finalized ?? 0,
-    oldest: counts.oldest ?? 0,
-    snapshot: counts.snapshot ?? 0,
-    silentUntil: counts.silentUntil ?? 0,
-    roundTripMs: counts.roundTripMs ?? 0,
-    ping: counts.ping ?? 0,
-    instance: counts.instance ?? 0,
-  }
+function decodeStatus(carried: wire.Status): Frame | undefined {
+  const { view, regency, asked, executed, finalized, oldest, snapshot } = carried
+  const { silentUntil, awaitsSync, roundTripMs, ping, instance } = carried
+  const counts = [view, regency, asked, executed, finalized, oldest, snapshot, silentUntil, roundTripMs, ping, instance]
+  if (!counts.every(isCount)) return undefined
   const lanes = decodeLanes(carried.lanes)
   const twins = decodeTwins(carried.twins)
   const roundTrips = decodeRoundTrips(carried.roundTrips)
-  const finality = finalityFromWire(carried.finality)
-  if (!Object.values(numbers).every(isCount)) return undefined
   if (lanes === undefined || twins === undefined || roundTrips === undefined) return undefined
-  if (carried.finality && finality?.cid !== numbers.finalized) return undefined
+  const finality = finalityFromWire(carried.finality)
+  if (carried.finality && finality?.cid !== finalized) return undefined
   const ready = decodeReady(carried.ready)
   if (carried.ready && ready === undefined) return undefined
-  const { ping, ...rest } = numbers
-  const silent = ABSTENTIONS[carried.silent ?? 0]
-  return {
-    kind: 'status',
-    status: {
-      ...rest,
-      lanes,
-      twins,
-      roundTrips,
-      awaitsSync: carried.awaitsSync ?? false,
-      ...(silent === undefined ? {} : { silent }),
-      ...(finality === undefined ? {} : { finality }),
-      ...(ping === 0 ? {} : { ping }),
-      ...(ready === undefined ? {} : { ready }),
-    },
+  const status: Writable<Status> = {
+    view,
+    regency,
+    asked,
+    executed,
+    finalized,
+    oldest,
+    snapshot,
+    silentUntil,
+    awaitsSync,
+    roundTripMs,
+    instance,
+    lanes,
+    twins,
+    roundTrips,
   }
+  const silent = ABSTENTIONS[carried.silent]
+  if (ping !== 0) status.ping = ping
+  if (silent !== undefined) status.silent = silent
+  if (finality !== undefined) status.finality = finality
+  if (ready !== undefined) status.ready = ready
+  return { kind: 'status', status }
 }
 
 function decodeReady(carried: wire.Status.$Properties['ready']): SignedReady | undefined {

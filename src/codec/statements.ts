@@ -1,5 +1,7 @@
 import { concatBytes, fromHex, toHex, utf8 } from '../base/bytes.js'
+import { memoize } from '../base/memoize.js'
 import { NodeBuffer } from '../base/node-buffer.js'
+import { slabBytes } from '../base/slab.js'
 import { hashParts } from '../crypto/hash-parts.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { ConsensusId, Digest, MessageKind, Regency, ViewId } from '../types/index.js'
@@ -48,33 +50,29 @@ export interface Statement {
  * header hash (32, zero except for ACCEPT). Integers are big-endian.
  */
 export function statementBytes(networkId: Uint8Array, statement: Statement): Uint8Array {
-  const out = new Uint8Array(STATEMENT_LENGTH)
-  const numbers = new DataView(out.buffer)
+  const out = slabBytes(STATEMENT_LENGTH)
   let at = STATEMENT_TAG.length
   out.set(STATEMENT_TAG)
   out.set(networkId, at)
   at += 32
-  numbers.setUint32(at, statement.view)
+  writeInteger(out, at, 4, statement.view)
   out[at + 4] = kindNumber(statement.kind)
   at += 5
-  numbers.setBigUint64(at, BigInt(statement.regency))
-  numbers.setBigUint64(at + 8, BigInt(statement.cid))
+  writeInteger(out, at, 8, statement.regency)
+  writeInteger(out, at + 8, 8, statement.cid)
   out.set(digestBytes(statement.digest), at + 16)
   if (statement.header !== undefined) out.set(digestBytes(statement.header), at + 48)
   return out
 }
 
-const TAGS = new Map<string, Uint8Array>()
-
-/** Returns a tag with the zero byte that ends it. There are few tags, and each is encoded once. */
-function tagBytes(tag: string): Uint8Array {
-  let bytes = TAGS.get(tag)
-  if (bytes === undefined) {
-    bytes = utf8(`${tag}\0`)
-    TAGS.set(tag, bytes)
-  }
-  return bytes
+/** Writes a non-negative integer into zeroed bytes, big-endian. */
+function writeInteger(out: Uint8Array, at: number, length: number, value: number): void {
+  for (let i = length - 1, rest = value; i >= 0 && rest > 0; i--, rest = Math.floor(rest / 256))
+    out[at + i] = rest % 256
 }
+
+/** Returns a tag with the zero byte that ends it. */
+const tagBytes = memoize((tag: string) => utf8(`${tag}\0`))
 
 /** SHA-256(tag || 0x00 || parts). */
 export function taggedHash(sha256: Sha256, tag: string, ...parts: readonly Uint8Array[]): Uint8Array {

@@ -1,3 +1,4 @@
+import { sortNumbers } from '../base/sort-numbers.js'
 import { abstentionOf, needsRegency } from './abstention.js'
 import { isDutyNeglected, unshownMs } from './duty.js'
 import { isDisputed } from './header-conflict.js'
@@ -34,7 +35,7 @@ export function agreeOnRoundTrip(state: CoreState): void {
   const published = options.view.replicas.map(({ id }) =>
     id === options.self ? own : (peers.get(id)?.roundTripMs ?? 0),
   )
-  state.agreedRoundTripMs = published.sort((a, b) => b - a)[quorum.f] ?? 0
+  state.agreedRoundTripMs = sortNumbers(published).reverse()[quorum.f] ?? 0
 }
 
 /** R, ms. */

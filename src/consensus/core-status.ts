@@ -1,3 +1,4 @@
+import type { Writable } from '../base/writable.js'
 import type { Abstention, Height, Regency, ReplicaId } from '../types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { changedExecution } from './changed-execution.js'
@@ -38,23 +39,23 @@ export function statusOf(state: CoreState): CoreStatus {
   const abstention = abstentionOf(state)
   const conflict = headerConflict(state)
   const changed = changedExecution(state)
-  return {
+  let executed = highestExecuted(state)
+  for (const { accepted, cid } of state.instances.values()) if (accepted !== undefined && cid > executed) executed = cid
+  const status: Writable<CoreStatus> = {
     regency: state.regency,
     phase: state.phase,
     leader: leader(state),
-    executed: Math.max(
-      highestExecuted(state),
-      ...[...state.instances.values()].map(({ accepted, cid }) => (accepted === undefined ? 0 : cid)),
-    ),
+    executed,
     finalized: state.executedFinal,
-    ...(abstention === undefined ? {} : { silent: abstention }),
     silentUntil: abstention === undefined ? 0 : abstainsUntil(state),
     pendingBatches: state.pool.size - state.pool.behind(state.heads).length,
     openInstances: state.instances.size,
     headersDiffer: conflict !== undefined,
-    ...(conflict === undefined ? {} : { headerConflict: conflict }),
-    ...(changed === undefined ? {} : { changedExecution: changed }),
     roundTripMs: roundTripMs(state),
     withoutStanding: withoutStanding(state),
   }
+  if (abstention !== undefined) status.silent = abstention
+  if (conflict !== undefined) status.headerConflict = conflict
+  if (changed !== undefined) status.changedExecution = changed
+  return status
 }

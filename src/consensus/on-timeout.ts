@@ -124,11 +124,11 @@ export function sendStatus(state: CoreState, out: Effect[]): void {
       asked: askedRegency(state),
       executed: highestExecuted(state),
       finalized: state.executedFinal,
-      ...(abstention === undefined ? {} : { silent: abstention }),
       silentUntil: abstention === undefined ? 0 : abstainsUntil(state),
       awaitsSync: state.phase === 'syncing',
       lanes: state.pool.heldVector(state.heads),
       roundTripMs: Math.round(state.roundTripMs),
+      ...(abstention === undefined ? {} : { silent: abstention }),
     },
   })
 }

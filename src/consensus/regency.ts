@@ -84,9 +84,11 @@ export function resign(state: CoreState, out: Effect[]): void {
 /** Returns the valid STOPs that request a higher regency than the current one. */
 function freshStops(state: CoreState): readonly Signed<Stop>[] {
   const freshMs = FRESH_PERIODS * stopPeriodMs(state)
-  return [...state.stops.values()]
-    .filter(({ signed, atMs }) => signed.message.regency > state.regency && state.nowMs - atMs <= freshMs)
-    .map(({ signed }) => signed)
+  const fresh: Signed<Stop>[] = []
+  for (const { signed, atMs } of state.stops.values()) {
+    if (signed.message.regency > state.regency && state.nowMs - atMs <= freshMs) fresh.push(signed)
+  }
+  return fresh
 }
 
 /**
@@ -96,6 +98,7 @@ function freshStops(state: CoreState): readonly Signed<Stop>[] {
 function joinable(state: CoreState): Regency {
   const { quorum, regency } = state
   const stops = freshStops(state)
+  if (stops.length === 0) return 0
   const asked = descending(stops)[quorum.join - 1] ?? 0
   const leaving = stops.filter(({ message }) => message.reason !== 'wish')
   const isLeaderLeaving = leaving.some(({ sender }) => sender === leader(state))

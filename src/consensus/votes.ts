@@ -28,8 +28,8 @@ export type VoteOutcome =
   /** The replica sent two different votes in one regency. */
   | { readonly kind: 'conflict'; readonly earlier: Signed<Vote> }
 
-const headerOf = (vote: Vote): Digest | undefined => (vote.kind === 'accept' ? vote.header : undefined)
-const keyOf = ({ regency, digest, header = '' }: Choice): string => `${regency} ${digest} ${header}`
+const isSame = (a: Choice, b: Choice): boolean =>
+  a.regency === b.regency && a.digest === b.digest && a.header === b.header
 
 export function choiceOf(vote: Vote): Choice {
   const { regency, digest } = vote
@@ -39,16 +39,14 @@ export function choiceOf(vote: Vote): Choice {
 /** The votes of one kind for one instance. The first vote of each replica and regency counts. */
 export class VoteTable<V extends Vote> {
   readonly #votes = new Map<ReplicaId, Signed<V>[]>()
-  /** Number of replicas that voted for a choice. */
-  readonly #counts = new Map<string, number>()
+  /** Number of replicas that voted for each choice. Nearly always, there is one choice. */
+  readonly #tallies: { readonly choice: Choice; count: number }[] = []
 
   add(vote: Signed<V>): VoteOutcome {
     const votes = this.#votes.get(vote.sender) ?? []
     const earlier = votes.find((other) => other.message.regency === vote.message.regency)
     if (earlier !== undefined) {
-      const same =
-        earlier.message.digest === vote.message.digest && headerOf(earlier.message) === headerOf(vote.message)
-      return same ? { kind: 'known' } : { kind: 'conflict', earlier }
+      return isSame(earlier.message, vote.message) ? { kind: 'known' } : { kind: 'conflict', earlier }
     }
     votes.push(vote)
     this.#count(vote.message, 1)
@@ -62,41 +60,43 @@ export class VoteTable<V extends Vote> {
   }
 
   #count(vote: V, by: number): void {
-    const key = keyOf(choiceOf(vote))
-    this.#counts.set(key, (this.#counts.get(key) ?? 0) + by)
+    const tally = this.#tallies.find(({ choice }) => isSame(choice, vote))
+    if (tally === undefined) this.#tallies.push({ choice: choiceOf(vote), count: by })
+    else tally.count += by
+    // A Byzantine replica can vote in any number of regencies.
+    if (tally?.count === 0) this.#tallies.splice(this.#tallies.indexOf(tally), 1)
   }
 
   /** Returns whether exactly this vote of the replica is known. */
   hasSame(replica: ReplicaId, vote: V): boolean {
-    const key = keyOf(choiceOf(vote))
-    return this.#votes.get(replica)?.some(({ message }) => keyOf(choiceOf(message)) === key) ?? false
+    return this.#votes.get(replica)?.some(({ message }) => isSame(message, vote)) ?? false
   }
 
   count(choice: Choice): number {
-    return this.#counts.get(keyOf(choice)) ?? 0
+    return this.#tallies.find((tally) => isSame(tally.choice, choice))?.count ?? 0
   }
 
   /** Returns the choices of a regency with their number of votes. */
   choices(regency: Regency): readonly (Choice & { readonly count: number })[] {
-    const choices = new Map<string, Choice & { readonly count: number }>()
-    for (const { message } of this.of(regency)) {
-      const choice = choiceOf(message)
-      choices.set(keyOf(choice), { ...choice, count: this.count(choice) })
-    }
-    return [...choices.values()]
+    return this.#tallies
+      .filter(({ choice }) => choice.regency === regency)
+      .map(({ choice, count }) => ({ count, ...choice }))
   }
 
   /** Returns all votes of a regency. */
   of(regency: Regency): readonly Signed<V>[] {
-    return [...this.#votes.values()].flatMap((votes) => votes.filter(({ message }) => message.regency === regency))
+    const found: Signed<V>[] = []
+    for (const votes of this.#votes.values()) {
+      for (const vote of votes) if (vote.message.regency === regency) found.push(vote)
+    }
+    return found
   }
 
   /** Returns the signatures of a quorum for a choice, ascending by replica, or nothing if there are fewer. */
   signatures(choice: Choice, quorum: number): readonly ReplicaSignature[] | undefined {
     if (this.count(choice) < quorum) return undefined
-    const key = keyOf(choice)
     return this.of(choice.regency)
-      .filter(({ message }) => keyOf(choiceOf(message)) === key)
+      .filter(({ message }) => isSame(message, choice))
       .map(({ sender, signature }) => ({ replica: sender, signature }))
       .sort((a, b) => a.replica - b.replica)
       .slice(0, quorum)

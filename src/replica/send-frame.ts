@@ -1,3 +1,4 @@
+import { memoize } from '../base/memoize.js'
 import { encodeFrame, type Frame } from '../codec/frame.js'
 import type { Counters, TrafficClass, Transport } from '../ports.js'
 import type { ReplicaId } from '../types/index.js'
@@ -6,6 +7,8 @@ interface Modules {
   readonly counters: Counters
   readonly transport: Pick<Transport, 'send'>
 }
+
+const counterOf = memoize((kind: Frame['kind']) => `frames.${kind}`)
 
 /** Sends a frame to peers. A full outbox drops it, and the protocol sends it again. */
 export function sendFrame(
@@ -16,7 +19,7 @@ export function sendFrame(
 ): void {
   if (to.length === 0) return
   const bytes = encodeFrame(frame)
-  counters.add(`frames.${frame.kind}`, to.length)
+  counters.add(counterOf(frame.kind), to.length)
   counters.add('bytes.sent', bytes.length * to.length)
   for (const replica of to) transport.send(replica, traffic, bytes)
 }
@@ -30,7 +33,7 @@ export function trySendFrame(
 ): number {
   const bytes = encodeFrame(frame)
   if (!transport.send(to, traffic, bytes)) return 0
-  counters.add(`frames.${frame.kind}`)
+  counters.add(counterOf(frame.kind))
   counters.add('bytes.sent', bytes.length)
   return bytes.length
 }

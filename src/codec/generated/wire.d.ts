@@ -1977,7 +1977,7 @@ export namespace etalon {
         evidence?: (etalon.Evidence.$Properties|null);
 
         /** Frame pong. */
-        pong?: (number|null);
+        pong: number;
 
         /** Frame ask. */
         ask?: (etalon.Ask.$Properties|null);
@@ -1996,9 +1996,6 @@ export namespace etalon {
 
         /** Frame pongTimeMs. */
         pongTimeMs: number;
-
-        /** Frame content. */
-        content?: ("envelope"|"batch"|"status"|"fetch"|"reply"|"snapshotRequest"|"snapshotReply"|"certificate"|"installation"|"evidence"|"pong"|"ask"|"told"|"recovery"|"compare"|"compared");
 
         /**
          * Encodes the specified Frame message. Does not implicitly {@link etalon.Frame.verify|verify} messages.
@@ -2075,36 +2072,12 @@ export namespace etalon {
             /** Frame pongTimeMs */
             pongTimeMs?: (number|null);
 
-            /** Frame content */
-            content?: ("envelope"|"batch"|"status"|"fetch"|"reply"|"snapshotRequest"|"snapshotReply"|"certificate"|"installation"|"evidence"|"pong"|"ask"|"told"|"recovery"|"compare"|"compared");
-
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
-        /** Narrowed shape of a Frame. */
-        type $Shape = {
-          envelope?: Uint8Array|null;
-          batch?: Uint8Array|null;
-          status?: etalon.Status.$Shape|null;
-          fetch?: etalon.FetchRequest.$Shape|null;
-          reply?: etalon.FetchReply.$Shape|null;
-          snapshotRequest?: etalon.SnapshotRequest.$Shape|null;
-          snapshotReply?: etalon.SnapshotReply.$Shape|null;
-          certificate?: etalon.Certificate.$Shape|null;
-          installation?: etalon.Installation.$Shape|null;
-          evidence?: etalon.Evidence.$Shape|null;
-          pong?: number|null;
-          ask?: etalon.Ask.$Shape|null;
-          told?: etalon.Told.$Shape|null;
-          recovery?: Uint8Array|null;
-          compare?: etalon.Compare.$Shape|null;
-          compared?: etalon.Compared.$Shape|null;
-          pongTimeMs?: number|null;
-          $unknowns?: Uint8Array[];
-        } & (
-          ({ content?: undefined; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "envelope"; envelope: Uint8Array; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "batch"; envelope?: null; batch: Uint8Array; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "status"; envelope?: null; batch?: null; status: etalon.Status.$Shape; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "fetch"; envelope?: null; batch?: null; status?: null; fetch: etalon.FetchRequest.$Shape; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "reply"; envelope?: null; batch?: null; status?: null; fetch?: null; reply: etalon.FetchReply.$Shape; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "snapshotRequest"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest: etalon.SnapshotRequest.$Shape; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "snapshotReply"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply: etalon.SnapshotReply.$Shape; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "certificate"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate: etalon.Certificate.$Shape; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "installation"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation: etalon.Installation.$Shape; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "evidence"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence: etalon.Evidence.$Shape; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "pong"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong: number; ask?: null; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "ask"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask: etalon.Ask.$Shape; told?: null; recovery?: null; compare?: null; compared?: null }|{ content?: "told"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told: etalon.Told.$Shape; recovery?: null; compare?: null; compared?: null }|{ content?: "recovery"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery: Uint8Array; compare?: null; compared?: null }|{ content?: "compare"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare: etalon.Compare.$Shape; compared?: null }|{ content?: "compared"; envelope?: null; batch?: null; status?: null; fetch?: null; reply?: null; snapshotRequest?: null; snapshotReply?: null; certificate?: null; installation?: null; evidence?: null; pong?: null; ask?: null; told?: null; recovery?: null; compare?: null; compared: etalon.Compared.$Shape })
-        );
+        /** Shape of a Frame. */
+        type $Shape = etalon.Frame.$Properties;
     }
 
     /**

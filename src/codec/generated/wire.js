@@ -3089,7 +3089,7 @@ export const etalon = $root.etalon = (() => {
         Frame.prototype.certificate = null;
         Frame.prototype.installation = null;
         Frame.prototype.evidence = null;
-        Frame.prototype.pong = null;
+        Frame.prototype.pong = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Frame.prototype.ask = null;
         Frame.prototype.told = null;
         Frame.prototype.recovery = null;
@@ -3099,8 +3099,21 @@ export const etalon = $root.etalon = (() => {
 
         let $oneOfFields;
 
-        $Object.defineProperty(Frame.prototype, "content", {
-            get: $util.oneOfGetter($oneOfFields = ["envelope", "batch", "status", "fetch", "reply", "snapshotRequest", "snapshotReply", "certificate", "installation", "evidence", "pong", "ask", "told", "recovery", "compare", "compared"]),
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Frame.prototype, "_envelope", {
+            get: $util.oneOfGetter($oneOfFields = ["envelope"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Frame.prototype, "_batch", {
+            get: $util.oneOfGetter($oneOfFields = ["batch"]),
+            set: $util.oneOfSetter($oneOfFields)
+        });
+
+        // Virtual OneOf for proto3 optional field
+        $Object.defineProperty(Frame.prototype, "_recovery", {
+            get: $util.oneOfGetter($oneOfFields = ["recovery"]),
             set: $util.oneOfSetter($oneOfFields)
         });
 
@@ -3131,7 +3144,7 @@ export const etalon = $root.etalon = (() => {
                 $root.etalon.Installation.encode(message.installation, writer.uint32(74).fork(), _depth + 1).ldelim();
             if (message.evidence != null && $Object.hasOwnProperty.call(message, "evidence"))
                 $root.etalon.Evidence.encode(message.evidence, writer.uint32(82).fork(), _depth + 1).ldelim();
-            if (message.pong != null && $Object.hasOwnProperty.call(message, "pong"))
+            if (message.pong != null && $Object.hasOwnProperty.call(message, "pong") && (typeof message.pong === "object" ? message.pong.low || message.pong.high : message.pong !== 0))
                 writer.uint32(88).uint64(message.pong);
             if (message.ask != null && $Object.hasOwnProperty.call(message, "ask"))
                 $root.etalon.Ask.encode(message.ask, writer.uint32(98).fork(), _depth + 1).ldelim();
@@ -3182,112 +3195,102 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 2)
                             break;
                         message.envelope = reader.bytes();
-                        message.content = "envelope";
+                        message._envelope = "envelope";
                         continue;
                     }
                 case 2: {
                         if (wireType !== 2)
                             break;
                         message.batch = reader.bytes();
-                        message.content = "batch";
+                        message._batch = "batch";
                         continue;
                     }
                 case 3: {
                         if (wireType !== 2)
                             break;
                         message.status = $root.etalon.Status.decode(reader, reader.size(), $undefined, _depth + 1, message.status);
-                        message.content = "status";
                         continue;
                     }
                 case 4: {
                         if (wireType !== 2)
                             break;
                         message.fetch = $root.etalon.FetchRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.fetch);
-                        message.content = "fetch";
                         continue;
                     }
                 case 5: {
                         if (wireType !== 2)
                             break;
                         message.reply = $root.etalon.FetchReply.decode(reader, reader.size(), $undefined, _depth + 1, message.reply);
-                        message.content = "reply";
                         continue;
                     }
                 case 6: {
                         if (wireType !== 2)
                             break;
                         message.snapshotRequest = $root.etalon.SnapshotRequest.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshotRequest);
-                        message.content = "snapshotRequest";
                         continue;
                     }
                 case 7: {
                         if (wireType !== 2)
                             break;
                         message.snapshotReply = $root.etalon.SnapshotReply.decode(reader, reader.size(), $undefined, _depth + 1, message.snapshotReply);
-                        message.content = "snapshotReply";
                         continue;
                     }
                 case 8: {
                         if (wireType !== 2)
                             break;
                         message.certificate = $root.etalon.Certificate.decode(reader, reader.size(), $undefined, _depth + 1, message.certificate);
-                        message.content = "certificate";
                         continue;
                     }
                 case 9: {
                         if (wireType !== 2)
                             break;
                         message.installation = $root.etalon.Installation.decode(reader, reader.size(), $undefined, _depth + 1, message.installation);
-                        message.content = "installation";
                         continue;
                     }
                 case 10: {
                         if (wireType !== 2)
                             break;
                         message.evidence = $root.etalon.Evidence.decode(reader, reader.size(), $undefined, _depth + 1, message.evidence);
-                        message.content = "evidence";
                         continue;
                     }
                 case 11: {
                         if (wireType !== 0)
                             break;
-                        message.pong = reader.uint64();
-                        message.content = "pong";
+                        if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
+                            message.pong = value;
+                        else
+                            delete message.pong;
                         continue;
                     }
                 case 12: {
                         if (wireType !== 2)
                             break;
                         message.ask = $root.etalon.Ask.decode(reader, reader.size(), $undefined, _depth + 1, message.ask);
-                        message.content = "ask";
                         continue;
                     }
                 case 13: {
                         if (wireType !== 2)
                             break;
                         message.told = $root.etalon.Told.decode(reader, reader.size(), $undefined, _depth + 1, message.told);
-                        message.content = "told";
                         continue;
                     }
                 case 14: {
                         if (wireType !== 2)
                             break;
                         message.recovery = reader.bytes();
-                        message.content = "recovery";
+                        message._recovery = "recovery";
                         continue;
                     }
                 case 15: {
                         if (wireType !== 2)
                             break;
                         message.compare = $root.etalon.Compare.decode(reader, reader.size(), $undefined, _depth + 1, message.compare);
-                        message.content = "compare";
                         continue;
                     }
                 case 16: {
                         if (wireType !== 2)
                             break;
                         message.compared = $root.etalon.Compared.decode(reader, reader.size(), $undefined, _depth + 1, message.compared);
-                        message.content = "compared";
                         continue;
                     }
                 case 17: {

@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.js'
 import type { Clock, Transport } from '../../ports.js'
 import type { ReplicaId } from '../../types/index.js'
 import type { ReplicaModules } from '../context.js'
@@ -35,6 +36,9 @@ const PAUSE_MS_MIN = 50
 /** Minimum interval between two log lines about the same peer and class, ms. */
 const LOG_INTERVAL_MS = 60_000
 
+const checksCounter = memoize((of: FrameClass) => `peers.checks.${of}`)
+const bytesCounter = memoize((of: FrameClass) => `peers.bytes.${of}`)
+
 /** The rest of both budgets of a class, at a time. The peer waits while one is below zero. */
 interface Bucket {
   checks: number
@@ -56,7 +60,7 @@ export interface PeerBudgetModules extends Pick<ReplicaModules, 'counters' | 'lo
 export class PeerBudgets {
   readonly #modules: PeerBudgetModules
   readonly #options: PeerBudgetOptions
-  readonly #buckets = new Map<string, Bucket>()
+  readonly #bucketsOf = memoize((_: FrameClass) => new Map<ReplicaId, Bucket>())
   readonly #bannedUntilMs = new Map<ReplicaId, number>()
   readonly #waits = new Set<() => void>()
 
@@ -80,8 +84,8 @@ export class PeerBudgets {
     const bucket = this.#bucket(peer, of)
     bucket.checks -= checks
     bucket.bytes -= bytes
-    if (checks > 0) this.#modules.counters.add(`peers.checks.${of}`, checks)
-    if (bytes > 0) this.#modules.counters.add(`peers.bytes.${of}`, bytes)
+    if (checks > 0) this.#modules.counters.add(checksCounter(of), checks)
+    if (bytes > 0) this.#modules.counters.add(bytesCounter(of), bytes)
   }
 
   /** Charges a peer for a frame that was handled. */
@@ -116,11 +120,11 @@ export class PeerBudgets {
     const nowMs = this.#modules.clock.monotonicMs()
     const rate = perSecond[of]
     const [checksMax, bytesMax] = [rate.checks * burstSeconds, rate.bytes * burstSeconds]
-    const key = `${peer} ${of}`
-    const known = this.#buckets.get(key)
+    const buckets = this.#bucketsOf(of)
+    const known = buckets.get(peer)
     if (known === undefined) {
       const full = { checks: checksMax, bytes: bytesMax, atMs: nowMs, loggedMs: Number.NEGATIVE_INFINITY }
-      this.#buckets.set(key, full)
+      buckets.set(peer, full)
       return full
     }
     const seconds = Math.max(0, nowMs - known.atMs) / 1_000

@@ -255,7 +255,7 @@ export class PeerFrames {
     twins.note(from, status, atMs)
     const { members, view } = this.#context.views.current
     // One of f + 1 is correct, and a correct member never takes a restart for a second process (rule T5).
-    const reporters = twins.reporters(new Set(members.keys()), atMs)
+    const reporters = twins.reporters(members, atMs)
     if (reporters >= quorumOf(view.replicas.length).join) this.#feed({ kind: 'twin' })
     if (status.ready !== undefined) readiness.heard(from, status.ready)
     transfer.onStatus(from, status)

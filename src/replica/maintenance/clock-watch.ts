@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { sortNumbers } from '../../base/sort-numbers.js'
 import type { Clock, Counters, Logger } from '../../ports.js'
 import type { ReplicaId, TimeMs } from '../../types/index.js'
 
@@ -41,11 +42,14 @@ export class ClockWatch {
   /** How far this clock is ahead of most peers, ms. Negative if it is behind, and 0 while nothing is known. */
   get aheadMs(): number {
     const nowMs = this.#modules.clock.monotonicMs()
-    const recent = [...this.#samples.values()].filter(({ atMs }) => nowMs - atMs <= CLOCK_SAMPLE_MS)
-    const sorted = recent.map(({ aheadMs }) => aheadMs).sort((a, b) => a - b)
-    const middle = [sorted[Math.floor((sorted.length - 1) / 2)] ?? 0, sorted[Math.floor(sorted.length / 2)] ?? 0]
+    const recent: number[] = []
+    for (const { aheadMs, atMs } of this.#samples.values()) if (nowMs - atMs <= CLOCK_SAMPLE_MS) recent.push(aheadMs)
+    if (recent.length === 0) return 0
+    sortNumbers(recent)
+    const lower = recent[(recent.length - 1) >> 1] as number
+    const upper = recent[recent.length >> 1] as number
     // Of two peers that disagree, the one that agrees with this replica is right.
-    return Math.round(middle.reduce((a, b) => (Math.abs(a) <= Math.abs(b) ? a : b)))
+    return Math.round(Math.abs(lower) <= Math.abs(upper) ? lower : upper)
   }
 
   /** Time by the clocks of most replicas. */

@@ -1,12 +1,11 @@
-import { fromUtf8 } from '../../base/bytes.js'
 import { GOVERNANCE, usedKeyKey } from '../../contracts/governance/records.js'
 import { governanceKeys, type RegisterRecord } from '../../contracts/index.js'
-import type { Ledger } from '../../ports.js'
 import { REPLICA_CLIENT } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Submissions } from '../intake/submissions.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import { governanceCall } from './governance-call.js'
+import { tipRecord } from './tip-record.js'
 
 interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger'> {
   readonly cores: Pick<CoreInForce, 'signer'>
@@ -20,18 +19,20 @@ interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger'> {
 export class KeyAnnouncer {
   readonly #context: ReplicaContext
   readonly #modules: KeyAnnouncerModules
+  readonly #register: () => RegisterRecord | undefined
   #waiting = false
 
   constructor(context: ReplicaContext, modules: KeyAnnouncerModules) {
     this.#context = context
     this.#modules = modules
+    this.#register = tipRecord(modules.ledger, governanceKeys.register)
   }
 
   /** Called after changes of governance, and periodically, because a submission may fail. */
   check(): void {
     const { self } = this.#context
     const { cores, keys, ledger, submissions } = this.#modules
-    if (this.#waiting || cores.signer === undefined || !isChangeOpen(ledger)) return
+    if (this.#waiting || cores.signer === undefined || !this.#register()?.open.length) return
     if (ledger.get(governanceKeys.nextKey(self)) !== undefined) return
     // A rotation or a recovery replaces a key that was announced for the same view. No key can be announced twice.
     const consensusKey = keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
@@ -42,9 +43,4 @@ export class KeyAnnouncer {
       this.#waiting = false
     })
   }
-}
-
-function isChangeOpen(ledger: Ledger): boolean {
-  const text = fromUtf8(ledger.get(governanceKeys.register) ?? new Uint8Array())
-  return text !== undefined && text !== '' && (JSON.parse(text) as RegisterRecord).open.length > 0
 }

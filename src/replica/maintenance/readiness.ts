@@ -1,4 +1,4 @@
-import { fromUtf8, toHex, utf8 } from '../../base/bytes.js'
+import { toHex, utf8 } from '../../base/bytes.js'
 import type { SignedReady } from '../../codec/frame.js'
 import { readyStatement } from '../../codec/ready-statement.js'
 import { type CandidateRecord, type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
@@ -9,6 +9,7 @@ import type { Submissions } from '../intake/submissions.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import { governanceCall } from './governance-call.js'
+import { tipRecord } from './tip-record.js'
 
 /** Block time after which a statement is renewed, ms: half of its validity in the contract. */
 const RENEW_MS = 30_000
@@ -31,6 +32,7 @@ export interface ReadinessModules extends Pick<ReplicaModules, 'clock' | 'keys' 
 export class Readiness {
   readonly #context: ReplicaContext
   readonly #modules: ReadinessModules
+  readonly #allCandidates: () => CandidatesRecord | undefined
   #own: { readonly key: string; readonly said: SignedReady } | undefined
   /** Monotonic time from which a replica's statement may be submitted, ms. */
   readonly #carryMs = new Map<ReplicaId, number>()
@@ -38,6 +40,7 @@ export class Readiness {
   constructor(context: ReplicaContext, modules: ReadinessModules) {
     this.#context = context
     this.#modules = modules
+    this.#allCandidates = tipRecord(modules.ledger, governanceKeys.candidates)
   }
 
   /** Returns the statement of this replica, if it holds a proposed key and has caught up. */
@@ -89,9 +92,7 @@ export class Readiness {
 
   /** Returns the keys that open proposals would give a replica. */
   #candidates(replica: ReplicaId): readonly CandidateRecord[] {
-    const text = fromUtf8(this.#modules.ledger.get(governanceKeys.candidates) ?? new Uint8Array())
-    if (text === undefined || text === '') return []
-    return (JSON.parse(text) as CandidatesRecord).filter((candidate) => candidate.replica.id === replica)
+    return (this.#allCandidates() ?? []).filter((candidate) => candidate.replica.id === replica)
   }
 }
 

@@ -1,3 +1,4 @@
+import { sortNumbers } from '../../base/sort-numbers.js'
 import { ROUND_TRIP_MS_MAX, type RoundTrip } from '../../codec/frame.js'
 import type { Clock } from '../../ports.js'
 import type { ReplicaId } from '../../types/index.js'
@@ -52,8 +53,8 @@ export class Measures {
 
   /** Round trip to a quorum: the (Q - 1)-th smallest median of the peers, ms; 0 while too few are measured. */
   roundTripMs(peers: readonly ReplicaId[], quorum: number): number {
-    const medians = peers.flatMap((id) => median(this.#samples.get(id)) ?? []).sort((a, b) => a - b)
-    return medians[quorum - 2] ?? 0
+    const medians = peers.map((id) => median(this.#samples.get(id))).filter((ms) => ms !== undefined)
+    return sortNumbers(medians)[quorum - 2] ?? 0
   }
 
   /** Median of the latest round trips to a peer, ms. Returns nothing if it has not answered lately. */
@@ -64,10 +65,12 @@ export class Measures {
 
   /** What this replica tells the others of its round trips. */
   roundTrips(): readonly RoundTrip[] {
-    return [...this.#samples.keys()].flatMap((replica) => {
+    const roundTrips: RoundTrip[] = []
+    for (const replica of this.#samples.keys()) {
       const ms = this.roundTripTo(replica)
-      return ms === undefined ? [] : [{ replica, ms: Math.ceil(ms) }]
-    })
+      if (ms !== undefined) roundTrips.push({ replica, ms: Math.ceil(ms) })
+    }
+    return roundTrips
   }
 
   executed(transactions: number, ms: number): void {
@@ -85,7 +88,7 @@ export class Measures {
 }
 
 function median(samples: readonly Sample[] = []): number | undefined {
-  const sorted = samples.map(({ ms }) => ms).sort((a, b) => a - b)
+  const sorted = sortNumbers(samples.map(({ ms }) => ms))
   return sorted[Math.floor(sorted.length / 2)]
 }
 

@@ -102,16 +102,19 @@ export class TwinWatch {
 
   /** The processes that alternate under the key of each such replica. */
   twins(nowMs: number): readonly Twin[] {
-    return [...this.#seen].flatMap(([replica, seen]) => {
+    const twins: Twin[] = []
+    for (const [replica, seen] of this.#seen) {
       const returns = current(seen, nowMs)
-      if (returns.length < RETURNS) return []
+      if (returns.length < RETURNS) continue
       const instances = new Set(returns.flatMap(({ instances }) => instances))
-      return [...instances].slice(-2).map((instance) => ({ replica, instance }))
-    })
+      for (const instance of [...instances].slice(-2)) twins.push({ replica, instance })
+    }
+    return twins
   }
 
   /** Returns how many of these members report that two processes use the key of this replica. */
-  reporters(members: ReadonlySet<ReplicaId>, nowMs: number): number {
+  reporters(members: Pick<ReadonlySet<ReplicaId>, 'has'>, nowMs: number): number {
+    if (this.#reports.size === 0) return 0
     return [...this.#reports].filter(([peer, atMs]) => members.has(peer) && nowMs - atMs <= REPORT_MS).length
   }
 }

@@ -59,10 +59,11 @@ export interface OwnState {
 }
 
 export function networkView(view: View, own: OwnState, heard: Heard, nowMs: number): NetworkView {
-  const abstaining = view.replicas.flatMap(({ id, organization }): AbstainingMember[] => {
+  const abstaining: AbstainingMember[] = []
+  for (const { id, organization } of view.replicas) {
     const state = id === own.id ? ownAbstention(own) : peerAbstention(id, heard, nowMs)
-    return state === undefined ? [] : [{ replica: id, organization, ...state }]
-  })
+    if (state !== undefined) abstaining.push({ replica: id, organization, ...state })
+  }
   const { n, votes } = quorumOf(view.replicas.length)
   const voting = n - abstaining.length
   const lost = abstaining.filter(({ why }) => why === 'lost').length

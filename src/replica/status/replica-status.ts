@@ -1,3 +1,4 @@
+import type { Writable } from '../../base/writable.js'
 import { differenceText } from '../execution/block-difference.js'
 import type { ReplicaStatus } from '../interface.js'
 import type { ReplicaParts } from '../wiring.js'
@@ -27,32 +28,33 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const { freeBytes } = disk
   const { keySinceMs, viewSinceMs } = parts.ages
   const { latency: latencyMs } = submissions
-  return {
-    ...cores.core.status(),
-    finalized: chain.final,
+  const status: Writable<ReplicaStatus> = {
     replica: self,
     organization,
     view: views.current.view.id,
     bounds: views.current.bounds,
     health: health.state,
-    ...problemOf(parts),
     timeMs: submissions.timeMs,
     clockAheadMs: clocks.aheadMs,
     connected: transport.connected(),
     twins: parts.twins.replicas(measures.nowMs()),
     waiting: submissions.size,
-    ...(latencyMs === undefined ? {} : { latencyMs }),
     leaderChanges: parts.leaderChanges.all,
     heldBatches: store.size,
     heldBytes: store.bytes,
     oldest: ledger.oldest(),
     snapshot: snapshots.newest(),
-    ...(pulling === undefined ? {} : { pulling }),
     scrub: care.scrubbed(),
-    ...(keySinceMs === undefined ? {} : { keySinceMs }),
-    ...(viewSinceMs === undefined ? {} : { viewSinceMs }),
-    ...(freeBytes === undefined ? {} : { diskFreeBytes: freeBytes }),
+    ...cores.core.status(),
+    ...problemOf(parts),
   }
+  status.finalized = chain.final
+  if (latencyMs !== undefined) status.latencyMs = latencyMs
+  if (pulling !== undefined) status.pulling = pulling
+  if (keySinceMs !== undefined) status.keySinceMs = keySinceMs
+  if (viewSinceMs !== undefined) status.viewSinceMs = viewSinceMs
+  if (freeBytes !== undefined) status.diskFreeBytes = freeBytes
+  return status
 }
 
 function problemOf({ clocks, comparison, disk, health }: ReplicaParts): Pick<ReplicaStatus, 'problem'> {

@@ -50,12 +50,12 @@ export class StatusSender {
     const ready = readiness.statement()
     const ping = measures.ping()
     return {
-      ...core,
       oldest: ledger.oldest(),
       snapshot: snapshots.newest(),
       instance: this.#instance,
       twins: twins.twins(measures.nowMs()),
       roundTrips: measures.roundTrips(),
+      ...core,
       ...(ready === undefined ? {} : { ready }),
       ...(ping === undefined ? {} : { ping }),
     }

@@ -50,9 +50,9 @@ export class SnapshotPeers {
   }
 
   #recent(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    return [...this.#peers].flatMap(([id, { status, atMs }]) =>
-      nowMs - atMs <= STATUS_AGE_MS_MAX ? [[id, status] as const] : [],
-    )
+    const recent: [ReplicaId, Status][] = []
+    for (const [id, { status, atMs }] of this.#peers) if (nowMs - atMs <= STATUS_AGE_MS_MAX) recent.push([id, status])
+    return recent
   }
 
   /** Returns peers with a recent status that are not skipped. */
@@ -78,6 +78,7 @@ export class SnapshotPeers {
     const ahead = this.#recent(nowMs)
       .map(([, status]) => status)
       .filter(({ finalized }) => finalized > height)
+    if (ahead.length === 0) return undefined
     const offered = Math.max(0, ...ahead.map(({ snapshot }) => snapshot))
     if (offered <= this.#ledger.tip().header.height) return undefined
     const without = ahead.filter(({ oldest }) => oldest > height + 1).length
