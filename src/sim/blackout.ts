@@ -15,11 +15,17 @@ const PROOFS: readonly Frame['kind'][] = ['certificate', 'status', 'reply', 'sna
  * Lets one machine alone receive ACCEPTs, and waits until several heights are executed and accepted by the others but
  * final at none of them. Then the others lose power and keep only synced data. The isolated machine, which knows the
  * certificates, is disconnected. After the restart, the others must decide what it has decided.
+ *
+ * A blackout with `thaw` first lets the ACCEPTs through again, and strikes at the first ACCEPT for a new height. That
+ * vote may rely on a certificate that is not yet durable.
  */
 export class Blackout {
   readonly #world: World
   readonly #codec: CodecContext
   #armed: Fault | undefined
+  /** Highest height that was accepted since the fault began. */
+  #accepted = 0
+  #isThawed = false
   #struck: readonly Machine[] = []
 
   constructor(world: World, codec: CodecContext) {
@@ -30,6 +36,8 @@ export class Blackout {
   arm(fault: Fault): void {
     const [lone = 0] = fault.targets
     this.#armed = fault
+    this.#accepted = 0
+    this.#isThawed = false
     this.#world.network.withhold = (from, to, frame) => this.#withholds(lone, from, to, frame)
   }
 
@@ -50,9 +58,15 @@ export class Blackout {
   heard({ message }: Signed): void {
     const fault = this.#armed
     if (fault === undefined || message.kind !== 'accept') return
-    const { depth = 2, holdMs = 0 } = fault.parameters
+    const { depth = 2, holdMs = 0, thaw = 0 } = fault.parameters
     const [lone = 0] = fault.targets
-    if (!this.#isRipe(lone, depth)) return
+    const isNew = message.cid > this.#accepted
+    if (isNew) this.#accepted = message.cid
+    if (!(this.#isThawed ? isNew : this.#isRipe(lone, depth))) return
+    if (thaw === 1 && !this.#isThawed) {
+      this.#isThawed = true
+      return
+    }
     // The last ACCEPTs are still in flight to the isolated machine.
     this.#world.scheduler.after(holdMs, () => {
       if (this.#armed === fault) this.#strike(fault, lone)
@@ -90,7 +104,7 @@ export class Blackout {
     this.#world.machines.filter(({ address, gone }) => address !== lone && !gone)
 
   #withholds(lone: Address, from: Address, to: Address, bytes: Uint8Array): boolean {
-    if (to === lone) return false
+    if (to === lone || this.#isThawed) return false
     const frame = decodeFrame(this.#codec.sha256, bytes)
     if (frame === undefined) return false
     if (frame.kind !== 'envelope') return from === lone && PROOFS.includes(frame.kind)

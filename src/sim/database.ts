@@ -47,6 +47,8 @@ const TABLE_CHANCE = 0.2
  * data survive.
  */
 const SKIP_CHANCE = 0.3
+/** Interval at which a stalled write checks whether it may continue, ms. */
+const STALL_POLL_MS = 50
 
 /**
  * The database of one replica's ledger. It outlives the replica's processes. It keeps LevelDB's promises and no more: a
@@ -55,6 +57,8 @@ const SKIP_CHANCE = 0.3
  * a sync (google/leveldb#193).
  */
 export class SimDatabase {
+  /** Synced writes wait, as they do in LevelDB when its compaction falls behind. The write-ahead log is not affected. */
+  isStalled = false
   readonly #disk: SimDisk
   readonly #random: Random
   #rows = new Map<string, Buffer>()
@@ -157,6 +161,7 @@ export class SimDatabase {
       this.#written.push({ rows, before: this.#apply(rows), file: this.#file, durable: false })
       return
     }
+    while (this.isStalled) await process.delay(STALL_POLL_MS)
     this.#underWay = rows
     await this.#disk.sync(process)
     if (process.dead) return

@@ -24,6 +24,7 @@ export const FAULT_KINDS = [
   'jump',
   'wall-jump',
   'slow-disk',
+  'stalled-ledger',
   'disk-error',
   'disk-full',
   'rot-log',

@@ -97,6 +97,7 @@ export class Faults {
     for (const machine of world.machines) {
       Object.assign(machine.disk.health, GOOD_DISK)
       machine.disk.onStep = () => undefined
+      machine.database.isStalled = false
       machine.clockErrorMs = 0
       machine.process?.resume()
       machine.process?.hurry()
@@ -138,6 +139,9 @@ export class Faults {
         return
       case 'slow-disk':
         Object.assign(machine.disk.health, { syncMs, jitterMs })
+        return
+      case 'stalled-ledger':
+        machine.database.isStalled = true
         return
       case 'disk-error':
         machine.disk.health.failing = true
@@ -222,6 +226,12 @@ export class Faults {
         Object.assign(machine.disk.health, { ...GOOD_DISK, failing, roomBytes })
         return
       }
+      case 'stalled-ledger':
+        machine.database.isStalled = false
+        if (fault.parameters.power !== 1) return
+        world.losePower(machine)
+        if (!machine.disk.health.failing) world.start(machine)
+        return
       case 'disk-full':
         // Nobody restarts the replica; it must resume by itself.
         machine.disk.health.roomBytes = GOOD_DISK.roomBytes

@@ -168,7 +168,7 @@ export class History {
     this.#faultCounts.set(kind, (this.#faultCounts.get(kind) ?? 0) + 1)
     this.#faults.begin(fault)
     if (kind === 'split' || kind === 'ambush') this.#workload.runAtSides(targets)
-    if (kind === 'blackout') this.#workload.stream(STREAM_TRANSACTIONS, STREAM_PAUSE_MS)
+    if (kind === 'blackout' || kind === 'stalled-ledger') this.#workload.stream(STREAM_TRANSACTIONS, STREAM_PAUSE_MS)
   }
 
   /** Repairs everything, and then requires progress. */

@@ -47,11 +47,15 @@ const RECOVERY_CHANCE = 0.06
 /** Share of histories with short answers to replicas that lack blocks, and their sizes, bytes. */
 const SHORT_ANSWERS_CHANCE = 0.15
 const SHORT_ANSWERS_BYTES = [1, 5_000, 20_000] as const
+/** Share of histories that cut the power while certificates are only in memory, and the durations of a stall, ms. */
+const UNWRITTEN_CHANCE = 0.15
+const STALL_MS = [300, 1_500, 5_000] as const
 /** These keep the plans of the seeds that reveal planted bugs unchanged. */
 const FULL_DISKS_SALT = 0xd1c9
 const BUSY_SALT = 0xb7ce
 const RECOVERY_SALT = 0x7320
 const SHORT_ANSWERS_SALT = 0x2f0b
+const UNWRITTEN_SALT = 0x51a7
 
 export interface PlanOptions {
   /** Almost no rest between faults. */
@@ -89,7 +93,32 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const attacked = withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
   const full = withFullDisks(attacked, new Random(seed ^ FULL_DISKS_SALT))
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
-  return withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
+  const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
+  return withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
+}
+
+/**
+ * In some histories, replicas lose power after blocks have become final and before they are written (rule D1). Ledgers
+ * stall, and blackouts thaw before they strike.
+ */
+function withUnwrittenBlocks(plan: Plan, random: Random): Plan {
+  if (!random.chance(UNWRITTEN_CHANCE)) return plan
+  const thawing = (fault: Fault): Fault =>
+    fault.kind === 'blackout' ? { ...fault, parameters: { ...fault.parameters, thaw: 1 } } : fault
+  const rounds = plan.rounds.map((round): Round => {
+    const at = random.below(round.lastsMs / 2)
+    const until = at + random.pick(STALL_MS)
+    const parameters = { power: random.chance(0.7) ? 1 : 0 }
+    const stall: Fault = { kind: 'stalled-ledger', at, until, targets: someOf(plan.n, random), parameters }
+    return { ...round, faults: [...round.faults.map(thawing), stall].sort((a, b) => a.at - b.at) }
+  })
+  return { ...plan, rounds }
+}
+
+/** Draws 1 to n consecutive replicas. */
+function someOf(n: number, random: Random): readonly Address[] {
+  const first = random.below(n)
+  return Array.from({ length: 1 + random.below(n) }, (_, i) => (first + i) % n)
 }
 
 /** In some histories with a fixed view and no Byzantine replica, more disks are lost than a quorum can bear (rule T3). */
@@ -126,8 +155,7 @@ function withFullDisks(plan: Plan, random: Random): Plan {
   const rounds = plan.rounds.map((round): Round => {
     const at = random.below(round.lastsMs / 2)
     const until = at + 1 + random.below(round.lastsMs - at)
-    const first = random.below(plan.n)
-    const targets = Array.from({ length: 1 + random.below(plan.n) }, (_, i) => (first + i) % plan.n)
+    const targets = someOf(plan.n, random)
     const parameters = { roomBytes: random.pick(ROOM_BYTES) }
     const faults = [...round.faults, { kind: 'disk-full' as const, at, until, targets, parameters }]
     return { ...round, faults: faults.sort((a, b) => a.at - b.at) }

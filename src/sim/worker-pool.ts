@@ -34,11 +34,13 @@ export class WorkerPool<Task, Done> {
   async run(tasks: readonly Task[], onDone: (done: Done) => boolean = () => false): Promise<readonly Done[]> {
     const done = new Map<number, Done>()
     const queue = tasks.entries()
+    let isStopped = false
     const work = async (worker: Worker): Promise<void> => {
       for (const [index, task] of queue) {
         const result = await ask<Done>(worker, task)
         done.set(index, result)
-        if (onDone(result)) return
+        if (onDone(result)) isStopped = true
+        if (isStopped) return
       }
     }
     await Promise.all(this.#start(Math.min(tasks.length, this.#threads)).map(work))
