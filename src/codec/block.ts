@@ -1,3 +1,4 @@
+import { equalBytes } from '../base/bytes.js'
 import { utf8 } from '../base/bytes.js'
 import type {
   BlockHeader,
@@ -172,7 +173,10 @@ export function decodeValue(sha256: Sha256, bytes: Uint8Array): Value | undefine
     batches.push(digest)
   }
   if (new Set(batches).size !== batches.length) return undefined
-  return { digest: valueDigest(sha256, bytes), timestampMs: carried.timestampMs, batches, bytes }
+  // Padding would reach the log and the ledger, and no bound of a proposal counts it.
+  const { timestampMs } = carried
+  if (!equalBytes(bytes, encodeWire(wire.Value, { timestampMs, batches: carried.batches }))) return undefined
+  return { digest: valueDigest(sha256, bytes), timestampMs, batches, bytes }
 }
 
 /** @param batches encoded batches, in the order of the value */

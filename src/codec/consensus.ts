@@ -1,3 +1,4 @@
+import { equalBytes } from '../base/bytes.js'
 import {
   type Accept,
   type Base,
@@ -42,13 +43,18 @@ const REASONS: readonly StopReason[] = ['wish', 'barred', 'resign']
 export function encodeMessageBody(message: Message): Uint8Array {
   switch (message.kind) {
     case 'write':
-      return encodeWire(wire.Vote, { ...place(message), digest: digestBytes(message.digest) })
+      return encodeWire(wire.Vote, { cid: message.cid, regency: message.regency, digest: digestBytes(message.digest) })
     case 'accept': {
       const { digest, header } = message
-      return encodeWire(wire.Vote, { ...place(message), digest: digestBytes(digest), header: digestBytes(header) })
+      return encodeWire(wire.Vote, {
+        cid: message.cid,
+        regency: message.regency,
+        digest: digestBytes(digest),
+        header: digestBytes(header),
+      })
     }
     case 'propose':
-      return encodeWire(wire.Propose, { ...place(message), value: message.value.bytes })
+      return encodeWire(wire.Propose, { cid: message.cid, regency: message.regency, value: message.value.bytes })
     case 'stop': {
       const { regency, reason, start, number } = message
       return encodeWire(wire.Stop, { regency, reason: REASONS.indexOf(reason), start, number })
@@ -63,8 +69,6 @@ export function encodeMessageBody(message: Message): Uint8Array {
       })
   }
 }
-
-const place = ({ cid, regency }: Write | Accept | Propose) => ({ cid, regency })
 
 function encodeStopData({ regency, base, locks }: StopData): Uint8Array {
   return encodeWire(wire.StopData, {
@@ -118,8 +122,8 @@ export function encodeEnvelope(
 }
 
 /**
- * Decodes a consensus message and checks its bounds. Returns `undefined` if it is malformed. Does not verify
- * signatures.
+ * Decodes a consensus message and checks its bounds. Returns `undefined` if it is malformed, or not in the one
+ * encoding that `encodeEnvelope` returns. Does not verify signatures.
  */
 export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): CarriedMessage | undefined {
   if (bytes.length > LIMITS.envelopeBytesMax) return undefined
@@ -131,6 +135,9 @@ export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): Carrie
   const proofs = certificatesFromWire(envelope.proofs)
   if (message === undefined || proofs === undefined || (kind !== 'stop-data' && proofs.length > 0)) return undefined
   const { sender, view, signature } = envelope
+  // Correct replicas embed the messages of others. One padded STOPDATA would make a SYNC too large (rule R6).
+  const canonical = encodeEnvelope(kind, sender, view, encodeMessageBody(message), signature, proofs)
+  if (!equalBytes(bytes, canonical)) return undefined
   return {
     signed: { sender, view, message, signature, bytes, ...(proofs.length === 0 ? {} : { proofs }) },
     statement: messageStatement(context, view, message, envelope.body),

@@ -41,6 +41,7 @@ export interface TransactionFields {
 const KEY_TYPES: Readonly<Record<KeyType, number>> = { ed25519: 1, p256: 2 }
 const KEY_LENGTHS: Readonly<Record<KeyType, number>> = { ed25519: 32, p256: 33 }
 /** Fields of the messages in etalon.proto, in order. */
+const BATCH: Layout = ['bytes', 'uint32', 'bytes']
 const TRANSACTION: Layout = ['bytes', 'bytes']
 export const TRANSACTION_BODY: Layout = [
   ...(['fixed32', 'bytes', 'bytes', 'uint32', 'bytes'] as const),
@@ -160,7 +161,8 @@ export interface CarriedBatch {
 /** Decodes a batch with all its transactions and checks their bounds. Does not verify signatures. */
 export function decodeBatch(context: CodecContext, bytes: Uint8Array): CarriedBatch | Refused {
   if (bytes.length > LIMITS.batchBytesMax) return refuse('batch/too-large', `${bytes.length} bytes`)
-  const envelope = decodeWire(wire.Batch, bytes)
+  // The digest covers only the body. Voters must still agree on the size of the batch (rule N1).
+  const envelope = decodeExact(wire.Batch, BATCH, bytes)
   const body = envelope === undefined ? undefined : decodeWire(wire.BatchBody, envelope.body)
   if (envelope === undefined || body === undefined) return refuse('batch/malformed', 'not a valid protobuf message')
   const { lane, incarnation, number } = body

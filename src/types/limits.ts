@@ -21,8 +21,8 @@ export const LIMITS = {
   batchBytesMax: 512 * 1024,
   /** Batches named by one value. */
   valueBatchesMax: 64,
-  /** An encoded consensus message. */
-  envelopeBytesMax: 512 * 1024,
+  /** An encoded consensus message. The largest one is a SYNC of 100 replicas with a window of 64: 711 KiB. */
+  envelopeBytesMax: 768 * 1024,
   /** Batches or values of one pull. */
   fetchItemsMax: 64,
   /** Blocks of one pull. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { concatBytes } from '../../src/base/bytes.js'
 import {
   certificateFromWire,
   decodeFinality,
@@ -7,7 +8,7 @@ import {
   makeValue,
 } from '../../src/codec/block.js'
 import { CHANNEL_SUBMISSIONS_MAX, decodeChannelRequest, encodeChannelRequest } from '../../src/codec/channel.js'
-import { decodeEnvelope, encodeEnvelope } from '../../src/codec/consensus.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../src/codec/consensus.js'
 import {
   decodeFrame,
   encodeFrame,
@@ -30,7 +31,9 @@ import {
   type TransactionFields,
 } from '../../src/codec/transaction.js'
 import { decodeWire, encodeWire, wire } from '../../src/codec/wire.js'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { LIMITS } from '../../src/types/index.js'
+import { quorumOf } from '../../src/types/quorum.js'
 import {
   CONTEXT,
   digestOf,
@@ -161,6 +164,34 @@ describe('the limits of a batch', () => {
   })
 })
 
+describe('padding', () => {
+  /** An unknown field, and two first values of field 1 that a later one replaces. */
+  const PADDINGS = [Uint8Array.of(0x72, 2, 0, 0), Uint8Array.of(0x08, 1), Uint8Array.of(0x0a, 2, 0, 0)]
+  const padded = (bytes: Uint8Array) => PADDINGS.map((padding) => concatBytes(padding, bytes))
+
+  it.each(Object.entries(MESSAGES).filter(([, { regency }]) => regency > 0))(
+    'is refused in and around the body: %s',
+    (_, message) => {
+      const { bytes, signature } = signed(0, message)
+      const inside = padded(encodeMessageBody(message)).map((body) =>
+        encodeEnvelope(message.kind, 0, 1, body, signature),
+      )
+      expect([...inside, ...padded(bytes)].filter((one) => decodeEnvelope(CONTEXT, one) !== undefined)).toEqual([])
+    },
+  )
+
+  it('is refused in a value, which replicas log and store', () => {
+    const { bytes } = makeValue(sha256, 7, [digestOf('batch')])
+    expect(padded(bytes).filter((one) => decodeValue(sha256, one) !== undefined)).toEqual([])
+  })
+
+  it('N1: is refused around a batch, whose size must be the same for all voters', () => {
+    const body = encodeWire(wire.BatchBody, { number: 1, transactions: [encodedTransaction('vouched')] })
+    const bytes = encodeWire(wire.Batch, { body, signature: new Uint8Array(64) })
+    expect([bytes, ...padded(bytes)].filter((one) => 'batch' in decodeBatch(CONTEXT, one))).toEqual([bytes])
+  })
+})
+
 describe('the limits of consensus messages', () => {
   it('apply to an envelope', () => {
     const body = new Uint8Array(LIMITS.envelopeBytesMax)
@@ -261,6 +292,31 @@ describe('the limits of consensus messages', () => {
     expect(sync(LIMITS.replicasMax, LIMITS.windowMax + 1)).toBeDefined()
     expect(sync(LIMITS.replicasMax + 1, 0)).toBeUndefined()
     expect(sync(1, LIMITS.windowMax + 2)).toBeUndefined()
+  })
+
+  it('R6: admit the largest SYNC of the largest view and window (fault 7)', () => {
+    const { replicasMax, windowMax } = LIMITS
+    const large = Number.MAX_SAFE_INTEGER - windowMax - 1
+    const digest = digestOf('value')
+    const ids = many(replicasMax, (i) => 2 ** 32 - replicasMax + i)
+    // A Byzantine replica may attach certificates with more signers than a quorum.
+    const signatures = ids.map((replica) => ({ replica, signature: new Uint8Array(64) }))
+    const locks = many(windowMax, (i) => ({ cid: large + 1 + i, regency: large, digest }))
+    const base = { height: large, regency: large, digest, header: digest }
+    const one = signed(0, { kind: 'stop-data', regency: large + 1, base, locks })
+    const certificates = [
+      finality(large, large, digest, digest),
+      ...locks.map(({ cid }) => prepared(cid, large, digest)),
+    ]
+    const { bytes } = signed(2, {
+      kind: 'sync',
+      regency: large + 1,
+      stopData: many(quorumOf(replicasMax).stopData, () => one),
+      proofs: certificates.map((certificate) => ({ ...certificate, signatures })),
+    })
+    expect(bytes.length).toBeLessThan(LIMITS.envelopeBytesMax)
+    expect(decodeEnvelope(CONTEXT, bytes)).toBeDefined()
+    expect(encodeFrame({ kind: 'envelope', bytes }).length).toBeLessThan(DEFAULT_LIMITS.frameBytesMax.consensus)
   })
 
   it('allow only STOPDATA without proofs inside a SYNC', () => {

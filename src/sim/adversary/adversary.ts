@@ -5,7 +5,7 @@ import type { CodecContext } from '../../codec/transaction.js'
 import type { Clock, FrameHandler, Signer, TrafficClass, Transport } from '../../ports.js'
 import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../../types/index.js'
 import type { Actor, MakeActor } from './actor.js'
-import { flood, laneToLeaderAlone } from './costing.js'
+import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, pacedLeader, replay, silent, slow, slowLeader, voteTwice, withhold } from './delaying.js'
 import { forgeSync, lieInStopData, staleCertificates } from './electing.js'
 import { censorLane, emptyLeader, equivocate, equivocateToOne, oversizeProposal } from './leading.js'
@@ -34,6 +34,7 @@ const ACTORS: Readonly<Record<Strategy, MakeActor>> = {
   amnesia: () => ({}),
   'lane-to-leader-alone': laneToLeaderAlone,
   flood,
+  'pad-stop-data': padStopData,
 }
 
 export interface AdversaryOptions {

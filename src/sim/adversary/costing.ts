@@ -1,4 +1,7 @@
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../codec/consensus.js'
+import { concatBytes } from '../../base/bytes.js'
+import { encodeWire, wire } from '../../codec/wire.js'
+import { NO_DIGEST } from '../../codec/statements.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
 import { encodeFrame, type Frame } from '../../codec/frame.js'
 import { LIMITS, type Message, type ReplicaId, type Signed } from '../../types/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
@@ -29,6 +32,29 @@ export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
       const signed = frame.kind === 'envelope' ? decodeEnvelope(codec, frame.bytes)?.signed : undefined
       if (signed !== undefined) note(signed)
       return []
+    },
+  }
+}
+
+/** Room for the rest of a STOPDATA without locks, but not for a second one, bytes. */
+const UNPADDED_BYTES = 256
+
+/** Sends the STOPDATA ahead of its STOP, so that it is the first one to reach the next leader. */
+export const padStopData: MakeActor = ({ acted, codec, members, self, signWith }): Actor => {
+  // A field with a number that STOPDATA does not have.
+  const padding = encodeWire(wire.Frame, { recovery: new Uint8Array(LIMITS.envelopeBytesMax - UNPADDED_BYTES) })
+  const base = { height: 0, regency: 0, digest: NO_DIGEST, header: NO_DIGEST }
+  let padded = 0
+  return {
+    own: ({ message: { kind, regency }, view }, to, bytes) => {
+      if (kind === 'stop-data' || kind === 'sync' || kind === 'propose') return []
+      if (kind !== 'stop' || regency <= padded || to !== members[regency % members.length]) return [bytes]
+      acted()
+      padded = regency
+      const message: Message = { kind: 'stop-data', regency, base, locks: [] }
+      const body = concatBytes(encodeMessageBody(message), padding)
+      const signature = signWith(messageStatement(codec, view, message, body))
+      return [encodeFrame({ kind: 'envelope', bytes: encodeEnvelope('stop-data', self, view, body, signature) }), bytes]
     },
   }
 }

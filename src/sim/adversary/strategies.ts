@@ -51,6 +51,8 @@ export const STRATEGIES = [
   'lane-to-leader-alone',
   /** Sends forged votes of another replica and dozens of pulls with each of its messages (rule P1). */
   'flood',
+  /** Pads its STOPDATA to the largest size, so that a SYNC with it would be too large. Never leads (rule R6). */
+  'pad-stop-data',
 ] as const
 
 export type Strategy = (typeof STRATEGIES)[number]
