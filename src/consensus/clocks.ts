@@ -87,7 +87,9 @@ function lowestOpen(state: CoreState): number | undefined {
   const cid = state.final + 1
   const instance = state.instances.get(cid)
   if (state.phase !== 'normal' || instance === undefined) return undefined
-  return eligibleDigest(state, instance) === undefined ? undefined : cid
+  // After an orderly restart, a leader knows only the digest of its last proposals (rule D4).
+  const isOwn = leads(state) && instance.written?.regency === state.regency
+  return isOwn || eligibleDigest(state, instance) !== undefined ? cid : undefined
 }
 
 /** Updates the clocks. Called with every tick. */

@@ -153,6 +153,15 @@ describe('D4: an orderly stop', () => {
     expect(sent(effects, 'propose')[0]).toMatchObject({ cid: 2, value: { batches: [testBatch(3, 1).digest] } })
   })
 
+  it('lets a single replica request the next regency if its last proposal was lost with the process', () => {
+    const leader = new OneReplica(0, {}, 1)
+    expect(sent(leader.giveBatch(1), 'propose')).toHaveLength(1)
+    leader.stopAndRestart()
+    const effects = [...leader.giveBatch(1, 0, 2), ...leader.wait(3_000)]
+    expect(sent(effects, 'propose')).toEqual([])
+    expect(sent(effects, 'stop')[0]).toMatchObject({ regency: 2 })
+  })
+
   it('keeps a leader from sending another SYNC', () => {
     const leader = new OneReplica(2)
     const [own] = sent(leader.stops([0, 1, 3], 2), 'stop-data')
