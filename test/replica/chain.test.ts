@@ -50,7 +50,7 @@ beforeEach(async () => {
     finality: (certificate: FinalityCertificate) =>
       certificate.signatures.length < 3 ? undefined : (certificate as Verified<FinalityCertificate>),
   }
-  const executor = { execute, locateWritten: () => undefined } as unknown as Executor
+  const executor = { execute, locateWritten: () => undefined, noteWritten: () => undefined } as unknown as Executor
   chain = new Chain(context, { ...modules, executor, ingress, report })
 })
 

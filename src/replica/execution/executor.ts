@@ -103,7 +103,7 @@ export class Executor {
         dedupWindowMs: this.#context.genesis.parameters.dedupWindowMs,
         costMax: bounds.costMax,
         costOf: (transaction) => this.#modules.runtime.costOf(transaction),
-        isExecuted: (id) => this.#recent.perhaps(id) && below.locate(id) !== undefined,
+        isExecuted: (id) => below.locate(id) !== undefined,
       },
     )
     const { receipts, changes, contractSet } = await this.#run(height, timeMs, transactions, state)
@@ -125,7 +125,6 @@ export class Executor {
     }
     const ids = transactions.map(({ id }) => id)
     this.#modules.measures.executed(ids.length, this.#modules.clock.monotonicMs() - startMs)
-    this.#recent.add(ids, timeMs)
     return {
       sealed: sealHeader(sha256, header),
       value,
@@ -170,6 +169,14 @@ export class Executor {
       })
     }
     return this.#sliceMs
+  }
+
+  /**
+   * Remembers the transactions of a block that was written. A speculative block must not get here: its time may lie far
+   * ahead, and would expire ids that are needed again after a rollback.
+   */
+  noteWritten({ sealed, transactions }: StagedBlock): void {
+    this.#recent.add(transactions, sealed.header.timeMs)
   }
 
   /** Returns where a written transaction was executed. Knows only the ids of the dedup window. */

@@ -43,7 +43,7 @@ function insert(slots: Float64Array, prefix: number): void {
 }
 
 /**
- * Filter for executed transactions. A negative answer is certain and saves a lookup in the ledger. A positive one may
+ * Filter for written transactions. A negative answer is certain and saves a lookup in the ledger. A positive one may
  * be wrong, if two ids share 48 bits. Then the index of the ledger decides, so all replicas agree.
  */
 export class RecentIds {
@@ -56,7 +56,7 @@ export class RecentIds {
     this.#windowMs = windowMs
   }
 
-  /** Adds the ids of a block. Block times never decrease. */
+  /** Adds the ids of a written block. The times of such blocks never decrease. */
   add(ids: readonly Digest[], timeMs: TimeMs): void {
     this.#sinceMs ??= timeMs
     if (timeMs - this.#sinceMs > this.#windowMs) {

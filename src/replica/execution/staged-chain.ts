@@ -359,7 +359,7 @@ export class Chain {
   }
 
   async #append(run: readonly NewBlock[]): Promise<void> {
-    const { clock, ledger, counters, measures } = this.#modules
+    const { clock, executor, ledger, counters, measures } = this.#modules
     const before = ledger.tip().header.height
     const startMs = clock.monotonicMs()
     await ledger.append(run)
@@ -369,6 +369,7 @@ export class Chain {
     counters.add('ledger-sync-seconds', tookMs / 1_000)
     counters.add('blocks', run.length)
     for (const block of this.#staged.splice(0, run.length)) {
+      executor.noteWritten(block)
       for (const id of block.transactions) this.#located.delete(id)
       this.#certificates.delete(block.sealed.header.height)
       this.#keepChanges(block)

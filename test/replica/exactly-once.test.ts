@@ -1,0 +1,68 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { makeValue } from '../../src/codec/block.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
+import { decodeTransaction } from '../../src/codec/transaction.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { CounterMap } from '../../src/node/counters.js'
+import { systemClock } from '../../src/node/system-clock.js'
+import { Executor } from '../../src/replica/execution/executor.js'
+import { Chain } from '../../src/replica/execution/staged-chain.js'
+import { contextOf } from '../../src/replica/index.js'
+import { BatchStore } from '../../src/replica/intake/batch-store.js'
+import { Measures } from '../../src/replica/ordering/measures.js'
+import type { Height, TimeMs, Transaction } from '../../src/types/index.js'
+import { CONTEXT, digestOf, encodedTransaction } from '../codec/samples.js'
+import { certificateOf, memoryDatabase, openWith, sha256 } from '../ledger/support.js'
+import { testGenesis, until } from '../support/in-process.js'
+
+const genesis = testGenesis(4)
+const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+
+it.each(['staged', 'written'])(
+  'N4: a transaction of a %s block stays a duplicate after blocks from the future were rolled back',
+  async (stage) => {
+    const ledger = await openWith({ database: memoryDatabase() })
+    const store = new BatchStore()
+    const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis })
+    const modules = {
+      clock: systemClock,
+      counters: new CounterMap(),
+      ledger,
+      store,
+      measures: new Measures(systemClock),
+    }
+    const executor = new Executor(context, { ...modules, runtime })
+    const chain = new Chain(context, {
+      ...modules,
+      executor,
+      ingress: { finality: () => undefined },
+      report: () => undefined,
+    })
+    onTestFinished(() => chain.stop())
+    const nowMs = ledger.tip().header.timeMs
+    const transaction = {
+      ...(decodeTransaction(CONTEXT, encodedTransaction('vouched')) as Transaction),
+      validUntilMs: nowMs + 1_000,
+    }
+
+    /** Executes a block with a new batch that contains the same transaction. */
+    const execute = async (cid: Height, timeMs: TimeMs) => {
+      const digest = digestOf(`batch ${cid}`)
+      store.add({ digest, lane: 0, incarnation: 1, number: cid, transactions: [transaction], bytes: new Uint8Array(1) })
+      const value = makeValue(sha256, timeMs, [digest])
+      chain.execute({ kind: 'execute', token: 0, cid, value })
+      await until(() => chain.executed(cid)?.sealed.header.value === value.digest, `block ${cid}`)
+      return chain.executed(cid)?.sealed ?? expect.fail()
+    }
+
+    const first = await execute(1, nowMs)
+    expect(first.header.transactions).toBe(1)
+    if (stage === 'written') chain.makeFinal(certificateOf(first))
+    await chain.flushed()
+    // A leader whose clock is ahead executes its own proposals, although no quorum votes for them.
+    const { dedupWindowMs } = genesis.parameters
+    await execute(2, nowMs + 2 * dedupWindowMs)
+    await execute(3, nowMs + 4 * dedupWindowMs)
+    expect((await execute(2, nowMs + 1)).header.transactions).toBe(0)
+  },
+)
