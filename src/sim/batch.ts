@@ -9,7 +9,7 @@ export interface BatchOptions extends PlanOptions {
   readonly firstSeed: number
   readonly seeds: number
   readonly hours: number
-  /** Stops at the first failure. */
+  /** Stops at the first failure, and runs no seed twice. */
   readonly brief?: boolean
   /** Called after each seed with the number of completed seeds and the failures of this one. */
   readonly onDone?: (done: number, failures: readonly Failure[]) => void
@@ -47,8 +47,8 @@ export interface BatchResult {
   readonly failures: readonly Failure[]
 }
 
-/** One in this many seeds is run twice. */
-const REPEAT_EVERY = 10
+/** Returns whether a seed runs twice, by its position in the run: one in ten of the first hundred, then one in a hundred. */
+const isRepeated = (position: number): boolean => position % (position < 100 ? 10 : 100) === 0
 /**
  * Number of seeds planned together, and the share of them derived from plans that reached a new state. They are derived
  * from the results of all earlier generations. So equal options produce equal plans, in whatever order the workers
@@ -77,7 +77,7 @@ export async function runBatch(options: BatchOptions): Promise<BatchResult> {
       const tasks = Array.from({ length: Math.min(GENERATION_SEEDS, seeds - first) }, (_, i): Task => {
         const seed = firstSeed + first + i
         const plan = planOf(seed, options, corpus)
-        return { seed, hours, plan, twice: (first + i) % REPEAT_EVERY === 0 }
+        return { seed, hours, plan, twice: !brief && isRepeated(first + i) }
       })
       const results = await pool.run(tasks, note)
       for (const { plan, seed } of tasks) {

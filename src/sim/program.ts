@@ -7,12 +7,12 @@ import { faultText } from './fault.js'
 import { makePlan, type Plan, type PlanOptions } from './plan.js'
 import { runPlanted } from './planted/run.js'
 import { runSeed, type SeedRun, shrinkFailure } from './run-seed.js'
-import { planOfTwins, runTwins, TWINS_ROUNDS_ALL_MAX, TWINS_ROUNDS_MAX } from './twins.js'
+import { planOfTwins, runTwins, TWINS_ROUNDS_MAX } from './twins.js'
 
 const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--json]
        npm run sim -- --seed S [--hours H] [--plan FILE] [--json]
        npm run sim -- --planted [--only NAME] [--json]
-       npm run sim -- --twins ROUNDS [--sample N] [--first-seed S] [--json]
+       npm run sim -- --twins ROUNDS [--disjoint] [--sample N] [--first-seed S] [--json]
 
   --seeds N       run N histories, one per seed
   --hours H       simulated hours of each history (default 1)
@@ -24,8 +24,9 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --strategy NAME every network of four and more has a Byzantine replica of this kind
   --brief         with --seeds: end at the first failure, and do not explain it
   --planted       plant bugs into the built program, one after the other, and see that each is found
-  --only NAME     with --planted: this bug alone
+  --only NAME     with --planted: only these bugs, separated by commas
   --twins ROUNDS  run all Twins scenarios with so many rounds
+  --disjoint      with --twins: no machine hears both halves; then up to three rounds
   --sample N      with --twins: only N of them, chosen by the first seed; then up to four rounds
   --json          print one JSON object as the last line of standard output
 `
@@ -47,6 +48,7 @@ const OPTIONS = {
   planted: { type: 'boolean', default: false },
   only: { type: 'string' },
   twins: { type: 'string' },
+  disjoint: { type: 'boolean', default: false },
   sample: { type: 'string' },
   json: { type: 'boolean', default: false },
   help: { type: 'boolean', default: false },
@@ -173,7 +175,7 @@ async function runMutants(names: readonly string[], json: boolean): Promise<numb
     )
   })
   const { planted, found, control } = result
-  say(`${found} of ${planted} planted bugs found; without them the simulation ${control ? 'holds' : 'FAILS'}`)
+  say(`${found} of ${planted} planted bugs found; without them, the same checks ${control ? 'pass' : 'FAIL'}`)
   if (json) process.stdout.write(`${JSON.stringify(result)}\n`)
   return found === planted && control ? 0 : 1
 }
@@ -182,13 +184,17 @@ async function runAllTwins(
   rounds: number,
   sample: number | undefined,
   firstSeed: number,
-  json: boolean,
+  { disjoint, json }: { readonly disjoint: boolean; readonly json: boolean },
 ): Promise<number> {
-  const most = sample === undefined ? TWINS_ROUNDS_ALL_MAX : TWINS_ROUNDS_MAX
-  if (rounds > most)
-    throw new WrongUsage(`--twins ${rounds}: at most ${most} rounds, ${TWINS_ROUNDS_MAX} with --sample`)
+  const limits = TWINS_ROUNDS_MAX
+  const most = sample !== undefined ? limits.sample : disjoint ? limits.disjoint : limits.all
+  if (rounds > most) {
+    throw new WrongUsage(
+      `--twins ${rounds}: at most ${limits.all} rounds, ${limits.disjoint} with --disjoint, ${limits.sample} with --sample`,
+    )
+  }
   const onDone = progress('scenarios')
-  const result = await runTwins({ rounds, firstSeed, onDone, ...(sample === undefined ? {} : { sample }) })
+  const result = await runTwins({ rounds, disjoint, firstSeed, onDone, ...(sample === undefined ? {} : { sample }) })
   const { enumerated, scenarios, violations, seconds, failures } = result
   for (const { seed, scenario, kind, detail } of failures) {
     say(
@@ -221,13 +227,13 @@ async function command(args: string[]): Promise<number> {
     process.stdout.write(USAGE)
     return 0
   }
-  if (values.planted) return runMutants(values.only === undefined ? [] : [values.only], values.json)
+  if (values.planted) return runMutants(values.only?.split(',') ?? [], values.json)
   if (values.twins !== undefined) {
     if (values.seed !== undefined || values.seeds !== undefined) throw new WrongUsage('give --twins or seeds')
     const sample = values.sample === undefined ? undefined : count('sample', values.sample)
-    return runAllTwins(count('twins', values.twins), sample, count('first-seed', values['first-seed']), values.json)
+    return runAllTwins(count('twins', values.twins), sample, count('first-seed', values['first-seed']), values)
   }
-  if (values.sample !== undefined) throw new WrongUsage('--sample goes with --twins')
+  if (values.sample !== undefined || values.disjoint) throw new WrongUsage('--sample and --disjoint go with --twins')
   const hours = count('hours', values.hours, false)
   const plan = planOptions(values)
   if ((values.seed === undefined) === (values.seeds === undefined)) throw new WrongUsage('give --seeds or --seed')

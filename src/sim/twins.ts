@@ -14,12 +14,8 @@ const MACHINES = N + 1
 const TWINS_ROUND_MS = 4_000
 /** Upper bound of a scenario's duration, h. */
 const HOURS = 1
-/**
- * Maximum number of rounds of a scenario, and of rounds for which all scenarios can be run. Each further round
- * multiplies them by 122.
- */
-export const TWINS_ROUNDS_MAX = 4
-export const TWINS_ROUNDS_ALL_MAX = 2
+/** Maximum number of rounds of a run. Each round multiplies the scenarios by 122, or by 16 if the halves are disjoint. */
+export const TWINS_ROUNDS_MAX = { all: 2, disjoint: 3, sample: 4 } as const
 
 /** The half with which a machine can communicate in one round. */
 type Side = 'a' | 'b' | 'both'
@@ -32,6 +28,10 @@ const SIDES: readonly Side[] = ['a', 'b', 'both']
  */
 const PARTINGS: readonly (readonly Side[])[] = partings()
 
+/** Returns the numbers of all partitions, or of those in which no machine reaches both halves. */
+const partingNumbers = (disjoint: boolean): readonly number[] =>
+  PARTINGS.flatMap((sides, number) => (disjoint && sides.includes('both') ? [] : number))
+
 /**
  * One scenario of Twins (Bano et al., OPODIS 2021): the replicas that a second machine runs too and, for each round,
  * the half that each machine reaches, by address, with the second twin last.
@@ -43,6 +43,8 @@ export interface TwinsScenario {
 
 export interface TwinsOptions {
   readonly rounds: number
+  /** No machine reaches both halves. */
+  readonly disjoint: boolean
   /** Number of scenarios, selected by `firstSeed`; all by default. */
   readonly sample?: number
   readonly firstSeed: number
@@ -124,8 +126,9 @@ function twinned(
 }
 
 /** Counts the scenarios up to renaming (Burnside). */
-export function countTwins(rounds: number): number {
-  const fixed = (image: readonly number[]): number => image.filter((to, from) => to === from).length
+export function countTwins(rounds: number, disjoint = false): number {
+  const allowed = partingNumbers(disjoint)
+  const fixed = (image: readonly number[]): number => allowed.filter((from) => image[from] === from).length
   return twinned(rounds).reduce(
     (sum, { images }) => sum + images.reduce((all, image) => all + fixed(image) ** rounds, 0) / images.length,
     0,
@@ -133,8 +136,8 @@ export function countTwins(rounds: number): number {
 }
 
 /** Decodes the partitions of a scenario's rounds from its number, first round first. */
-const digitsOf = (code: number, rounds: number): readonly number[] =>
-  Array.from({ length: rounds }, (_, round) => Math.floor(code / PARTINGS.length ** round) % PARTINGS.length)
+const digitsOf = (code: number, rounds: number, base = PARTINGS.length): readonly number[] =>
+  Array.from({ length: rounds }, (_, round) => Math.floor(code / base ** round) % base)
 
 /** Number of a scenario among all, from 1 on, ordered by twin. It is the seed of its history. */
 const seedOf = (twin: ReplicaId, digits: readonly number[]): number =>
@@ -165,11 +168,12 @@ function isLess(a: readonly number[], b: readonly number[]): boolean {
  * Returns the seeds of all scenarios with the given number of rounds and one twinned replica, one per equivalence
  * class.
  */
-export function enumerateTwins(rounds: number): readonly number[] {
+export function enumerateTwins(rounds: number, disjoint = false): readonly number[] {
+  const allowed = partingNumbers(disjoint)
   const seeds: number[] = []
   for (const { twin, images } of twinned(rounds)) {
-    for (let code = 0; code < PARTINGS.length ** rounds; code++) {
-      const digits = digitsOf(code, rounds)
+    for (let code = 0; code < allowed.length ** rounds; code++) {
+      const digits = digitsOf(code, rounds, allowed.length).map((digit) => allowed[digit] as number)
       if (!isLess(canonical(digits, images), digits)) seeds.push(seedOf(twin, digits))
     }
   }
@@ -177,14 +181,15 @@ export function enumerateTwins(rounds: number): readonly number[] {
 }
 
 /** Returns the seeds of the given number of different scenarios. */
-export function sampleTwins(rounds: number, amount: number, seed: number): readonly number[] {
+export function sampleTwins(rounds: number, amount: number, seed: number, disjoint = false): readonly number[] {
+  const allowed = partingNumbers(disjoint)
   const random = new Random(seed)
   const kinds = twinned(rounds)
   const chosen = new Set<number>()
-  const wanted = Math.min(amount, countTwins(rounds))
+  const wanted = Math.min(amount, countTwins(rounds, disjoint))
   while (chosen.size < wanted) {
     const { twin, images } = random.pick(kinds)
-    const digits = Array.from({ length: rounds }, () => random.below(PARTINGS.length))
+    const digits = Array.from({ length: rounds }, () => random.pick(allowed))
     chosen.add(seedOf(twin, canonical(digits, images)))
   }
   return [...chosen]
@@ -203,9 +208,10 @@ export function planOfTwins({ twins, rounds }: TwinsScenario): Plan {
 }
 
 /** Runs all or some scenarios in worker threads. The seed of a scenario is its number, so a sample can be replayed. */
-export async function runTwins({ rounds, sample, firstSeed, onDone }: TwinsOptions): Promise<TwinsResult> {
+export async function runTwins({ rounds, disjoint, sample, firstSeed, onDone }: TwinsOptions): Promise<TwinsResult> {
   const startMs = performance.now()
-  const seeds = sample === undefined ? enumerateTwins(rounds) : sampleTwins(rounds, sample, firstSeed)
+  const seeds =
+    sample === undefined ? enumerateTwins(rounds, disjoint) : sampleTwins(rounds, sample, firstSeed, disjoint)
   const tasks = seeds.map(
     (seed): Task => ({ seed, hours: HOURS, plan: planOfTwins(twinsScenario(seed, rounds)), twice: false }),
   )
@@ -222,7 +228,7 @@ export async function runTwins({ rounds, sample, firstSeed, onDone }: TwinsOptio
     .sort((a, b) => a.seed - b.seed)
     .map(({ seed, kind, detail }) => ({ scenario: twinsScenario(seed, rounds), seed, kind, detail }))
   return {
-    enumerated: countTwins(rounds),
+    enumerated: countTwins(rounds, disjoint),
     scenarios: done.length,
     violations: failures.length,
     seconds: Math.round((performance.now() - startMs) / 100) / 10,

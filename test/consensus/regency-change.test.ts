@@ -28,6 +28,18 @@ function wishing(): OneReplica {
   return one
 }
 
+it('R2: a later core of the same process continues with higher numbers of STOPs', () => {
+  const firstStopAfter = (idleMs: number) => {
+    const one = new OneReplica(SELF)
+    one.wait(idleMs)
+    one.giveBatch(1)
+    return sent(one.wait(1_100), 'stop')[0] ?? expect.fail('no STOP')
+  }
+  const [earlier, later] = [firstStopAfter(0), firstStopAfter(2_000)]
+  expect(later.start).toBe(earlier.start)
+  expect(later.number).toBeGreaterThan(earlier.number)
+})
+
 describe('R1: a STOP is a request', () => {
   it('its sender keeps voting in the current regency', () => {
     const one = wishing()

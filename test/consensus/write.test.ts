@@ -100,6 +100,14 @@ describe('N2a: WRITE', () => {
     expect(sent(one.propose(1), 'write')).toEqual([])
   })
 
+  it('waits for the last missing batch of a proposal', () => {
+    const one = new OneReplica(SELF)
+    one.giveBatch(1)
+    const value = one.valueOf([...one.value(1).batches, ...one.value(1, 3).batches])
+    expect(sent(one.propose(1, value), 'write')).toEqual([])
+    expect(sent(one.giveBatch(1, 3), 'write')).toHaveLength(1)
+  })
+
   it('needs no disk, except that the log names the regency before the first one', () => {
     const one = new OneReplica(SELF)
     for (let cid = 1; cid <= 2; cid++) one.giveBatch(cid)

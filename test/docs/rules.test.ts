@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { MUTANTS } from '../../src/sim/planted/mutants.js'
 
 /** Keeps docs/internals/consensus.md, the code and the tests consistent: they refer to the rules of the protocol by their ids. */
 
@@ -38,6 +39,10 @@ describe('the rules of the protocol', () => {
 
   it('are each named by the title of a test', () => {
     expect(missing(defined, tests)).toEqual([])
+  })
+
+  it('are each broken by a planted bug', () => {
+    expect(missing(defined, new Set(MUTANTS.map(({ rule }) => rule)))).toEqual([])
   })
 
   it('exist when code or tests cite them', () => {

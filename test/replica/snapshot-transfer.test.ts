@@ -261,6 +261,17 @@ describe('the transfer of a snapshot', () => {
     }
   })
 
+  it('T6: does not wait for a single slow answer if another peer is free', async () => {
+    const quick = await pulling([honest, honest, honest])
+    await quick.run()
+    const network = await pulling([honest, honest, honest])
+    // The first peer provides the manifest.
+    network.delayMs = (to) => (to === 1 ? 4_700 : 0)
+    expect(await network.run()).toBe(true)
+    expect(network.counted.get('snapshot.pulls-late')).toBeGreaterThan(0)
+    expect(network.nowMs - quick.nowMs).toBeLessThan(3_000)
+  })
+
   it('never installs a modified part, whatever byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(

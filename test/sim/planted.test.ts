@@ -1,7 +1,7 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { MUTANTS } from '../../src/sim/planted/mutants.js'
-import { countOf } from '../../src/sim/planted/run.js'
+import { countOf, runPlanted } from '../../src/sim/planted/run.js'
 
 describe('planted bugs', () => {
   it('have a unique name, a rule and a description', () => {
@@ -12,6 +12,20 @@ describe('planted bugs', () => {
       expect(name).toMatch(/^[a-z-]+$/)
       expect(about).toMatch(/^[A-Z].+\.$/)
     }
+  })
+
+  it('bring back each of the 16 faults that the review of the first version found', () => {
+    const faults = new Set(MUTANTS.flatMap(({ fault }) => fault ?? []))
+    expect(faults).toEqual(new Set(Array.from({ length: 16 }, (_, i) => i + 1)))
+  })
+
+  it('name tests that exist', () => {
+    expect(MUTANTS.filter(({ test }) => test !== undefined && !existsSync(`test/${test}`))).toEqual([])
+  })
+
+  it('make their test fail, which passes again without the bug', async () => {
+    const result = await runPlanted(['votes-across-regencies'], () => undefined)
+    expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })
 
   it.each(MUTANTS)('$name matches exactly one place in the compiled program', ({ file, find, replace }) => {

@@ -48,6 +48,13 @@ describe('Twins', () => {
     expect(new Set(seeds.map((seed) => JSON.stringify(twinsScenario(seed, 2)))).size).toBe(seeds.length)
   })
 
+  it('enumerates exactly the scenarios with disjoint halves on request', () => {
+    const disjoint = enumerateTwins(2).filter((seed) => !twinsScenario(seed, 2).rounds.flat().includes('both'))
+    expect(enumerateTwins(2, true)).toEqual(disjoint)
+    expect(countTwins(2, true)).toBe(disjoint.length)
+    expect(disjoint).toEqual(expect.arrayContaining([...sampleTwins(2, 20, 7, true)]))
+  })
+
   it('samples scenarios of more rounds than can be enumerated, determined by the seed', () => {
     expect(countTwins(3)).toBeGreaterThan(1_000_000)
     const seeds = sampleTwins(3, 50, 7)
@@ -55,7 +62,8 @@ describe('Twins', () => {
     expect(sampleTwins(3, 50, 7)).toEqual(seeds)
     expect(sampleTwins(3, 50, 8)).not.toEqual(seeds)
     expect(sampleTwins(1, 1_000_000, 1)).toHaveLength(countTwins(1))
-    for (const seed of sampleTwins(2, 50, 7)) expect(enumerateTwins(2)).toContain(seed)
+    const all = new Set(enumerateTwins(2))
+    expect(sampleTwins(2, 50, 7).filter((seed) => !all.has(seed))).toEqual([])
   })
 
   it('connects machines to one partition, the other, or both', () => {

@@ -1,26 +1,26 @@
-import { type ChildProcess, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EtalonError } from '../../base/errors.js'
 import type { BatchResult } from '../batch.js'
-import { MUTANTS, type Mutant } from './mutants.js'
+import type { Mutant } from './mutant.js'
+import { MUTANTS } from './mutants.js'
 
 type Plans = NonNullable<Mutant['plans']>
 
-/** Seeds tried per bug, in chunks. The first failure ends the search. */
-const CHUNK_SEEDS = 8
-const CHUNKS_MAX = 3
+/** Seeds tried per bug. The first failure ends the search. */
+const SEEDS_MAX = 24
 const HOURS = 0.25
-/** Number of bugs tried concurrently. Each uses one worker thread per core. */
-const SIDE_BY_SIDE = 1
-const CHUNK_MS_MAX = 600_000
+const RUN_MS_MAX = 1_800_000
+/** The parts of the project that the simulator and the tests need. */
+const COPIED = ['dist/src', 'src', 'test', 'package.json', 'tsconfig.json', 'vitest.config.ts']
 
 export interface MutantResult {
   readonly name: string
   readonly found: boolean
-  /** Kind of the first violation, and the seed that reveals it. */
+  /** Kind of the first violation, and the seed that reveals it. The kind is `test` if a test failed. */
   readonly kind?: string
   readonly seed?: number
   readonly seconds: number
@@ -29,7 +29,7 @@ export interface MutantResult {
 export interface PlantedResult {
   readonly planted: number
   readonly found: number
-  /** Whether the unmodified program passes on the seeds that found a bug. */
+  /** Whether the unmodified program passes the seeds and tests that found a bug. */
   readonly control: boolean
   readonly mutants: readonly MutantResult[]
 }
@@ -38,7 +38,7 @@ export interface PlantedResult {
 const ROOT = fileURLToPath(new URL('../../../..', import.meta.url))
 
 /**
- * Plants each bug into a copy of the built program and simulates the copy until a checker finds it.
+ * Plants each bug into a copy of the built program and runs the simulator or the named test on the copy.
  * @param names of the bugs to try; all if empty
  * @throws EtalonError `sim/no-mutant`
  */
@@ -51,101 +51,110 @@ export async function runPlanted(
     const known = MUTANTS.map(({ name }) => name).join(', ')
     throw new EtalonError('sim/no-mutant', `there is no planted bug ${unknown}`, { remedy: `name one of: ${known}` })
   }
-  const queue = MUTANTS.filter(({ name }) => names.length === 0 || names.includes(name))
-  const planted = queue.length
-  const mutants: MutantResult[] = []
-  const worker = async (): Promise<void> => {
-    for (let mutant = queue.shift(); mutant !== undefined; mutant = queue.shift()) {
-      const result = await tryMutant(mutant)
-      mutants.push(result)
+  const chosen = MUTANTS.filter(({ name }) => names.length === 0 || names.includes(name))
+  const copy = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
+  try {
+    for (const path of COPIED) cpSync(join(ROOT, path), join(copy, path), { recursive: true })
+    symlinkSync(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'dir')
+    const results = new Map<Mutant, MutantResult>()
+    for (const mutant of chosen) {
+      const result = await tryMutant(copy, mutant)
+      results.set(mutant, result)
       onDone(result)
     }
-  }
-  await Promise.all(Array.from({ length: SIDE_BY_SIDE }, worker))
-  const control = await holds(mutants)
-  return { planted, found: mutants.filter(({ found }) => found).length, control, mutants }
-}
-
-/** Returns whether the unmodified program passes on the plans and seeds that found bugs. */
-async function holds(results: readonly MutantResult[]): Promise<boolean> {
-  const lasts = new Map<string, number>()
-  for (const { name, seed = 1 } of results) {
-    const { plans = {}, firstSeed = 1 } = MUTANTS.find((mutant) => mutant.name === name) ?? {}
-    const key = JSON.stringify({ plans, firstSeed })
-    lasts.set(key, Math.max(lasts.get(key) ?? firstSeed, seed))
-  }
-  for (const [key, last] of lasts) {
-    const { plans, firstSeed } = JSON.parse(key) as { plans: Plans; firstSeed: number }
-    const result = await simulate(ROOT, firstSeed, last - firstSeed + 1, plans)
-    if (result?.failures.length !== 0) return false
-  }
-  return true
-}
-
-async function tryMutant(mutant: Mutant): Promise<MutantResult> {
-  const { name, firstSeed = 1, plans } = mutant
-  const startMs = performance.now()
-  const seconds = (): number => Math.round((performance.now() - startMs) / 100) / 10
-  const folder = mkdtempSync(join(tmpdir(), 'etalon-planted-'))
-  try {
-    plant(folder, mutant)
-    for (let chunk = 0; chunk < CHUNKS_MAX; chunk++) {
-      const result = await simulate(folder, firstSeed + chunk * CHUNK_SEEDS, CHUNK_SEEDS, plans)
-      const [failure] = result?.failures ?? []
-      if (failure !== undefined) {
-        return { name, found: true, kind: failure.kind, seed: failure.seed, seconds: seconds() }
-      }
-      // Without a result no checker has looked. The program may not even load.
-      if (result === undefined) return { name, found: false, kind: 'no-result', seconds: seconds() }
-    }
-    return { name, found: false, seconds: seconds() }
+    const mutants = [...results.values()]
+    const control = await holds(copy, results)
+    return { planted: chosen.length, found: mutants.filter(({ found }) => found).length, control, mutants }
   } finally {
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(copy, { recursive: true, force: true })
   }
 }
 
-/** Copies the built program and plants the bug. @throws EtalonError `sim/stale-mutant` */
-function plant(folder: string, { name, file, find, replace }: Mutant): void {
-  cpSync(join(ROOT, 'dist'), join(folder, 'dist'), { recursive: true })
-  cpSync(join(ROOT, 'package.json'), join(folder, 'package.json'))
-  symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'), 'dir')
-  const path = join(folder, 'dist/src', file)
+/** Returns whether the unmodified program passes the histories and tests that found bugs. */
+async function holds(root: string, results: ReadonlyMap<Mutant, MutantResult>): Promise<boolean> {
+  const passed = new Set<string>()
+  for (const [{ plans }, { seed }] of results) {
+    const history = JSON.stringify([seed, plans])
+    if (seed === undefined || passed.has(history)) continue
+    if ((await simulate(root, seed, 1, plans))?.failures.length !== 0) return false
+    passed.add(history)
+  }
+  const tests = [...results.keys()].flatMap(({ test }) => test ?? [])
+  return tests.length === 0 || (await runTests(root, tests))?.success === true
+}
+
+async function tryMutant(root: string, mutant: Mutant): Promise<MutantResult> {
+  const startMs = performance.now()
+  const restore = plant(root, mutant)
+  const verdict = await search(root, mutant).finally(restore)
+  return { name: mutant.name, ...verdict, seconds: Math.round((performance.now() - startMs) / 100) / 10 }
+}
+
+type Verdict = Pick<MutantResult, 'found' | 'kind' | 'seed'>
+
+/** No check has run. The program may not even load. */
+const NO_RESULT: Verdict = { found: false, kind: 'no-result' }
+
+async function search(root: string, { test, firstSeed = 1, plans }: Mutant): Promise<Verdict> {
+  if (test !== undefined) {
+    const report = await runTests(root, [test])
+    if (report === undefined || report.numTotalTests === 0) return NO_RESULT
+    return report.numFailedTests > 0 ? { found: true, kind: 'test' } : { found: false }
+  }
+  const result = await simulate(root, firstSeed, SEEDS_MAX, plans)
+  if (result === undefined) return NO_RESULT
+  const [failure] = result.failures
+  return failure === undefined ? { found: false } : { found: true, kind: failure.kind, seed: failure.seed }
+}
+
+/**
+ * Plants the bug, and returns a function that removes it.
+ * @throws EtalonError `sim/stale-mutant`
+ */
+function plant(root: string, { name, file, find, replace }: Mutant): () => void {
+  const path = join(root, 'dist/src', file)
   const text = readFileSync(path, 'utf8')
   if (countOf(text, find) !== 1) {
     throw new EtalonError('sim/stale-mutant', `${name}: its text does not occur exactly once in ${file}`)
   }
-  writeFileSync(
-    path,
-    text.replace(find, () => replace),
-  )
+  writeFileSync(path, text.split(find).join(replace))
+  return () => writeFileSync(path, text)
 }
 
 export const countOf = (text: string, part: string): number => text.split(part).length - 1
 
-/** Runs the seeds in a separate process. Returns `undefined` if it produces no result. */
-function simulate(
-  root: string,
-  firstSeed: number,
-  seeds: number,
-  { grows = false, strategy }: Plans = {},
-): Promise<BatchResult | undefined> {
-  const main = join(root, 'dist/src/sim/main.js')
+function simulate(root: string, firstSeed: number, seeds: number, { grows = false, strategy }: Plans = {}) {
   const args = ['--seeds', seeds, '--first-seed', firstSeed, '--hours', HOURS, '--dense', '--brief', '--json']
   if (grows) args.push('--grows')
   if (strategy !== undefined) args.push('--strategy', strategy)
-  const child: ChildProcess = spawn(process.execPath, [main, ...args.map(String)], {
-    stdio: ['ignore', 'pipe', 'ignore'],
-  })
-  const timer = setTimeout(() => child.kill('SIGKILL'), CHUNK_MS_MAX)
+  return resultOf<BatchResult>(root, ['dist/src/sim/main.js', ...args.map(String)])
+}
+
+/** The part of vitest's JSON report that is needed here. */
+interface TestReport {
+  readonly success: boolean
+  readonly numTotalTests: number
+  readonly numFailedTests: number
+}
+
+function runTests(root: string, files: readonly string[]) {
+  const paths = files.map((file) => `test/${file}`)
+  return resultOf<TestReport>(root, ['node_modules/vitest/vitest.mjs', 'run', '--reporter=json', '--bail=1', ...paths])
+}
+
+/** Runs a program that prints a JSON object as its last line. Returns `undefined` if it prints none. */
+function resultOf<T>(cwd: string, args: readonly string[]): Promise<T | undefined> {
+  // Tests must load the compiled program, which contains the bug (vitest.config.ts).
+  const env = { ...process.env, ETALON_TEST_COMPILED: '1' }
+  const child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'ignore'], timeout: RUN_MS_MAX })
   let output = ''
-  child.stdout?.on('data', (data: Buffer) => {
+  child.stdout.on('data', (data: Buffer) => {
     output += data.toString()
   })
   return new Promise((resolve) => {
     child.on('close', () => {
-      clearTimeout(timer)
       const last = output.trimEnd().split('\n').at(-1) ?? ''
-      resolve(last.startsWith('{') ? (JSON.parse(last) as BatchResult) : undefined)
+      resolve(last.startsWith('{') ? (JSON.parse(last) as T) : undefined)
     })
   })
 }

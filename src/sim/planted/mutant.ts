@@ -1,0 +1,23 @@
+import type { PlanOptions } from '../plan.js'
+
+/** A bug planted into the built program, to check that the simulator or a test finds it. */
+export interface Mutant {
+  readonly name: string
+  /** The broken rule: an id of docs/internals/consensus.md, or a promise of the surrounding code. */
+  readonly rule: string
+  /** The fault of the first version that this bug brings back, by its number in the same document. */
+  readonly fault?: number
+  /** Description of the bug. */
+  readonly about: string
+  /** File under dist/src. */
+  readonly file: string
+  /** Must occur in the file exactly once. */
+  readonly find: string
+  readonly replace: string
+  /** Plans that reveal it: with changes of the view, or with a certain Byzantine replica. */
+  readonly plans?: Pick<PlanOptions, 'grows' | 'strategy'>
+  /** First seed to try; 1 by default. */
+  readonly firstSeed?: number
+  /** File under test/ that must fail. Without it, the simulator must find the bug. */
+  readonly test?: string
+}

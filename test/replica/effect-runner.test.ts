@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest'
+import { Random } from '../../src/base/random.js'
+import { encodeLogRecord } from '../../src/codec/wal.js'
+import { openWriteAheadLog } from '../../src/ledger/index.js'
+import type { ReplicaContext } from '../../src/replica/context.js'
+import { EffectRunner, type EffectRunnerModules } from '../../src/replica/ordering/effect-runner.js'
+import { SimDisk } from '../../src/sim/disk.js'
+import { SimProcess } from '../../src/sim/process.js'
+import { Scheduler } from '../../src/sim/scheduler.js'
+
+it('D2: a promise that was logged just before a new core began survives a power cut (fault 5)', async () => {
+  const scheduler = new Scheduler()
+  const disk = new SimDisk(new Random(1))
+  const process = new SimProcess(
+    scheduler,
+    () => 0,
+    (error) => expect.fail(String(error)),
+  )
+  const finish = async <T>(work: Promise<T>): Promise<T> => {
+    scheduler.soon(() => undefined)
+    await scheduler.runUntil(scheduler.nowMs + 1_000)
+    return work
+  }
+  const open = () => finish(openWriteAheadLog({ path: 'wal', fileSystem: disk.mount(process), reserveBytes: 0 }))
+  // The new core begins in the same turn of the event loop, before the runner has started a sync.
+  const clock = { ...process.clock, soon: (_: () => void): void => undefined }
+  const runner = new EffectRunner({} as ReplicaContext, { clock, wal: await open() } as EffectRunnerModules)
+  const record = { kind: 'stop', regency: 2 } as const
+  runner.run([{ kind: 'persist', record }])
+  await finish(runner.reset())
+  disk.losePower()
+  const kept = [...(await open()).records()]
+  expect(kept.map((bytes) => [...bytes])).toEqual([[...encodeLogRecord(record)]])
+})
