@@ -36,6 +36,7 @@ export class Replica implements ReplicaInterface {
   readonly #listeners = new Set<(block: FinalBlock) => void>()
   /** Present until the start. */
   #log: RestoredLog | undefined
+  #stopping: Promise<void> | undefined
 
   constructor(context: ReplicaContext, modules: ReplicaModules, options: ReplicaOptions) {
     const { ledger } = modules
@@ -66,10 +67,11 @@ export class Replica implements ReplicaInterface {
     await transport.start((from, traffic, frame) => frames.take(from, traffic, frame))
   }
 
-  /** Stops in order (rule D4), and closes log and ledger. */
-  async stop(): Promise<void> {
+  /** Stops in order (rule D4), and closes log and ledger. Further calls wait for the first one. */
+  stop(): Promise<void> {
     this.#housekeeping.stop()
-    await stopParts(this.#parts)
+    this.#stopping ??= stopParts(this.#parts)
+    return this.#stopping
   }
 
   /** Takes a client's encoded transaction. Calls back exactly once, with the receipt or a refusal. */

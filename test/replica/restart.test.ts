@@ -51,6 +51,15 @@ describe('a replica that stopped in order', () => {
     expect(status(0).regency).toBe(1)
   })
 
+  it('may be told to stop again while it stops', async () => {
+    await append()
+    const { replica } = network.get(1)
+    await Promise.all([replica.stop(), network.stop(1), replica.stop()])
+    await network.start(1)
+    await until(() => status(1).silent !== 'asking', 'it has asked the others')
+    expect(status(1).silent).toBeUndefined()
+  })
+
   it('hands its regency over if it leads, so that nobody waits for a timeout', async () => {
     await network.close()
     network = new InProcessNetwork(4, PATIENT, { window: WINDOW })

@@ -25,6 +25,21 @@ describe('a triggered fault', () => {
     expect(transcript.notable.filter((line) => line.includes('all but r')).length).toBeGreaterThan(1)
   })
 
+  it('stalled-ledger: cuts the power while final blocks are in no ledger, and loses none of them', async () => {
+    const stall: Fault = {
+      kind: 'stalled-ledger',
+      at: 2_000,
+      until: 6_000,
+      targets: [0, 1, 2, 3],
+      parameters: { power: 1 },
+    }
+    const { result, transcript } = await run(5, [stall], 10_000)
+    expect(result.violations).toEqual([])
+    // Blocks that were not written become final a second time.
+    const finals = transcript.notable.flatMap((line) => /r0 +final +(block \d+)/.exec(line)?.[1] ?? [])
+    expect(finals.length - new Set(finals).size).toBe(8)
+  })
+
   it('compaction: strikes before, during and after the rewrite of the log', async () => {
     const faults = Array.from(
       { length: 10 },
