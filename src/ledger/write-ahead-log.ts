@@ -71,8 +71,9 @@ async function openExisting(options: WriteAheadLogOptions, bytes: Uint8Array): P
       await file.truncate(end)
     }
     // Syncs even if nothing was truncated: the bytes just read may have been in the cache of a machine that did not
-    // sync them.
+    // sync them. The same holds for the name of the file, if the last process ended in the middle of a rewrite.
     await file.datasync()
+    await fileSystem.syncFolderOf(path)
   } catch (error) {
     await file.close()
     throw error

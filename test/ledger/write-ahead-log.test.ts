@@ -252,6 +252,19 @@ test('has the old or the new log after a crash at any moment of a rewrite', asyn
   }
 })
 
+test('keeps synced records if the previous process ended between the rename of a rewrite and its sync', async () => {
+  const disk = await diskWith('old')
+  const first = await open(disk)
+  disk.failOn('syncFolderOf')
+  await expect(first.rewrite([utf8('new')])).rejects.toMatchObject({ code: 'wal/broken' })
+  disk.failOn(undefined)
+  const second = await open(disk)
+  second.append(utf8('vote'))
+  await second.sync()
+  disk.crash()
+  expect(texts((await open(disk)).records())).toEqual(['new', 'vote'])
+})
+
 test('keeps a rewrite in order with appends and syncs', async () => {
   const disk = await diskWith('old')
   const log = await open(disk)
