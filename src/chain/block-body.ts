@@ -36,7 +36,7 @@ export const openPartialBody = (
   context: CodecContext,
   block: Body,
   find: (digest: Digest) => Batch | undefined,
-): OpenedBody<{ readonly batch: Batch }> | BodyProblem =>
+): OpenedBody<CarriedBatch | { readonly batch: Batch }> | BodyProblem =>
   open(context, block, (bytes, digest) => {
     if (bytes.length > 0) return decodeBatch(context, bytes)
     const batch = find(digest)

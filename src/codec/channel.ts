@@ -3,7 +3,7 @@ import { certificateToWire, decodeHeader, decodeReceipt, finalityFromWire } from
 import type { ProvenReceipt } from './proven-receipt.js'
 import type { Sha256 } from './statements.js'
 import { decodeViewLinks, encodeViewLinks } from './view-links.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /**
  * The streaming channel between a client and a replica: binary messages over a WebSocket. The client numbers its
@@ -56,7 +56,7 @@ export function encodeChannelRequest(submissions: readonly ChannelSubmission[]):
 
 /** Decodes a client's message. Returns `undefined` if it is malformed. */
 export function decodeChannelRequest(bytes: Uint8Array): readonly ChannelSubmission[] | undefined {
-  const carried = decodeWire(wire.ChannelRequest, bytes)
+  const carried = decodeWire(wire.ChannelRequest, bytes, FIELDS_MAX.lists)
   if (carried === undefined || carried.submit.length > CHANNEL_SUBMISSIONS_MAX) return undefined
   return carried.submit.map(({ ref, transaction }) => ({ ref: ref ?? 0, transaction: transaction ?? new Uint8Array() }))
 }
@@ -76,7 +76,7 @@ export function encodeChannelAnswer(answer: ChannelAnswer): Uint8Array {
 
 /** Decodes a replica's message. Returns `undefined` if it is malformed. Its content is not verified yet. */
 export function decodeChannelAnswer(sha256: Sha256, bytes: Uint8Array): ChannelAnswer | undefined {
-  const carried = decodeWire(wire.ChannelReply, bytes)
+  const carried = decodeWire(wire.ChannelReply, bytes, FIELDS_MAX.bulk)
   if (carried === undefined) return undefined
   const blocks: ChannelBlock[] = []
   for (const block of carried.blocks) {

@@ -29,7 +29,7 @@ import {
   toDigest,
 } from './statements.js'
 import type { CodecContext } from './transaction.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** A decoded message with the bytes that its signature must cover. */
 export interface CarriedMessage {
@@ -83,7 +83,7 @@ function encodeStopData({ regency, base, locks }: StopData): Uint8Array {
 
 /** A SYNC holds one certificate per relevant statement, so the certificates beside each STOPDATA are left out. */
 function withoutProofs({ bytes, proofs = [] }: Signed<StopData>): Uint8Array {
-  const envelope = proofs.length === 0 ? undefined : decodeWire(wire.Envelope, bytes)
+  const envelope = proofs.length === 0 ? undefined : decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)
   return envelope === undefined ? bytes : encodeWire(wire.Envelope, { ...envelope, proofs: [] })
 }
 
@@ -127,7 +127,7 @@ export function encodeEnvelope(
  */
 export function decodeEnvelope(context: CodecContext, bytes: Uint8Array): CarriedMessage | undefined {
   if (bytes.length > LIMITS.envelopeBytesMax) return undefined
-  const envelope = decodeWire(wire.Envelope, bytes)
+  const envelope = decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)
   if (envelope === undefined || envelope.signature.length !== 64) return undefined
   const kind = kindOfNumber(envelope.kind)
   if (kind === undefined || kind === 'batch') return undefined
@@ -223,7 +223,7 @@ function decodeBase({ baseHeight, baseRegency, baseDigest, baseHeader }: wire.St
 }
 
 function decodeSync(context: CodecContext, body: Uint8Array): Sync | undefined {
-  const carried = decodeWire(wire.Sync, body)
+  const carried = decodeWire(wire.Sync, body, FIELDS_MAX.lists)
   const proofs = carried && certificatesFromWire(carried.proofs)
   if (carried === undefined || proofs === undefined || !isCount(carried.regency)) return undefined
   if (carried.stopData.length > LIMITS.replicasMax) return undefined
@@ -238,7 +238,7 @@ function decodeSync(context: CodecContext, body: Uint8Array): Sync | undefined {
 
 function decodeNested(context: CodecContext, bytes: Uint8Array): Signed<StopData> | undefined {
   // The kind is checked before the body is decoded, so that a SYNC cannot nest another SYNC.
-  if (decodeWire(wire.Envelope, bytes)?.kind !== kindNumber('stop-data')) return undefined
+  if (decodeWire(wire.Envelope, bytes, FIELDS_MAX.lists)?.kind !== kindNumber('stop-data')) return undefined
   const signed = decodeEnvelope(context, bytes)?.signed
   if (signed?.message.kind !== 'stop-data' || signed.proofs !== undefined) return undefined
   return signed as Signed<StopData>
@@ -246,6 +246,6 @@ function decodeNested(context: CodecContext, bytes: Uint8Array): Signed<StopData
 
 /** Returns the statement of a nested STOPDATA, to verify its signature. */
 export function signedStatement(context: CodecContext, signed: Signed): Uint8Array | undefined {
-  const envelope = decodeWire(wire.Envelope, signed.bytes)
+  const envelope = decodeWire(wire.Envelope, signed.bytes, FIELDS_MAX.lists)
   return envelope && messageStatement(context, signed.view, signed.message, envelope.body)
 }

@@ -18,7 +18,7 @@ import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared
 import type { ReadyStatement } from './ready-statement.js'
 import { isTreePath } from './snapshot.js'
 import { digestBytes, isCount, type Sha256, toDigest } from './statements.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** State of a replica: the core's status and the additions of its runtime. */
 export interface Status extends PeerStatus {
@@ -211,7 +211,7 @@ function statusToWire(status: Status): wire.Status.$Properties {
 
 /** Decodes a frame and checks its bounds. Returns `undefined` if it is malformed. */
 export function decodeFrame(sha256: Sha256, bytes: Uint8Array): Frame | undefined {
-  const carried = decodeWire(wire.Frame, bytes)
+  const carried = decodeWire(wire.Frame, bytes, FIELDS_MAX.lists)
   if (carried === undefined) return undefined
   if (carried.envelope) return { kind: 'envelope', bytes: carried.envelope }
   if (carried.batch) return { kind: 'batch', bytes: carried.batch }

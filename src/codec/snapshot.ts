@@ -1,7 +1,7 @@
 import { type BlockRecord, type FinalityCertificate, LIMITS, type SealedHeader } from '../types/index.js'
 import { certificateToWire, decodeHeader, finalityFromWire, recordFromWire, recordToWire } from './block.js'
 import type { Sha256 } from './statements.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
 
 /** A subtree of the state tree, as listed in a manifest. */
 export interface ChunkRoot {
@@ -52,7 +52,7 @@ export function encodeManifest({ sealed, finality, chunks, views }: SnapshotMani
 
 /** Checks only form and order. The caller verifies the content against the certificate and the state root. */
 export function decodeManifest(sha256: Sha256, bytes: Uint8Array): SnapshotManifest | undefined {
-  const carried = decodeWire(wire.SnapshotManifest, bytes)
+  const carried = decodeWire(wire.SnapshotManifest, bytes, FIELDS_MAX.bulk)
   const sealed = carried && decodeHeader(sha256, carried.header)
   const finality = finalityFromWire(carried?.finality)
   if (carried === undefined || sealed === undefined || finality === undefined) return undefined
@@ -73,7 +73,7 @@ export function encodeChunk({ path, rows }: StateChunk): Uint8Array {
 }
 
 export function decodeChunk(bytes: Uint8Array): StateChunk | undefined {
-  const carried = decodeWire(wire.StateChunk, bytes)
+  const carried = decodeWire(wire.StateChunk, bytes, FIELDS_MAX.bulk)
   if (carried === undefined || !isTreePath(carried.path)) return undefined
   const rows = carried.rows.map(({ key, value }) => ({ key: key ?? '', value: value ?? new Uint8Array() }))
   return { path: carried.path, rows }
@@ -84,7 +84,7 @@ export function encodeWholeBlock({ record, receipts }: WholeBlock): Uint8Array {
 }
 
 export function decodeWholeBlock(sha256: Sha256, bytes: Uint8Array): WholeBlock | undefined {
-  const carried = decodeWire(wire.WholeBlock, bytes)
+  const carried = decodeWire(wire.WholeBlock, bytes, FIELDS_MAX.lists)
   const record = carried?.record && recordFromWire(sha256, carried.record)
   if (carried === undefined || record === undefined || record === null) return undefined
   return { record, receipts: carried.receipts }

@@ -6,17 +6,48 @@ import { etalon } from './generated/wire.js'
 export { etalon as wire }
 
 interface Decoder<T> {
-  decode(reader: Uint8Array): T
+  decode(reader: protobuf.Reader): T
 }
 
 interface Encoder<P> {
   encode(message: P, writer: protobuf.Writer): protobuf.Writer
 }
 
-/** Decodes a protobuf message. Returns `undefined` if the bytes are malformed. Byte fields are views of the input. */
-export function decodeWire<T>(type: Decoder<T>, bytes: Uint8Array): T | undefined {
+/**
+ * Maximum number of fields in a message, nested ones included. A field takes as little as two bytes on the wire and a
+ * hundred in memory, so the length of a message does not bound the cost of decoding it.
+ */
+export const FIELDS_MAX = {
+  /** Enough for a full batch, or for a certificate of the largest view. */
+  plain: 1_024,
+  /** Enough for a certificate for each height of a window, or for the receipts of the largest block. */
+  lists: 40_000,
+  /** Only for data that the reader has requested, such as the rows of a snapshot. */
+  bulk: 1_000_000,
+} as const
+
+type CountingReader = protobuf.Reader & { fieldsLeft: number }
+
+function countedTag(this: CountingReader): number {
+  this.fieldsLeft -= 1
+  if (this.fieldsLeft < 0) throw new RangeError('too many fields')
+  return protobuf.Reader.prototype.tag.call(this)
+}
+
+/**
+ * Decodes a protobuf message. Returns `undefined` if the bytes are malformed or have too many fields. Byte fields are
+ * views of the input.
+ */
+export function decodeWire<T>(
+  type: Decoder<T>,
+  bytes: Uint8Array,
+  fieldsMax: number = FIELDS_MAX.plain,
+): T | undefined {
   try {
-    return type.decode(bytes)
+    const reader = protobuf.Reader.create(bytes) as CountingReader
+    reader.fieldsLeft = fieldsMax
+    reader.tag = countedTag
+    return type.decode(reader)
   } catch {
     return undefined
   }

@@ -75,7 +75,7 @@ function isLeadersTurn(state: CoreState): boolean {
   return isViewToEnd || isViewToBegin || headsAreWaiting(state)
 }
 
-function nextUnproposed(state: CoreState): number {
+export function nextUnproposed(state: CoreState): number {
   const { binding, instances, final, regency } = state
   let cid = Math.max(binding.top, final) + 1
   while (instances.get(cid)?.proposals.has(regency) === true) cid += 1

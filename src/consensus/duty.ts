@@ -13,7 +13,7 @@ import { type CoreState, leader, leads } from './state.js'
 /** Returns the lanes of which the leader reports the next batch. */
 function shown(state: CoreState): readonly HeldLane[] {
   const lanes = state.peers.get(leader(state))?.lanes ?? []
-  return lanes.filter((held) => !isBehind(headOf(state, held.lane), held))
+  return lanes.filter((held) => state.members.has(held.lane) && !isBehind(headOf(state, held.lane), held))
 }
 
 /** Updates the duties. Called when the leader reports its batches. */

@@ -1,5 +1,5 @@
 import { isBehind } from '../chain/index.js'
-import type { Digest, LanePlace, ReplicaId } from '../types/index.js'
+import type { LanePlace, ReplicaId } from '../types/index.js'
 import { roundTripMs } from './clocks.js'
 import { isNamed } from './instances.js'
 import type { Effect } from './interface.js'
@@ -41,24 +41,27 @@ export function handOver(state: CoreState, out: Effect[]): void {
 }
 
 /**
- * Returns batches that can never be executed, because the author lost an earlier one. All their transactions expire
- * within the dedup window.
+ * Drops batches that can never be executed, because the author lost an earlier one. All their transactions expire
+ * within the dedup window. Also cuts the lanes of others back to their limit.
  */
 export function dropDead(state: CoreState, out: Effect[]): void {
   if (state.pool.size === 0) return
   const { dedupWindowMs } = state.options
   const held = new Map(state.pool.lanes().map((lane) => [lane, state.pool.held(lane, headOf(state, lane))]))
-  const digests: Digest[] = []
+  const digests = new Set(surplus(state).map(({ digest }) => digest))
   for (const batch of state.pool.all()) {
     if (state.nowMs - batch.receivedMs < dedupWindowMs) continue
     const place = held.get(batch.lane)
     if (place !== undefined && isBehind(place, batch) && !isBehind(headOf(state, batch.lane), batch)) continue
-    if (!isNamed(state, batch.digest)) digests.push(batch.digest)
+    if (!isNamed(state, batch.digest)) digests.add(batch.digest)
   }
-  if (digests.length === 0) return
+  if (digests.size === 0) return
   for (const digest of digests) state.pool.remove(digest)
-  out.push({ kind: 'drop-batches', digests })
+  out.push({ kind: 'drop-batches', digests: [...digests] })
 }
+
+const surplus = (state: CoreState): readonly PooledBatch[] =>
+  others(state).flatMap((lane) => state.pool.surplus(lane, headOf(state, lane), (digest) => isNamed(state, digest)))
 
 function lacking(state: CoreState, batch: PooledBatch, toAll: boolean): readonly ReplicaId[] {
   const isOwn = batch.lane === state.options.self

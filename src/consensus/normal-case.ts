@@ -2,7 +2,7 @@ import type { Accept, Certificate, ConsensusId, Propose, ReplicaId, Signed, Vote
 import { noteOwnIn } from './asking.js'
 import { fetchBlocks } from './catch-up.js'
 import { noteChangedExecution } from './changed-execution.js'
-import { noteProposal, resendAfterMs, roundTripMs } from './clocks.js'
+import { nextUnproposed, noteProposal, resendAfterMs, roundTripMs } from './clocks.js'
 import { accuse, accuseVoter } from './evidence.js'
 import { advanceAccept, advanceExecution } from './execution.js'
 import { advanceFinal, isLongFinal, noteCertificate } from './finality.js'
@@ -47,13 +47,14 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
     return timely
   }
   instance.newsMs = state.nowMs
+  // A proposal above a gap brings no progress, so it earns the leader no time.
+  if (regency === state.regency && cid === nextUnproposed(state)) noteProposal(state)
   instance.proposals.set(regency, { digest: value.digest, carried: signed.bytes, timely })
   instance.values.set(value.digest, value)
   for (const digest of value.batches) {
     const batch = state.pool.get(digest)
     if (batch !== undefined) batch.proposedIn = Math.max(batch.proposedIn, regency)
   }
-  if (regency === state.regency) noteProposal(state)
   return true
 }
 

@@ -1,4 +1,4 @@
-import { isBehind, NO_PLACE } from '../chain/index.js'
+import { continues, isBehind, NO_PLACE } from '../chain/index.js'
 import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../types/index.js'
 
 /** A batch as the core knows it. The runtime holds its bytes. */
@@ -70,7 +70,7 @@ export class BatchPool {
     const isWanted = wanted(batch.digest)
     if (!isWanted && isBehind(head, batch)) return false
     const lane = this.#lanes.get(batch.lane) ?? { batches: new Set(), places: new Map() }
-    if (!isWanted && lane.batches.size >= this.#laneMax && !this.#makeRoom(lane, batch, wanted)) return false
+    if (!isWanted && lane.batches.size >= this.#laneMax && !this.#makeRoom(lane, batch, head, wanted)) return false
     const { digest, incarnation, number } = batch
     const pooled: PooledBatch = {
       digest,
@@ -93,15 +93,29 @@ export class BatchPool {
     return true
   }
 
-  /** Evicts a batch of an older incarnation for one of a newer incarnation, which the author began after a restart. */
-  #makeRoom(lane: Lane, { incarnation }: LanePlace, wanted: (digest: Digest) => boolean): boolean {
+  /**
+   * Evicts a batch that lies behind a gap. It makes room for a newer incarnation, or for a batch that the held part of
+   * the lane needs next. The held part stays, because voters expect a leader to propose what it has shown (rule L3).
+   */
+  #makeRoom(lane: Lane, batch: Batch, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
+    const held = this.#gapless(batch.lane, head)
+    const isNext = continues(held.at(-1) ?? head, batch)
     for (const other of lane.batches) {
-      if (other.incarnation >= incarnation || wanted(other.digest)) continue
+      if ((!isNext && other.incarnation >= batch.incarnation) || held.includes(other) || wanted(other.digest)) continue
       this.remove(other.digest)
       this.#evicted.push(other.digest)
       return true
     }
-    return false
+    // Proposals may name every batch of a full lane. Its next batch must still get in.
+    return isNext && held.length === 0
+  }
+
+  /** Returns the batches beyond the limit of a lane, which got in because a proposal named them and are no longer wanted. */
+  surplus(lane: ReplicaId, head: LanePlace, wanted: (digest: Digest) => boolean): readonly PooledBatch[] {
+    const batches = this.#lanes.get(lane)?.batches
+    if (batches === undefined || batches.size <= this.#laneMax) return []
+    const heldFirst = new Set([...this.#gapless(lane, head), ...batches])
+    return [...heldFirst].filter(({ digest }) => !wanted(digest)).slice(this.#laneMax)
   }
 
   /** Returns the batches that were evicted since the last call. */
@@ -145,9 +159,15 @@ export class BatchPool {
 
   /** Returns the place up to which the lane is held without a gap (rule L2), or the head itself. */
   held(lane: ReplicaId, head: LanePlace): LanePlace {
-    let place = head
-    for (let next = this.next(lane, place); next !== undefined; next = this.next(lane, place)) place = next
-    return { incarnation: place.incarnation, number: place.number }
+    const { incarnation, number } = this.#gapless(lane, head).at(-1) ?? head
+    return { incarnation, number }
+  }
+
+  /** Returns the batches that continue a lane from this head, in order. */
+  #gapless(lane: ReplicaId, head: LanePlace): readonly PooledBatch[] {
+    const batches: PooledBatch[] = []
+    for (let next = this.next(lane, head); next !== undefined; next = this.next(lane, next)) batches.push(next)
+    return batches
   }
 
   /** The held vector, over all lanes with batches in the pool. */

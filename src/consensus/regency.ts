@@ -122,12 +122,19 @@ function grant(state: CoreState, { sender, message }: Signed<Stop>): void {
   const { final, grantedMs, nowMs, peers } = state
   const status = peers.get(sender)
   const isLevel = status?.silent === 'lost' && status.silentUntil > 0 && status.silentUntil < final
-  if (message.reason !== 'barred' || !isLevel) return
+  if (message.reason !== 'barred' || !isLevel || !hasHadItsTurn(state)) return
   if (nowMs - (grantedMs.get(sender) ?? Number.NEGATIVE_INFINITY) >= GRANT_AGAIN_MS) grantedMs.set(sender, nowMs)
 }
 
-const isGranted = ({ grantedMs, nowMs }: CoreState, { sender }: Signed<Stop>): boolean =>
-  nowMs - (grantedMs.get(sender) ?? Number.NEGATIVE_INFINITY) < GRANTED_MS
+const isGranted = (state: CoreState, { sender }: Signed<Stop>): boolean =>
+  hasHadItsTurn(state) && state.nowMs - (state.grantedMs.get(sender) ?? Number.NEGATIVE_INFINITY) < GRANTED_MS
+
+/**
+ * A grant ends only a regency that has lasted as long as a grant does. Otherwise a liar could skip all correct leaders,
+ * with one grant or with the grants of one member after another.
+ */
+const hasHadItsTurn = ({ patienceMs, phase, phaseSinceMs }: CoreState): boolean =>
+  phase === 'normal' && patienceMs - phaseSinceMs >= GRANTED_MS
 
 const descending = (stops: readonly Signed<Stop>[]): readonly Regency[] =>
   stops.map(({ message }) => message.regency).sort((a, b) => b - a)

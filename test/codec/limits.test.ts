@@ -30,7 +30,7 @@ import {
   encodeTransactionBody,
   type TransactionFields,
 } from '../../src/codec/transaction.js'
-import { decodeWire, encodeWire, wire } from '../../src/codec/wire.js'
+import { decodeWire, encodeWire, FIELDS_MAX, wire } from '../../src/codec/wire.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { LIMITS } from '../../src/types/index.js'
 import { quorumOf } from '../../src/types/quorum.js'
@@ -161,6 +161,22 @@ describe('the limits of a batch', () => {
     ] as const) {
       expect(place(incarnation, number)).toMatchObject({ refused: 'batch/malformed' })
     }
+  })
+})
+
+describe('the number of fields', () => {
+  it('is bounded while a message is decoded, nested fields included', () => {
+    const frame = (fields: number) =>
+      encodeWire(wire.Frame, { reply: { batches: many(fields - 1, () => new Uint8Array()) } })
+    expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain)) !== undefined).toBe(true)
+    expect(decodeWire(wire.Frame, frame(FIELDS_MAX.plain + 1)) !== undefined).toBe(false)
+  })
+
+  it('admits the longest answer of the largest view', () => {
+    const signatures = many(LIMITS.replicasMax, (i) => ({ replica: i + 1, signature: new Uint8Array(64) }))
+    const certificate = { ...(RECORD.certificate ?? expect.fail()), signatures }
+    const reply = { batches: [], values: [], blocks: many(LIMITS.fetchBlocksMax, () => ({ ...RECORD, certificate })) }
+    expect(decodeFrame(sha256, encodeFrame({ kind: 'reply', reply }))?.kind).toBe('reply')
   })
 })
 

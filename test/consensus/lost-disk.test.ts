@@ -118,6 +118,7 @@ describe('T2: a replica with a lost disk', () => {
   it('is granted a change of regency, once a minute', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
+    one.wait(5_000)
     const ask = (): number => {
       one.hear(3, { finalized: 9, silent: 'lost', silentUntil: 2 * WINDOW, asked: 4 })
       one.stop(3, 2, 'barred')
@@ -133,6 +134,7 @@ describe('T2: a replica with a lost disk', () => {
   it('is granted nothing if it has not caught up, or its disk is not lost', () => {
     const one = new OneReplica(2)
     follow(one, 1, 2 * WINDOW + 1)
+    one.wait(5_000)
     for (const status of [
       { silent: 'lost', silentUntil: 2 * WINDOW + 1 },
       { silent: 'lost', silentUntil: 0 },

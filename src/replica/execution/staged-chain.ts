@@ -131,20 +131,32 @@ export class Chain {
   }
 
   /**
-   * Returns final blocks for a peer, up to one with its own certificate. Includes the blocks up to the first
-   * certificate in any case, because the peer cannot use fewer.
+   * Returns final blocks for a peer, up to one with its own certificate. The first block is always whole. If the
+   * blocks up to the first certificate do not fit, the rest of them have no body (long-run.ts).
    */
   records(from: Height, to: Height, fits: (record: BlockRecord) => boolean): readonly BlockRecord[] {
     const records: BlockRecord[] = []
     let end = 0
     for (let height = from; height <= this.#final; height++) {
       const record = this.#record(height)
-      if (record === undefined || (!fits(record) && end > 0)) break
+      if (record === undefined) break
+      if (!fits(record) && height > from) return end > 0 ? records.slice(0, end) : [...records, ...this.#proof(height)]
       records.push(record)
       if (record.certificate !== undefined) end = records.length
       if (height >= to && end === records.length) break
     }
     return records.slice(0, end)
+  }
+
+  /** Returns records without bodies, from a final height up to the next certificate. */
+  #proof(height: Height): readonly BlockRecord[] {
+    const block = this.finalBlock(height)
+    if (block === undefined) return []
+    const { headers, certificate } = block.finality
+    const body = new Uint8Array()
+    return [block.sealed, ...headers].map((sealed) =>
+      sealed.header.height === certificate.cid ? { sealed, body, certificate } : { sealed, body },
+    )
   }
 
   #record(height: Height): BlockRecord | undefined {

@@ -7,6 +7,7 @@ import type {
   Batch,
   Certificate,
   FinalityCertificate,
+  Height,
   Message,
   ReplicaId,
   Signed,
@@ -178,9 +179,16 @@ export class Ingress {
     return isForeign ? this.reject('foreign-vouching') : carried.batch
   }
 
-  #isSigned({ batch, view, signature }: CarriedBatch): boolean {
+  /** Verifies the author's signature of a batch in a peer's block. No hash of the block covers it. */
+  batchOfBlock(carried: CarriedBatch, height: Height): Batch | undefined {
+    const inForce = this.#context.views.at(height)
+    if (carried.view !== inForce.view.id) return this.reject('wrong-view')
+    return this.#isSigned(carried, inForce) ? carried.batch : this.reject('bad-signature')
+  }
+
+  #isSigned({ batch, view, signature }: CarriedBatch, inForce = this.#context.views.current): boolean {
     const statement = batchStatement(this.#context.networkId, view, batch.digest)
-    return this.#authenticity.signedBy(batch.lane, statement, signature)
+    return this.#authenticity.signedBy(batch.lane, statement, signature, inForce)
   }
 
   /** Number of client signatures in a batch. */

@@ -1,9 +1,9 @@
 import { decodeValue } from '../../codec/block.js'
 import type { CarriedMessage } from '../../codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame, type Status } from '../../codec/frame.js'
+import { decodeFrame, encodeFrame, FETCH_HELD_MAX, type Frame, type Status } from '../../codec/frame.js'
 import { type Input, quorumOf } from '../../consensus/index.js'
 import type { TrafficClass } from '../../ports.js'
-import { LIMITS, type ReplicaId, type Signed } from '../../types/index.js'
+import { type BlockRecord, LIMITS, type ReplicaId, type Signed } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
@@ -17,10 +17,12 @@ import type { Measures } from '../ordering/measures.js'
 import type { OwnVotes } from '../ordering/own-votes.js'
 import type { TwinWatch } from '../ordering/twin-watch.js'
 import type { Recoveries } from '../recovery/recoveries.js'
+import { sendFrame } from '../send-frame.js'
 import type { Health } from '../status/health.js'
 import type { PeerStatuses } from '../status/peer-statuses.js'
 import { answerFetch } from '../transfer/answer-fetch.js'
-import { openRecords } from '../transfer/block-transfer.js'
+import { cutAtCertificates, openChain } from '../transfer/block-transfer.js'
+import { LongRun } from '../transfer/long-run.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
@@ -32,7 +34,7 @@ import type { PeerBudgets } from './peer-budgets.js'
 const NEXT_VIEW_ENVELOPES_MAX = 64
 const NEXT_VIEW_BYTES_MAX = 256 * 1024
 
-export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'transport'> {
+export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {
   readonly clocks: ClockWatch
   readonly ingress: Ingress
   readonly intake: BatchIntake
@@ -83,6 +85,7 @@ export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
   readonly #answerBytesMax: number
+  readonly #longRun: LongRun
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
 
   /** @param answerBytesMax maximum size of the blocks in an answer to a peer, bytes */
@@ -90,6 +93,7 @@ export class PeerFrames {
     this.#context = context
     this.#modules = modules
     this.#answerBytesMax = answerBytesMax
+    this.#longRun = new LongRun(context, modules.ingress)
   }
 
   /**
@@ -223,7 +227,7 @@ export class PeerFrames {
     const { cores, ownVotes } = this.#modules
     if (cores.core.wants(signed)) return true
     const { message, sender } = signed
-    if (sender === from) ownVotes.newest.note(signed)
+    if (sender === from) ownVotes.newest.noteDirect(signed)
     const isVote = message.kind === 'write' || message.kind === 'accept'
     if (isVote && sender === from) this.#feed({ kind: 'outdated', from, cid: message.cid })
     return false
@@ -280,7 +284,7 @@ export class PeerFrames {
   }
 
   #onReply(from: ReplicaId, { reply }: Extract<Frame, { kind: 'reply' }>): void | Promise<void> {
-    const { budgets, cores, ingress, chain, intake, store } = this.#modules
+    const { cores, ingress, chain, intake } = this.#modules
     for (const bytes of reply.values) {
       const value = decodeValue(this.#context.sha256, bytes)
       if (value === undefined || !cores.core.namesValue(value.digest)) {
@@ -290,17 +294,28 @@ export class PeerFrames {
       this.#feed({ kind: 'value', value })
     }
     const wanted = reply.blocks.filter(({ sealed }) => sealed.header.height > chain.final)
-    if (wanted.length > 0 && cores.changing === undefined) {
-      const run = openRecords(this.#context, ingress, wanted, (digest) => store.get(digest))
-      // Their certificates are verified later, when the blocks are executed.
-      const { votes } = quorumOf(this.#context.views.current.view.replicas.length)
-      budgets.charge(from, 'pulls', { checks: run.segments.length * votes })
-      chain.install(run)
-      const to = run.segments.at(-1)?.certificate.cid
-      if (to !== undefined) this.#feed({ kind: 'sent-blocks', from, to })
-    }
+    if (wanted.length > 0 && cores.changing === undefined) this.#onBlocks(from, wanted)
     const waits = reply.batches.map((bytes) => intake.take(from, bytes)).filter((wait) => wait !== undefined)
     return waits.length === 0 ? undefined : Promise.all(waits).then(() => undefined)
+  }
+
+  #onBlocks(from: ReplicaId, records: readonly BlockRecord[]): void {
+    const { budgets, chain, ingress, store } = this.#modules
+    const { genesis, views } = this.#context
+    const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
+    const long = this.#longRun.take(records, opened, chain.final)
+    if (long?.kind === 'missing') {
+      const { fromHeight, toHeight } = long
+      const request = { batches: [], values: [], fromHeight, toHeight, held: store.digests(FETCH_HELD_MAX) }
+      sendFrame(this.#modules, [from], 'transfer', { kind: 'fetch', request })
+    }
+    const segments = long?.kind === 'complete' ? [long.segment] : cutAtCertificates(opened, genesis.parameters.window)
+    const to = segments.at(-1)?.certificate.cid
+    if (to === undefined) return
+    // Their certificates are verified later, when the blocks are executed.
+    budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
+    chain.install({ segments })
+    this.#feed({ kind: 'sent-blocks', from, to })
   }
 
   /** Reading continues during the answer, because the number of pending answers is limited. */

@@ -157,7 +157,8 @@ export class LedgerCare {
   /** @returns a promise; read on from the peer when it settles */
   async onReply({ blocks }: SnapshotReply): Promise<void> {
     try {
-      for (const bytes of blocks) await this.#repair(bytes)
+      // Each request names one block.
+      if (blocks[0] !== undefined) await this.#repair(blocks[0])
     } catch (error) {
       this.#modules.report({ kind: 'failed', error })
     }

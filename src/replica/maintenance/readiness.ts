@@ -1,6 +1,7 @@
 import { toHex, utf8 } from '../../base/bytes.js'
 import type { SignedReady } from '../../codec/frame.js'
 import { readyStatement } from '../../codec/ready-statement.js'
+import { quorumOf } from '../../consensus/index.js'
 import { type CandidateRecord, type CandidatesRecord, governanceKeys } from '../../contracts/index.js'
 import { REPLICA_CLIENT, type ReplicaId } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -84,10 +85,14 @@ export class Readiness {
     submissions.submit(call, { client: REPLICA_CLIENT }, () => undefined)
   }
 
-  /** Returns whether no peer reports a height more than a window ahead. */
+  /** Returns whether at most f members report a height more than a window ahead. That many may lie. */
   #isLevel(): boolean {
     const { chain, peers } = this.#modules
-    return peers.highest() <= chain.final + this.#context.genesis.parameters.window
+    const { genesis, views } = this.#context
+    const { replicas } = views.current.view
+    const top = chain.final + genesis.parameters.window
+    const ahead = replicas.filter(({ id }) => (peers.all.get(id)?.status.finalized ?? 0) > top)
+    return ahead.length <= quorumOf(replicas.length).f
   }
 
   /** Returns the keys that open proposals would give a replica. */

@@ -14,13 +14,19 @@ export class NewestVotes {
   #view: ViewId = 0
   readonly #newest = new Map<ReplicaId, Newest>()
 
-  /**
-   * Stores a message of the current view. Its signature was verified, or it came directly from its sender, and only the
-   * sender will ask for it.
-   */
+  /** Stores a verified message of the current view, or the STOPDATA in it. */
   note(signed: Signed): void {
+    const { message, view } = signed
+    const messages = message.kind === 'sync' ? message.stopData : [signed]
+    for (const one of messages) if (one.view === view) this.noteDirect(one)
+  }
+
+  /**
+   * Stores a message of the current view that came directly from its sender. It need not be verified, because only the
+   * sender will ask for it. That does not hold for the STOPDATA of others in a SYNC.
+   */
+  noteDirect(signed: Signed): void {
     const { message, sender, view } = signed
-    if (message.kind === 'sync') for (const nested of message.stopData) this.note(nested)
     if (message.kind !== 'accept' && message.kind !== 'stop-data') return
     if (view !== this.#view) this.#newest.clear()
     this.#view = view

@@ -62,12 +62,12 @@ function answerBlocks(
   sha256: Sha256,
 ): { readonly blocks: readonly BlockRecord[]; readonly readBytes: number } {
   if (fromHeight === 0 || toHeight < fromHeight) return { blocks: [], readBytes: 0 }
-  // Blocks without their own certificate are sent together with the blocks up to the next one.
+  // Blocks without their own certificate are sent with at least the headers up to the next one.
   const last = fromHeight + LIMITS.fetchBlocksMax - 1
   const isHeld = new Set(held)
   const records: BlockRecord[] = []
   let readBytes = 0
-  const { length } = chain.records(fromHeight, Math.min(toHeight, last), (whole) => {
+  const chosen = chain.records(fromHeight, Math.min(toHeight, last), (whole) => {
     const record = omitBatches(sha256, whole, isHeld)
     records.push(record)
     readBytes += whole.body.length
@@ -75,5 +75,5 @@ function answerBlocks(
     const isWithin = sealed.header.height <= last && readBytes <= READ_BYTES_MAX
     return isWithin && fits(body.length + sealed.bytes.length + RECORD_OVERHEAD_BYTES)
   })
-  return { blocks: records.slice(0, length), readBytes }
+  return { blocks: chosen.map((record, i) => (record.body.length === 0 ? record : (records[i] ?? record))), readBytes }
 }

@@ -25,18 +25,8 @@ export interface CarriedRun {
 /** Returns a batch that this replica holds. */
 export type FindBatch = (digest: Digest) => Batch | undefined
 
-/** Opens blocks of a peer and splits them at certificates. One certificate per window is verified, not all of them. */
-export function openRecords(
-  context: ReplicaContext,
-  ingress: Ingress,
-  records: readonly BlockRecord[],
-  find: FindBatch,
-): CarriedRun {
-  return { segments: cutAtCertificates(openChain(context, ingress, records, find), context.genesis.parameters.window) }
-}
-
-/** Returns the blocks up to the first one that is invalid or does not follow its predecessor. */
-function openChain(
+/** Returns the blocks up to the first one that has no body, is invalid, or does not follow its predecessor. */
+export function openChain(
   context: ReplicaContext,
   ingress: Ingress,
   records: readonly BlockRecord[],
@@ -44,6 +34,7 @@ function openChain(
 ): readonly CarriedBlock[] {
   const blocks: CarriedBlock[] = []
   for (const record of records) {
+    if (record.body.length === 0) break
     const below = blocks.at(-1)?.sealed
     if (below !== undefined && record.sealed.header.previous !== below.hash) {
       ingress.reject('bad-block')
@@ -56,8 +47,8 @@ function openChain(
   return blocks
 }
 
-/** Splits at the last certificate of each window and of each view. */
-function cutAtCertificates(all: readonly CarriedBlock[], window: number): readonly CarriedSegment[] {
+/** Splits at the last certificate of each window and of each view, so that one certificate per window is verified. */
+export function cutAtCertificates(all: readonly CarriedBlock[], window: number): readonly CarriedSegment[] {
   const segments: CarriedSegment[] = []
   let start = 0
   for (const [i, { certificate }] of all.entries()) {
@@ -86,6 +77,11 @@ export function openBlock(
   // The batch was held when this replica named it. The next request no longer names it.
   if ('problem' in opened && opened.refused === OMITTED) return undefined
   if ('problem' in opened || !isOwn) return ingress.reject('bad-block')
-  const batches = opened.batches.map(({ batch }) => batch)
+  const batches: Batch[] = []
+  for (const one of opened.batches) {
+    const batch = 'signature' in one ? ingress.batchOfBlock(one, sealed.header.height) : one.batch
+    if (batch === undefined) return undefined
+    batches.push(batch)
+  }
   return { sealed, value: opened.value, batches, ...(certificate === undefined ? {} : { certificate }) }
 }

@@ -1,6 +1,6 @@
 import { equalBytes, fromHex, toHex } from '../../base/bytes.js'
 import { transactionTree } from '../../chain/index.js'
-import { decodeReceipt } from '../../codec/block.js'
+import { decodeReceipt, encodeBlockBody } from '../../codec/block.js'
 import type { WholeBlock } from '../../codec/snapshot.js'
 import { MerkleTree } from '../../crypto/index.js'
 import type { Ledger } from '../../ports.js'
@@ -52,6 +52,12 @@ export function openWhole(
   if (certificate !== undefined && ingress.finality(certificate) === undefined) return undefined
   const carried = openBlock(context, ingress, record)
   if (carried === undefined) return undefined
+  // The body is stored as it came, and padding could make it too large for an answer.
+  const unpadded = encodeBlockBody(
+    carried.value.bytes,
+    carried.batches.map(({ bytes }) => bytes),
+  )
+  if (record.body.length !== unpadded.length) return ingress.reject('bad-snapshot')
   const transactions = executedOf(carried, receipts)
   if (transactions === undefined) return ingress.reject('bad-snapshot')
   const { sha256 } = context

@@ -289,4 +289,13 @@ export const TESTED: readonly Mutant[] = [
     replace: 'const ids = transactions.map(({ id }) => id); this.#recent.add([], timeMs);',
     test: 'replica/exactly-once.test.ts',
   },
+  {
+    name: 'next-batch-refused',
+    rule: 'L3',
+    about: 'A full lane has no room for the batch that it needs next.',
+    file: 'consensus/pool.js',
+    find: 'continues(held.at(-1) ?? head, batch)',
+    replace: 'false',
+    test: 'attack/one-member.test.ts',
+  },
 ]

@@ -1,0 +1,65 @@
+import { chainProblem } from '../../chain/index.js'
+import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { Ingress } from '../intake/ingress.js'
+import type { CarriedBlock, CarriedSegment } from './block-transfer.js'
+
+interface ProvenRun {
+  readonly headers: readonly SealedHeader[]
+  readonly certificate: FinalityCertificate
+  /** The blocks that have arrived, by the hash of their header. */
+  readonly blocks: Map<Digest, CarriedBlock>
+}
+
+type Progress =
+  | { readonly kind: 'complete'; readonly segment: CarriedSegment }
+  | { readonly kind: 'missing'; readonly fromHeight: Height; readonly toHeight: Height }
+
+/**
+ * Collects blocks that share one certificate and do not fit into one answer. The first answer has all their headers and
+ * the certificate, so only proven blocks are kept, and any peer may supply the rest.
+ */
+export class LongRun {
+  readonly #context: ReplicaContext
+  readonly #ingress: Pick<Ingress, 'finality'>
+  #run: ProvenRun | undefined
+
+  constructor(context: ReplicaContext, ingress: Pick<Ingress, 'finality'>) {
+    this.#context = context
+    this.#ingress = ingress
+  }
+
+  /**
+   * Takes the answer of a peer. Returns nothing if it has no block of a long run.
+   * @param records the answer above the final height
+   * @param opened those of the records that have a valid body
+   */
+  take(records: readonly BlockRecord[], opened: readonly CarriedBlock[], final: Height): Progress | undefined {
+    if (this.#run === undefined || !this.#isAhead(this.#run.certificate, final)) this.#run = this.#prove(records, final)
+    if (this.#run === undefined) return undefined
+    const { headers, certificate, blocks } = this.#run
+    const needed = headers.filter(({ header }) => header.height > final)
+    const useful = opened.filter(({ sealed }) => needed.some(({ hash }) => hash === sealed.hash))
+    if (useful.length === 0) return undefined
+    for (const block of useful) blocks.set(block.sealed.hash, block)
+    const missing = needed.find(({ hash }) => !blocks.has(hash))
+    if (missing !== undefined) return { kind: 'missing', fromHeight: missing.header.height, toHeight: certificate.cid }
+    this.#run = undefined
+    return { kind: 'complete', segment: { certificate, blocks: needed.flatMap(({ hash }) => blocks.get(hash) ?? []) } }
+  }
+
+  #isAhead({ cid, view }: FinalityCertificate, final: Height): boolean {
+    const { views } = this.#context
+    return cid > final && view === views.current.view.id && view === views.at(cid).view.id
+  }
+
+  /** Returns the run that an answer begins: its last record has a valid certificate, and no body. */
+  #prove(records: readonly BlockRecord[], final: Height): ProvenRun | undefined {
+    const { certificate, body } = records.at(-1) ?? {}
+    if (certificate === undefined || body?.length !== 0 || !this.#isAhead(certificate, final)) return undefined
+    const [first, ...above] = records.map(({ sealed }) => sealed)
+    if (first?.header.height !== final + 1) return undefined
+    if (chainProblem(first, { headers: above, certificate }) !== undefined) return undefined
+    return this.#ingress.finality(certificate) && { headers: [first, ...above], certificate, blocks: new Map() }
+  }
+}

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { utf8 } from '../../src/base/bytes.js'
+import type { Status } from '../../src/codec/frame.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { contextOf } from '../../src/replica/index.js'
+import { Readiness, type ReadinessModules } from '../../src/replica/maintenance/readiness.js'
+import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
+import { RECORD } from '../codec/samples.js'
+import { testGenesis } from '../support/in-process.js'
+
+it('V4: a replica states that it has caught up unless f + 1 members are ahead', () => {
+  const peers = new PeerStatuses()
+  const candidates = utf8(JSON.stringify([{ replica: { id: 4, consensusKey: 'ab'.repeat(32) } }]))
+  const modules = {
+    peers,
+    chain: { final: RECORD.sealed.header.height },
+    keys: { signer: () => ({ sign: () => new Uint8Array(64) }) },
+    ledger: { tip: () => RECORD.sealed, get: () => candidates },
+  } as unknown as ReadinessModules
+  const readiness = new Readiness(contextOf(testGenesis(4), { id: 4, organization: 'new' }, nativeSuite), modules)
+  const claimsMore = (peer: number) => peers.note(peer, { finalized: Number.MAX_SAFE_INTEGER } as Status, 0)
+  claimsMore(3)
+  // No member.
+  claimsMore(9)
+  expect(readiness.statement()).toBeDefined()
+  claimsMore(2)
+  expect(readiness.statement()).toBeUndefined()
+})
