@@ -67,7 +67,7 @@ export const ERROR_GROUPS = {
       },
       'sim/stale-mutant': {
         title: 'The text that a planted bug replaces does not occur exactly once in the built program',
-        remedy: 'Update `src/sim/planted/mutants.ts`.',
+        remedy: 'Update the bug in `src/sim/planted/`.',
       },
     },
   },

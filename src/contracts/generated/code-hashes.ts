@@ -1,10 +1,10 @@
 /** Made by scripts/codegen.mjs: SHA-256 of the code of each built-in contract. */
 export const CODE_HASHES: Readonly<Record<string, string>> = {
-  'fuel@1.0.0': 'd6f6eb7671fc51da6f22e3be71b81d84da51a9b56e694122d0ec443506ae5505',
-  'governance@2.2.0': '57e9193b5f0dc996ca04845ab004f581b3f2a3d40fbe544990c98198d2f810ea',
-  'identity@2.0.0': 'c624027de09a546fa12d7f3f463882a910a32fae015e06f3ffcf70e4fec58a43',
-  'logbook@2.0.0': 'ebbf4479f65ae587f71f0718dff0d766ad9c5e24e27b57173f8547da78d4d105',
-  'measuring@1.0.0': 'ed7da1755e5c84a02c40d2af53bd8eb413f51a8b5ce491ccc96af718537d2782',
-  'pki@2.0.0': '373e9bb89888bd5271a67aa712867129a39be46a656e27ebb78e43b2ff54f180',
-  'privacy@1.0.0': 'c64ac80f287bc3d728e113c2c0c36ba878a7975da46ad8ca54cf6f1812bfaec0',
+  'fuel@1.0.0': '8f11b6a4b2ab177053cd21caf118c6c9e9035559ab1fb750dd33c8e56272ac7f',
+  'governance@2.2.0': '7e370e56deac69084595021f826ebdfe5a20310f0891b4b4d5d12a4adbddfdcf',
+  'identity@2.0.0': 'fe733a4fd195e79090950c51ed27fe36f3a4787f05fa5d4c99f8d413e9e75a42',
+  'logbook@2.0.0': '18467100487d19434d790bd63b1508182ab37352b0228644534b6fe7a8d4a745',
+  'measuring@1.0.0': '80a1ff6ad382d3ebee572a41c9825556181f82c7f93da111dd2ea53582819c39',
+  'pki@2.0.0': 'f7c1d148b4587e401c3552ab23f6d09f800835c68b2765ad5996525523251197',
+  'privacy@1.0.0': 'e5b067d3f8c340e3e336b516395270bc4c1036fdd9c1909814988a1c5b228bd7',
 }
