@@ -1,5 +1,4 @@
-import { equalBytes } from '../base/bytes.js'
-import { utf8 } from '../base/bytes.js'
+import { equalBytes, utf8 } from '../base/bytes.js'
 import type {
   BlockHeader,
   BlockRecord,
@@ -25,7 +24,7 @@ import {
   toDigest,
   valueDigest,
 } from './statements.js'
-import { decodeWire, encodeWire, wire } from './wire.js'
+import { decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** Encodes a header and hashes the encoding. */
 export function sealHeader(sha256: Sha256, header: BlockHeader): SealedHeader {
@@ -72,7 +71,7 @@ export function decodeHeader(sha256: Sha256, bytes: Uint8Array): SealedHeader | 
     contracts,
     transactions,
   }
-  return { header, hash: headerHash(sha256, bytes), bytes }
+  return { header, hash: headerHash(sha256, bytes), bytes: unpinned(bytes) }
 }
 
 /** Converts a certificate to its protobuf form, for messages that nest one. */
@@ -101,7 +100,7 @@ export function certificateFromWire(carried: wire.Certificate.$Properties | null
   const signatures: ReplicaSignature[] = []
   for (const { replica, signature } of carried.signatures ?? []) {
     if (signatures.length >= LIMITS.replicasMax || signature?.length !== 64) return undefined
-    signatures.push({ replica: replica ?? 0, signature })
+    signatures.push({ replica: replica ?? 0, signature: unpinned(signature) })
   }
   const signed = { view, cid, regency, digest, signatures }
   const kind = kindOfNumber(carried.kind ?? 0)
@@ -176,7 +175,7 @@ export function decodeValue(sha256: Sha256, bytes: Uint8Array): Value | undefine
   // Padding would reach the log and the ledger, and no bound of a proposal counts it.
   const { timestampMs } = carried
   if (!equalBytes(bytes, encodeWire(wire.Value, { timestampMs, batches: carried.batches }))) return undefined
-  return { digest: valueDigest(sha256, bytes), timestampMs, batches, bytes }
+  return { digest: valueDigest(sha256, bytes), timestampMs, batches, bytes: unpinned(bytes) }
 }
 
 /** @param batches encoded batches, in the order of the value */

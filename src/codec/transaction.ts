@@ -9,7 +9,7 @@ import {
 } from '../types/index.js'
 import type { Layout } from './exact.js'
 import { batchDigest, isCount, type Sha256, transactionId } from './statements.js'
-import { decodeExact, decodeWire, encodeWire, wire } from './wire.js'
+import { decodeExact, decodeWire, encodeWire, unpinned, wire } from './wire.js'
 
 /** The properties of the network that decoding needs. */
 export interface CodecContext {
@@ -159,8 +159,9 @@ export interface CarriedBatch {
 }
 
 /** Decodes a batch with all its transactions and checks their bounds. Does not verify signatures. */
-export function decodeBatch(context: CodecContext, bytes: Uint8Array): CarriedBatch | Refused {
-  if (bytes.length > LIMITS.batchBytesMax) return refuse('batch/too-large', `${bytes.length} bytes`)
+export function decodeBatch(context: CodecContext, encoded: Uint8Array): CarriedBatch | Refused {
+  if (encoded.length > LIMITS.batchBytesMax) return refuse('batch/too-large', `${encoded.length} bytes`)
+  const bytes = unpinned(encoded)
   // The digest covers only the body. Voters must still agree on the size of the batch (rule N1).
   const envelope = decodeExact(wire.Batch, BATCH, bytes)
   const body = envelope === undefined ? undefined : decodeWire(wire.BatchBody, envelope.body)

@@ -60,6 +60,16 @@ export function decodeWire<T>(
 export const decodeExact = <T>(type: Decoder<T>, layout: Layout, bytes: Uint8Array): T | undefined =>
   isExact(layout, bytes) ? decodeWire(type, bytes) : undefined
 
+/** Size of other data that decoded bytes may keep in memory, beyond their own length: one read of a socket. */
+const PINNED_BYTES_MAX = 64 * 1024
+
+/**
+ * Returns bytes that are safe to keep: a copy, if they are a small view of a large buffer. Limits count the length of
+ * what is kept, and a peer can wrap a few bytes in a frame of 16 MiB.
+ */
+export const unpinned = (bytes: Uint8Array): Uint8Array =>
+  bytes.buffer.byteLength > 2 * bytes.length + PINNED_BYTES_MAX ? new Uint8Array(bytes) : bytes
+
 /** A larger buffer is not kept for the next message. */
 const KEPT_LENGTH = 1024 * 1024
 

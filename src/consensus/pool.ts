@@ -132,7 +132,12 @@ export class BatchPool {
     const lane = this.#lanes.get(batch.lane)
     if (lane === undefined) return
     lane.batches.delete(batch)
-    if (lane.places.get(keyOf(batch)) === batch) lane.places.delete(keyOf(batch))
+    // Another batch at the same place takes over. It would never be sent again, because it is held already.
+    const heir = [...lane.batches].find(
+      ({ incarnation, number }) => number === batch.number && incarnation === batch.incarnation,
+    )
+    if (heir === undefined) lane.places.delete(keyOf(batch))
+    else lane.places.set(keyOf(batch), heir)
     if (lane.batches.size === 0) this.#lanes.delete(batch.lane)
   }
 

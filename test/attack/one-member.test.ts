@@ -2,6 +2,9 @@ import { describe, expect, it } from 'vitest'
 import { makeValue } from '../../src/codec/block.js'
 import { encodeEnvelope, encodeMessageBody } from '../../src/codec/consensus.js'
 import { nativeSuite } from '../../src/crypto/native.js'
+import { CounterMap } from '../../src/node/counters.js'
+import { Ingress } from '../../src/replica/intake/ingress.js'
+import { openWhole } from '../../src/replica/transfer/snapshot-window.js'
 import { type BlockRecord, LIMITS } from '../../src/types/index.js'
 import { stopDataOf } from '../protocol/one-replica.js'
 import { ScriptedAttack } from '../support/scripted.js'
@@ -107,6 +110,40 @@ describe('one Byzantine member', () => {
     await attack.run(30_000)
     expect(attack.status(0).regency).toBe(1)
     expect(attack.status(0).finalized).toBeGreaterThan(0)
+  })
+
+  it('L3: cannot hide a batch from a correct leader behind an evicted one at the same place', async () => {
+    const attack = await new ScriptedAttack(3).start()
+    const hidden = attack.batch(2)
+    const filling = Array.from({ length: 62 }, (_, i) => attack.batch(4 + i))
+    for (const batch of [attack.batch(2), hidden, ...filling]) attack.send([1], batch)
+    for (const batch of [attack.batch(1), hidden]) {
+      await attack.run(200)
+      attack.send(attack.correct, batch)
+    }
+    await attack.run(30_000)
+    expect(attack.status(0).regency).toBe(1)
+  })
+
+  it('cannot make a block unfit for snapshots by signing one transaction twice', async () => {
+    const attack = await new ScriptedAttack(1).start()
+    // Simulated signatures are unique. A real key has many valid ones for a message.
+    Object.assign(attack.world.crypto.suite, { verifyEd25519: () => true })
+    const executed = attack.entry(1, 'client', 1)
+    const batches = [attack.batchOf(9, [new Uint8Array(executed).fill(1, -1)]), attack.batchOf(1, [executed])]
+    for (const batch of batches) attack.send(attack.correct, batch)
+    const value = makeValue(
+      sha256,
+      attack.nowMs,
+      batches.map(({ digest }) => digest),
+    )
+    attack.say(attack.correct, { kind: 'propose', cid: 1, regency: 1, value })
+    await attack.run(500)
+    const { context, ledger } = attack.running(0)
+    const verifier = { verify: async () => [], close: async () => undefined }
+    const ingress = new Ingress(context, { counters: new CounterMap(), verifier })
+    expect(ledger.tip().header).toMatchObject({ height: 1, transactions: 1 })
+    expect(openWhole(context, ingress, ledger.whole(1) ?? expect.fail(), ledger.tip().hash)).toBeDefined()
   })
 
   it('L3: cannot make voters track lanes that do not exist', async () => {

@@ -42,3 +42,8 @@ describe('parseExactJson', () => {
     fc.assert(fc.property(fc.double({ noNaN: true, noDefaultInfinity: true }), (it) => isExactNumber(String(it))))
   })
 })
+
+it('judges a number with millions of zeros, which would take hours in quadratic time', () => {
+  const zeros = '0'.repeat(3_000_000)
+  expect([isExactNumber(`1.${zeros}1`), isExactNumber(`1.${zeros}`)]).toEqual([false, true])
+})

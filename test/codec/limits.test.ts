@@ -3,6 +3,7 @@ import { concatBytes } from '../../src/base/bytes.js'
 import {
   certificateFromWire,
   decodeFinality,
+  decodeHeader,
   decodeValue,
   encodeCertificate,
   makeValue,
@@ -199,6 +200,19 @@ describe('padding', () => {
   it('is refused in a value, which replicas log and store', () => {
     const { bytes } = makeValue(sha256, 7, [digestOf('batch')])
     expect(padded(bytes).filter((one) => decodeValue(sha256, one) !== undefined)).toEqual([])
+  })
+
+  it('of a frame does not stay in memory with what is decoded from it', () => {
+    const inLarge = (bytes: Uint8Array) => concatBytes(bytes, new Uint8Array(1_000_000)).subarray(0, bytes.length)
+    const body = encodeBatchBody(0, { incarnation: 1, number: 1 }, [encodedTransaction('vouched')])
+    const carried = decodeBatch(CONTEXT, inLarge(encodeBatch(body, 0, new Uint8Array(64))))
+    const kept = [
+      'batch' in carried ? carried.batch.transactions[0]?.bytes : undefined,
+      decodeValue(sha256, inLarge(makeValue(sha256, 7, []).bytes))?.bytes,
+      decodeHeader(sha256, inLarge(RECORD.sealed.bytes))?.bytes,
+      decodeFinality(inLarge(encodeCertificate(RECORD.certificate ?? expect.fail())))?.signatures[0]?.signature,
+    ]
+    for (const bytes of kept) expect(bytes?.buffer.byteLength).toBeLessThan(1_000)
   })
 
   it('N1: is refused around a batch, whose size must be the same for all voters', () => {

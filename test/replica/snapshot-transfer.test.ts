@@ -272,6 +272,22 @@ describe('the transfer of a snapshot', () => {
     expect(network.nowMs - quick.nowMs).toBeLessThan(3_000)
   })
 
+  it.each(['never sends', 'drips'])('T6: leaves a snapshot that only one peer has, which %s it', async (attack) => {
+    const source = await openWith({ database: memoryDatabase() })
+    await grow(source, 30, rows(2_500))
+    const servers = [serverOf(source), serverOf(source)]
+    await grow(source, 1)
+    const onlyManifest: Behaviour = (reply, { manifest }) => (manifest ? reply : undefined)
+    const target = await openWith({ database: memoryDatabase() })
+    const behaviours = [honest, honest, attack === 'drips' ? honest : onlyManifest]
+    const network = new Pulling(source, target, [...servers, serverOf(source)], behaviours)
+    network.delayMs = (to) => (to === 2 ? 4_500 : 0)
+    network.partsOf = (to) => (to === 2 ? 1 : Number.POSITIVE_INFINITY)
+    expect(await network.run(45_000 / TICK_MS)).toBe(true)
+    expect(network.counted.get('snapshot.given-up')).toBe(1)
+    expect(network.installed?.height).toBe(30)
+  })
+
   it('never installs a modified part, whatever byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(

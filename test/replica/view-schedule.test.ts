@@ -1,9 +1,12 @@
 import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
+import { sealHeader } from '../../src/codec/block.js'
 import { governanceKeys, type ViewRecord } from '../../src/contracts/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { ViewSchedule } from '../../src/replica/ordering/view-schedule.js'
 import { genesisBounds } from '../../src/types/proposal-bounds.js'
+import { NETWORK_ID, RECORD } from '../codec/samples.js'
+import { certificateOf } from '../ledger/support.js'
 import { testGenesis, testReplica } from '../support/in-process.js'
 
 const genesis = testGenesis(4, {}, 6)
@@ -39,4 +42,21 @@ it('knows since which height the views contain the present key of a replica', ()
   expect(since(1)).toEqual([1, 1, undefined, undefined, undefined])
   expect(since(30)).toEqual([1, 1, 20, 30, undefined])
   expect(since(40)).toEqual([1, 40, 20, 30, undefined])
+})
+
+it('V5: verifies a link even if it knows the view', () => {
+  const views = new ViewSchedule(nativeSuite.sha256, genesis)
+  views.put(record(1, 20))
+  const { view, hash } = views.at(20)
+  const sealed = sealHeader(nativeSuite.sha256, { ...RECORD.sealed.header, height: 19, view: hash })
+  const link = { view, sealed, certificate: certificateOf(sealed) }
+  const checks = (problem?: string) => () => ({
+    networkId: NETWORK_ID,
+    suite: nativeSuite,
+    isKnownKey: () => false,
+    certificateProblem: () => problem,
+  })
+  expect(views.follow([link], checks())).toBe(true)
+  expect(views.follow([link], checks('forged'))).toBe(false)
+  expect(views.follow([{ ...link, recovery: { reason: '', timeMs: 0, signatures: [] } }], checks())).toBe(false)
 })

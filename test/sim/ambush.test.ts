@@ -19,12 +19,14 @@ describe('an ambush', () => {
     expect(sprung.some((line) => line.includes('by ACCEPT'))).toBe(true)
   })
 
-  it('occurs in some plans with at least four replicas, and only full disks share its rounds', () => {
+  it('occurs in some plans with at least four replicas, and only full disks and stalled ledgers share its rounds', () => {
     let rounds = 0
     for (let seed = 1; seed <= 100; seed++) {
       const plan = makePlan(seed, 0.5)
       for (const { faults } of plan.rounds) {
-        const kinds = new Set(faults.map(({ kind }) => kind).filter((kind) => kind !== 'disk-full'))
+        const kinds = new Set(
+          faults.map(({ kind }) => kind).filter((kind) => kind !== 'disk-full' && kind !== 'stalled-ledger'),
+        )
         if (!kinds.has('ambush')) continue
         rounds += 1
         expect([...kinds]).toEqual(['ambush'])

@@ -81,7 +81,7 @@ export class ScriptedAttack {
   /** Returns whether a new transaction of a client becomes final within 20 s. */
   async serves(): Promise<boolean> {
     let isFinal = false
-    this.world.submit(this.world.machine(0), this.#entry(0, 'client', 1), {}, ({ kind }) => {
+    this.world.submit(this.world.machine(0), this.entry(0, 'client', 1), {}, ({ kind }) => {
       isFinal = kind === 'final'
     })
     await this.run(20_000, () => isFinal)
@@ -106,8 +106,14 @@ export class ScriptedAttack {
 
   /** Returns a valid batch of the attacker. @param payloads size of each of its log entries, bytes */
   batch(number: number, payloads: readonly number[] = [1]) {
+    return this.batchOf(
+      number,
+      payloads.map((size) => this.entry(this.#id, 'vouched', size)),
+    )
+  }
+
+  batchOf(number: number, transactions: readonly Uint8Array[]) {
     const { networkId, sha256 } = this.#codec
-    const transactions = payloads.map((size) => this.#entry(this.#id, 'vouched', size))
     const body = encodeBatchBody(this.#id, { incarnation: 1, number }, transactions)
     const digest = batchDigest(sha256, networkId, body)
     return {
@@ -117,7 +123,7 @@ export class ScriptedAttack {
     } as const
   }
 
-  #entry(organization: number, who: 'client' | 'vouched', size: number): Uint8Array {
+  entry(organization: number, who: 'client' | 'vouched', size: number): Uint8Array {
     const args = { category: 'test', subject: 'attack', payload: 'x'.repeat(size) }
     return this.#maker.encode({ organization, who, contract: 'logbook', method: 'append', args }, this.nowMs + 50_000)
       .bytes

@@ -183,33 +183,27 @@ export class ViewSchedule {
   }
 
   /**
-   * Adds the views that links prove, in order.
+   * Adds the views that links prove, in order. Links to known views are verified too, because a snapshot stores them.
    * @param checksOf returns the checks for a link to the view with this id
    * @returns false at the first link that is invalid
    */
   follow(links: readonly ViewLink[], checksOf: (view: ViewId) => RecoveryChecks): boolean {
     for (const link of links) {
-      if (this.#isKnown(link)) continue
       const { view, sealed } = link
       const { height } = sealed.header
       const old = this.byId(view.id - 1)
-      if (old === undefined || (isRecovery(link) && view.id <= this.#current.view.id)) return false
+      if (old === undefined) return false
       const hash = toHex(viewHash(this.#sha256, view))
       if (linkProblem(link, hash, old, checksOf(view.id)) !== undefined) return false
+      const known = this.byId(view.id)
+      if (known !== undefined && isSame(known, link, hash)) continue
+      // Only a recovery may replace a view, and only one that has not begun.
+      if (known !== undefined && (!isRecovery(link) || view.id <= this.#current.view.id)) return false
       // A link does not carry the bounds. Execution and votes read them from the state, which has them before the view begins.
       if (isRecovery(link)) this.#replaceFrom(link, old)
       else this.put({ id: view.id, from: height + 1, replicas: view.replicas, bounds: this.at(height).bounds })
     }
     return true
-  }
-
-  /**
-   * Returns whether a link leads to a known view. Ordinary links are compared by id only. A recovery may replace a
-   * scheduled view.
-   */
-  #isKnown(link: ViewLink): boolean {
-    const known = this.byId(link.view.id)
-    return known !== undefined && (!isRecovery(link) || isSame(known, link, toHex(viewHash(this.#sha256, link.view))))
   }
 
   /** Returns the view that orders a height. */
@@ -295,7 +289,7 @@ export class ViewSchedule {
 }
 
 /** Two recoveries with the same view but different bases are different. */
-const isSame = ({ hash, from }: ViewInForce, { sealed }: RecoveryLink, other: Digest): boolean =>
+const isSame = ({ hash, from }: ViewInForce, { sealed }: ViewLink, other: Digest): boolean =>
   hash === other && from === sealed.header.height + 1
 
 /** A statement does not include addresses. */

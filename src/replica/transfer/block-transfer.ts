@@ -34,7 +34,7 @@ export function openChain(
 ): readonly CarriedBlock[] {
   const blocks: CarriedBlock[] = []
   for (const record of records) {
-    if (record.body.length === 0) break
+    if (record.body.length === 0 && blocks.length > 0) break
     const below = blocks.at(-1)?.sealed
     if (below !== undefined && record.sealed.header.previous !== below.hash) {
       ingress.reject('bad-block')

@@ -1,6 +1,6 @@
 import { isCertificateOf } from '../../chain/index.js'
 import { decodeManifest, type SnapshotManifest } from '../../codec/snapshot.js'
-import { decodeViewLinks } from '../../codec/view-links.js'
+import { decodeViewLinks, encodeViewLinks } from '../../codec/view-links.js'
 import type { Ledger } from '../../ports.js'
 import type { ViewId } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
@@ -23,8 +23,10 @@ export function openManifest(
   if (height <= ledger.tip().header.height) return ingress.reject('bad-manifest')
   if (!isCertificateOf(finality, sealed)) return ingress.reject('bad-manifest')
   const links = decodeViewLinks(context.sha256, manifest.views)
+  const isComplete = links?.length === finality.view && links.every(({ view }, i) => view.id === i + 1)
   const checks = (view: ViewId) => recoveryChecks(context, ingress, view)
-  if (links === undefined || !context.views.follow(links, checks)) return ingress.reject('bad-manifest')
+  if (!isComplete || !context.views.follow(links, checks)) return ingress.reject('bad-manifest')
   if (ingress.finality(finality) === undefined) return undefined
-  return ledger.staging.rootOf(chunks) === stateRoot ? manifest : ingress.reject('bad-manifest')
+  if (ledger.staging.rootOf(chunks) !== stateRoot) return ingress.reject('bad-manifest')
+  return { ...manifest, views: encodeViewLinks(links) }
 }

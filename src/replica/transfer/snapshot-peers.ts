@@ -75,18 +75,25 @@ export class SnapshotPeers {
   #reason(nowMs: TimeMs): Reason | undefined {
     const { height } = this.#ledger.tip().header
     if (this.#advanced?.height !== height) this.#advanced = { height, atMs: nowMs }
-    const ahead = this.#recent(nowMs)
-      .map(([, status]) => status)
-      .filter(({ finalized }) => finalized > height)
-    if (ahead.length === 0) return undefined
-    const offered = Math.max(0, ...ahead.map(({ snapshot }) => snapshot))
-    if (offered <= this.#ledger.tip().header.height) return undefined
-    const without = ahead.filter(({ oldest }) => oldest > height + 1).length
-    if (without === ahead.length) return 'no-blocks'
-    // At least one correct replica has pruned the next block, and no peer provides it.
-    const { f } = quorumOf(this.#context.views.current.view.replicas.length)
-    if (without > f && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'
-    const historyless = this.#prunes || height === 0
-    return historyless && offered - height > SNAPSHOT_BEHIND_BLOCKS_MAX ? 'far-behind' : undefined
+    const ahead = this.#recent(nowMs).filter(([, { finalized }]) => finalized > height)
+    if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
+    const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
+    const isPruned = this.#includesCorrect(without)
+    // An installation removes all older blocks. So a single claim is enough only if there are none.
+    const isEmpty = height === 0
+    if (without.length === ahead.length && (isPruned || isEmpty)) return 'no-blocks'
+    if (isPruned && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'
+    const far = ahead.filter(([, { snapshot }]) => snapshot - height > SNAPSHOT_BEHIND_BLOCKS_MAX)
+    const isFar = isEmpty ? far.length > 0 : this.#prunes && this.#includesCorrect(far)
+    return isFar ? 'far-behind' : undefined
+  }
+
+  /**
+   * Returns whether these are more than f peers. A replica that keeps all blocks counts only the members that it knows.
+   * One that prunes has less to lose, and also counts those that joined while it was away.
+   */
+  #includesCorrect(peers: readonly (readonly [ReplicaId, Status])[]): boolean {
+    const { members } = this.#context.views.current
+    return peers.filter(([id]) => this.#prunes || members.has(id)).length > quorumOf(members.size).f
   }
 }

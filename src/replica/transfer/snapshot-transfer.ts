@@ -18,6 +18,11 @@ const LATE_FACTOR = 4
 const LATE_MS_MIN = 1_000
 /** Time to wait for a manifest, ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
+/**
+ * Time after which a snapshot that some peers lack gives way to the snapshot of the next peer, ms. Its only source may be
+ * slow on purpose. The time doubles with each change, so that a large snapshot completes too.
+ */
+const JOB_MS_MIN = 30_000
 /** Maximum number of pending pulls, each from another peer. */
 const PULLS_MAX = 4
 /** Maximum number of chunks per pull. The answer is limited by `fetchReplyBytesMax` too. */
@@ -40,6 +45,7 @@ type Pull = { readonly sentMs: TimeMs } & (
 interface Job {
   readonly manifest: SnapshotManifest
   readonly height: Height
+  readonly startedMs: TimeMs
   readonly blocks: SnapshotBlocks
   /** Chunks that no pending pull covers. */
   missing: ChunkRoot[]
@@ -61,6 +67,7 @@ export class SnapshotTransfer {
   readonly #answerMs = new Map<ReplicaId, number>()
   readonly #pulls = new Map<ReplicaId, Pull>()
   #job: Job | undefined
+  #jobMs = JOB_MS_MIN
   /** A reply is being handled, or the snapshot is being installed. Steps of a transfer do not overlap. */
   #busy = false
   #stopped = false
@@ -117,9 +124,11 @@ export class SnapshotTransfer {
     }
   }
 
-  /** Returns when a pull from this peer is late, ms: never, unless another free peer was faster. */
+  /** Returns when a pull from this peer is late, ms: never, unless another free peer with the snapshot was faster. */
   #lateAfterMs(peer: ReplicaId, nowMs: TimeMs): number {
-    const others = this.#free(nowMs).flatMap(([id]) => (id === peer ? [] : (this.#answerMs.get(id) ?? [])))
+    const others = this.#free(nowMs)
+      .filter(([id]) => id !== peer && !this.#job?.without.has(id))
+      .flatMap(([id]) => this.#answerMs.get(id) ?? [])
     return others.length === 0 ? Number.POSITIVE_INFINITY : Math.max(LATE_MS_MIN, LATE_FACTOR * Math.min(...others))
   }
 
@@ -173,6 +182,11 @@ export class SnapshotTransfer {
     const first = job.blocks.first
     if (job.missing.length === 0 && this.#pulls.size === 0 && first !== undefined) {
       void this.#exclusive(() => this.#install(job, first))
+      return
+    }
+    if (job.without.size > 0 && nowMs - job.startedMs >= this.#jobMs) {
+      this.#jobMs *= 2
+      this.#abandon(job, 'another peer may be faster')
       return
     }
     const speed = ([id]: readonly [ReplicaId, Status]): number => this.#answerMs.get(id) ?? 0
@@ -259,7 +273,7 @@ export class SnapshotTransfer {
   }
 
   async #takeManifest(from: ReplicaId, reply: SnapshotReply): Promise<void> {
-    const { ingress, ledger, logger } = this.#modules
+    const { clock, ingress, ledger, logger } = this.#modules
     const manifest = openManifest(this.#context, this.#modules, reply.manifest)
     if (manifest === undefined) {
       this.#skip(from)
@@ -270,7 +284,7 @@ export class SnapshotTransfer {
     const { height } = manifest.sealed.header
     const missing = [...(await ledger.staging.missing(manifest.chunks))]
     const blocks = new SnapshotBlocks(this.#context, { ledger, ingress }, manifest.sealed)
-    this.#job = { manifest, height, blocks, missing, without: new Set() }
+    this.#job = { manifest, height, startedMs: clock.monotonicMs(), blocks, missing, without: new Set() }
     const here = manifest.chunks.length - missing.length
     logger.info({ height, chunks: manifest.chunks.length, here, peer: from }, 'snapshot transfer started')
   }
@@ -300,6 +314,7 @@ export class SnapshotTransfer {
     await this.#modules.rebase({ kind: 'snapshot', manifest: job.manifest, first })
     this.#modules.counters.add('snapshot.installed')
     this.#modules.logger.warn({ height: job.height, first }, 'snapshot installed')
+    this.#jobMs = JOB_MS_MIN
     this.#job = undefined
     this.#peers.settleAgain()
   }

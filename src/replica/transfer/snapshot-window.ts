@@ -1,10 +1,9 @@
-import { equalBytes, fromHex, toHex } from '../../base/bytes.js'
-import { transactionTree } from '../../chain/index.js'
-import { decodeReceipt, encodeBlockBody } from '../../codec/block.js'
+import { toHex } from '../../base/bytes.js'
+import { encodeBlockBody } from '../../codec/block.js'
 import type { WholeBlock } from '../../codec/snapshot.js'
 import { MerkleTree } from '../../crypto/index.js'
 import type { Ledger } from '../../ports.js'
-import type { Digest, Height, SealedHeader, Transaction } from '../../types/index.js'
+import type { Digest, Height, SealedHeader } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import { type CarriedBlock, openBlock } from './block-transfer.js'
@@ -58,31 +57,9 @@ export function openWhole(
     carried.batches.map(({ bytes }) => bytes),
   )
   if (record.body.length !== unpadded.length) return ingress.reject('bad-snapshot')
-  const transactions = executedOf(carried, receipts)
-  if (transactions === undefined) return ingress.reject('bad-snapshot')
-  const { sha256 } = context
-  const root = transactionTree(sha256, transactions).root
-  const receiptRoot = MerkleTree.ofData(sha256, receipts).root
-  const fits =
-    transactions.length === sealed.header.transactions &&
-    toHex(root) === sealed.header.transactionRoot &&
-    equalBytes(receiptRoot, fromHex(sealed.header.receiptRoot, 32) ?? new Uint8Array())
+  // The value already binds the transactions. Their root cannot be computed without the state: if an id occurs twice
+  // with different signatures, the lane heads decide which copy was executed.
+  const { root } = MerkleTree.ofData(context.sha256, receipts)
+  const fits = receipts.length === sealed.header.transactions && toHex(root) === sealed.header.receiptRoot
   return fits ? carried : ingress.reject('bad-snapshot')
-}
-
-/** Returns the executed transactions, in order. If an id occurs twice in a block, the first one was executed. */
-function executedOf({ batches }: CarriedBlock, receipts: readonly Uint8Array[]): readonly Transaction[] | undefined {
-  const byId = new Map<Digest, Transaction>()
-  for (const { transactions } of batches) {
-    for (const transaction of transactions) {
-      if (!byId.has(transaction.id)) byId.set(transaction.id, transaction)
-    }
-  }
-  const executed: Transaction[] = []
-  for (const bytes of receipts) {
-    const transaction = byId.get(decodeReceipt(bytes)?.transaction ?? '')
-    if (transaction === undefined) return undefined
-    executed.push(transaction)
-  }
-  return executed
 }

@@ -298,4 +298,13 @@ export const TESTED: readonly Mutant[] = [
     replace: 'false',
     test: 'attack/one-member.test.ts',
   },
+  {
+    name: 'only-source-waited-for',
+    rule: 'T6',
+    about: 'The only source of a snapshot may take any time.',
+    file: 'replica/transfer/snapshot-transfer.js',
+    find: 'const JOB_MS_MIN = 30_000;',
+    replace: 'const JOB_MS_MIN = Infinity;',
+    test: 'replica/snapshot-transfer.test.ts',
+  },
 ]

@@ -1,0 +1,34 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/crypto/native.js'
+import type { Ledger } from '../../src/ports.js'
+import { contextOf } from '../../src/replica/index.js'
+import { SnapshotPeers } from '../../src/replica/transfer/snapshot-peers.js'
+import { statusOf, testGenesis } from '../support/in-process.js'
+
+const genesis = testGenesis(4)
+const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+const PRUNED = statusOf({ finalized: 61, snapshot: 61, oldest: 62 })
+const FAR = statusOf({ finalized: 9_000, snapshot: 9_000, oldest: 1 })
+
+/** Returns whether a replica at height 60 wants a snapshot after these peers made a claim for a minute. */
+function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[]): boolean {
+  const peers = new SnapshotPeers(context, { tip: () => ({ header: { height: 60 } }) } as Ledger, prunes)
+  return [0, 30_000, 60_000].some((nowMs) => {
+    for (const id of ids) peers.heard(id, claim, nowMs)
+    return peers.isNeeded(nowMs)
+  })
+}
+
+describe('a replica gives up its blocks for a snapshot', () => {
+  it.each([
+    ['keeps all blocks, and peers have pruned', false, PRUNED],
+    ['prunes, and peers have pruned', true, PRUNED],
+    ['prunes, and is far behind', true, FAR],
+  ])('on the word of f + 1 peers only, if it %s', (_, prunes, claim) => {
+    expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
+  })
+
+  it('not on the word of peers outside the view, if it keeps all blocks', () => {
+    expect(isConvinced(false, PRUNED, [3, 8, 9])).toBe(false)
+  })
+})
