@@ -16,6 +16,7 @@ const STUCK_PERIODS = 4
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
+  if (!state.peers.has(from)) forgetOutsiders(state)
   state.peers.set(from, status)
   agreeOnRoundTrip(state)
   if (state.members.has(from) && status.view === state.options.view.id) {
@@ -25,6 +26,12 @@ export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status
     onAnswer(state, input, out)
   }
   fetchBlocks(state, out)
+}
+
+/** Candidates come and go, each with a new id. Those that still exist send another status soon. */
+function forgetOutsiders({ members, peers }: CoreState): void {
+  if (peers.size < members.size + LIMITS.replicasMax) return
+  for (const id of peers.keys()) if (!members.has(id)) peers.delete(id)
 }
 
 /** Sends the STOPs of the current regency to a peer in a lower one, and the SYNC to a peer that lacks it. */
@@ -69,7 +76,10 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   if (!farBehind && !stuck && !state.contradicted) return
   const from = executedFinal + 1
   const to = Math.min(target, from + LIMITS.fetchBlocksMax - 1)
-  const ahead = [...state.peers].filter(([, { finalized, oldest = 1 }]) => finalized >= from && oldest <= from)
+  const offering = [...state.peers].filter(([, { finalized, oldest = 1 }]) => finalized >= from && oldest <= from)
+  // One of f + 1 members is correct. Other peers may all belong to one organization.
+  const members = offering.filter(([id]) => state.members.has(id))
+  const ahead = members.length > state.quorum.f ? members : offering
   // Selects another peer each time, because the last one may not answer.
   const last = ahead.findIndex(([id]) => id === blockFetch?.peer)
   const peer = ahead[(last + 1) % Math.max(1, ahead.length)]?.[0]

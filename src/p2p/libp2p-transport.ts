@@ -9,6 +9,7 @@ import { peerIdOf, type TransportKey } from './keys.js'
 import { createHost, cutConnection, hostOf, listenError, type Security } from './libp2p-host.js'
 import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
 import { DEFAULT_LIMITS, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
+import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
@@ -86,7 +87,7 @@ class Libp2pTransport implements Transport {
 
   async start(handler: FrameHandler): Promise<void> {
     assert(this.#starting === undefined && this.#stopping === undefined, 'a transport can start only once')
-    this.#starting = this.#open(handler)
+    this.#starting = this.#open(oneAtATime(handler))
     await this.#starting
   }
 

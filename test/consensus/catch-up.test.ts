@@ -33,3 +33,10 @@ it('ignores the answers of peers that it did not ask', () => {
   one.step({ kind: 'sent-blocks', from: 3, to: 8 })
   expect(blocksAsked(install(one, 1, 8))).toEqual([])
 })
+
+it('asks no peer outside the view while f + 1 members offer the blocks', () => {
+  const one = new OneReplica(2)
+  for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { finalized: 200 })
+  const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)
+  expect(new Set(asked)).toEqual(new Set([0, 1]))
+})

@@ -150,6 +150,19 @@ describe('a hostile peer', () => {
     return bytes
   }
 
+  it('cannot escape back-pressure by opening new streams', async () => {
+    const [a, b] = await honestPair()
+    const host = await hostilePeer(a, b)
+    a.stall('transfer')
+    for (let sent = 1; sent <= 3; sent++) {
+      const stream = await (await dial(host, a)).newStream(PROTOCOLS.transfer)
+      stream.send(Uint8Array.of(...header(1), sent))
+      await until('the frame is read', () => a.count('framesIn.transfer') === sent)
+    }
+    expect(a.frames('transfer')).toHaveLength(1)
+    await expectAlive(a, b)
+  })
+
   it.each([DEFAULT_LIMITS.frameBytesMax.consensus + 1, 2 ** 32 - 1])(
     'that announces a frame of %i bytes is disconnected and banned, and the others continue',
     async (length) => {

@@ -1,7 +1,8 @@
 import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
 import { describe, expect, it, vi } from 'vitest'
-import { muxer } from '../../src/p2p/muxer/muxer.js'
+import { UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
+import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.js'
 
 const WINDOW_BYTES = 1024
 const OPTIONS = { windowBytes: WINDOW_BYTES, inboundStreamsMax: 2 }
@@ -82,6 +83,30 @@ describe('the multiplexer', () => {
     await turns()
     expect(streams).toHaveLength(2)
     expect(own.status).toBe('open')
+  })
+
+  it('keeps unread chunks without the buffer around them, and only a limited number', async () => {
+    const [, own] = multiaddrConnectionPair()
+    const mux = muxer({ ...OPTIONS, windowBytes: 1_000_000 })().createStreamMuxer(own) as Muxer
+    mux.addEventListener('stream', () => undefined)
+    for (const number of [1, 3]) mux.onData(message(0, number, 0))
+    const read = message(1, 1, 1, 7)
+    mux.onData(read)
+    read.fill(0)
+    const kept = await new Promise((resolve) =>
+      mux.streams[0]?.addEventListener('message', ({ data }) => resolve([...data.subarray()])),
+    )
+    expect(kept).toEqual([7])
+    for (let i = 0; i < UNREAD_CHUNKS_MAX; i++) mux.onData(message(1, 3, 1, 7))
+    expect(() => mux.onData(message(1, 3, 1, 7))).toThrow('too many small chunks')
+  })
+
+  it('closes the connection when the peer causes resets and does not read them', async () => {
+    const { peer, own } = attacked()
+    vi.spyOn(own, 'send').mockReturnValue(false)
+    const surplus = Array.from({ length: UNSENT_CONTROLS_MAX + 2 }, () => message(0, 5, 0))
+    peer.send(Buffer.concat([message(0, 1, 0), message(0, 3, 0), ...surplus]))
+    await vi.waitFor(() => expect(own.status).not.toBe('open'), 60_000)
   })
 
   it('ignores data for a stream that was closed', async () => {

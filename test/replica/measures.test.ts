@@ -14,3 +14,9 @@ it('tells others only the round trips to peers that answered lately', () => {
   // The protocol keeps the last known pace of the network.
   expect(measures.roundTripMs([1], 2)).toBeCloseTo(20.4)
 })
+
+it('L4: does not let expensive single calls stretch the estimate of a full proposal to minutes', () => {
+  const measures = new Measures({} as Clock)
+  measures.executed(1, 60)
+  expect([measures.proposalMs(2), measures.proposalMs(2_048)]).toEqual([120, 2_000])
+})

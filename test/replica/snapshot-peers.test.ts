@@ -28,7 +28,7 @@ describe('a replica gives up its blocks for a snapshot', () => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
   })
 
-  it('not on the word of peers outside the view, if it keeps all blocks', () => {
-    expect(isConvinced(false, PRUNED, [3, 8, 9])).toBe(false)
+  it('not on the word of peers outside the view', () => {
+    for (const prunes of [false, true]) expect(isConvinced(prunes, PRUNED, [3, 8, 9])).toBe(false)
   })
 })

@@ -2,6 +2,9 @@ import { AbstractStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
 import type { Muxer } from './muxer.js'
 
+/** Maximum number of chunks that wait for a reader. Each takes more memory than its bytes, which may be one. */
+export const UNREAD_CHUNKS_MAX = 32_768
+
 /** A stream of a connection that `Muxer` divides. */
 export class MuxedStream extends AbstractStream {
   readonly number: number
@@ -11,6 +14,7 @@ export class MuxedStream extends AbstractStream {
   #credit: number
   /** Bytes that arrived since the peer last got credit. */
   #received = 0
+  #unreadChunks = 0
   #reader: ((chunk: Uint8Array) => void) | undefined
 
   /** @param windowBytes bytes that either side may send before it gets new credit */
@@ -56,13 +60,20 @@ export class MuxedStream extends AbstractStream {
     if (this.writableNeedsDrain) this.onMuxerDrain()
   }
 
-  /** @throws Error if the peer sends more than its credit */
+  /** @throws Error if the peer sends more than its credit, or too many chunks that nobody reads */
   receive(chunk: Uint8Array): void {
     this.#received += chunk.length
     if (this.#received > this.#windowBytes) throw new Error('the peer sent more than its credit')
     if (this.#reader !== undefined && this.readStatus === 'readable' && this.readBufferLength === 0) this.#reader(chunk)
-    else this.onData(chunk)
+    else this.#keep(chunk)
     this.#giveCredit()
+  }
+
+  #keep(chunk: Uint8Array): void {
+    this.#unreadChunks = this.readBufferLength === 0 ? 1 : this.#unreadChunks + 1
+    if (this.#unreadChunks > UNREAD_CHUNKS_MAX) throw new Error('the peer sent too many small chunks')
+    // The copy frees the rest of what the socket has read.
+    this.onData(new Uint8Array(chunk))
   }
 
   /** Gives credit for data that was read, in large steps: a message for each chunk would cost as much as the chunk. */

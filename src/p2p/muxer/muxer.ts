@@ -19,6 +19,8 @@ const CODES = Object.fromEntries(KINDS.map((kind, code) => [kind, code])) as Rea
 
 const HEADER_BYTES = 8
 const STREAM_NUMBER_MAX = 0xff_ffff
+/** Maximum number of messages other than data that wait for a full connection. Credit limits the data. */
+export const UNSENT_CONTROLS_MAX = 1_024
 
 export interface MuxerOptions {
   /** Bytes that a peer may send on a stream before this side has read them. Equal on all replicas. */
@@ -46,6 +48,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   /** Stream of the data message that is being read, and the number of bytes that are still missing. */
   #target: MuxedStream | undefined
   #missing = 0
+  #unsentControls = 0
 
   constructor(connection: MessageStream, options: MuxerOptions) {
     super(connection, { protocol: Muxer.PROTOCOL, name: 'mux' })
@@ -53,6 +56,9 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
     const isDialler = connection.direction === 'outbound'
     this.#next = isDialler ? 1 : 2
     this.#firstInbound = isDialler ? 2 : 1
+    connection.addEventListener('drain', () => {
+      this.#unsentControls = 0
+    })
     if (connection instanceof TlsConnection) connection.readWith((chunk) => this.#readSafely(chunk))
   }
 
@@ -101,6 +107,12 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
     const header = Buffer.allocUnsafe(HEADER_BYTES)
     header.writeUInt32BE(CODES[kind] * 0x100_0000 + number)
     header.writeUInt32BE(value, 4)
+    const canSendMore = this.#transmit(header, pieces)
+    if (!canSendMore && kind !== 'data') this.#unsentControls += 1
+    return canSendMore
+  }
+
+  #transmit(header: Uint8Array, pieces: readonly Uint8Array[]): boolean {
     if (!(this.maConn instanceof TlsConnection)) return this.send(Buffer.concat([header, ...pieces]))
     const canSendMore = this.maConn.write(header, ...pieces)
     if (!canSendMore) for (const stream of this.streams) stream.onMuxerNeedsDrain()
@@ -139,6 +151,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   }
 
   #onHeader(): void {
+    if (this.#unsentControls > UNSENT_CONTROLS_MAX) throw new Error('the peer causes answers and does not read them')
     this.#headerBytes = 0
     const kind = KINDS[this.#header.readUInt8()]
     const number = this.#header.readUIntBE(1, 3)

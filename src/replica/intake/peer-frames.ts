@@ -147,6 +147,8 @@ export class PeerFrames {
       case 'recovery':
         return recoveries.take(from, frame.link)
       case 'pong':
+        // One organization can have many candidates, which would outnumber the members in every median.
+        if (!this.#context.views.current.members.has(from)) return
         clocks.pong(from, frame.ping, frame.timeMs)
         return measures.pong(from, frame.ping)
       case 'ask':
@@ -256,8 +258,8 @@ export class PeerFrames {
     }
     const atMs = measures.nowMs()
     peers.note(from, status, atMs)
-    twins.note(from, status, atMs)
     const { members, view } = this.#context.views.current
+    if (members.has(from)) twins.note(from, status, atMs)
     // One of f + 1 is correct, and a correct member never takes a restart for a second process (rule T5).
     const reporters = twins.reporters(members, atMs)
     if (reporters >= quorumOf(view.replicas.length).join) this.#feed({ kind: 'twin' })

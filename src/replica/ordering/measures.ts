@@ -10,6 +10,11 @@ const SAMPLES_MAX = 16
 const PING_MS = 3_000
 /** Weight of a new measurement in the moving average of the cost of a proposal. */
 const NEW_SHARE = 0.1
+/**
+ * Longest estimate of a proposal, ms. A few blocks with one expensive call each would otherwise give a leader minutes.
+ * Timeouts still double if proposals really take longer.
+ */
+const PROPOSAL_MS_MAX = 2_000
 
 interface Sample {
   readonly ms: number
@@ -83,7 +88,7 @@ export class Measures {
 
   /** Time that this replica needs for a proposal with this number of transactions, ms. */
   proposalMs(transactions: number): number {
-    return transactions * this.#transactionMs + this.#syncMs
+    return Math.min(transactions * this.#transactionMs + this.#syncMs, PROPOSAL_MS_MAX)
   }
 }
 

@@ -1,5 +1,5 @@
 import type { Status } from '../../codec/frame.js'
-import type { Height, ReplicaId, TimeMs } from '../../types/index.js'
+import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../types/index.js'
 
 /** Time for which a status counts, ms. Without a newer one, the peer counts as away. */
 export const STATUS_MS_MAX = 5_000
@@ -16,6 +16,10 @@ export class PeerStatuses {
   readonly #accepted = new Map<ReplicaId, Height>()
 
   note(from: ReplicaId, status: Status, atMs: TimeMs): void {
+    if (!this.#heard.has(from) && this.#heard.size >= LIMITS.replicasMax) {
+      // Candidates come and go, each with a new id.
+      for (const peer of this.#heard.keys()) if (!this.isHeard(peer, atMs)) this.#heard.delete(peer)
+    }
     this.#heard.set(from, { status, atMs })
   }
 

@@ -88,12 +88,9 @@ export class SnapshotPeers {
     return isFar ? 'far-behind' : undefined
   }
 
-  /**
-   * Returns whether these are more than f peers. A replica that keeps all blocks counts only the members that it knows.
-   * One that prunes has less to lose, and also counts those that joined while it was away.
-   */
+  /** Returns whether more than f members are among the peers. Candidates do not count: any member can propose them. */
   #includesCorrect(peers: readonly (readonly [ReplicaId, Status])[]): boolean {
     const { members } = this.#context.views.current
-    return peers.filter(([id]) => this.#prunes || members.has(id)).length > quorumOf(members.size).f
+    return peers.filter(([id]) => members.has(id)).length > quorumOf(members.size).f
   }
 }

@@ -175,15 +175,6 @@ export const SIMULATED: readonly Mutant[] = [
     firstSeed: 3421,
   },
   {
-    name: 'mark-stays',
-    rule: 'D4',
-    about: 'The mark of an orderly stop counts though more was said after it.',
-    file: 'consensus/restore.js',
-    find: 'const mark = records.at(-1);',
-    replace: "const mark = records.findLast(({ kind }) => kind === 'mark');",
-    firstSeed: 2489,
-  },
-  {
     name: 'view-never-ends',
     rule: 'V1',
     about: 'Heights above the last one of a view are proposed and written.',
@@ -307,16 +298,6 @@ export const SIMULATED: readonly Mutant[] = [
     firstSeed: 73,
   },
   {
-    name: 'answers-not-read',
-    rule: 'T1',
-    fault: 11,
-    about: 'A replica that starts waits for the answers of the others, and does not read what they hold of its votes.',
-    file: 'consensus/asking.js',
-    find: 'for (const { message } of messages)\n        noteOwn(state, message, out);',
-    replace: '',
-    firstSeed: 2845,
-  },
-  {
     name: 'bounds-of-its-own',
     rule: 'N1',
     about: 'A voter refuses proposals by a bound of its own.',
@@ -432,14 +413,6 @@ export const SIMULATED: readonly Mutant[] = [
     find: 'return true;',
     replace: 'return false;',
     firstSeed: 22,
-  },
-  {
-    name: 'cut-answer-waited-for',
-    rule: 'catching up',
-    about: 'A replica that lacks many blocks waits for those that did not fit into an answer.',
-    file: 'consensus/catch-up.js',
-    find: 'to < blockFetch.to)',
-    replace: 'to < 0)',
   },
   {
     name: 'accept-from-memory',

@@ -1,0 +1,18 @@
+import type { FrameHandler } from '../ports.js'
+import type { ReplicaId } from '../types/index.js'
+import type { PerClass } from './limits.js'
+
+/**
+ * Drops the frames of a peer and class while the handler still holds one of them. A reader pauses its own stream, so
+ * such frames come from a new one. Without this, a peer could escape back-pressure by resetting its streams.
+ */
+export function oneAtATime(handler: FrameHandler): FrameHandler {
+  const paused: PerClass<Set<ReplicaId>> = { consensus: new Set(), batch: new Set(), transfer: new Set() }
+  return (from, traffic, frame) => {
+    if (paused[traffic].has(from)) return
+    const pending = handler(from, traffic, frame)
+    if (!(pending instanceof Promise)) return
+    paused[traffic].add(from)
+    return pending.finally(() => paused[traffic].delete(from))
+  }
+}

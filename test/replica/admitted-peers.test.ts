@@ -1,0 +1,17 @@
+import { expect, it } from 'vitest'
+import { utf8 } from '../../src/base/bytes.js'
+import { governanceKeys } from '../../src/contracts/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import type { Ledger } from '../../src/ports.js'
+import { contextOf } from '../../src/replica/index.js'
+import { admittedPeers } from '../../src/replica/ordering/admitted-peers.js'
+import { testGenesis, testReplica } from '../support/in-process.js'
+
+it('admits no candidate with the transport key of a member or of an earlier candidate', () => {
+  const genesis = testGenesis(4, {}, 5)
+  const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
+  const candidate = (id: number, keysOf: number) => ({ proposal: id, replica: { ...testReplica(keysOf), id } })
+  const candidates = [candidate(1, 1), candidate(5, 1), candidate(6, 4), candidate(4, 4)]
+  context.views.note([{ key: governanceKeys.candidates, value: utf8(JSON.stringify(candidates)) }])
+  expect(admittedPeers(context, {} as Ledger).map(({ id }) => id)).toEqual([0, 1, 2, 3, 4])
+})
