@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest'
 import { makeValue } from '../../src/codec/block.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
 import { decodeTransaction } from '../../src/codec/transaction.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { CounterMap } from '../../src/node/counters.js'
 import { systemClock } from '../../src/node/system-clock.js'
