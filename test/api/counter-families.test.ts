@@ -16,7 +16,9 @@ it('describes everything that a replica counts, and nothing else', () => {
     .filter((file) => file.endsWith('.ts') && !file.startsWith('sim/'))
     .map((file) => readFileSync(join('src', file), 'utf8'))
   const counted = sources.flatMap((source) =>
-    [...source.matchAll(/counters\??\.add\(\s*['`]([A-Za-z-]+)/g)].map(([, name = '']) => name),
+    [...source.matchAll(/(?:counters\??\.add\(|[cC]ounter\w* = memoize\(.*=>)\s*['`]([A-Za-z-]+)/g)].map(
+      ([, name = '']) => name,
+    ),
   )
   expect(counted.length).toBeGreaterThan(40)
   expect([...new Set(counted)].sort()).toEqual(Object.keys(COUNTER_FAMILIES).sort())
