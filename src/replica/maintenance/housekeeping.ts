@@ -54,7 +54,8 @@ export class Housekeeping {
     const members = context.views.current.view.replicas.filter(({ id }) => id !== context.self)
     const nowMs = measures.nowMs()
     const isConnected = members.some(({ id }) => transport.connected().includes(id))
-    twins.checkShadow(isConnected && members.every(({ id }) => !peers.isHeard(id, nowMs)), nowMs)
+    const isHeard = members.some(({ id }) => peers.isHeard(id, nowMs))
+    twins.checkShadow(isConnected, isHeard, nowMs)
   }
 
   /** Tells the core how long a round trip and a full proposal take (rule L4). */

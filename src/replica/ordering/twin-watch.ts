@@ -36,6 +36,7 @@ export class TwinWatch {
   readonly #reports = new Map<ReplicaId, number>()
   /** Since when peers accept connections of this process but send nothing to it, by the monotonic clock. */
   #unheardSinceMs: number | undefined
+  #connectedMs = Number.NEGATIVE_INFINITY
   #isShadowed = false
 
   constructor(
@@ -86,9 +87,13 @@ export class TwinWatch {
 
   /**
    * Called periodically.
-   * @param isUnheard whether this process is connected, but has no recent status of any member
+   * @param isConnected whether a member accepts a connection of this process right now
+   * @param isHeard whether this process has a recent status of any member
    */
-  checkShadow(isUnheard: boolean, nowMs: number): void {
+  checkShadow(isConnected: boolean, isHeard: boolean, nowMs: number): void {
+    if (isConnected) this.#connectedMs = nowMs
+    // Two processes with one key displace each other's connections, so short gaps do not count.
+    const isUnheard = !isHeard && nowMs - this.#connectedMs < SHADOWED_MS
     this.#unheardSinceMs = isUnheard ? (this.#unheardSinceMs ?? nowMs) : undefined
     const isShadowed = this.#unheardSinceMs !== undefined && nowMs - this.#unheardSinceMs >= SHADOWED_MS
     if (isShadowed && !this.#isShadowed) this.#modules.logger.error({}, SHADOWED)
