@@ -4,7 +4,7 @@ import { DEFAULTS } from '../../node/config-defaults.js'
 import { LastingNode } from '../../node/lasting-node.js'
 import { createLogger } from '../../node/logger.js'
 import { command } from '../command.js'
-import { EXIT, failUnless, printJson, say, sayError, usage } from '../output.js'
+import { EXIT, printJson, say, sayError, usage } from '../output.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
@@ -47,8 +47,8 @@ export const start = command('start')
     else say(`replica ${config.replica} of ${organization} at ${url}, finalized height ${finalized}`)
     await stopSignal()
     await node.stop()
-    process.disconnect?.()
-    failUnless(!halted)
+    // Log and ledger are closed. Node can hang if it is left to wind down by itself (nodejs/node#54918).
+    process.exit(halted ? EXIT.failed : 0)
   })
 
 /** Resolves when the process is asked to stop, or when its parent process has ended. */
