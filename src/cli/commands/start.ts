@@ -47,7 +47,7 @@ export const start = command('start')
     else say(`replica ${config.replica} of ${organization} at ${url}, finalized height ${finalized}`)
     await stopSignal()
     await node.stop()
-    // Log and ledger are closed. Node can hang if it is left to wind down by itself (nodejs/node#54918).
+    // Log and ledger are closed. Timers and sockets that libraries leave behind must not keep the process alive.
     process.exit(halted ? EXIT.failed : 0)
   })
 
