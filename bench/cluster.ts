@@ -14,7 +14,8 @@ import {
   REFUEL_PARTIES,
   WARM_UP_CLIENTS,
 } from './load.js'
-import { processUsage } from './process-usage.js'
+import { processUsage, restrictToCores } from './process-usage.js'
+import { cpuOf, NOTHING, type Totals, totals } from './totals.js'
 import { WarmUp } from './warm-up.js'
 
 export interface ClusterBenchOptions {
@@ -22,6 +23,7 @@ export interface ClusterBenchOptions {
   readonly workload: LoadOrder['workload']
   readonly clients: number
   readonly payload: number
+  readonly randomPayload: boolean
   readonly replicas: number
   readonly seconds: number
   /** Longest warm-up. It ends earlier once a transaction costs the same CPU time from one interval to the next. */
@@ -30,6 +32,8 @@ export interface ClusterBenchOptions {
   readonly window: number
   readonly sync: boolean
   readonly workers: number | undefined
+  /** Number of cores that the replicas may use together; all by default. */
+  readonly cores: number | undefined
   readonly killLeaderAtSeconds: number | undefined
   /**
    * Byzantine strategy of the leader of the first regency. Clients use the other replicas, and the start is included in
@@ -51,6 +55,8 @@ export interface ClusterBenchResult {
   readonly rssMiBMax: number
   /** Memory of the largest replica at the end of each minute. */
   readonly rssMiBEachMinute: readonly number[]
+  /** The same without mapped files, which the system can release at any time. */
+  readonly privateMiBEachMinute: readonly number[]
   readonly finalizedTransactions: number
   readonly divergent: number
   readonly gapMs?: number
@@ -91,6 +97,7 @@ export async function benchCluster(
   try {
     say(`starting ${options.replicas} replicas`)
     const replicas = await cluster.start()
+    if (options.cores !== undefined) for (const { pid } of replicas) restrictToCores(pid, options.cores)
     return await measure(cluster, replicas, options, say)
   } catch (error) {
     say(`the replicas said last:\n${readFileSync(log, 'utf8').slice(-LOG_TAIL_CHARACTERS)}`)
@@ -132,6 +139,7 @@ async function measure(
     workload: options.workload,
     clients: options.clients,
     payloadBytes: options.payload,
+    randomPayload: options.randomPayload,
     measureMs: options.seconds * 1_000,
     // The latency in the first moments of an attack is part of the result.
     atOnce: options.attack !== undefined,
@@ -141,15 +149,23 @@ async function measure(
   const after = { ...NOTHING }
   let rssMiB = 0
   const rssMiBEachMinute: number[] = []
-  const largest = (name: 'rssMiB' | 'rssPeakMiB'): number =>
+  const privateMiBEachMinute: number[] = []
+  const largest = (name: 'rssMiB' | 'privateMiB' | 'rssPeakMiB'): number =>
     round(Math.max(...cluster.running().map(({ pid }) => processUsage(pid)[name])))
+  let leaderAtHalfTime: number | undefined
   let minutes: NodeJS.Timeout | undefined
   const warmUp = new WarmUp(options.warmUpSecondsMax, () => cpuOf(replicas))
   const result = await runLoad(order, {
     isWarm: (finalized) => warmUp.isOver(finalized),
     begin: async () => {
-      minutes = setInterval(() => rssMiBEachMinute.push(largest('rssMiB')), MINUTE_MS).unref()
+      minutes = setInterval(() => {
+        rssMiBEachMinute.push(largest('rssMiB'))
+        privateMiBEachMinute.push(largest('privateMiB'))
+      }, MINUTE_MS).unref()
       Object.assign(before, await totals(replicas))
+    },
+    half: async () => {
+      if (options.attack !== undefined) leaderAtHalfTime = await leaderOf(cluster)
     },
     end: async () => {
       clearInterval(minutes)
@@ -177,9 +193,12 @@ async function measure(
     fsyncs: after.fsyncs - before.fsyncs,
     rssMiBMax: rssMiB,
     rssMiBEachMinute,
+    privateMiBEachMinute,
+    writtenBytesPerTxReplica: round((after.written - before.written) / finalized / options.replicas),
     finalizedTransactions: finalized,
     divergent,
     ...(options.killLeaderAtSeconds === undefined ? {} : { gapMs: round(result.gapMs) }),
+    ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(result.tpsSecondHalf) }),
     warmUp: { seconds: round(warmUp.seconds), steady: warmUp.isSteady },
     mainThreadShare: round((after.main - before.main) / (after.cpu - before.cpu), 2),
     refused: result.refused,
@@ -208,6 +227,7 @@ interface LoadHooks {
   /** Called every second with the number of finalized transactions. `true` starts the measurement. */
   readonly isWarm: (finalized: number) => boolean
   readonly begin: () => Promise<unknown>
+  readonly half: () => Promise<unknown>
   readonly end: () => Promise<unknown>
   readonly at?: { readonly seconds: number; readonly run: () => Promise<void> }
 }
@@ -222,6 +242,7 @@ function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<LoadResult> {
         ended = hooks.begin()
         if (hooks.at !== undefined) setTimeout(() => void hooks.at?.run(), hooks.at.seconds * 1_000)
       }
+      if (message.kind === 'half') ended = ended.then(hooks.half)
       if (message.kind === 'end') ended = ended.then(hooks.end)
       if (message.kind === 'result') ended.then(() => resolve(message.result), reject)
     })
@@ -232,59 +253,16 @@ function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<LoadResult> {
   })
 }
 
-async function killLeader(cluster: LocalCluster, say: (text: string) => void): Promise<void> {
+async function leaderOf(cluster: LocalCluster): Promise<number | undefined> {
   const [first] = cluster.running()
-  if (first === undefined) return
+  if (first === undefined) return undefined
   const { leader } = (await (await fetch(`${first.url}/v1/status`)).json()) as { leader: number }
+  return leader
+}
+
+async function killLeader(cluster: LocalCluster, say: (text: string) => void): Promise<void> {
+  const leader = await leaderOf(cluster)
+  if (leader === undefined) return
   say(`kill -9 of the leader, replica ${leader}`)
   await cluster.stopReplica(leader, 'SIGKILL')
-}
-
-const NOTHING = {
-  cpu: 0,
-  main: 0,
-  fsyncs: 0,
-  blocks: 0,
-  frames: 0,
-  bytes: 0,
-  made: 0,
-  checked: 0,
-  logSyncs: 0,
-  ledgerSyncs: 0,
-}
-
-type Totals = typeof NOTHING
-
-const cpuOf = (replicas: readonly ClusterReplica[]): number =>
-  replicas.reduce((total, { pid }) => total + processUsage(pid).cpuMicros, 0)
-
-/** CPU time from the operating system and counters from the replicas, as totals of all replicas. */
-async function totals(replicas: readonly ClusterReplica[]): Promise<Totals> {
-  const main = replicas.reduce((total, { pid }) => total + processUsage(pid).mainMicros, 0)
-  const counted = await Promise.all(replicas.map(({ url }) => counters(url)))
-  const sum = (name: string): number => counted.reduce((total, counts) => total + (counts.get(name) ?? 0), 0)
-  const votes = ['envelope', 'certificate', 'installation', 'batch', 'fetch', 'reply']
-  const logSyncs = sum('wal_syncs')
-  const ledgerSyncs = sum('ledger_syncs')
-  return {
-    cpu: cpuOf(replicas),
-    main,
-    fsyncs: logSyncs + ledgerSyncs,
-    blocks: sum('blocks'),
-    frames: votes.reduce((total, kind) => total + sum(`frames.${kind}`), 0),
-    bytes: sum('bytes.sent'),
-    made: sum('signatures_made'),
-    checked: sum('signatures_checked'),
-    logSyncs,
-    ledgerSyncs,
-  }
-}
-
-async function counters(url: string): Promise<Map<string, number>> {
-  const text = await (await fetch(`${url}/metrics`)).text()
-  const counts = new Map<string, number>()
-  for (const [, family, kind, count] of text.matchAll(/^etalon_([a-z_]+)_total(?:\{kind="([^"]+)"\})? (\S+)$/gm)) {
-    if (family !== undefined) counts.set(kind === undefined ? family : `${family}.${kind}`, Number(count))
-  }
-  return counts
 }

@@ -1,5 +1,5 @@
 import '../src/base/polyfill.js'
-import { createHash } from 'node:crypto'
+import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { toHex } from '../src/base/bytes.js'
 import {
@@ -29,6 +29,8 @@ export interface LoadOrder {
   readonly workload: 'append' | 'refuel'
   readonly clients: number
   readonly payloadBytes: number
+  /** Send random text, which LevelDB cannot compress, instead of one repeated letter. */
+  readonly randomPayload: boolean
   readonly measureMs: number
   /** Measure from the first transaction on, instead of waiting for the message `measure`. */
   readonly atOnce: boolean
@@ -49,6 +51,7 @@ const PROGRESS_MS = 1_000
 export type LoadMessage =
   | { readonly kind: 'progress'; readonly finalized: number }
   | { readonly kind: 'begin' }
+  | { readonly kind: 'half' }
   | { readonly kind: 'end' }
   | { readonly kind: 'result'; readonly result: LoadResult }
 
@@ -69,6 +72,8 @@ export interface LoadResult {
   readonly finalized: number
   readonly refused: number
   readonly seconds: number
+  /** Finalized transactions per second in the second half of this time. */
+  readonly tpsSecondHalf: number
   /** Number of times that a busy replica asked a client to try again. */
   readonly retries: number
   /** From the first attempt of a client to its receipt. */
@@ -149,7 +154,10 @@ class Load {
     this.#lastFinalMs = began
     this.#measuring = true
     const probe = new VerifyProbe()
-    await sleep(this.#order.measureMs)
+    await sleep(this.#order.measureMs / 2)
+    const half = { seconds: (performance.now() - began) / 1_000, finalized: this.#finalized }
+    tell({ kind: 'half' })
+    await sleep(this.#order.measureMs / 2)
     this.#measuring = false
     probe.stop()
     const { user, system } = process.cpuUsage(cpu)
@@ -161,6 +169,7 @@ class Load {
       finalized: this.#finalized,
       refused: this.#refused,
       seconds,
+      tpsSecondHalf: (this.#finalized - half.finalized) / (seconds - half.seconds),
       retries: this.#retries,
       latenciesMs: latenciesOf(this.#latencies),
       acceptedMs: latenciesOf(this.#accepted),
@@ -202,7 +211,8 @@ class Load {
   }
 
   #append(index: number): Next {
-    const args = { category: 'bench', subject: `client-${index}`, payload: this.#payload }
+    const payload = this.#order.randomPayload ? randomText(this.#order.payloadBytes) : this.#payload
+    const args = { category: 'bench', subject: `client-${index}`, payload }
     return {
       home: index % this.#order.replicas.length,
       identity: identityOf(this.#order, index),
@@ -340,6 +350,8 @@ function identityIn(auth: LoadOrder['auth'], organization: string, index: number
   identities.set(name, identity)
   return identity
 }
+
+const randomText = (length: number): string => randomBytes(length).toString('base64').slice(0, length)
 
 const tell = (message: LoadMessage, done = (): void => {}): void => void process.send?.(message, done)
 

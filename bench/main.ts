@@ -2,6 +2,7 @@ import '../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
+import { BenchError } from './report/bench-error.js'
 
 function number(min: number, max: number) {
   return (text: string): number => {
@@ -24,6 +25,8 @@ interface ClusterFlags {
   readonly delay: number
   readonly window: number
   readonly sync: 'on' | 'off'
+  readonly randomPayload?: boolean
+  readonly cores?: number
   readonly workers?: number
   readonly killLeaderAt?: number
   readonly attack?: string
@@ -49,6 +52,7 @@ program
   .addOption(new Option('--workload <name>', 'what clients do').choices(['append', 'refuel']).default('append'))
   .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
   .option('--payload <bytes>', 'payload of a transaction', number(1, 4_096), 256)
+  .option('--random-payload', 'payloads that cannot be compressed')
   .option('--replicas <n>', 'replica processes', number(1, 31), 4)
   .option('--seconds <s>', 'measured time', number(0.5, 86_400), 15)
   .option('--warm-up <s>', 'longest warm-up; it ends when a transaction costs the same as before', number(0, 600), 30)
@@ -56,6 +60,7 @@ program
   .option('--window <w>', 'open consensus instances', number(1, 64), 8)
   .addOption(new Option('--sync <mode>', 'off gives up durability').choices(['on', 'off']).default('on'))
   .option('--workers <n>', 'threads that verify signatures, per replica', number(0, 64))
+  .option('--cores <n>', 'restrict the replicas to so many cores', number(1, 1_024))
   .option('--kill-leader-at <s>', 'kill -9 of the leader after this time; adds gapMs', number(0, 86_400))
   .addOption(
     new Option('--attack <strategy>', 'the leader of the first regency is Byzantine').choices([...STRATEGIES, 'none']),
@@ -67,6 +72,8 @@ program
     const result = await benchCluster(
       {
         ...{ auth, workload, clients, payload, replicas, seconds, window, workers },
+        randomPayload: flags.randomPayload === true,
+        cores: flags.cores,
         warmUpSecondsMax: flags.warmUp,
         delayMs: delay,
         sync: sync === 'on',
@@ -137,6 +144,16 @@ program
   )
 
 program
+  .command('check [version]')
+  .description(
+    'fails if this version needs over 10 % more CPU time than another; by default, that of the newest report',
+  )
+  .action(async (version: string | undefined) => {
+    const { checkAgainst } = await import('./report/check.js')
+    await checkAgainst(version, say)
+  })
+
+program
   .command('report')
   .description('all scenarios, as a page with tables and plots')
   .option('--out <folder>', 'where to write the report', 'bench/results')
@@ -148,8 +165,8 @@ program
   .addOption(warmUp)
   .action(async (flags: SeriesFlags & { out: string; against?: string; only?: string; readonly peers: boolean }) => {
     const { writeReport } = await import('./report/report.js')
-    const folder = await writeReport({ ...flags, warmUpSeconds: flags.warmUp }, say)
-    process.stdout.write(`${folder}/README.md\n`)
+    const page = await writeReport({ ...flags, warmUpSeconds: flags.warmUp }, say)
+    process.stdout.write(`${page}\n`)
   })
 
 program
@@ -179,6 +196,7 @@ try {
   await program.parseAsync()
 } catch (error) {
   const { exitCode } = error as { exitCode?: number }
-  if (exitCode === undefined) sayError(error)
+  if (error instanceof BenchError) say(error.message)
+  else if (exitCode === undefined) sayError(error)
   process.exitCode = exitCode === undefined ? 1 : exitCode === 0 ? 0 : 2
 }

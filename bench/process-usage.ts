@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 
 export interface ProcessUsage {
   /** User and system time of all threads so far, in µs. */
@@ -8,6 +8,10 @@ export interface ProcessUsage {
   readonly mainMicros: number
   /** Resident memory now, in MiB. */
   readonly rssMiB: number
+  /** The part of it that is not a mapped file, in MiB. */
+  readonly privateMiB: number
+  /** Bytes sent to the disk so far; `NaN` if the kernel does not count them. */
+  readonly writtenBytes: number
   /** Peak resident memory, in MiB. */
   readonly rssPeakMiB: number
 }
@@ -25,9 +29,19 @@ export function processUsage(pid: number): ProcessUsage {
     cpuMicros: ticksOf(`/proc/${pid}/stat`) * micros,
     mainMicros: ticksOf(`/proc/${pid}/task/${pid}/stat`) * micros,
     rssMiB: memory('VmRSS'),
+    privateMiB: memory('RssAnon'),
+    writtenBytes: writtenBytesOf(`/proc/${pid}/io`),
     rssPeakMiB: memory('VmHWM'),
   }
 }
+
+/** Restricts all threads of a process to the first cores of the machine. Needs `taskset` of util-linux. */
+export function restrictToCores(pid: number, cores: number): void {
+  execFileSync('taskset', ['--all-tasks', '--pid', '--cpu-list', `0-${cores - 1}`, `${pid}`])
+}
+
+const writtenBytesOf = (path: string): number =>
+  existsSync(path) ? Number(/^write_bytes: ([0-9]+)$/m.exec(readFileSync(path, 'utf8'))?.[1]) : Number.NaN
 
 function ticksOf(path: string): number {
   const stat = readFileSync(path, 'utf8')

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { processUsage } from '../process-usage.js'
+import { PAYLOAD_BYTES } from '../report/scenarios.js'
 import { VerifyProbe } from '../verify-probe.js'
 import { cometbft } from './cometbft.js'
 import { etcd } from './etcd.js'
@@ -28,7 +29,7 @@ export interface PeerFigures {
 }
 
 const CLIENTS = [1, 200]
-const PAYLOAD = 'm'.repeat(256)
+const PAYLOAD = 'm'.repeat(PAYLOAD_BYTES)
 /** None of the systems compiles at run time, so a short warm-up is enough. */
 const WARM_UP_SECONDS = 3
 

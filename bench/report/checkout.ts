@@ -27,6 +27,26 @@ export function ownCheckout(): Checkout {
   }
 }
 
+/** Returns whether the history of this checkout is complete. An archive has none, and a shallow clone only a part. */
+export function hasHistory(): boolean {
+  try {
+    return git('rev-parse', '--is-shallow-repository') === 'false'
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Returns the commit that the newest report in bench/results measured.
+ * @throws BenchError if no report was committed
+ */
+export function reportedCommit(): string {
+  const added = git('log', '-1', '--no-renames', '--diff-filter=A', '--name-only', '--format=', 'bench/results/*.md')
+  const commit = /-([0-9a-f]{7,})\.md$/m.exec(added)?.[1]
+  if (commit === undefined) throw new BenchError('bench/results contains no report of a commit')
+  return commit
+}
+
 /**
  * Builds another commit in a new folder. Shares the dependencies of this checkout if the lock files are equal.
  * @param from commit, or the folder of a checkout that is used as it is

@@ -36,7 +36,7 @@ export async function writeReport(options: ReportOptions, say: (text: string) =>
     const scenarios = SCENARIOS.filter(({ name }) => name.includes(only))
     const runs = scenarios.length * checkouts.length * rounds
     const series = await runSeries(checkouts, scenarios, options, (done, { name }, checkout) => {
-      say(`run ${done + 1} of ${runs}: ${name}, ${checkout.name}`)
+      say(`${progressBar(done / runs)} run ${done + 1} of ${runs}: ${name}, ${checkout.name}`)
     })
     const peers = options.peers ? await measurePeers(options.seconds, say) : []
     mkdirSync(out, { recursive: true })
@@ -50,6 +50,9 @@ export async function writeReport(options: ReportOptions, say: (text: string) =>
     rmSync(folder, { recursive: true, force: true })
   }
 }
+
+const BAR_WIDTH = 20
+const progressBar = (share: number): string => `[${'#'.repeat(share * BAR_WIDTH).padEnd(BAR_WIDTH)}]`
 
 const median = ({ figures }: Series, name: FigureName): number => spread(figures, name)?.median ?? Number.NaN
 
@@ -113,7 +116,7 @@ function page(
   series: readonly Series[],
   peers: readonly PeerFigures[],
   plots: readonly (readonly [string, Plot])[],
-  { rounds, seconds }: SeriesOptions,
+  { rounds, seconds, warmUpSeconds }: SeriesOptions,
 ): string {
   const [cpu] = cpus()
   const machine = `${cpus().length} × ${cpu?.model ?? 'unknown processor'}, ${Math.round(totalmem() / 2 ** 30)} GiB`
@@ -121,7 +124,8 @@ function page(
   return [
     `# Benchmark ${name}`,
     `Node ${process.versions.node}, ${machine}. All replicas and clients share this machine. ` +
-      `Each scenario ran ${rounds} times for ${seconds} s after the warm-up. Numbers are medians, with the lowest and the highest value in brackets. ` +
+      `Each scenario ran ${rounds === 1 ? 'once' : `${rounds} times`} for ${seconds} s, after a warm-up of at most ${warmUpSeconds} s. ` +
+      (rounds === 1 ? '' : 'Numbers are medians, with the lowest and the highest value in brackets. ') +
       'v is the CPU time of one Ed25519 verification in the same run. [bench/README.md](../README.md) explains the figures.',
     ...names.map((of) => `## ${of}\n\n${overview(series.filter(({ checkout }) => checkout === of))}`),
     ...plots.map(([file, { title }]) => `![${title}](${file})`),
@@ -132,8 +136,8 @@ function page(
 
 function peersTable(peers: readonly PeerFigures[]): string {
   const rows = peers.map(
-    ({ name, does, clients, figures: { cpu, tps, p50Ms, rssMiB } }) =>
-      `| ${name} | ${does} | ${clients} | ${[cpu, tps, p50Ms, rssMiB].map(numberText).join(' | ')} |`,
+    ({ name, version, does, clients, figures: { cpu, tps, p50Ms, rssMiB } }) =>
+      `| ${name} (${version}) | ${does} | ${clients} | ${[cpu, tps, p50Ms, rssMiB].map(numberText).join(' | ')} |`,
   )
   return [
     '| system | per transaction | clients | CPU per transaction, all nodes, v | transactions per second | median latency, ms | peak memory, MiB |',

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import type { ClusterBenchResult } from '../cluster.js'
 import { BenchError } from './bench-error.js'
 import type { Checkout } from './checkout.js'
-import type { Scenario } from './scenarios.js'
+import { PAYLOAD_BYTES, type Scenario } from './scenarios.js'
 
 export interface RunOptions {
   /** Measured time. */
@@ -29,7 +29,7 @@ export async function runScenario(
   { auth, clients, replicas, delayMs }: Scenario,
   { seconds, warmUpSeconds }: RunOptions,
 ): Promise<ClusterBenchResult> {
-  const options = { auth, clients, replicas, delay: delayMs, seconds }
+  const options = { auth, clients, replicas, delay: delayMs, seconds, payload: PAYLOAD_BYTES }
   const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`])
   if (canWarmUp(checkout)) args.push('--warm-up', `${warmUpSeconds}`)
   const { status, stdout, stderr } = await run([program(checkout), 'cluster', ...args, '--json'])

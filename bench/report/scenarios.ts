@@ -8,8 +8,13 @@ export interface Scenario {
   readonly delayMs: number
 }
 
+/** Payload of every transaction in a comparison, also with other systems. */
+export const PAYLOAD_BYTES = 300
+
 const BASE: Omit<Scenario, 'name'> = { auth: 'vouched', clients: 200, replicas: 4, delayMs: 0 }
-const scenario = (name: string, of: Partial<Scenario> = {}): Scenario => ({ ...BASE, ...of, name })
+
+/** Returns a scenario that differs from 200 vouched clients at four replicas as given. */
+export const scenario = (name: string, of: Partial<Scenario> = {}): Scenario => ({ ...BASE, ...of, name })
 
 /** The runs of a report: load, authentication, number of replicas, and delay. */
 export const SCENARIOS: readonly Scenario[] = [
