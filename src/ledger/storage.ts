@@ -46,10 +46,11 @@ export async function clearSynced(
 
 /**
  * With LevelDB's default of 4 MB, writes stalled for up to 0.7 s in measurements. While one buffer is written out, a
- * second one fills.
+ * second one fills. Buffers of 16 MiB cost a fifth more CPU time and nearly twice the writes (bench/notes/memory.md).
  */
 const WRITE_BUFFER_BYTES_MAX = 64 * 1024 * 1024
-const BLOCK_CACHE_BYTES_MAX = 64 * 1024 * 1024
+/** The system caches the tables, and the state tree caches its pages, so this cache only saves decompression. */
+const BLOCK_CACHE_BYTES_MAX = 8 * 1024 * 1024
 
 const DISK_OPTIONS = {
   keyEncoding: 'buffer',

@@ -1,4 +1,5 @@
 import '../../base/polyfill.js'
+import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
 import { LastingNode } from '../../node/lasting-node.js'
@@ -8,6 +9,11 @@ import { EXIT, printJson, say, sayError, usage } from '../output.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
+/**
+ * By default, V8 lets the heap grow to four times its live objects, and dead objects keep their buffers until then.
+ * Only the program sets this: an embedded replica does not own its process. See bench/notes/memory.md.
+ */
+const HEAP_GROWTH = '--heap-growing-percent=50'
 const DIGEST = /^[0-9a-f]{64}$/
 
 /** Runs one replica until it is stopped. Reports to the parent process, if there is one, and to the terminal. */
@@ -32,6 +38,7 @@ export const start = command('start')
       sayError(error)
       process.exit(EXIT.failed)
     })
+    setFlagsFromString(HEAP_GROWTH)
     // LevelDB has no option for the mode of its files.
     process.umask(OWNER_ONLY)
     const node = await LastingNode.start(config, {
