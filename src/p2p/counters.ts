@@ -26,6 +26,7 @@ const PLAIN_COUNTERS = [
   'refused.handshake', // a socket closed, timed out or sent garbage before it proved a key
   'refused.pendingSocket', // a socket was closed during its handshake to make room for a newer one
   'refused.socketRate', // a socket was refused because too many arrived within one second
+  'violations.negotiation', // a peer opened streams or asked for protocols too fast
   'violations.oversize', // a peer announced a frame that exceeds the limit of its class
   'violations.unexpectedData', // a peer sent data on a stream that only this replica writes to
 ] as const

@@ -8,7 +8,6 @@ import type {
 } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
-import { yamux } from '@libp2p/yamux'
 import type { Multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { EtalonError } from '../base/errors.js'
@@ -36,9 +35,8 @@ export interface HostOptions {
 }
 
 /**
- * Creates a libp2p node, not yet started, with TCP, TLS and Noise. Yamux serves peers that lack the multiplexer of
- * etalon. The node has no discovery, routing, relay, identify or gossip. It dials peers only at the addresses in the
- * view.
+ * Creates a libp2p node, not yet started, with TCP, TLS, Noise and only the multiplexer of etalon (ADR 16). The node
+ * has no discovery, routing, relay, identify or gossip. It dials peers only at the addresses in the view.
  */
 export function createHost(options: HostOptions): Promise<Libp2p> {
   const { limits, security } = options
@@ -49,20 +47,7 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
     addresses: { listen: [...options.listen] },
     transports: [tcp()],
     connectionEncrypters: encrypters[security],
-    streamMuxers: [
-      muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX }),
-      yamux({
-        maxInboundStreams: INBOUND_STREAMS_MAX,
-        maxOutboundStreams: INBOUND_STREAMS_MAX,
-        streamOptions: {
-          maxStreamWindowSize: limits.streamWindowBytesMax,
-          // a paused stream still receives one full window, which must not reset it
-          maxReadBufferLength: 2 * limits.streamWindowBytesMax,
-          // unbounded by default; outboxes wait for `drain`, so more than one buffer in it is a bug
-          maxWriteBufferLength: limits.streamWindowBytesMax,
-        },
-      }),
-    ],
+    streamMuxers: [muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX })],
     connectionGater: createGater(options),
     connectionMonitor: { enabled: false }, // see liveness.ts
     connectionManager: {

@@ -9,6 +9,7 @@ import { peerIdOf, type TransportKey } from './keys.js'
 import { createHost, cutConnection, hostOf, listenError, type Security } from './libp2p-host.js'
 import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
 import { DEFAULT_LIMITS, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
+import { NegotiationFlood } from './muxer/negotiation-budget.js'
 import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
 import { PeerSet } from './peer-set.js'
@@ -193,10 +194,19 @@ class Libp2pTransport implements Transport {
     }
     this.#connections.set(connection, peer.id)
     this.#counters.add('connectionsOpened')
+    connection.addEventListener('close', ({ error }) => {
+      if (error instanceof NegotiationFlood) this.#onFlood(peer.id, error)
+    })
     if (connection.direction !== 'inbound') return
     // At most one connection in use and one other: a peer cannot open more.
     for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
     this.#connectors.get(peer.id)?.reached()
+  }
+
+  #onFlood(peer: ReplicaId, { message }: NegotiationFlood): void {
+    this.#counters.add('violations.negotiation')
+    this.#options.logger.warn({ peer }, `closed a connection: ${message}`)
+    this.bar(peer, this.#limits.barMs)
   }
 
   /** Returns the older inbound connections of a peer. */

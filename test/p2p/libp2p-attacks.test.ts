@@ -3,13 +3,13 @@ import { connect, type Socket } from 'node:net'
 import type { Connection, Libp2p, PrivateKey, Stream } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
-import { yamux } from '@libp2p/yamux'
 import { multiaddr } from '@multiformats/multiaddr'
 import { createLibp2p } from 'libp2p'
 import { afterEach, describe, expect, it } from 'vitest'
 import { writeFrameHeader } from '../../src/p2p/framing.js'
 import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
+import { Muxer, muxer } from '../../src/p2p/muxer/muxer.js'
 import { protocolIds } from '../../src/p2p/protocol-ids.js'
 import type { ReplicaInfo } from '../../src/types/index.js'
 import { frameOf, mesh, NETWORK_ID, sendAll, type TestNode, until } from './harness.js'
@@ -39,13 +39,14 @@ async function honestPair(fabric = createFabric()): Promise<[TestNode, TestNode]
 }
 
 /** A bare libp2p node under the control of the test. */
-async function hostileHost(privateKey: PrivateKey): Promise<Libp2p> {
+async function hostileHost(privateKey: PrivateKey, protocol: string = Muxer.PROTOCOL): Promise<Libp2p> {
+  const factory = muxer({ windowBytes: DEFAULT_LIMITS.streamWindowBytesMax, inboundStreamsMax: 100 })()
   const host = await createLibp2p({
     privateKey,
     addresses: { listen: ['/ip4/127.0.0.1/tcp/0'] },
     transports: [tcp()],
     connectionEncrypters: [tls()],
-    streamMuxers: [yamux()],
+    streamMuxers: [() => ({ ...factory, protocol })],
   })
   hosts.push(host)
   return host
@@ -149,6 +150,34 @@ describe('a hostile peer', () => {
     writeFrameHeader(bytes, 0, length)
     return bytes
   }
+
+  it('cannot choose another multiplexer', async () => {
+    const [a, b] = await honestPair()
+    const hostile = await hostileHost(await generateTransportKey(), '/yamux/1.0.0')
+    a.transport.setPeers([b.info(), { ...b.info(), id: 3, peerId: hostile.peerId.toString(), addresses: [] }])
+    await expect(dial(hostile, a)).rejects.toThrow()
+    await expectAlive(a, b)
+  })
+
+  const open = Buffer.from('000003e900000000', 'hex')
+  const reset = Buffer.from('040003e900000000', 'hex')
+  const unknownProtocol = Buffer.from('010003e90000000302780a', 'hex')
+  const often = (...messages: Buffer[]): Buffer[] => Array<Buffer>(10_000).fill(Buffer.concat(messages))
+
+  it.each([
+    ['opens and resets streams', often(open, reset)],
+    ['asks for unknown protocols', [open, ...often(unknownProtocol)]],
+  ])('that %s without end is banned', async (_, messages) => {
+    const [a, b] = await honestPair(createFabric({ barMs: 3_600_000, handshakeMsMax: 3_600_000 }))
+    const hostile = await hostilePeer(a, b)
+    const connection = await dial(hostile, a)
+    await connection.newStream(PROTOCOLS.consensus)
+    const { muxer: own } = connection as unknown as { readonly muxer: Muxer }
+    own.send(Buffer.concat(messages))
+    await until('it is counted', () => a.count('violations.negotiation') === 1)
+    await expect(dial(hostile, a).then((again) => again.newStream(PROTOCOLS.consensus))).rejects.toThrow()
+    await expectAlive(a, b)
+  })
 
   it('cannot escape back-pressure by opening new streams', async () => {
     const [a, b] = await honestPair()

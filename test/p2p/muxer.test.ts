@@ -1,6 +1,6 @@
 import type { MessageStream, Stream } from '@libp2p/interface'
 import { multiaddrConnectionPair } from '@libp2p/utils'
-import { describe, expect, it, vi } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { UNREAD_CHUNKS_MAX } from '../../src/p2p/muxer/muxed-stream.js'
 import { type Muxer, muxer, UNSENT_CONTROLS_MAX } from '../../src/p2p/muxer/muxer.js'
 
@@ -101,12 +101,25 @@ describe('the multiplexer', () => {
     expect(() => mux.onData(message(1, 3, 1, 7))).toThrow('too many small chunks')
   })
 
-  it('closes the connection when the peer causes resets and does not read them', async () => {
-    const { peer, own } = attacked()
-    vi.spyOn(own, 'send').mockReturnValue(false)
-    const surplus = Array.from({ length: UNSENT_CONTROLS_MAX + 2 }, () => message(0, 5, 0))
-    peer.send(Buffer.concat([message(0, 1, 0), message(0, 3, 0), ...surplus]))
-    await vi.waitFor(() => expect(own.status).not.toBe('open'), 60_000)
+  /** Opens one stream above the limit each second, which is slow enough for the limit on negotiations. */
+  function causeResets(isRead: boolean): void {
+    const [, own] = multiaddrConnectionPair()
+    vi.spyOn(own, 'send').mockReturnValue(isRead)
+    const now = vi.spyOn(performance, 'now').mockReturnValue(0)
+    onTestFinished(() => now.mockRestore())
+    const mux = muxer({ ...OPTIONS, inboundStreamsMax: 0 })().createStreamMuxer(own) as Muxer
+    for (let second = 0; second < UNSENT_CONTROLS_MAX + 2; second++) {
+      now.mockReturnValue(1_000 * second)
+      mux.onData(message(0, 1, 0))
+    }
+  }
+
+  it('lets the peer open any number of streams over time', () => {
+    expect(() => causeResets(true)).not.toThrow()
+  })
+
+  it('closes the connection when the peer causes resets and does not read them', () => {
+    expect(() => causeResets(false)).toThrow('does not read them')
   })
 
   it('ignores data for a stream that was closed', async () => {

@@ -3,6 +3,7 @@ import { AbstractStreamMuxer } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
 import { TlsConnection } from '../tls/tls-connection.js'
 import { MuxedStream } from './muxed-stream.js'
+import { NegotiationBudget, NegotiationFlood } from './negotiation-budget.js'
 
 /**
  * Divides a connection into streams, as yamux does, for few streams that live long. Every message has a header of eight
@@ -41,6 +42,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
 
   readonly #options: MuxerOptions
   readonly #open = new Map<number, MuxedStream>()
+  readonly #negotiations = new NegotiationBudget()
   readonly #firstInbound: number
   #next: number
   readonly #header = Buffer.alloc(HEADER_BYTES)
@@ -86,7 +88,11 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   }
 
   /** Returns `false` if the connection accepts no more for now. */
-  sendData({ number }: MuxedStream, pieces: readonly Uint8Array[]): boolean {
+  sendData({ number, direction, protocol }: MuxedStream, pieces: readonly Uint8Array[]): boolean {
+    if (direction === 'inbound' && protocol === '' && !this.#negotiations.spend()) {
+      // The stream is in the middle of a write, which must end first.
+      queueMicrotask(() => this.#fail(new NegotiationFlood('the peer asks for too many protocols')))
+    }
     const bytes = pieces.reduce((sum, { length }) => sum + length, 0)
     return this.#write('data', number, bytes, pieces)
   }
@@ -123,9 +129,13 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
     try {
       this.#read(chunk)
     } catch (error) {
-      this.abort(error as Error)
-      this.maConn.abort(error as Error)
+      this.#fail(error as Error)
     }
+  }
+
+  #fail(error: Error): void {
+    this.abort(error)
+    this.maConn.abort(error)
   }
 
   onData(data: Uint8Array | Uint8ArrayList): void {
@@ -171,6 +181,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   #onOpen(number: number): void {
     const isValid = number % 2 === this.#firstInbound % 2 && number > 0 && !this.#open.has(number)
     if (!isValid) throw new Error(`the peer cannot open stream ${number}`)
+    if (!this.#negotiations.spend()) throw new NegotiationFlood('the peer opens too many streams')
     const inbound = this.streams.filter(({ direction }) => direction === 'inbound').length
     const stream = this.#streamOf(number, 'inbound')
     if (inbound >= this.#options.inboundStreamsMax) stream.abort(new Error('too many streams'))
