@@ -1,4 +1,4 @@
-import type { ConsensusId, Digest, Value } from '../types/index.js'
+import type { ConsensusId, Digest, Regency, Value } from '../types/index.js'
 import type { CoreState, Instance } from './state.js'
 import { VoteTable } from './votes.js'
 
@@ -57,6 +57,17 @@ export function isNamed(state: CoreState, digest: Digest): boolean {
     for (const value of instance.values.values()) if (value.batches.includes(digest)) return true
   }
   return false
+}
+
+/**
+ * Forgets the proposals of the regencies below this one, and their values unless a vote or a result rests on them. In
+ * an idle network no block ends their instances, so a leader could otherwise pin more batches in each of its regencies.
+ */
+export function forgetProposals(instance: Instance, below: Regency): void {
+  const { proposals, values, written, lock, accepted, certificate, executed, executing } = instance
+  for (const regency of proposals.keys()) if (regency < below) proposals.delete(regency)
+  const users = [written, lock, accepted, certificate, executed, executing, ...proposals.values()]
+  for (const digest of values.keys()) if (!users.some((user) => user?.digest === digest)) values.delete(digest)
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../types/index.js'
 import { abstentionOf, mayPromise } from './abstention.js'
 import { causeToStop, doHeadersDiffer, noteRegencyEnd, resendAfterMs } from './clocks.js'
+import { forgetProposals } from './instances.js'
 import type { Effect, Input } from './interface.js'
 import { beginPace } from './pace.js'
 import { leaderOf } from './quorum.js'
@@ -204,6 +205,8 @@ export function enterRegency(state: CoreState, regency: Regency, phase: 'normal'
     state.wish = undefined
     state.syncedBefore = false
     state.nextFree = state.final + 1
+    // The SYNC may bind proposals of the previous regency. Keeping them saves a request.
+    for (const instance of state.instances.values()) forgetProposals(instance, regency - 1)
   }
   state.regency = regency
   state.phase = phase

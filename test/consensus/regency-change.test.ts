@@ -40,6 +40,18 @@ it('R2: a later core of the same process continues with higher numbers of STOPs'
   expect(later.number).toBeGreaterThan(earlier.number)
 })
 
+it('releases the batches of abandoned proposals, and keeps those of its votes', () => {
+  const one = new OneReplica(SELF)
+  const isNamed = (cid: number) => one.value(cid).batches.every((digest) => one.core.namesBatch(digest))
+  one.giveBatch(1)
+  one.prepare(1)
+  one.propose(3)
+  one.stops(one.others, 2)
+  expect([1, 3].map(isNamed)).toEqual([true, true])
+  expect(sent(one.stops(one.others, 3), 'stop-data')).toMatchObject([{ locks: [{ cid: 1 }] }])
+  expect([1, 3].map(isNamed)).toEqual([true, false])
+})
+
 describe('R1: a STOP is a request', () => {
   it('its sender keeps voting in the current regency', () => {
     const one = wishing()
