@@ -12,6 +12,10 @@ import type { ClockState, Reading } from './reading.js'
 
 export const OCMF_READINGS_MAX = 512
 
+const INHERITED_FIELDS = ['TM', 'TX', 'ST', 'EF', 'RI', 'RU']
+/** Longer texts in these fields are not read. Every reading that inherits one would parse it again. */
+const INHERITED_LENGTH_MAX = 64
+
 const CLOCKS: Readonly<Record<string, ClockState>> = {
   U: 'unknown',
   I: 'informative',
@@ -40,24 +44,32 @@ export function parseReadings(list: JsonText | undefined): ReadReadings {
   if (!Array.isArray(list) || list.length === 0) return { readings: [], notes: ['the record has no readings RD'] }
   const notes: string[] = []
   const readings: Reading[] = []
-  let inherited: JsonObject = new Map()
+  const inherited = new Map<string, JsonText>()
   for (const [index, item] of (list as readonly JsonText[]).slice(0, OCMF_READINGS_MAX).entries()) {
     const note = (text: string): void => {
       notes.push(`reading ${index + 1}: ${text}`)
     }
     if (isJsonObject(item)) {
-      inherited = new Map([...inherited, ...item])
-      readings.push(parseReading(inherited, item.has('RV'), note))
+      inherit(inherited, item)
+      readings.push(parseReading(inherited, item.get('RV'), note))
     } else note('it is not an object')
   }
   if (list.length > OCMF_READINGS_MAX) notes.push(`the readings after number ${OCMF_READINGS_MAX} are not read`)
   return { readings, notes }
 }
 
+function inherit(inherited: Map<string, JsonText>, item: JsonObject): void {
+  for (const name of INHERITED_FIELDS) {
+    const value = item.get(name)
+    const isOverlong = typeof value === 'string' && value.length > INHERITED_LENGTH_MAX
+    if (value !== undefined) inherited.set(name, isOverlong ? '?' : value)
+  }
+}
+
 type Note = (text: string) => void
 
-/** @param hasValue a value is never inherited */
-function parseReading(members: JsonObject, hasValue: boolean, note: Note): Reading {
+/** @param value the field RV, which is never inherited */
+function parseReading(members: JsonObject, value: JsonText | undefined, note: Note): Reading {
   const reason = textOf(members, 'TX')
   if (reason !== '' && !REASONS.test(reason)) note(`the reason TX ${shown(reason)} is unknown`)
   const meter = textOf(members, 'ST')
@@ -69,7 +81,7 @@ function parseReading(members: JsonObject, hasValue: boolean, note: Note): Readi
     reason: reason === '' ? undefined : reason,
     meter,
     errors,
-    ...(hasValue ? parseMeasured(members, note) : NOTHING_MEASURED),
+    ...(value === undefined ? NOTHING_MEASURED : parseMeasured(members, value, note)),
   }
 }
 
@@ -87,8 +99,7 @@ type Measured = Pick<Reading, 'value' | 'obis' | 'accumulating' | 'unit'>
 
 const NOTHING_MEASURED: Measured = { value: undefined, obis: undefined, accumulating: false, unit: undefined }
 
-function parseMeasured(members: JsonObject, note: Note): Measured {
-  const raw = members.get('RV')
+function parseMeasured(members: JsonObject, raw: JsonText, note: Note): Measured {
   // Some manufacturers write the number as a text padded with spaces.
   const text = isJsonNumber(raw) ? raw.number : typeof raw === 'string' ? raw.trim() : ''
   const value = parseDecimal(text) === undefined ? undefined : text

@@ -5,7 +5,7 @@ import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, governanceKeys } from '../../src/contracts/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { readConfig } from '../../src/node/config.js'
-import { Chain, ed25519Key, genesisOf, VIEW } from '../contracts/support.js'
+import { announcementArguments, Chain, genesisOf, VIEW } from '../contracts/support.js'
 import { InProcessNetwork, silent } from '../support/in-process.js'
 import { RealNode } from '../support/real-node.js'
 
@@ -17,7 +17,7 @@ import { RealNode } from '../support/real-node.js'
 let close: () => Promise<void> = async () => undefined
 afterEach(() => close())
 
-const args = { consensusKey: ed25519Key(31) }
+const args = announcementArguments(1, 31)
 
 describe('the key of a replica', () => {
   it.each([

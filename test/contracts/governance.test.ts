@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.js'
+import { announcementArguments, Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.js'
 
 /** Changes of the view by votes (consensus.md, Reconfiguration). The window of the test network is 8. */
 
@@ -16,8 +16,13 @@ const vote = (chain: Chain, from: string, proposal: number, approve = true) =>
 /** A member forwards the statement that the joining replica signed. */
 const ready = (chain: Chain, replica = 3, seed = 21, said: object = {}) =>
   chain.send('governance.ready', { from: 'ptb', client: 'replica', args: readyArguments(chain, replica, seed, said) })
-const announce = (chain: Chain, from: string, consensusKey: string) =>
-  chain.send('governance.announceKey', { from, client: 'replica', args: { consensusKey } })
+function announce(chain: Chain, from: string, seed: number, signedFor = from) {
+  const args = announcementArguments(
+    VIEW.findIndex(({ organization }) => organization === signedFor),
+    seed,
+  )
+  return chain.send('governance.announceKey', { from, client: 'replica', args })
+}
 const view = async (chain: Chain, id?: number) => {
   const answer = await chain.ask('governance.view', id === undefined ? {} : { id })
   return (
@@ -196,16 +201,34 @@ describe('V4: a replica must prove a new key', () => {
 })
 
 describe('keys', () => {
+  it('cannot be announced by a replica that does not hold them, to void a proposal', () => {
+    const chain = start()
+    propose(chain, [{ kind: 'add', ...FOURTH }])
+    const args = { ...announcementArguments(1, 41), consensusKey: FOURTH.consensusKey }
+    expect(chain.send('governance.announceKey', { from: 'ptb', client: 'replica', args }).code).toBe(
+      'governance/bad-key',
+    )
+    ready(chain)
+    vote(chain, 'inmetro', 0)
+    expect(vote(chain, 'body', 0).value).toMatchObject({ status: 'approved' })
+  })
+
+  it('cannot be taken over with a copy of the announcement of another replica', () => {
+    const chain = start()
+    expect(announce(chain, 'body', 41, 'ptb').code).toBe('governance/bad-key')
+    expect(announce(chain, 'ptb', 41).code).toBe('')
+  })
+
   it('that were announced are used in the next view, and new ones are needed for the one after', async () => {
     const chain = start()
-    expect(announce(chain, 'ptb', ed25519Key(41)).value).toEqual({ replica: 1 })
-    expect(announce(chain, 'ptb', ed25519Key(42)).code).toBe('')
+    expect(announce(chain, 'ptb', 41).value).toEqual({ replica: 1 })
+    expect(announce(chain, 'ptb', 42).code).toBe('')
     propose(chain, [{ kind: 'remove', replica: 2 }])
     for (const from of ['inmetro', 'ptb']) vote(chain, from, 0)
     expect((await view(chain)).replicas[1]?.consensusKey).toBe(ed25519Key(42))
     expect((await view(chain, 0)).replicas[1]?.consensusKey).toBe(VIEW[1]?.consensusKey)
-    expect(announce(chain, 'ptb', ed25519Key(42)).code).toBe('governance/key-used')
-    expect(announce(chain, 'inmetro', ed25519Key(41)).code).toBe('governance/key-used')
+    expect(announce(chain, 'ptb', 42).code).toBe('governance/key-used')
+    expect(announce(chain, 'inmetro', 41).code).toBe('governance/key-used')
   })
 
   it('cannot be used twice, regardless of how they were submitted', () => {
@@ -215,7 +238,7 @@ describe('keys', () => {
     )
     propose(chain, [{ kind: 'rotate', replica: 0, consensusKey: ed25519Key(51) }])
     ready(chain, 0, 51)
-    announce(chain, 'body', ed25519Key(51))
+    announce(chain, 'body', 51)
     vote(chain, 'inmetro', 0)
     expect(vote(chain, 'ptb', 0).value).toMatchObject({ status: 'void' })
   })

@@ -38,5 +38,7 @@ it('costs more to verify a signature of an instrument, because its curve may be 
     Object.entries(methods).flatMap(([method, { cost }]) => (cost === SIGNATURE_COST ? `${name}.${method}` : [])),
   )
   const signing = ['anchor', 'anchorBatch', 'propose', 'addKey', 'rotate', 'emergencyRotate']
-  expect(new Set(costly)).toEqual(new Set([...signing.map((method) => `pki.${method}`), 'fuel.declare']))
+  expect(new Set(costly)).toEqual(
+    new Set([...signing.map((method) => `pki.${method}`), 'fuel.declare', 'privacy.contribute']),
+  )
 })

@@ -69,7 +69,8 @@ const ballot = (chain: Chain, from: string, id: number, approve = true) =>
 const withdrawal = (chain: Chain, from: string, id: number) =>
   chain.send('governance.withdraw', { from, args: { proposal: id } }).code
 const announcement = (chain: Chain, from: string, consensusKey = CONSENSUS_KEYS[3]) =>
-  chain.send('governance.announceKey', { from, client: 'replica', args: { consensusKey } }).code
+  chain.send('governance.announceKey', { from, client: 'replica', args: { consensusKey, signature: '0'.repeat(128) } })
+    .code
 
 const statement = (chain: Chain, said: object = {}, seed = 14) =>
   chain.send('governance.ready', { from: 'ptb', client: 'replica', args: readyArguments(chain, 3, seed, said) }).code
@@ -129,7 +130,10 @@ const CASES: Readonly<Record<string, Case>> = {
     return withdrawal(chain, 'ptb', 0)
   },
   'governance.announceKey governance/not-a-replica': (chain) =>
-    chain.send('governance.announceKey', { from: 'ptb', args: { consensusKey: CONSENSUS_KEYS[3] } }).code,
+    chain.send('governance.announceKey', {
+      from: 'ptb',
+      args: { consensusKey: CONSENSUS_KEYS[3], signature: '0'.repeat(128) },
+    }).code,
   'governance.announceKey governance/no-vote': (chain) => announcement(chain, 'maker'),
   'governance.announceKey governance/bad-key': (chain) => announcement(chain, 'ptb', '0'.repeat(64)),
   'governance.announceKey governance/key-used': (chain) => announcement(chain, 'ptb', CONSENSUS_KEYS[0]),

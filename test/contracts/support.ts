@@ -3,6 +3,7 @@ import { p256 } from '@noble/curves/nist.js'
 import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
 import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/codec/genesis.js'
+import { keyStatement } from '../../src/codec/key-statement.js'
 import { readyStatement } from '../../src/codec/ready-statement.js'
 import {
   type Answer,
@@ -243,7 +244,6 @@ export class Chain {
 
 export const hashOf = (text: string): string => toHex(nativeSuite.sha256(utf8(text)))
 
-/** Derives an Ed25519 public key from a number. */
 /**
  * Arguments with the signed statement of a joining replica that it has the newest block. @param seed of its consensus
  * key
@@ -254,6 +254,14 @@ export function readyArguments(chain: Chain, replica: number, seed: number, said
   return { ...statement, signature: toHex(signature) }
 }
 
+/** Arguments with which a replica announces the key of a seed. */
+export function announcementArguments(replica: number, seed: number) {
+  const consensusKey = ed25519Key(seed)
+  const signature = ed25519.sign(utf8(keyStatement(replica, consensusKey)), new Random(seed).bytes(32))
+  return { consensusKey, signature: toHex(signature) }
+}
+
+/** Derives an Ed25519 public key from a number. */
 export const ed25519Key = (seed: number): string => toHex(ed25519.getPublicKey(new Random(seed).bytes(32)))
 
 /** Replicas of inmetro, ptb and body. The other organizations have none. */

@@ -7,7 +7,7 @@ import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { JSON_TEXT_DEPTH_MAX, parseJsonText } from '../../src/formats/json-text.js'
 import { parseOcmf } from '../../src/formats/ocmf.js'
-import { OCMF_READINGS_MAX } from '../../src/formats/ocmf-readings.js'
+import { OCMF_READINGS_MAX, parseReadings } from '../../src/formats/ocmf-readings.js'
 import { parsePublicKey } from '../../src/formats/public-key.js'
 import { RECORD_LENGTH_MAX } from '../../src/formats/records/record.js'
 import { parseUnit } from '../../src/formats/units.js'
@@ -290,5 +290,24 @@ describe('JSON with the original text of numbers', () => {
     const nested = (levels: number) => parseJsonText('['.repeat(levels) + ']'.repeat(levels))
     expect(nested(JSON_TEXT_DEPTH_MAX + 1)).toHaveProperty('value')
     expect(nested(JSON_TEXT_DEPTH_MAX + 2)).toHaveProperty('problem')
+  })
+})
+
+describe('the work for inherited fields', () => {
+  it('does not depend on unknown fields', () => {
+    const first = new Map([
+      ['ST', 'G'],
+      ['XX', ''],
+    ])
+    first[Symbol.iterator] = () => expect.fail('all fields were copied')
+    expect(parseReadings([first, new Map()]).readings.map(({ meter }) => meter)).toEqual(['G', 'G'])
+  })
+
+  it('does not depend on their length: an overlong text is not read', () => {
+    const { readings } = parseReadings([
+      new Map([['TM', `2018-07-24T13:22:04,000+0200${' '.repeat(31_000)}`]]),
+      new Map(),
+    ])
+    expect(readings.map(({ timeMs }) => timeMs)).toEqual([undefined, undefined])
   })
 })

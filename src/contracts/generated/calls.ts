@@ -400,7 +400,7 @@ export interface GovernanceMethods {
   }
 
   /** Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then. */
-  announceKey(args: { readonly consensusKey: string }): {
+  announceKey(args: { readonly consensusKey: string; readonly signature: string }): {
     readonly replica: number
   }
 

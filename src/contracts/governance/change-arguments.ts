@@ -51,3 +51,6 @@ export const ChangeArgument = Type.Union([
     from: HeightArgument,
   }),
 ])
+
+/** Signature by a consensus key, in hexadecimal. */
+export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })

@@ -3,7 +3,7 @@ import type { Refusals } from '../engine/contract.js'
 /** Refusals of the contract, with their remedies. */
 export const refusals = {
   'governance/bad-key': {
-    title: 'The key is malformed, not canonical, or not a point of its curve',
+    title: 'The key is malformed, not canonical, not a point of its curve, or did not sign its announcement',
     remedy: 'Use the public key that `etalon keys show` prints.',
   },
   'governance/key-used': {

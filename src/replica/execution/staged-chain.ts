@@ -21,6 +21,8 @@ type Job =
 
 /** Number of written blocks whose state changes stay in memory, for comparison with other replicas (rule N8). */
 const CHANGES_KEPT_MAX = 64
+/** The changes of a block are not kept if they are larger. Short transactions can rewrite long values. */
+const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
 
 /**
  * Maximum size of one write to the ledger, in blocks and bytes. A run exceeds it only to reach a certificate (rule N7).
@@ -394,7 +396,7 @@ export class Chain {
 
   #keepChanges({ sealed, changes }: StagedBlock): void {
     const { height } = sealed.header
-    this.#changes.set(height, changes)
+    if (bytesOf(changes) <= CHANGES_KEPT_BYTES_MAX) this.#changes.set(height, changes)
     this.#changes.delete(height - CHANGES_KEPT_MAX)
   }
 
@@ -408,10 +410,13 @@ export class Chain {
       if (height > this.#final) break
       const certificate = this.#certificates.get(height)
       run.push({ sealed, body, receipts, transactions, staged, ...(certificate === undefined ? {} : { certificate }) })
-      bytes += body.length
+      bytes += body.length + bytesOf(block.changes)
       if (certificate !== undefined) end = run.length
       if (end > 0 && (run.length >= RUN_BLOCKS_MAX || bytes >= RUN_BYTES_MAX)) break
     }
     return run.slice(0, end)
   }
 }
+
+const bytesOf = (changes: readonly StateChange[]): number =>
+  changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)

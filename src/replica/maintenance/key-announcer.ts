@@ -1,3 +1,6 @@
+import { assert } from '../../base/assert.js'
+import { toHex, utf8 } from '../../base/bytes.js'
+import { keyStatement } from '../../codec/key-statement.js'
 import { GOVERNANCE, usedKeyKey } from '../../contracts/governance/records.js'
 import { governanceKeys, type RegisterRecord } from '../../contracts/index.js'
 import { REPLICA_CLIENT } from '../../types/index.js'
@@ -37,8 +40,11 @@ export class KeyAnnouncer {
     // A rotation or a recovery replaces a key that was announced for the same view. No key can be announced twice.
     const consensusKey = keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
     if (consensusKey === undefined) return
+    const signer = keys.signer(consensusKey)
+    assert(signer !== undefined, 'the key ring must hold its next key')
+    const signature = toHex(signer.sign(utf8(keyStatement(self, consensusKey))))
     this.#waiting = true
-    const call = governanceCall(this.#context, submissions.timeMs, 'announceKey', { consensusKey })
+    const call = governanceCall(this.#context, submissions.timeMs, 'announceKey', { consensusKey, signature })
     submissions.submit(call, { client: REPLICA_CLIENT }, () => {
       this.#waiting = false
     })

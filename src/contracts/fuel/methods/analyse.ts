@@ -28,10 +28,14 @@ import type { Anchor } from '../statistics/level.js'
 import type { Readings } from '../statistics/readings.js'
 import { findingOf } from './inspect.js'
 
+/** Cost units of an analysis. The largest region takes about a second. */
+const ANALYSIS_COST = 2_000
+
 export const analyse = defineMethod({
   summary: 'Judges all dispensers of a region by their readings: estimates, evidence, and verdicts.',
   args: object({ region: Id }),
   roles: ['nmi', 'notified-body', 'surveillance'],
+  cost: ANALYSIS_COST,
   events: ['fuel/analysed', 'fuel/verdict-changed'],
   refusals: ['fuel/unknown-region', 'fuel/unknown-country', 'fuel/too-soon'],
   handler(ctx, { region: id }) {

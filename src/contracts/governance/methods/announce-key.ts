@@ -1,20 +1,23 @@
+import { fromHex, utf8 } from '../../../base/bytes.js'
+import { keyStatement } from '../../../codec/key-statement.js'
 import { REPLICA_CLIENT } from '../../../types/transaction.js'
 import { Hash } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod } from '../../engine/contract.js'
 import { object } from '../../engine/type.js'
 import { keyProblem } from '../../identity/keys.js'
+import { Signature } from '../change-arguments.js'
 import { newestView } from '../decide.js'
 import { nextKeys, usedKeys } from '../records.js'
 
 export const announceKey = defineMethod({
   summary:
     "Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then.",
-  args: object({ consensusKey: Hash }),
+  args: object({ consensusKey: Hash, signature: Signature }),
   roles: 'any',
   events: ['governance/key-announced'],
   refusals: ['governance/not-a-replica', 'governance/no-vote', 'governance/bad-key', 'governance/key-used'],
-  handler(ctx, { consensusKey }) {
+  handler(ctx, { consensusKey, signature }) {
     const { organization, member, mode } = ctx.caller
     if (mode !== 'vouched' || member !== REPLICA_CLIENT) {
       return ctx.refuse('governance/not-a-replica', `${member} is a client of ${organization}, not its replica`)
@@ -24,6 +27,10 @@ export const announceKey = defineMethod({
     const problem = keyProblem('ed25519', consensusKey)
     if (problem !== undefined) return ctx.refuse('governance/bad-key', problem)
     usedKeys.needFree(ctx, consensusKey, 'governance/key-used')
+    const [key, signed] = [fromHex(consensusKey, 32), fromHex(signature, 64)] as [Uint8Array, Uint8Array]
+    if (!ctx.crypto.verifyEd25519(key, utf8(keyStatement(replica.id, consensusKey)), signed)) {
+      return ctx.refuse('governance/bad-key', `the key did not sign its announcement for replica ${replica.id}`)
+    }
     usedKeys.set(ctx.state, consensusKey, { replica: replica.id })
     nextKeys.set(ctx.state, replica.id, consensusKey)
     announce(ctx, 'governance/key-announced', { replica: replica.id, organization, consensusKey })

@@ -3,12 +3,10 @@ import { readyStatement } from '../../../codec/ready-statement.js'
 import { Hash, HeightArgument, Time } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
-import { ReplicaId } from '../change-arguments.js'
+import { object } from '../../engine/type.js'
+import { ReplicaId, Signature } from '../change-arguments.js'
 import { decide, READY_MS } from '../decide.js'
 import { candidateList, proposals } from '../records.js'
-
-const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })
 
 export const ready = defineMethod({
   summary:

@@ -19,6 +19,8 @@ export const DCC_TEXT_LENGTH_MAX = 512
 export const DCC_IDENTIFIER_BYTES_MAX = 400
 /** Maximum number of earlier, revoked files of one identifier. */
 export const DCC_REPLACED_MAX = 32
+/** Cost units of a call. Even a short one may rewrite a record of 64 KiB. */
+const DCC_COST = 32
 
 /** Text without white space at its start and end. */
 export const DccIdentifier = Type.String({
@@ -53,6 +55,7 @@ export const registerDcc = defineMethod({
   }),
   roles: ['laboratory', 'nmi', 'notified-body'],
   signed: true,
+  cost: DCC_COST,
   events: ['logbook/dcc-registered', 'logbook/dcc-superseded'],
   refusals: [
     'logbook/dcc-exists',
@@ -129,6 +132,7 @@ export const revokeDcc = defineMethod({
   }),
   roles: ['laboratory', 'nmi', 'notified-body'],
   signed: true,
+  cost: DCC_COST,
   events: ['logbook/dcc-revoked'],
   refusals: ['logbook/dcc-unknown', 'logbook/dcc-not-issuer', 'logbook/dcc-revoked'],
   handler(ctx, { identifier, organization: issuer = ctx.caller.organization, reason }) {

@@ -4,6 +4,7 @@ import { Name } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'
 import { object, Type } from '../../engine/type.js'
+import { SIGNATURE_COST } from '../../pki/measuring-key.js'
 import { demandSigned, Meter, MeterSignature } from '../meters.js'
 import { type CohortRecord, cohorts, contributions, paillierKeys } from '../records.js'
 import { CHECK_COST, type Settings, spendCheck } from '../settings.js'
@@ -69,6 +70,7 @@ export const contribute = defineMethod({
   summary: 'Adds an encrypted value with a signature by the meter.',
   args: object({ cohort: Cohort, meter: Meter, ciphertext: ModuloNSquared, signature: MeterSignature }),
   roles: 'any',
+  cost: SIGNATURE_COST,
   events: ['privacy/contributed'],
   refusals: [
     'privacy/unknown-cohort',

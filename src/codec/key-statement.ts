@@ -1,0 +1,8 @@
+import type { ReplicaId } from '../types/index.js'
+
+/**
+ * The text whose UTF-8 bytes a replica signs with the key that it announces (rule V3). An announced key is spent, so
+ * without this proof a member could spend the key of any open proposal.
+ */
+export const keyStatement = (replica: ReplicaId, consensusKey: string): string =>
+  `etalon governance key 1\n${replica}\n${consensusKey}`
