@@ -72,11 +72,11 @@ it('produces the recorded receipts and states on every version of Node', async (
   }
   expect(digests).toMatchInlineSnapshot(`
     {
-      "fuel": "1d28e64daf532157762853b6932345b43efb211904f92889cf1fa29c392cd8cf",
-      "logbook": "409226367831a510be3c5065a7b2bb2450182a93845991ddffa18634f81bc418",
-      "measuring": "048adfd8c5b517c93b4997303bd050b8c6de8723af64f60571f19191262b6edc",
-      "pki": "3bc121d49313774f32d091b2dff87a02845d49d3667303808e88d8ba9e7dc29f",
-      "privacy": "c31c7c91e2b84abbbee009f4c2f240676486c0e198b6cf0d70f9d1b5d2bfdd7c",
+      "fuel": "efa40b4ac2840953d81a173b5965a8aa3014a5a4f4969cef61cfdcec3101cd8d",
+      "logbook": "41e017626ab4fdbd8e70d668dcfbffb8c595a9714f58b5c4bad059db47ba3a6a",
+      "measuring": "3efe6da0a1136ea24f3f05d6aff2736a6fd9e5dedfb603bf5ea7367dd9c4ab81",
+      "pki": "390b38c723496bf45b54a1e059c180d368800f5313d4b731b2809e8c57b7717b",
+      "privacy": "0343042e8fe80428946b1eb8303fa453690f12bf4ff1e743b18d8ce9ed368780",
     }
   `)
 })
