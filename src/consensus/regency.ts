@@ -205,8 +205,8 @@ export function enterRegency(state: CoreState, regency: Regency, phase: 'normal'
     state.wish = undefined
     state.syncedBefore = false
     state.nextFree = state.final + 1
-    // The SYNC may bind proposals of the previous regency. Keeping them saves a request.
-    for (const instance of state.instances.values()) forgetProposals(instance, regency - 1)
+    // The SYNC may bind proposals of the regency that ends. Keeping them saves a request.
+    for (const instance of state.instances.values()) forgetProposals(instance, state.regency)
   }
   state.regency = regency
   state.phase = phase
