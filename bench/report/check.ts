@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ClusterBenchResult } from '../cluster.js'
 import { BenchError } from './bench-error.js'
-import { hasHistory, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
+import { otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
 import { runScenario } from './run.js'
 import { type Scenario, scenario } from './scenarios.js'
 
@@ -28,10 +28,11 @@ const SHORT_RUN = { seconds: 8, warmUpSeconds: 3 }
  * @throws BenchError if a cost is more than 10 % higher in every pair of runs, or if a build or a run fails
  */
 export async function checkAgainst(from: string | undefined, say: (text: string) => void): Promise<void> {
-  if (from === undefined && !hasHistory()) return say('not checked: this checkout lacks the history of the project')
+  const version = from ?? reportedCommit()
+  if (version === undefined) return say('not checked: this checkout lacks the commit of the newest report')
   const folder = mkdtempSync(join(tmpdir(), 'etalon-check-'))
   try {
-    const [other, own] = [otherCheckout(from ?? reportedCommit(), folder, say), ownCheckout()]
+    const [other, own] = [otherCheckout(version, folder, say), ownCheckout()]
     for (const [load, costs] of CHECKS) {
       const runPair = () => Promise.all([runScenario(other, load, SHORT_RUN), runScenario(own, load, SHORT_RUN)])
       const worse = await regressions(costs, runPair, (text) => say(`${load.name}: ${text} of ${other.name}`))

@@ -27,24 +27,15 @@ export function ownCheckout(): Checkout {
   }
 }
 
-/** Returns whether the history of this checkout is complete. An archive has none, and a shallow clone only a part. */
-export function hasHistory(): boolean {
+/** Returns the commit that the newest report in bench/results measured, unless the history of this checkout lacks it. */
+export function reportedCommit(): string | undefined {
   try {
-    return git('rev-parse', '--is-shallow-repository') === 'false'
+    const added = git('log', '-1', '--no-renames', '--diff-filter=A', '--name-only', '--format=', 'bench/results/*.md')
+    const commit = /-([0-9a-f]{7,})\.md$/.exec(added)?.[1]
+    return commit === undefined ? undefined : git('rev-parse', '--verify', `${commit}^{commit}`)
   } catch {
-    return false
+    return undefined
   }
-}
-
-/**
- * Returns the commit that the newest report in bench/results measured.
- * @throws BenchError if no report was committed
- */
-export function reportedCommit(): string {
-  const added = git('log', '-1', '--no-renames', '--diff-filter=A', '--name-only', '--format=', 'bench/results/*.md')
-  const commit = /-([0-9a-f]{7,})\.md$/m.exec(added)?.[1]
-  if (commit === undefined) throw new BenchError('bench/results contains no report of a commit')
-  return commit
 }
 
 /**
