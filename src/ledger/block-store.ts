@@ -3,6 +3,7 @@ import { decodeFinality, decodeHeader, decodeReceipt, encodeCertificate } from '
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { NewBlock } from '../ports.js'
 import type { Digest, FinalityCertificate, Height, SealedHeader } from '../types/index.js'
+import { ContentStore } from './content-store.js'
 import { corrupt } from './corrupt.js'
 import {
   describeKey,
@@ -14,8 +15,8 @@ import {
   spaceRange,
   writeHeight,
 } from './keyspaces.js'
-import { readRow, sealRow } from './rows.js'
-import type { Database, WriteBatch } from './storage.js'
+import { malformed, readRow, sealRow } from './rows.js'
+import type { Database, Databases, WriteBatch } from './storage.js'
 
 /** Height and hash of the newest block, as stored in the database. */
 export interface Tip {
@@ -31,9 +32,6 @@ export interface Oldest {
   readonly header: Height
 }
 
-/** A block with everything that is stored for it. */
-export type BlockRows = Omit<NewBlock, 'staged' | 'transactions'>
-
 /** Adds a payload with its checksum to a batch. */
 export function putRow(batch: WriteBatch, key: Buffer, payload: Uint8Array): void {
   batch.put(key, sealRow(key, payload))
@@ -44,17 +42,19 @@ export function putRow(batch: WriteBatch, key: Buffer, payload: Uint8Array): voi
  * for a missing row and throws `ledger/corrupt` for a damaged one.
  */
 export class BlockStore {
+  readonly contents: ContentStore
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
   readonly #asOf: () => AbstractSnapshot | undefined
 
-  /** @param asOf if defined, rows by height are read from this snapshot */
+  /** @param asOf if defined, headers and certificates are read from this snapshot of the main database */
   constructor(
-    database: Database,
+    { main, contents }: Databases,
     sha256: CryptoSuite['sha256'],
     asOf: () => AbstractSnapshot | undefined = () => undefined,
   ) {
-    this.#database = database
+    this.contents = new ContentStore(contents)
+    this.#database = main
     this.#sha256 = sha256
     this.#asOf = asOf
   }
@@ -71,12 +71,8 @@ export class BlockStore {
     return this.#decode('header', height, (bytes) => decodeHeader(this.#sha256, bytes))
   }
 
-  body(height: Height): Uint8Array | undefined {
-    return readRow(this.#database, heightKey('body', height), this.#asOf())
-  }
-
   receipts(height: Height): readonly Uint8Array[] | undefined {
-    return this.#decode('receipts', height, decodeReceipts)
+    return this.contents.get(height)?.receipts
   }
 
   certificate(height: Height): FinalityCertificate | undefined {
@@ -120,12 +116,9 @@ export class BlockStore {
     putRow(batch, heightKey('certificate', certificate.cid), encodeCertificate(certificate))
   }
 
-  /** Returns all rows of a block except those of the state. */
-  putBlockRows(batch: WriteBatch, block: BlockRows): void {
-    const { height } = block.sealed.header
+  /** Adds the rows of a block in the main database. Its content must be durable before the batch is written. */
+  putBlockRows(batch: WriteBatch, block: Pick<NewBlock, 'sealed' | 'certificate'>): void {
     this.putHeader(batch, block.sealed)
-    putRow(batch, heightKey('body', height), block.body)
-    putRow(batch, heightKey('receipts', height), encodeReceipts(block.receipts))
     if (block.certificate !== undefined) this.putCertificate(batch, block.certificate)
   }
 
@@ -139,11 +132,6 @@ export class BlockStore {
   }
 }
 
-/** A row with a valid checksum whose content does not decode: it was written this way. */
-export function malformed(key: Buffer): Error {
-  return corrupt(`the ${describeKey(key).text} is malformed.`)
-}
-
 /** A required row is missing. */
 export function missing(space: KeySpace, height: Height): Error {
   return corrupt(`the ${space} row at height ${height} is missing.`)
@@ -152,26 +140,3 @@ export function missing(space: KeySpace, height: Height): Error {
 /** Returns the ids of the transactions that receipts belong to. That of a malformed receipt is empty. */
 export const transactionsOf = (receipts: readonly Uint8Array[]): readonly Digest[] =>
   receipts.map((bytes) => decodeReceipt(bytes)?.transaction ?? '')
-
-function encodeReceipts(receipts: readonly Uint8Array[]): Uint8Array {
-  const bytes = Buffer.allocUnsafe(receipts.reduce((sum, receipt) => sum + 4 + receipt.length, 0))
-  let at = 0
-  for (const receipt of receipts) {
-    at = bytes.writeUInt32BE(receipt.length, at)
-    bytes.set(receipt, at)
-    at += receipt.length
-  }
-  return bytes
-}
-
-function decodeReceipts(bytes: Buffer): readonly Uint8Array[] | undefined {
-  const receipts: Uint8Array[] = []
-  for (let at = 0; at < bytes.length; ) {
-    if (at + 4 > bytes.length) return undefined
-    const end = at + 4 + bytes.readUInt32BE(at)
-    if (end > bytes.length) return undefined
-    receipts.push(bytes.subarray(at + 4, end))
-    at = end
-  }
-  return receipts
-}

@@ -64,7 +64,7 @@ export function checkBlock(
   const report = (code: ProblemCode, detail: string) => problems.push({ code, height, detail })
 
   /** Reads a row. Reports damage, and the absence of a required row, as problems. */
-  function read<T>(space: 'header' | 'body' | 'receipts' | 'certificate', row: () => T | undefined) {
+  function read<T>(space: 'header' | 'content' | 'certificate', row: () => T | undefined) {
     try {
       const value = row()
       if (value === undefined && space !== 'certificate') throw missing(space, height)
@@ -92,11 +92,11 @@ export function checkBlock(
   }
   const certificate = isOwn ? carried : undefined
   if (pruned) return { sealed, record: undefined, certificate, transactions: [], problems }
-  const body = read('body', () => store.body(height))
-  const receipts = read('receipts', () => store.receipts(height))
-  const transactions = transactionsOf(receipts ?? [])
-  if (receipts !== undefined) problems.push(...checkReceipts(sha256, sealed, receipts, transactions))
-  if (body === undefined) return { sealed, record: undefined, certificate, transactions, problems }
+  const content = read('content', () => store.contents.get(height))
+  if (content === undefined) return { sealed, record: undefined, certificate, transactions: [], problems }
+  const { body, receipts } = content
+  const transactions = transactionsOf(receipts)
+  problems.push(...checkReceipts(sha256, sealed, receipts, transactions))
   const record = { sealed, body, ...(certificate === undefined ? {} : { certificate }) }
   return { sealed, record, certificate, transactions, problems }
 }

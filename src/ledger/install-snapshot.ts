@@ -27,13 +27,10 @@ import {
 import { chunkName, PulledSnapshot } from './pulled-snapshot.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
-import { clearSynced, type Database, SYNCED } from './storage.js'
+import { clearSynced, type Database, type Databases, SYNCED } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 
 type Sha256 = CryptoSuite['sha256']
-
-/** Key spaces by height that belong to the chain. */
-export const BLOCK_SPACES = ['header', 'body', 'receipts', 'certificate'] as const
 
 /** A snapshot whose parts were all pulled and verified. */
 export interface Installation {
@@ -44,20 +41,22 @@ export interface Installation {
 
 /**
  * Replaces the state and the chain with those of a pulled snapshot. A marker exists while this runs. After a crash the
- * marker and all pulled data are still there, and the next opening repeats the installation from the start.
+ * marker and all pulled data are still there, and the next opening repeats the installation from the start. The
+ * contents of the old chain remain, because it may still be read. The caller removes those below the first block.
  */
 export async function installSnapshot(
-  database: Database,
+  databases: Databases,
   sha256: Sha256,
   plan: Installation,
   sizes?: IndexSizes,
 ): Promise<void> {
+  const database = databases.main
   const batch = database.batch()
   putRow(batch, metaKey('install'), encodePlan(plan))
   await batch.write(SYNCED)
   await replaceState(database, sha256, plan)
-  await replaceBlocks(database, sha256, plan, sizes)
-  await switchTo(database, sha256, plan)
+  await replaceBlocks(databases, sha256, plan, sizes)
+  await switchTo(databases, sha256, plan)
   await new PulledSnapshot(database, sha256).clear()
 }
 
@@ -101,24 +100,26 @@ async function replaceState(database: Database, sha256: Sha256, { manifest }: In
 }
 
 async function replaceBlocks(
-  database: Database,
+  databases: Databases,
   sha256: Sha256,
   plan: Installation,
   sizes?: IndexSizes,
 ): Promise<void> {
+  const database = databases.main
   const { first, manifest } = plan
   const { height: last } = manifest.sealed.header
-  for (const space of BLOCK_SPACES) await clearSynced(database, heightRange(space, 1, last + 1))
+  for (const space of ['header', 'certificate'] as const) await clearSynced(database, heightRange(space, 1, last + 1))
   await clearSynced(database, spaceRange('index'))
   const cleared = database.batch()
   cleared.del(metaKey('index'))
   await cleared.write(SYNCED)
-  const blocks = new BlockStore(database, sha256)
+  const blocks = new BlockStore(databases, sha256)
   const index = new TransactionIndex(first - 1, { database, blocks, oldest: () => first }, sizes)
   for (let height = first; height <= last; height++) {
     const { record, receipts } = readPulled(database, sha256, height)
+    await blocks.contents.write([{ ...record, receipts }])
     const batch = database.batch()
-    blocks.putBlockRows(batch, { ...record, receipts })
+    blocks.putBlockRows(batch, record)
     const written = index.stage(batch, [{ sealed: record.sealed, transactions: transactionsOf(receipts) }])
     await batch.write(SYNCED)
     written()
@@ -133,9 +134,9 @@ function readPulled(database: Database, sha256: Sha256, height: Height): WholeBl
 }
 
 /** This write makes the snapshot the content of the ledger. */
-async function switchTo(database: Database, sha256: Sha256, { manifest, first }: Installation): Promise<void> {
-  const blocks = new BlockStore(database, sha256)
-  const batch = database.batch()
+async function switchTo(databases: Databases, sha256: Sha256, { manifest, first }: Installation): Promise<void> {
+  const blocks = new BlockStore(databases, sha256)
+  const batch = databases.main.batch()
   blocks.putTip(batch, manifest.sealed)
   blocks.putCertificate(batch, manifest.finality)
   blocks.putOldest(batch, { block: first, header: first })

@@ -2,7 +2,7 @@ import { toHex } from '../base/bytes.js'
 import type { Height } from '../types/index.js'
 
 /**
- * All key spaces of the database: one prefix byte, followed by the key named here. Heights are u64 big-endian, so that
+ * All key spaces of the ledger: one prefix byte, followed by the key named here. Heights are u64 big-endian, so that
  * keys sort by height. Retired prefixes stay in this list and are never reused. Every value ends with a checksum
  * (rows.ts).
  */
@@ -17,10 +17,12 @@ const PREFIXES = {
   meta: 'm',
   /** height -> encoded BlockHeader, as hashed. */
   header: 'h',
-  /** height -> encoded BlockBody. Genesis has none. */
-  body: 'b',
-  /** height -> the block's encoded receipts in order, each with a u32 length prefix. Genesis has none. */
-  receipts: 'r',
+  /**
+   * height -> the encoded BlockBody, then the encoded receipts in order, each with a u32 length prefix. Genesis has none.
+   * These rows have a database of their own (content-store.ts).
+   */
+  content: 'n',
+  // 'b' and 'r' are retired. Up to format 4: height -> body, and height -> receipts.
   // 'd' is retired. Up to format 2: height -> encoded decision certificate.
   /**
    * height -> encoded certificate of finality. If a height has none, the next one above covers it. The tip has its own.
@@ -47,7 +49,7 @@ const PREFIXES = {
 export type KeySpace = keyof typeof PREFIXES
 
 /** Key spaces whose keys are a height. */
-export type HeightSpace = 'header' | 'body' | 'receipts' | 'certificate' | 'pulled'
+export type HeightSpace = 'header' | 'content' | 'certificate' | 'pulled'
 
 export const KEY_SPACES = Object.keys(PREFIXES) as readonly KeySpace[]
 
@@ -185,8 +187,7 @@ export function describeKey(key: Buffer): KeyDescription {
       return { space, text: text ?? `index row ${toHex(key)}` }
     }
     case 'header':
-    case 'body':
-    case 'receipts':
+    case 'content':
     case 'certificate':
     case 'pulled': {
       if (key.length !== 1 + HEIGHT_LENGTH) return { space, text: `${space} row ${toHex(key)}` }

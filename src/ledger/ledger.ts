@@ -25,7 +25,9 @@ import {
   type ViewLink,
 } from '../types/index.js'
 import { BlockStore, missing, type Oldest, putRow, transactionsOf } from './block-store.js'
+import { Cache } from './cache.js'
 import { checkRun } from './check-run.js'
+import type { BlockContent } from './content-store.js'
 import { corrupt } from './corrupt.js'
 import { HeldSnapshot } from './held-snapshot.js'
 import { installSnapshot } from './install-snapshot.js'
@@ -39,17 +41,23 @@ import { Scrubber } from './scrub.js'
 import { mergedRows, StagedTree, type StateRows } from './staged-tree.js'
 import { StateSnapshot } from './state-snapshot.js'
 import { StateTree } from './state-tree.js'
-import type { Database, WriteBatch } from './storage.js'
+import { closeDatabases, type Database, type Databases, type WriteBatch } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 
 /** Maximum number of headers, and of certificates, kept in memory. */
 const RECENT_BLOCKS_MAX = 512
 /** Blocks and receipts that one scrub step reads to repair the transaction index. */
 const REPAIR_READS_MAX = 2_000
+/** Memory for state values that were read. Every block reads the same few: contracts in force, views, and lanes. */
+const VALUE_CACHE_BYTES_MAX = 2 * 1024 * 1024
+
+/** `null` stands for a key without a value. */
+const valueCache = (): Cache<Uint8Array | null> =>
+  new Cache(VALUE_CACHE_BYTES_MAX, (value, key) => 300 + 2 * key.length + (value?.length ?? 0))
 
 export interface LedgerModules {
-  /** An open database. The ledger owns it from now on. */
-  readonly database: Database
+  /** The ledger owns them from now on. */
+  readonly databases: Databases
   readonly sha256: CryptoSuite['sha256']
 }
 
@@ -87,6 +95,7 @@ export function putState(batch: WriteBatch, staged: StateRows): void {
  * being written, they read from a snapshot taken before.
  */
 export class LevelLedger implements Ledger {
+  readonly #databases: Databases
   readonly #database: Database
   readonly #sync: boolean
   readonly #sha256: CryptoSuite['sha256']
@@ -97,6 +106,7 @@ export class LevelLedger implements Ledger {
   readonly #indexSizes: IndexSizes | undefined
   #index: TransactionIndex
   #tree: StateTree
+  #values = valueCache()
   #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
   #oldest: Oldest
@@ -109,19 +119,27 @@ export class LevelLedger implements Ledger {
   #before: HeldSnapshot | undefined
   /** The removal of old blocks, while it is being written. */
   #pruning: Promise<void> | undefined
+  /** Writes in progress. Each may have several steps, so the databases cannot know when it is complete. */
+  readonly #writes = new Set<Promise<void>>()
   /** After a failed write, the content of the disk is unknown. */
   #broken: EtalonError | undefined
 
-  constructor(start: LedgerStart, { database, sha256 }: LedgerModules) {
+  constructor(start: LedgerStart, { databases, sha256 }: LedgerModules) {
     const { tip, oldest, treeCacheBytesMax, indexSizes, sync = true } = start
+    const database = databases.main
+    this.#databases = databases
     this.#database = database
     this.#sync = sync
     this.#sha256 = sha256
-    this.#blocks = new BlockStore(database, sha256, () => this.#before?.view)
+    this.#blocks = new BlockStore(databases, sha256, () => this.#before?.view)
     this.staging = new PulledSnapshot(database, sha256)
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
-    this.#scrubber = new Scrubber(database, sha256, { recovered: () => this.#recovered, index: () => this.#index })
+    this.#scrubber = new Scrubber(databases, sha256, {
+      recovered: () => this.#recovered,
+      index: () => this.#index,
+      oldest: () => this.#oldest.block,
+    })
     this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
     this.#tree = this.#treeOf(tip)
     this.#tip = tip
@@ -159,6 +177,15 @@ export class LevelLedger implements Ledger {
   }
 
   get(key: string): Uint8Array | undefined {
+    const cached = this.#values.get(key)
+    if (cached !== undefined) return cached ?? undefined
+    const value = this.#stored(key)
+    // A lone surrogate is a second spelling of U+FFFD, which no write would update.
+    if (key.isWellFormed()) this.#values.set(key, value ?? null)
+    return value
+  }
+
+  #stored(key: string): Uint8Array | undefined {
     return readRow(this.#database, stateKey(key), this.#snapshot?.view)
   }
 
@@ -180,11 +207,13 @@ export class LevelLedger implements Ledger {
     if (this.#broken !== undefined) throw this.#broken
     assert(this.#snapshot === undefined, 'a run is appended while another is being written')
     const staged = checkRun({ tip: this.#tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
-    const batch = this.#batchOf(run, mergedRows(staged))
+    const state = mergedRows(staged)
+    const batch = this.#batchOf(run, state)
     const indexed = this.#index.stage(batch, run, this.#pruning !== undefined)
     const snapshot = new HeldSnapshot(this.#database.snapshot())
     this.#snapshot = snapshot
-    await this.#written(batch.write({ sync: this.#sync }))
+    await this.#writeBlocks(run, batch)
+    for (const { key, value } of state.changes) if (this.#values.delete(key)) this.#values.set(key, value ?? null)
     this.#tree.commit(...staged)
     indexed()
     this.#snapshot = undefined
@@ -193,20 +222,26 @@ export class LevelLedger implements Ledger {
       if (certificate !== undefined) this.#certificates.set(certificate.cid, certificate)
       this.#tip = sealed
     }
-    await snapshot.release()
+    // The caller must learn of the new tip at once. The database waits for its snapshots when it closes.
+    void snapshot.release()
   }
 
   #batchOf(run: readonly NewBlock[], state: StateRows): WriteBatch {
     const batch = this.#database.batch()
-    for (const block of run) {
-      this.#blocks.putBlockRows(batch, block)
-      this.#blocks.putTip(batch, block.sealed)
-    }
+    for (const block of run) this.#blocks.putBlockRows(batch, block)
+    this.#blocks.putTip(batch, (run.at(-1) as NewBlock).sealed)
     putState(batch, state)
     return batch
   }
 
+  /** Writes the contents of blocks, and then the batch that refers to them. */
+  #writeBlocks(blocks: readonly BlockContent[], batch: WriteBatch): Promise<void> {
+    const options = { sync: this.#sync }
+    return this.#written(this.#blocks.contents.write(blocks, options).then(() => batch.write(options)))
+  }
+
   async #written(write: Promise<void>): Promise<void> {
+    this.#writes.add(write)
     try {
       await write
     } catch (cause) {
@@ -216,6 +251,8 @@ export class LevelLedger implements Ledger {
         { cause },
       )
       throw this.#broken
+    } finally {
+      this.#writes.delete(write)
     }
   }
 
@@ -233,7 +270,7 @@ export class LevelLedger implements Ledger {
     if (height === 0) return []
     if (height < this.#oldest.block) return undefined
     const receipts = this.#blocks.receipts(height)
-    if (receipts === undefined) throw missing('receipts', height)
+    if (receipts === undefined) throw missing('content', height)
     return receipts
   }
 
@@ -255,12 +292,7 @@ export class LevelLedger implements Ledger {
   }
 
   record(height: Height): BlockRecord | undefined {
-    const sealed = this.header(height)
-    if (sealed === undefined || height < this.#oldest.block) return undefined
-    const body = this.#blocks.body(height)
-    if (body === undefined) throw missing('body', height)
-    const certificate = this.certificate(height)
-    return { sealed, body, ...(certificate === undefined ? {} : { certificate }) }
+    return this.whole(height)?.record
   }
 
   locate(transaction: Digest): TransactionLocation | undefined {
@@ -270,9 +302,13 @@ export class LevelLedger implements Ledger {
   }
 
   whole(height: Height): WholeBlock | undefined {
-    const record = this.record(height)
-    const receipts = this.receipts(height)
-    return record === undefined || receipts === undefined ? undefined : { record, receipts }
+    const sealed = this.header(height)
+    if (sealed === undefined || height < this.#oldest.block) return undefined
+    const content = this.#blocks.contents.get(height)
+    if (content === undefined) throw missing('content', height)
+    const { body, receipts } = content
+    const certificate = this.certificate(height)
+    return { record: { sealed, body, ...(certificate === undefined ? {} : { certificate }) }, receipts }
   }
 
   /** Rows of a block that is being written may exist already. They are hidden until the write is acknowledged. */
@@ -297,7 +333,7 @@ export class LevelLedger implements Ledger {
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
     const keyHash = stateKeyHash(this.#sha256, key)
     const { siblings, leaf } = this.#tree.path(keyHash)
-    const value = this.get(key)
+    const value = this.#stored(key)
     const valueHash = value === undefined ? undefined : stateValueHash(this.#sha256, value)
     const own = leaf !== undefined && equalBytes(leaf.subarray(0, 32), keyHash)
     const same = own ? valueHash !== undefined && equalBytes(leaf.subarray(32), valueHash) : valueHash === undefined
@@ -346,7 +382,7 @@ export class LevelLedger implements Ledger {
     this.#before = before
     // New rows may have the keys that it removes.
     await this.#pruning
-    await this.#written(installSnapshot(this.#database, this.#sha256, { manifest, first }, this.#indexSizes))
+    await this.#written(installSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes))
     this.#tip = sealed
     this.#oldest = { block: first, header: first }
     this.#headers = new Recent(RECENT_BLOCKS_MAX)
@@ -354,9 +390,11 @@ export class LevelLedger implements Ledger {
     this.#snapshot = undefined
     this.#before = undefined
     this.#tree = this.#treeOf(sealed)
+    this.#values = valueCache()
     this.#index = this.#indexUpTo(sealed)
     this.#readRecoveries()
     await before.release()
+    await this.#written(this.#blocks.contents.clearBelow(first))
   }
 
   async prune(below: Height): Promise<void> {
@@ -376,7 +414,7 @@ export class LevelLedger implements Ledger {
     if (this.#before !== undefined) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
     const step = await this.#scrubber.step(rows)
     const { unread } = this.#index
-    if (unread !== undefined) step.damage.push({ height: unread, detail: missing('receipts', unread).message })
+    if (unread !== undefined) step.damage.push({ height: unread, detail: missing('content', unread).message })
     return { ...step, repaired: this.#index.repair(REPAIR_READS_MAX) ? 1 : 0 }
   }
 
@@ -388,14 +426,15 @@ export class LevelLedger implements Ledger {
   async repair(height: Height, { record, receipts }: WholeBlock): Promise<void> {
     assert(record.sealed.header.height === height, `another block is to repair height ${height}`)
     const batch = this.#database.batch()
-    this.#blocks.putBlockRows(batch, { ...record, receipts })
-    await this.#written(batch.write({ sync: this.#sync }))
+    this.#blocks.putBlockRows(batch, record)
+    await this.#writeBlocks([{ ...record, receipts }], batch)
     const transactions = transactionsOf(receipts)
     this.#index.remember(height, transactions)
     this.#index.blockProblem(height, transactions)
   }
 
   async close(): Promise<void> {
-    await this.#database.close()
+    await Promise.allSettled(this.#writes)
+    await closeDatabases(this.#databases)
   }
 }

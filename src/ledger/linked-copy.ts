@@ -1,7 +1,7 @@
-import { copyFileSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { unavailable } from './storage.js'
+import { CONTENTS_FOLDER, unavailable } from './storage.js'
 
 /** LevelDB writes its own log of events anew at every opening. */
 const EVENTS = /^LOG(\.old)?$/
@@ -24,16 +24,22 @@ export function linkedCopy(ledger: string): LinkedCopy {
   const path = mkdtempSync(join(tmpdir(), 'etalon-verify-'))
   const remove = () => rmSync(path, { recursive: true, force: true })
   try {
-    for (const name of readdirSync(ledger)) {
-      const file = resolve(ledger, name)
-      const [, table] = TABLE.exec(name) ?? []
-      if (table !== undefined) symlinkSync(file, join(path, `${table}.sst`))
-      else if (name === 'LOCK') symlinkSync(file, join(path, name))
-      else if (!EVENTS.test(name)) copyFileSync(file, join(path, name))
-    }
+    linkFolder(ledger, path)
     return { path, remove }
   } catch (cause) {
     remove()
     throw unavailable(ledger, cause)
+  }
+}
+
+function linkFolder(from: string, to: string): void {
+  mkdirSync(to, { recursive: true })
+  for (const name of readdirSync(from)) {
+    const file = resolve(from, name)
+    const [, table] = TABLE.exec(name) ?? []
+    if (table !== undefined) symlinkSync(file, join(to, `${table}.sst`))
+    else if (name === 'LOCK') symlinkSync(file, join(to, name))
+    else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
+    else if (!EVENTS.test(name)) copyFileSync(file, join(to, name))
   }
 }

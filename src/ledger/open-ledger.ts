@@ -13,14 +13,24 @@ import { metaKey, treeKey } from './keyspaces.js'
 import { LevelLedger, putState } from './ledger.js'
 import { readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import { type Database, type LedgerLocation, reading, type Storage, SYNCED, storageOf } from './storage.js'
+import {
+  closeDatabases,
+  type Database,
+  type Databases,
+  type LedgerLocation,
+  reading,
+  type Storage,
+  SYNCED,
+  storageOf,
+} from './storage.js'
 import type { IndexSizes } from './transaction-index.js'
 
 /**
+ * Format 5 has one row for body and receipts, in a second database; format 4 had two rows in the main one.
  * Format 4 indexes transactions in pages; format 3 had one row for each. Format 3 has one certificate per block, made of
  * ACCEPTs. Format 2 had two, and not every written block was final.
  */
-export const LEDGER_FORMAT = 4
+export const LEDGER_FORMAT = 5
 
 /** Number of newest blocks checked at every opening. */
 export const TAIL_BLOCKS = 32
@@ -52,24 +62,25 @@ export type LedgerOptions = LedgerLocation & {
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   const storage = storageOf(options)
-  const database = await storage.open()
+  const databases = await storage.open()
   try {
-    return await reading(() => openIn(database, storage, options))
+    return await reading(() => openIn(databases, storage, options))
   } catch (error) {
-    await database.close()
+    await closeDatabases(databases)
     throw error
   }
 }
 
-async function openIn(database: Database, storage: Storage, options: LedgerOptions): Promise<LevelLedger> {
+async function openIn(databases: Databases, storage: Storage, options: LedgerOptions): Promise<LevelLedger> {
   const { networkId, genesis, suite, logger, treeCacheBytesMax, indexSizes } = options
   const { sha256 } = suite
+  const database = databases.main
   const format = readFormat(database)
   const marked = await storage.network()
   if (format === undefined) {
     if (marked !== undefined)
       throw corrupt('its folder holds the ledger of a network, but LevelDB finds no data in it.')
-    await createGenesis(database, options)
+    await createGenesis(databases, options)
   } else {
     for (const found of [format.networkId, marked ?? networkId])
       if (found !== networkId) throw otherNetwork(found, networkId)
@@ -79,9 +90,9 @@ async function openIn(database: Database, storage: Storage, options: LedgerOptio
   const interrupted = interruptedInstallation(database, sha256)
   if (interrupted !== undefined) {
     logger?.warn({ height: interrupted.manifest.sealed.header.height }, 'finishing the installation of a snapshot')
-    await installSnapshot(database, sha256, interrupted, indexSizes)
+    await installSnapshot(databases, sha256, interrupted, indexSizes)
   }
-  const blocks = new BlockStore(database, sha256)
+  const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)
   if (first === undefined) throw missing('header', 0)
   if (first.hash !== genesis.sealed.hash) {
@@ -94,11 +105,13 @@ async function openIn(database: Database, storage: Storage, options: LedgerOptio
   const tip = checkTail(blocks, sha256, await storedTip(blocks), oldest.block)
   await checkCertified(blocks, tip)
   checkStateRoot(database, sha256, tip)
+  // A crash may have interrupted their removal.
+  await blocks.contents.clearBelow(oldest.block)
   const { height } = tip.header
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
   const sync = options.sync ?? true
-  return new LevelLedger({ tip, oldest, sync, indexSizes, ...cache }, { database, sha256 })
+  return new LevelLedger({ tip, oldest, sync, indexSizes, ...cache }, { databases, sha256 })
 }
 
 const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
@@ -126,14 +139,14 @@ export function readFormat(database: Database): { readonly networkId: Digest } |
   return { networkId: row.toString('hex', 4) }
 }
 
-async function createGenesis(database: Database, { genesis, networkId, suite }: LedgerOptions): Promise<void> {
+async function createGenesis(databases: Databases, { genesis, networkId, suite }: LedgerOptions): Promise<void> {
   const { sealed, changes } = genesis
   const staged = new StateTree({ sha256: suite.sha256, root: EMPTY_HASH, load: () => undefined }).stage(changes)
   assert(sealed.header.height === 0, 'the genesis header has height 0')
   assert(sealed.header.stateRoot === staged.root, 'the genesis header has the state root of its changes')
-  const batch = database.batch()
+  const batch = databases.main.batch()
   putRow(batch, metaKey('format'), formatRow(networkId))
-  const blocks = new BlockStore(database, suite.sha256)
+  const blocks = new BlockStore(databases, suite.sha256)
   blocks.putHeader(batch, sealed)
   blocks.putTip(batch, sealed)
   putState(batch, staged)

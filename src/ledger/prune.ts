@@ -1,10 +1,6 @@
 import type { Height } from '../types/index.js'
 import type { BlockStore, Oldest } from './block-store.js'
-import { heightKey } from './keyspaces.js'
 import { type Database, DELETED_AT_ONCE, SYNCED } from './storage.js'
-
-/** The rows removed when a block is pruned. Header and certificate remain, for light clients and for view links. */
-const PRUNED_SPACES = ['body', 'receipts'] as const
 
 interface Pruning {
   readonly oldest: Oldest
@@ -15,8 +11,9 @@ interface Pruning {
 }
 
 /**
- * Removes the bodies of heights below a bound in one write, which also moves the marker of the oldest block. So every
- * height is either whole or marked as pruned. The write also removes some pages of the transaction index.
+ * Removes the contents of the blocks below a height, and some pages of the transaction index. The marker of the oldest
+ * block moves first, so every height is either whole or marked as pruned. Headers and certificates remain, for light
+ * clients and for view links.
  */
 export async function pruneBlocks(
   database: Database,
@@ -26,9 +23,7 @@ export async function pruneBlocks(
   const indexed = pages && (await database.keys({ ...pages, limit: DELETED_AT_ONCE }).all())
   const batch = database.batch()
   for (const key of indexed ?? []) batch.del(key)
-  for (let height = oldest.block; height < below; height++) {
-    for (const space of PRUNED_SPACES) batch.del(heightKey(space, height))
-  }
   blocks.putOldest(batch, { ...oldest, block: below })
   await batch.write(SYNCED)
+  await blocks.contents.remove(oldest.block, below)
 }

@@ -15,9 +15,15 @@ const checksum = (key: Buffer, payload: Uint8Array): number => crc32(key, (crc32
 
 /** Returns the stored value of a payload: the payload and its checksum. */
 export function sealRow(key: Buffer, payload: Uint8Array): Buffer {
-  const value = Buffer.allocUnsafe(payload.length + CHECKSUM_LENGTH)
-  value.set(payload)
-  value.writeUInt32BE(checksum(key, payload), payload.length)
+  return sealWritten(key, payload.length, (target) => target.set(payload))
+}
+
+/** Like `sealRow`, but saves a copy of a large payload: `write` must fill the given bytes with it. */
+export function sealWritten(key: Buffer, length: number, write: (payload: Buffer) => void): Buffer {
+  const value = Buffer.allocUnsafe(length + CHECKSUM_LENGTH)
+  const payload = value.subarray(0, length)
+  write(payload)
+  value.writeUInt32BE(checksum(key, payload), length)
   return value
 }
 
@@ -41,4 +47,9 @@ export function openRow(key: Buffer, value: Buffer): Buffer {
 export function readRow(database: Database, key: Buffer, snapshot?: AbstractSnapshot): Buffer | undefined {
   const value = snapshot === undefined ? database.getSync(key) : database.getSync(key, { snapshot })
   return value === undefined ? undefined : openRow(key, value)
+}
+
+/** A row with a valid checksum whose content does not decode: it was written this way. */
+export function malformed(key: Buffer): Error {
+  return corrupt(`the ${describeKey(key).text} is malformed.`)
 }

@@ -12,7 +12,7 @@ import { describeKey, keyText, stateHashKey, stateKey, treeKey } from './keyspac
 import type { RecoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import type { Database } from './storage.js'
+import type { Database, Databases } from './storage.js'
 import type { TransactionIndex } from './transaction-index.js'
 
 /** Bytes of rows after which a step ends early. */
@@ -22,6 +22,8 @@ const STEP_BYTES_MAX = 2 * 1024 * 1024
 interface LiveParts {
   readonly recovered: () => RecoveredHeights
   readonly index: () => TransactionIndex
+  /** First height with a content. Contents are read without a snapshot, and may be pruned during a step. */
+  readonly oldest: () => Height
 }
 
 /**
@@ -29,32 +31,32 @@ interface LiveParts {
  * repair. Each step reads one consistent state of the ledger.
  */
 export class Scrubber {
-  readonly #database: Database
+  readonly #databases: Databases
   readonly #sha256: CryptoSuite['sha256']
   readonly #live: LiveParts
   /** Key of the last checked row. */
   #last: Buffer | undefined
 
-  constructor(database: Database, sha256: CryptoSuite['sha256'], live: LiveParts) {
-    this.#database = database
+  constructor(databases: Databases, sha256: CryptoSuite['sha256'], live: LiveParts) {
+    this.#databases = databases
     this.#sha256 = sha256
     this.#live = live
   }
 
   async step(rowsMax: number) {
-    const snapshot = this.#database.snapshot()
+    const snapshot = this.#databases.main.snapshot()
     try {
-      const check = new ScrubCheck(this.#database, this.#sha256, snapshot, this.#live)
+      const check = new ScrubCheck(this.#databases, this.#sha256, snapshot, this.#live)
       const from = this.#last === undefined ? {} : { gt: this.#last }
       let rows = 0
       let bytes = 0
       let last: Buffer | undefined
-      for await (const [key, value] of this.#database.iterator({ ...from, limit: rowsMax, snapshot })) {
+      for await (const [key, value] of this.#databases.main.iterator({ ...from, limit: rowsMax, snapshot })) {
         check.row(key, value)
         last = key
         rows += 1
         bytes += value.length
-        if (bytes > STEP_BYTES_MAX) break
+        if (bytes + check.bodyBytes > STEP_BYTES_MAX) break
       }
       this.#last = last
       return { rows, wrapped: last === undefined, damage: check.damage }
@@ -67,6 +69,9 @@ export class Scrubber {
 /** Checks of single rows, each against the data that it must agree with. */
 class ScrubCheck {
   readonly damage: Damage[] = []
+  /** Size of the bodies that were checked with their headers. */
+  bodyBytes = 0
+  readonly #oldest: () => Height
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
   readonly #snapshot: AbstractSnapshot
@@ -76,23 +81,26 @@ class ScrubCheck {
   #tree: StateTree | undefined
 
   constructor(
-    database: Database,
+    databases: Databases,
     sha256: CryptoSuite['sha256'],
     snapshot: AbstractSnapshot,
-    { recovered, index }: LiveParts,
+    { recovered, index, oldest }: LiveParts,
   ) {
     this.#recovered = recovered()
     this.#index = index
-    this.#database = database
+    this.#oldest = oldest
+    this.#database = databases.main
     this.#sha256 = sha256
     this.#snapshot = snapshot
-    this.#blocks = new BlockStore(database, sha256, () => snapshot)
+    this.#blocks = new BlockStore(databases, sha256, () => snapshot)
   }
 
   row(key: Buffer, value: Buffer): void {
     const { space, height } = describeKey(key)
     switch (space) {
       case undefined:
+      // A content is checked with its header.
+      case 'content':
       // These rows are verified again when they are used.
       case 'chunk':
       case 'pulled':
@@ -128,8 +136,9 @@ class ScrubCheck {
 
   /** A header must match the hash in the header above, and the other rows of its block must match the header. */
   #block(height: Height): void {
-    const pruned = height > 0 && height < this.#blocks.oldest().block
-    const { problems, sealed, transactions } = checkBlock(this.#blocks, this.#sha256, height, undefined, pruned)
+    const pruned = height > 0 && height < this.#oldest()
+    const { problems, record, sealed, transactions } = checkBlock(this.#blocks, this.#sha256, height, undefined, pruned)
+    this.bodyBytes += record?.body.length ?? 0
     const tip = this.#blocks.tip(this.#snapshot)
     if (sealed !== undefined && tip !== undefined) {
       const above = height === tip.height ? undefined : this.#blocks.header(height + 1)

@@ -4,8 +4,8 @@ import { bitAt, EMPTY_HASH, stateKeyHash, stateValueHash } from '../crypto/spars
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { StateChange } from '../ports.js'
 import type { Digest } from '../types/index.js'
+import { Cache } from './cache.js'
 import { corrupt } from './corrupt.js'
-import { PageCache } from './page-cache.js'
 import { StagedTree } from './staged-tree.js'
 import { isLeaf, PAGE_SLOTS, type Slot, StatePage, slotOf } from './state-page.js'
 
@@ -65,13 +65,13 @@ interface Work {
 export class StateTree {
   readonly #sha256: Sha256
   readonly #load: StateTreeOptions['load']
-  readonly #cache: PageCache
+  readonly #cache: Cache<StatePage>
   #root: Uint8Array
 
   constructor(options: StateTreeOptions) {
     this.#sha256 = options.sha256
     this.#load = options.load
-    this.#cache = new PageCache(options.cacheBytesMax ?? CACHE_BYTES_MAX)
+    this.#cache = new Cache(options.cacheBytesMax ?? CACHE_BYTES_MAX, (page) => page.weight())
     this.#root = options.root
   }
 

@@ -11,11 +11,28 @@ export type Database = AbstractLevel<string | Buffer | Uint8Array, Buffer, Buffe
 export type WriteBatch = AbstractChainedBatch<Database, Buffer, Buffer>
 export type DatabaseOperation = AbstractBatchOperation<Database, Buffer, Buffer>
 
+/** The open databases of a ledger (ADR 17). Their key spaces are disjoint, so one database can serve as both. */
+export interface Databases {
+  /** Everything except contents. It alone decides which blocks the ledger has. */
+  readonly main: Database
+  /** Bodies and receipts of the blocks. */
+  readonly contents: Database
+}
+
+/** The main database closes last, because its lock stands for the whole ledger. */
+export async function closeDatabases({ main, contents }: Databases): Promise<void> {
+  try {
+    await contents.close()
+  } finally {
+    await main.close()
+  }
+}
+
 /** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
 export type LedgerLocation =
   | {
       readonly path: string
-      /** Files that LevelDB keeps open. */
+      /** Files that both databases keep open together. */
       readonly openFilesMax?: number
       /** Named in errors instead of the path. */
       readonly copyOf?: string
@@ -44,28 +61,30 @@ export async function clearSynced(
   }
 }
 
-/**
- * With LevelDB's default of 4 MB, writes stalled for up to 0.7 s in measurements. While one buffer is written out, a
- * second one fills. Buffers of 16 MiB cost a fifth more CPU time and nearly twice the writes (bench/notes/memory.md).
- */
-const WRITE_BUFFER_BYTES_MAX = 64 * 1024 * 1024
+/** While one buffer is written out, a second one fills. A smaller one causes more compaction (bench/notes/memory.md). */
+const WRITE_BUFFER_BYTES_MAX = 16 * 1024 * 1024
+/** Contents are not compacted, so their buffer only decides the size of a table. */
+const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
 /** The system caches the tables, and the state tree caches its pages, so this cache only saves decompression. */
 const BLOCK_CACHE_BYTES_MAX = 8 * 1024 * 1024
 
-const DISK_OPTIONS = {
-  keyEncoding: 'buffer',
-  valueEncoding: 'buffer',
+const MAIN_OPTIONS = {
   writeBufferSize: WRITE_BUFFER_BYTES_MAX,
   maxFileSize: 16 * 1024 * 1024,
   cacheSize: BLOCK_CACHE_BYTES_MAX,
-} as const
+}
+/** The same content is seldom read twice in a row, so a cache would only take memory. */
+const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
+
+/** Folder of the database of contents, inside that of the main database. */
+export const CONTENTS_FOLDER = 'contents'
 
 /** Stored beside LevelDB's own files, which LevelDB ignores. Contains the network id in hexadecimal. */
 const MARKER_FILE = 'NETWORK'
 
 export interface Storage {
   /** @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable` */
-  open(): Promise<Database>
+  open(): Promise<Databases>
   /**
    * Returns the network of the ledger that was created here before, if there is one. LevelDB may open a damaged folder
    * as an empty database. It must not be mistaken for a new one, because this replica would forget its votes.
@@ -84,7 +103,7 @@ function givenStorage(database: Database): Storage {
   return {
     async open() {
       await database.open()
-      return database
+      return { main: database, contents: database }
     },
     network: async () => undefined,
     markCreated: async () => {},
@@ -96,18 +115,29 @@ function diskStorage(
   { openFilesMax = 1_000, copyOf = path }: { readonly openFilesMax?: number; readonly copyOf?: string },
 ): Storage {
   const marker = join(path, MARKER_FILE)
+  async function openLevel(folder: string, options: typeof MAIN_OPTIONS): Promise<Database> {
+    const database = new Level<Buffer, Buffer>(join(path, folder), {
+      ...options,
+      keyEncoding: 'buffer',
+      valueEncoding: 'buffer',
+      maxOpenFiles: Math.floor(openFilesMax / 2),
+    }) as unknown as Database
+    try {
+      await database.open()
+    } catch (error) {
+      throw openingError(join(copyOf, folder), error)
+    }
+    return database
+  }
   return {
     async open() {
-      const database = new Level<Buffer, Buffer>(path, {
-        ...DISK_OPTIONS,
-        maxOpenFiles: openFilesMax,
-      }) as unknown as Database
+      const main = await openLevel('', MAIN_OPTIONS)
       try {
-        await database.open()
+        return { main, contents: await openLevel(CONTENTS_FOLDER, CONTENT_OPTIONS) }
       } catch (error) {
-        throw openingError(copyOf, error)
+        await main.close()
+        throw error
       }
-      return database
     },
     network: () => markedNetwork(path),
     async markCreated(networkId) {

@@ -1,14 +1,14 @@
 import { EtalonError } from '../base/errors.js'
 import type { NewBlock, TransactionLocation } from '../ports.js'
 import type { Digest, Height } from '../types/index.js'
-import { malformed, missing, putRow, transactionsOf } from './block-store.js'
+import { missing, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import { mergePages } from './index-merge.js'
 import { encodeEntries, findEntry, prefixOf, splitEntries } from './index-page.js'
 import { type IndexModules, IndexPages } from './index-pages.js'
 import { decodeRuns, encodeRuns, type IndexPage, type IndexRun, pagesOf } from './index-runs.js'
 import { describeKey, indexKey, indexRange, metaKey, readIndexKey } from './keyspaces.js'
-import { readRow } from './rows.js'
+import { malformed, readRow } from './rows.js'
 import type { WriteBatch } from './storage.js'
 
 export interface IndexSizes {
@@ -73,7 +73,7 @@ export class TransactionIndex {
     for (let height = Math.max(this.end + 1, oldest()); height <= tip; height++) {
       try {
         const receipts = blocks.receipts(height)
-        if (receipts === undefined) throw missing('receipts', height)
+        if (receipts === undefined) throw missing('content', height)
         this.remember(height, transactionsOf(receipts))
       } catch (error) {
         if (!(error instanceof EtalonError)) throw error
@@ -117,7 +117,7 @@ export class TransactionIndex {
         if (found !== undefined) return found
       }
     }
-    if (this.unread !== undefined) throw missing('receipts', this.unread)
+    if (this.unread !== undefined) throw missing('content', this.unread)
     return undefined
   }
 

@@ -16,7 +16,7 @@ import { readFormat } from './open-ledger.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import { type Database, type LedgerLocation, reading, storageOf } from './storage.js'
+import { closeDatabases, type Database, type Databases, type LedgerLocation, reading, storageOf } from './storage.js'
 import { TransactionIndex } from './transaction-index.js'
 
 /** Maximum number of listed problems. For a ruined ledger the first ones suffice. */
@@ -71,11 +71,11 @@ export interface LedgerReport {
  *   cannot read its files
  */
 export async function verifyLedger(location: LedgerLocation, options: VerifyOptions): Promise<LedgerReport> {
-  const database = await storageOf(location).open()
+  const databases = await storageOf(location).open()
   try {
-    return await reading(() => new Verification(database, options).run())
+    return await reading(() => new Verification(databases, options).run())
   } finally {
-    if ('path' in location) await database.close()
+    if ('path' in location) await closeDatabases(databases)
   }
 }
 
@@ -90,6 +90,7 @@ interface ChainReport {
 
 class Verification {
   readonly #database: Database
+  readonly #contents: Database
   readonly #options: VerifyOptions
   readonly #blocks: BlockStore
   readonly #coverage = new Coverage()
@@ -97,10 +98,11 @@ class Verification {
   #recovered: RecoveredHeights = new Map()
   #index: TransactionIndex | undefined
 
-  constructor(database: Database, options: VerifyOptions) {
-    this.#database = database
+  constructor(databases: Databases, options: VerifyOptions) {
+    this.#database = databases.main
+    this.#contents = databases.contents
     this.#options = options
-    this.#blocks = new BlockStore(database, options.suite.sha256)
+    this.#blocks = new BlockStore(databases, options.suite.sha256)
   }
 
   async run(): Promise<LedgerReport> {
@@ -154,11 +156,15 @@ class Verification {
     }
   }
 
+  async *#rows(): AsyncGenerator<[Buffer, Buffer]> {
+    for (const database of new Set([this.#database, this.#contents])) yield* database.iterator()
+  }
+
   /** Checks every row's checksum. @returns number of rows by key space */
   async #checksums(): Promise<ReadonlyMap<string, number>> {
     const counts = new Map<string, number>()
     let done = 0
-    for await (const [key, value] of this.#database.iterator()) {
+    for await (const [key, value] of this.#rows()) {
       const { space, text, height } = describeKey(key)
       if (space === undefined) this.#report({ code: 'ledger/corrupt', detail: text })
       else counts.set(space, (counts.get(space) ?? 0) + 1)

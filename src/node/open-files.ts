@@ -10,7 +10,8 @@ export interface OpenFiles {
 
 /** For peers, the log, worker threads and Node itself. */
 const RESERVED = 320
-const LEDGER_MIN = 74
+/** LevelDB keeps at least 74 files of each of the two databases open. */
+const LEDGER_MIN = 148
 const LEDGER_MAX = 1_000
 const API_MIN = 64
 const API_MAX = 8_192

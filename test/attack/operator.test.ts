@@ -1,17 +1,8 @@
-import {
-  chmodSync,
-  cpSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
+import { chmodSync, cpSync, mkdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
+import { filesIn } from '../../src/cli/backup-files.js'
 import { openWriteAheadLog } from '../../src/ledger/index.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { until } from '../support/in-process.js'
@@ -278,7 +269,7 @@ describe('the write-ahead log', () => {
 })
 
 describe('the ledger', () => {
-  const files = () => readdirSync(node.path('data', 'ledger')).filter((name) => !/^(LOCK|LOG)/.test(name))
+  const files = () => filesIn(node.path('data', 'ledger')).filter((name) => !/LOCK|LOG/.test(name))
   const file = (name: string) => node.path('data', 'ledger', name)
 
   /** Hashes of the chain, by height. */

@@ -84,7 +84,7 @@ for (const space of LEDGER_SPACES) {
 test('detects a valid value under another key', () => {
   for (const [one, other] of [
     [heightKey('header', 1), heightKey('header', 2)],
-    [heightKey('header', 1), heightKey('body', 1)],
+    [heightKey('header', 1), heightKey('content', 1)],
     [stateKey('ab'), stateKey('a')],
     [stateKey('ab'), stateKey('ac')],
     [indexKey({ first: 1, bits: 2, page: 0 }), indexKey({ first: 1, bits: 2, page: 1 })],
@@ -107,16 +107,16 @@ test('names the damaged row when a read fails', async () => {
   await appendBlocks(ledger, 2)
   const spoil = async (key: Buffer) =>
     database.put(key, Buffer.concat([(await database.get(key)) ?? expect.fail(), utf8('x')]))
-  await spoil(heightKey('body', 1))
-  expect(() => ledger.record(1)).toThrow('body row at height 1')
-  await spoil(heightKey('receipts', 2))
-  expect(() => ledger.receipts(2)).toThrow('receipts row at height 2')
+  await spoil(heightKey('content', 1))
+  expect(() => ledger.record(1)).toThrow('content row at height 1')
+  await spoil(heightKey('content', 2))
+  expect(() => ledger.receipts(2)).toThrow('content row at height 2')
   await spoil(stateKey('height/1'))
   expect(() => ledger.get('height/1')).toThrow('state row "height/1"')
   await expect(ledger.list('height/', 10)).rejects.toThrow('state row "height/1"')
   expect(() => ledger.prove('height/1')).toThrow('state row "height/1"')
-  await database.del(heightKey('body', 2))
-  expect(() => ledger.record(2)).toThrow('body row at height 2 is missing')
+  await database.del(heightKey('content', 2))
+  expect(() => ledger.record(2)).toThrow('content row at height 2 is missing')
   // An old value that is valid by itself.
   const key = stateKey('height/2')
   await database.put(key, sealRow(key, utf8('old')))
@@ -279,7 +279,7 @@ test('does not treat a folder as new when LevelDB opens it as an empty one', () 
     const ledger = await openWith({ path })
     await appendBlocks(ledger, 2)
     await ledger.close()
-    for (const file of await readdir(path)) if (file !== 'NETWORK') await rm(`${path}/${file}`)
+    for (const file of await readdir(path)) if (file !== 'NETWORK') await rm(`${path}/${file}`, { recursive: true })
     await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
   }))
 
@@ -325,7 +325,7 @@ test('detects damage in the files of LevelDB by verification', () =>
   inFolder(async (path) => {
     await (await openWith({ path })).close()
     const raw = rawDatabase(path)
-    await raw.put(heightKey('body', 7), Buffer.from('without a checksum'))
+    await raw.put(heightKey('content', 7), Buffer.from('without a checksum'))
     await raw.close()
     const { problems } = await verifyLedger({ path }, { suite })
     expect(problems).toEqual([expect.objectContaining({ code: 'ledger/corrupt', height: 7 })])

@@ -34,12 +34,12 @@ function expectNothingOf(ledger: LevelLedger, run: readonly NewBlock[]): void {
 }
 
 describe('a run of blocks', () => {
-  it('is written in one batch', async () => {
+  it('is written in one batch for each database', async () => {
     const writes: AskedWrite[] = []
     const ledger = await openWith({ database: watched(memoryDatabase(), (write) => writes.push(write)) })
     writes.length = 0
     await ledger.append(nextRun(ledger, contents(20)))
-    expect(writes).toEqual([{ by: 'chained batch', sync: true }])
+    expect(writes).toEqual(Array(2).fill({ by: 'chained batch', sync: true }))
     expect(ledger.tip().header.height).toBe(20)
   })
 

@@ -303,7 +303,7 @@ describe('pruning', () => {
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)
     await ledger.prune(5)
-    await database.del(heightKey('body', 6))
+    await database.del(heightKey('content', 6))
     expect(await problemsOf(database)).toMatchObject([{ code: 'ledger/corrupt', height: 6 }])
   })
 })
@@ -335,8 +335,7 @@ describe('the scrub', () => {
 
   const rows = {
     header: heightKey('header', 3),
-    body: heightKey('body', 3),
-    receipts: heightKey('receipts', 3),
+    content: heightKey('content', 3),
     certificate: heightKey('certificate', 3),
     state: stateKey('height/3'),
     tree: treeKey(''),
@@ -350,7 +349,7 @@ describe('the scrub', () => {
     await database.put(key, value.with(2, (value[2] ?? 0) ^ 4) as Buffer)
     const damage = await damageOf(database, ledger)
     expect(damage.length).toBeGreaterThan(0)
-    const ofBlock = ['header', 'body', 'receipts', 'certificate'].includes(space)
+    const ofBlock = ['header', 'content', 'certificate'].includes(space)
     if (ofBlock) expect(damage.some(({ height }) => height === 3)).toBe(true)
     else expect(damage.some(({ height }) => height === undefined)).toBe(true)
   })

@@ -301,7 +301,7 @@ describe('the transaction index', () => {
       const block = before.whole(3) ?? expect.fail()
       await before.close()
       await database.open()
-      await database.put(heightKey('receipts', 3), Buffer.from('rot'))
+      await database.put(heightKey('content', 3), Buffer.from('rot'))
       const ledger = await openWith({ database }, sizes)
       return { block, database, ledger, pages: async () => (await database.keys(spaceRange('index')).all()).length }
     }
@@ -309,7 +309,7 @@ describe('the transaction index', () => {
     it('does not deny a transaction, and waits for the repair of the block', async () => {
       const { block, database, ledger, pages } = await damaged()
       expect(ledger.locate(known)).toEqual({ height: 4, index: 1 })
-      for (const id of [hidden, unknown]) expect(() => ledger.locate(id)).toThrow('receipts row at height 3')
+      for (const id of [hidden, unknown]) expect(() => ledger.locate(id)).toThrow('content row at height 3')
       await appendBlocks(ledger, 20)
       expect(await pages()).toBe(0)
       expect((await ledger.scrub(1)).damage).toContainEqual({ height: 3, detail: expect.any(String) })
@@ -325,7 +325,7 @@ describe('the transaction index', () => {
       await appendBlocks(ledger, 60)
       expect(await pages()).toBe(2)
       expect(ledger.locate(known)).toEqual({ height: 4, index: 1 })
-      expect(() => ledger.locate(hidden)).toThrow('receipts row at height 3')
+      expect(() => ledger.locate(hidden)).toThrow('content row at height 3')
       await ledger.repair(3, block)
       expect(ledger.locate(hidden)).toEqual({ height: 3, index: 1 })
       while ((await ledger.scrub(1)).repaired > 0);

@@ -11,5 +11,5 @@ it('divides the descriptors of a process, and leaves some for peers and the log'
 })
 
 it('refuses to start with too few', () => {
-  expect(() => divideOpenFiles(OPEN_FILES_MIN - 1)).toThrow(/it needs 458/)
+  expect(() => divideOpenFiles(OPEN_FILES_MIN - 1)).toThrow(/it needs 532/)
 })

@@ -247,8 +247,8 @@ describe('the scrub of a running replica', () => {
   it('replaces a damaged block by that of a peer', async () => {
     await start([0, 1, 2])
     await work(0, 4)
-    await damage(0, heightKey('body', 2))
-    await damage(0, heightKey('receipts', 3))
+    await damage(0, heightKey('content', 2))
+    await damage(0, heightKey('content', 3))
     await until(() => network.get(0).replica.status().scrub.repaired >= 2, 'both blocks are mended')
     expect(countOf(0, 'scrub.damaged')).toBeGreaterThanOrEqual(2)
     await network.stop(0)

@@ -249,8 +249,16 @@ export const SIMULATED: readonly Mutant[] = [
     rule: 'N7',
     about: 'A run of blocks is written to the ledger without a sync.',
     file: 'ledger/ledger.js',
-    find: 'this.#snapshot = snapshot;\n        await this.#written(batch.write({ sync: this.#sync }));',
-    replace: 'this.#snapshot = snapshot;\n        await this.#written(batch.write({ sync: false }));',
+    find: 'batch.write(options)',
+    replace: 'batch.write({ sync: false })',
+  },
+  {
+    name: 'content-last',
+    rule: 'N7',
+    about: 'The ledger refers to the content of a block before it has written that content.',
+    file: 'ledger/ledger.js',
+    find: 'this.#blocks.contents.write(blocks, options).then(() => batch.write(options))',
+    replace: 'batch.write(options).then(() => this.#blocks.contents.write(blocks, options))',
   },
   {
     name: 'duty-off',

@@ -1,0 +1,44 @@
+/**
+ * A cache that is bounded in bytes. It has two generations. An entry that is used moves to the young generation. When
+ * that one holds half of the bound, it becomes the old one, and the entries that were not used since are evicted. This
+ * needs no list of uses.
+ */
+export class Cache<T extends object | null> {
+  readonly #generationBytesMax: number
+  readonly #weigh: (value: T, key: string) => number
+  #young = new Map<string, T>()
+  #old = new Map<string, T>()
+  #youngBytes = 0
+
+  /** @param weigh returns the approximate memory of an entry, bytes */
+  constructor(bytesMax: number, weigh: (value: T, key: string) => number) {
+    this.#generationBytesMax = bytesMax / 2
+    this.#weigh = weigh
+  }
+
+  get(key: string): T | undefined {
+    const young = this.#young.get(key)
+    if (young !== undefined) return young
+    const old = this.#old.get(key)
+    if (old !== undefined) this.set(key, old)
+    return old
+  }
+
+  set(key: string, value: T): void {
+    this.delete(key)
+    this.#young.set(key, value)
+    this.#youngBytes += this.#weigh(value, key)
+    if (this.#youngBytes < this.#generationBytesMax) return
+    this.#old = this.#young
+    this.#young = new Map()
+    this.#youngBytes = 0
+  }
+
+  /** @returns whether the key was cached */
+  delete(key: string): boolean {
+    const young = this.#young.get(key)
+    if (young === undefined) return this.#old.delete(key)
+    this.#youngBytes -= this.#weigh(young, key)
+    return this.#young.delete(key)
+  }
+}

@@ -1,0 +1,86 @@
+import type { Height, SealedHeader } from '../types/index.js'
+import { heightKey, heightRange } from './keyspaces.js'
+import { malformed, readRow, sealWritten } from './rows.js'
+import { clearSynced, type Database, SYNCED } from './storage.js'
+
+/** The large parts of a block, encoded. */
+interface Content {
+  readonly body: Uint8Array
+  readonly receipts: readonly Uint8Array[]
+}
+
+export interface BlockContent extends Content {
+  readonly sealed: SealedHeader
+}
+
+const PREFIX_LENGTH = 4
+
+/**
+ * Stores the content of each block in one row. The keys of its database only ascend, so LevelDB moves the tables from
+ * level to level and need not rewrite them (ADR 17).
+ *
+ * No write is atomic across two databases. So callers write a content before the main database refers to it, and remove
+ * it after the main database has ceased to. A crash can only leave rows that nobody reads.
+ */
+export class ContentStore {
+  readonly #database: Database
+
+  constructor(database: Database) {
+    this.#database = database
+  }
+
+  /** @throws EtalonError `ledger/corrupt` if the row is damaged */
+  get(height: Height): Content | undefined {
+    const key = heightKey('content', height)
+    const row = readRow(this.#database, key)
+    if (row === undefined) return undefined
+    const [body, ...receipts] = splitParts(row) ?? []
+    if (body === undefined) throw malformed(key)
+    return { body, receipts }
+  }
+
+  async write(blocks: readonly BlockContent[], options: { readonly sync: boolean } = SYNCED): Promise<void> {
+    const batch = this.#database.batch()
+    for (const { sealed, body, receipts } of blocks) {
+      const key = heightKey('content', sealed.header.height)
+      batch.put(key, sealParts(key, [body, ...receipts]))
+    }
+    await batch.write(options)
+  }
+
+  /** Removes a few heights in one write, without reading them. */
+  async remove(from: Height, below: Height): Promise<void> {
+    const batch = this.#database.batch()
+    for (let height = from; height < below; height++) batch.del(heightKey('content', height))
+    await batch.write(SYNCED)
+  }
+
+  /** Removes all rows below a height. Writes nothing if there are none. */
+  async clearBelow(height: Height): Promise<void> {
+    if (height > 1) await clearSynced(this.#database, heightRange('content', 1, height))
+  }
+}
+
+function sealParts(key: Buffer, parts: readonly Uint8Array[]): Buffer {
+  const length = parts.reduce((sum, part) => sum + PREFIX_LENGTH + part.length, 0)
+  return sealWritten(key, length, (payload) => {
+    let at = 0
+    for (const part of parts) {
+      at = payload.writeUInt32BE(part.length, at)
+      payload.set(part, at)
+      at += part.length
+    }
+  })
+}
+
+function splitParts(bytes: Buffer): readonly Uint8Array[] | undefined {
+  const parts: Uint8Array[] = []
+  for (let at = 0; at < bytes.length; ) {
+    const start = at + PREFIX_LENGTH
+    if (start > bytes.length) return undefined
+    at = start + bytes.readUInt32BE(at)
+    if (at > bytes.length) return undefined
+    parts.push(bytes.subarray(start, at))
+  }
+  return parts
+}
