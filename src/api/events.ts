@@ -198,6 +198,7 @@ function follow(
     while (next <= newest && !paused && !raw.destroyed && !isFull()) {
       const isWritten = write(next)
       if (isWritten) next += 1
+      else replica.flush()
       if (!isWritten || performance.now() > endMs) {
         recheck = setTimeout(catchUp, isWritten ? 0 : RECHECK_MS)
         return

@@ -29,7 +29,7 @@ interface Waiting {
  * number is bounded, and only a few are released per turn.
  */
 export class HeightGate {
-  readonly #replica: Pick<Replica, 'status'>
+  readonly #replica: Pick<Replica, 'flush' | 'status'>
   readonly #ledger: Pick<Ledger, 'tip'>
   readonly #waiting = new Set<Waiting>()
   #released: (() => void)[] = []
@@ -37,7 +37,7 @@ export class HeightGate {
   #recheck: ReturnType<typeof setTimeout> | undefined
   readonly #end: () => void
 
-  constructor(replica: Pick<Replica, 'onFinal' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+  constructor(replica: Pick<Replica, 'flush' | 'onFinal' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
     this.#replica = replica
     this.#ledger = ledger
     this.#end = replica.onFinal(() => this.#open())
@@ -99,6 +99,7 @@ export class HeightGate {
   }
 
   #openSoon(): void {
+    this.#replica.flush()
     this.#recheck ??= setTimeout(() => {
       this.#recheck = undefined
       this.#open()

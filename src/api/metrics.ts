@@ -75,6 +75,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
         onOutcome(outcome)
       })
     },
+    flush: () => replica.flush(),
     status: () => replica.status(),
     peers: () => replica.peers(),
     snapshots: () => replica.snapshots(),

@@ -10,7 +10,10 @@ import { ProblemError } from './problems.js'
 
 /** The parts of a node that the API exposes. */
 export interface ApiModules {
-  readonly replica: Pick<Replica, 'submit' | 'status' | 'peers' | 'network' | 'onFinal' | 'evidence' | 'snapshots'>
+  readonly replica: Pick<
+    Replica,
+    'submit' | 'flush' | 'status' | 'peers' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
+  >
   readonly context: ReplicaContext
   readonly ledger: Ledger
   readonly runtime: Runtime

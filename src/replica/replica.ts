@@ -87,6 +87,11 @@ export class Replica implements ReplicaInterface {
     return () => this.#listeners.delete(listener)
   }
 
+  /** Starts to write the final blocks to the ledger, for a reader. Otherwise they gather for a moment (rule N7). */
+  flush(): void {
+    this.#parts.chain.flush()
+  }
+
   status(): ReplicaStatus {
     return statusOf(this.#parts)
   }
@@ -191,7 +196,7 @@ export class Replica implements ReplicaInterface {
   }
 
   #onFinal(block: FinalBlock, { changes, heads, skipped }: StagedBlock): void {
-    const { announcer, cores, counters, lane, ledger, submissions, transport } = this.#parts
+    const { announcer, chain, cores, counters, lane, ledger, snapshots, submissions, transport } = this.#parts
     const { self, views } = this.context
     counters.add('transactions', block.transactions.length)
     const head = heads.find((one) => one.lane === self)
@@ -202,6 +207,7 @@ export class Replica implements ReplicaInterface {
     submissions.skipped(skipped)
     submissions.finalized(block)
     this.#announce(block)
+    if (changed || snapshots.isDue(block.sealed.header.height)) chain.flush()
     if (!changed) return
     transport.setPeers(admittedPeers(this.context, ledger))
     announcer.check()

@@ -29,6 +29,8 @@ const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
  */
 const RUN_BLOCKS_MAX = 64
 const RUN_BYTES_MAX = 16 * 1024 * 1024
+/** After a write has begun, final blocks gather for this time, so that they share the next one, ms (rule N7). */
+const RUN_GATHER_MS = 200
 
 export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
   readonly executor: Executor
@@ -56,6 +58,10 @@ export class Chain {
   #final: Height
   #running: Promise<void> | undefined
   #writing: Promise<void> | undefined
+  /** Present while final blocks gather. */
+  #cancelGather: (() => void) | undefined
+  /** Final blocks up to this height do not gather, because somebody waits for them. */
+  #awaited: Height = 0
   #stopped = false
   #state: StateReader
   #finalState: StateReader
@@ -177,13 +183,20 @@ export class Chain {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#jobs.length = 0
+    this.#endGathering()
     await this.#running
     await this.#writing
   }
 
+  /** Writes the blocks that are final now, without waiting for more. */
+  flush(): void {
+    this.#awaited = this.#final
+    this.#write()
+  }
+
   /** Waits until all final blocks are in the ledger. */
   async flushed(): Promise<void> {
-    while (this.#writing !== undefined) await this.#writing
+    for (this.flush(); this.#writing !== undefined; this.flush()) await this.#writing
   }
 
   /** Drops the speculative blocks and the queued work of the view that ends. */
@@ -206,6 +219,8 @@ export class Chain {
         else await this.#install(job.run)
       }
     } catch (error) {
+      // A halted replica still answers reads of its final blocks.
+      this.flush()
       this.#stopped = true
       this.#modules.report({ kind: 'failed', error })
     } finally {
@@ -321,6 +336,7 @@ export class Chain {
     this.#staged.push(block)
     for (const [index, id] of block.transactions.entries()) this.#located.set(id, { height, index })
     this.#modules.counters.add('blocks-executed')
+    this.#write()
   }
 
   /** Rolls back the blocks from a height on. */
@@ -362,14 +378,35 @@ export class Chain {
   }
 
   #write(): void {
-    if (this.#writing !== undefined || this.#stopped) return
+    if (this.#writing !== undefined || this.#stopped || this.#mayGather()) return
     const run = this.#nextRun()
     if (run.length === 0) return
+    this.#endGathering()
+    this.#cancelGather = this.#modules.clock.after(RUN_GATHER_MS, () => {
+      this.#cancelGather = undefined
+      this.#write()
+    })
     this.#writing = this.#append(run).catch((error: unknown) => {
       this.#stopped = true
       this.#writing = undefined
       this.#modules.report({ kind: 'failed', error })
     })
+  }
+
+  /** ACCEPTs stop a window above the ledger (rule N5), and a view ends with a write. Neither must wait for a timer. */
+  #mayGather(): boolean {
+    const { genesis, views } = this.#context
+    return (
+      this.#cancelGather !== undefined &&
+      this.#awaited <= this.#modules.ledger.tip().header.height &&
+      this.#staged.length <= genesis.parameters.window / 2 &&
+      views.lastHeight() === undefined
+    )
+  }
+
+  #endGathering(): void {
+    this.#cancelGather?.()
+    this.#cancelGather = undefined
   }
 
   async #append(run: readonly NewBlock[]): Promise<void> {

@@ -61,6 +61,11 @@ export class SnapshotServer {
     this.#take()
   }
 
+  /** Returns whether a snapshot is due at a height. Replicas whose runs end there serve the same snapshot. */
+  isDue(height: Height): boolean {
+    return height % this.#options.everyBlocks === 0
+  }
+
   /** Takes a snapshot if the tip has passed a multiple of the interval. @param before the previous tip */
   written(before: Height): void {
     const { everyBlocks } = this.#options
