@@ -222,7 +222,12 @@ class Load {
 
   #encode({ identity, call }: Next): EncodedTransaction {
     const { networkId } = (this.#client[0] as EtalonClient).light
-    const valid = { ...call, validUntilMs: Date.now() + VALID_FOR_MS }
+    const valid = {
+      contract: call.contract,
+      method: call.method,
+      args: call.args,
+      validUntilMs: Date.now() + VALID_FOR_MS,
+    }
     return encodeCall({ networkId, sha256: nativeSuite.sha256 }, identity, valid) as EncodedTransaction
   }
 
@@ -351,7 +356,15 @@ function identityIn(auth: LoadOrder['auth'], organization: string, index: number
   return identity
 }
 
-const randomText = (length: number): string => randomBytes(length).toString('base64').slice(0, length)
+/** A call for random bytes would cost a tenth of a client's CPU time, so payloads are cut from a longer text. */
+let supply = ''
+
+function randomText(length: number): string {
+  if (supply.length < length) supply = randomBytes(48 * 1024).toString('base64')
+  const text = supply.slice(0, length)
+  supply = supply.slice(length)
+  return text
+}
 
 const tell = (message: LoadMessage, done = (): void => {}): void => void process.send?.(message, done)
 

@@ -2,6 +2,7 @@ import '../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
+import type { LedgerBenchOptions } from './ledger.js'
 import { BenchError } from './report/bench-error.js'
 
 function number(min: number, max: number) {
@@ -167,6 +168,32 @@ program
     const { writeReport } = await import('./report/report.js')
     const page = await writeReport({ ...flags, warmUpSeconds: flags.warmUp }, say)
     process.stdout.write(`${page}\n`)
+  })
+
+program
+  .command('profile [version]')
+  .description('where the leader, a follower and the clients spend their CPU time, in this version or another one')
+  .addOption(new Option('--auth <mode>', 'authentication').choices(['signed', 'vouched']).default('vouched'))
+  .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
+  .addOption(measured.default(10))
+  .addOption(warmUp)
+  .action(async (version: string | undefined, flags: Pick<ClusterFlags, 'auth' | 'clients' | 'seconds' | 'warmUp'>) => {
+    const { benchProfile } = await import('./profile/profile.js')
+    const { auth, clients, seconds } = flags
+    const scenario = { name: `${auth} clients: ${clients}`, auth, clients, replicas: 4, delayMs: 0 }
+    process.stdout.write(`${await benchProfile(version, scenario, { seconds, warmUpSeconds: flags.warmUp }, say)}\n`)
+  })
+
+program
+  .command('ledger')
+  .description('CPU time, writes, disk space and time to open of a large ledger, without a network')
+  .option('--blocks <n>', 'blocks to write', number(1, 1e9), 10_000)
+  .option('--transactions <n>', 'transactions in a block', number(0, 4_096), 200)
+  .option('--keys <n>', 'new state keys in a block', number(0, 100_000), 0)
+  .option('--retain <n>', 'prune all blocks but the newest ones', number(1, 1e9))
+  .action(async (flags: LedgerBenchOptions) => {
+    const { benchLedger } = await import('./ledger.js')
+    printJson(await benchLedger(flags))
   })
 
 program

@@ -10,6 +10,8 @@ export interface RunOptions {
   readonly seconds: number
   /** Longest warm-up. Versions without this option warm up for a fixed time. */
   readonly warmUpSeconds: number
+  /** A module that every process of the run loads first. */
+  readonly preload?: URL
 }
 
 const program = ({ root }: Checkout): string => join(root, 'dist/bench/main.js')
@@ -27,12 +29,12 @@ export function canWarmUp(checkout: Checkout): boolean {
 export async function runScenario(
   checkout: Checkout,
   { auth, clients, replicas, delayMs }: Scenario,
-  { seconds, warmUpSeconds }: RunOptions,
+  { seconds, warmUpSeconds, preload }: RunOptions,
 ): Promise<ClusterBenchResult> {
   const options = { auth, clients, replicas, delay: delayMs, seconds, payload: PAYLOAD_BYTES }
   const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`])
   if (canWarmUp(checkout)) args.push('--warm-up', `${warmUpSeconds}`)
-  const { status, stdout, stderr } = await run([program(checkout), 'cluster', ...args, '--json'])
+  const { status, stdout, stderr } = await run([program(checkout), 'cluster', ...args, '--json'], preload)
   const last = stdout.trim().split('\n').at(-1) ?? ''
   if (status !== 0 || !last.startsWith('{')) {
     throw new BenchError(`the benchmark of ${checkout.name} failed:\n${stderr.slice(-2_000)}`)
@@ -40,9 +42,14 @@ export async function runScenario(
   return JSON.parse(last) as ClusterBenchResult
 }
 
-function run(args: readonly string[]): Promise<{ status: number | null; stdout: string; stderr: string }> {
+function run(
+  args: readonly string[],
+  preload?: URL,
+): Promise<{ status: number | null; stdout: string; stderr: string }> {
+  const { NODE_OPTIONS = '' } = process.env
+  const env = { ...process.env, ...(preload && { NODE_OPTIONS: `${NODE_OPTIONS} --import=${preload}` }) }
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', 'pipe'] })
+    const child = spawn(process.execPath, args, { env, stdio: ['ignore', 'pipe', 'pipe'] })
     let [stdout, stderr] = ['', '']
     child.stdout.setEncoding('utf8').on('data', (text: string) => {
       stdout += text

@@ -2,11 +2,14 @@ import { EtalonError } from '../base/errors.js'
 import {
   CHANNEL_SUBMISSIONS_MAX,
   type ChannelAnswer,
+  type ChannelBlock,
   decodeChannelAnswer,
   encodeChannelRequest,
   provenFromChannel,
 } from '../codec/channel.js'
 import type { ProvenReceipt } from '../codec/proven-receipt.js'
+import { digestBytes } from '../codec/statements.js'
+import { inclusionVerifier } from '../crypto/inclusion-verifier.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { Digest } from '../types/index.js'
 import type { LightClient } from './light-client.js'
@@ -38,6 +41,10 @@ export interface WebSocketLike {
 
 /** Bytes per message that the client sends, well below the limit of a replica. */
 const MESSAGE_BYTES_MAX = 1024 * 1024
+
+/** Calls back after this turn of the event loop. In Node, a timer would add a millisecond to every transaction. */
+const afterTurn: (callback: () => void) => unknown =
+  (globalThis as { readonly setImmediate?: (callback: () => void) => unknown }).setImmediate ?? setTimeout
 
 interface Pending {
   readonly id: Digest
@@ -126,7 +133,7 @@ export class Channel {
     this.#queue.push({ ref, transaction: transaction.bytes })
     if (this.#flushing) return
     this.#flushing = true
-    setTimeout(() => this.#flush(), 0)
+    afterTurn(() => this.#flush())
   }
 
   /** Number of transactions in flight. */
@@ -174,14 +181,26 @@ export class Channel {
       this.#settle(ref, { kind: 'refused', code, detail, retryAfterMs })
     }
     if (answer.views !== undefined && this.#light.follow(answer.views) !== undefined) return false
-    for (const block of answer.blocks) {
-      for (const carried of block.receipts) {
-        const proven = provenFromChannel(block, carried)
-        const pending = this.#pending.get(carried.ref)
-        if (pending === undefined) continue
-        if (proven?.receipt.transaction !== pending.id || this.#light.receiptProblem(proven) !== undefined) return false
-        this.#settle(carried.ref, { kind: 'final', proven })
-      }
+    return answer.blocks.every((block) => this.#takeBlock(block))
+  }
+
+  /** Verifies the header once for all receipts of a block. */
+  #takeBlock(block: ChannelBlock): boolean {
+    const { sealed, finality, receipts } = block
+    if (!receipts.some(({ ref }) => this.#pending.has(ref))) return true
+    if (this.#light.headerProblem(sealed, finality) !== undefined) return false
+    const isIncluded = inclusionVerifier(
+      this.#sha256,
+      sealed.header.transactions,
+      digestBytes(sealed.header.receiptRoot),
+    )
+    for (const carried of receipts) {
+      const pending = this.#pending.get(carried.ref)
+      if (pending === undefined) continue
+      const proven = provenFromChannel(block, carried)
+      if (proven?.receipt.transaction !== pending.id || !isIncluded(carried.receipt, carried.index, carried.path))
+        return false
+      this.#settle(carried.ref, { kind: 'final', proven })
     }
     return true
   }

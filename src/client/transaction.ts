@@ -1,5 +1,6 @@
 import { toHex, utf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { NodeBuffer } from '../base/node-buffer.js'
 import { transactionId, transactionStatement } from '../codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../codec/transaction.js'
 import type { CryptoSuite } from '../crypto/index.js'
@@ -79,12 +80,13 @@ export function encodeCall(
     'signer' in identity
       ? { mode: 'signed', keyType: identity.signer.keyType, publicKey: identity.signer.publicKey }
       : { mode: 'vouched', client: identity.client }
+  const json = jsonOf(call.args)
   const body = encodeTransactionBody(network.networkId, {
     organization: identity.organization,
     authentication,
     contract: call.contract,
     method: call.method,
-    args: utf8(jsonOf(call.args)),
+    args: NodeBuffer?.from(json, 'utf8') ?? utf8(json),
     validUntilMs: call.validUntilMs,
     nonce: nextNonce(),
   })

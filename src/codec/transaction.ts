@@ -56,15 +56,13 @@ export function networkPrefix(networkId: Uint8Array): number {
 
 export function encodeTransactionBody(networkId: Uint8Array, fields: TransactionFields): Uint8Array {
   const { authentication } = fields
+  const isSigned = authentication.mode === 'signed'
   return encodeWire(wire.TransactionBody, {
     network: networkPrefix(networkId),
     organization: fields.organization,
-    ...(authentication.mode === 'vouched'
-      ? { client: authentication.client }
-      : {
-          keyType: KEY_TYPES[authentication.keyType],
-          publicKey: fromHex(authentication.publicKey) ?? new Uint8Array(),
-        }),
+    client: isSigned ? null : authentication.client,
+    keyType: isSigned ? KEY_TYPES[authentication.keyType] : null,
+    publicKey: isSigned ? (fromHex(authentication.publicKey) ?? null) : null,
     contract: fields.contract,
     method: fields.method,
     args: fields.args,

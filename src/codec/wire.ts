@@ -57,8 +57,14 @@ export function decodeWire<T>(
  * Decodes a message that has only one encoding. Returns `undefined` if it has unknown or repeated fields, explicit
  * defaults, another order or overlong numbers. So nobody can change the bytes of a message that somebody else signed.
  */
-export const decodeExact = <T>(type: Decoder<T>, layout: Layout, bytes: Uint8Array): T | undefined =>
-  isExact(layout, bytes) ? decodeWire(type, bytes) : undefined
+export const decodeExact = <T>(type: Decoder<T>, layout: Layout, bytes: Uint8Array): T | undefined => {
+  try {
+    // The layout bounds the number of fields, so the reader need not count them.
+    return isExact(layout, bytes) ? type.decode(protobuf.Reader.create(bytes)) : undefined
+  } catch {
+    return undefined
+  }
+}
 
 /** Size of other data that decoded bytes may keep in memory, beyond their own length: one read of a socket. */
 const PINNED_BYTES_MAX = 64 * 1024

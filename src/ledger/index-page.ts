@@ -15,25 +15,39 @@ export const PAGE_BITS_MAX = 30
 /** Returns the first 32 bits of an id. */
 export const prefixOf = (id: Digest): number => Number.parseInt(id.slice(0, 8), 16)
 
-export function encodeEntries(located: ReadonlyMap<Digest, TransactionLocation>): Buffer {
-  const entries = Buffer.allocUnsafe(located.size * ENTRY_LENGTH)
-  let at = 0
-  for (const [id, { height, index }] of located) {
-    entries.write(id, at, 'hex')
-    entries.writeUIntBE(height, at + HEIGHT_AT, 5)
-    entries.writeUIntBE(index, at + INDEX_AT, 3)
-    at += ENTRY_LENGTH
+/** A page that grows in memory. As objects, its entries would live just long enough to burden the garbage collector. */
+export class GrowingPage {
+  #buffer = Buffer.alloc(0)
+  /** Number of entries. */
+  size = 0
+
+  add(id: Digest, height: Height, index: number): void {
+    const at = this.size * ENTRY_LENGTH
+    if (at === this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], 2 * at + ENTRY_LENGTH)
+    this.#buffer.write(id, at, HEIGHT_AT, 'hex')
+    this.#buffer.writeUIntBE(height, at + HEIGHT_AT, 5)
+    this.#buffer.writeUIntBE(index, at + INDEX_AT, 3)
+    this.size += 1
   }
-  return entries
+
+  get bytes(): Buffer {
+    return this.#buffer.subarray(0, this.size * ENTRY_LENGTH)
+  }
 }
 
 export function findEntry(page: Buffer, id: Digest): TransactionLocation | undefined {
-  const prefix = prefixOf(id)
+  const wanted = Buffer.from(id, 'hex')
+  if (wanted.length !== HEIGHT_AT) return undefined
   for (let at = 0; at < page.length; at += ENTRY_LENGTH) {
-    if (page.readUInt32BE(at) !== prefix || page.toString('hex', at, at + HEIGHT_AT) !== id) continue
+    if (!startsWith(page, at, wanted)) continue
     return { height: page.readUIntBE(at + HEIGHT_AT, 5), index: page.readUIntBE(at + INDEX_AT, 3) }
   }
   return undefined
+}
+
+function startsWith(page: Buffer, at: number, id: Buffer): boolean {
+  for (let i = 0; i < HEIGHT_AT; i++) if (page[at + i] !== id[i]) return false
+  return true
 }
 
 /** Returns the number of entries from a height on. */

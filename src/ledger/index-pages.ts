@@ -1,10 +1,9 @@
 import type { AbstractSnapshot } from 'abstract-level'
 import { EtalonError } from '../base/errors.js'
-import type { TransactionLocation } from '../ports.js'
 import type { Digest, Height } from '../types/index.js'
 import { type BlockStore, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
-import { encodeEntries, prefixOf } from './index-page.js'
+import { GrowingPage, prefixOf } from './index-page.js'
 import type { IndexPage } from './index-runs.js'
 import { describeKey, indexKey } from './keyspaces.js'
 import { readRow } from './rows.js'
@@ -21,7 +20,7 @@ export interface IndexModules {
 
 interface Repair {
   readonly page: IndexPage
-  readonly entries: Map<Digest, TransactionLocation>
+  readonly entries: GrowingPage
   /** Next height to read. */
   next: Height
 }
@@ -72,7 +71,7 @@ export class IndexPages {
     const name = nameOf(indexKey(page))
     if (this.#repairs.has(name)) return false
     this.#repaired.delete(name)
-    this.#repairs.set(name, { page, entries: new Map(), next: page.first })
+    this.#repairs.set(name, { page, entries: new GrowingPage(), next: page.first })
     return true
   }
 
@@ -107,11 +106,11 @@ export class IndexPages {
         return false
       }
       for (const [index, id] of transactions.entries()) {
-        if (prefixOf(id) >>> (32 - page.bits) === page.page) entries.set(id, { height: repair.next, index })
+        if (prefixOf(id) >>> (32 - page.bits) === page.page) entries.add(id, repair.next, index)
       }
       read += 1 + transactions.length
     }
-    this.#repaired.set(name, { page, bytes: encodeEntries(entries) })
+    this.#repaired.set(name, { page, bytes: entries.bytes })
     return true
   }
 

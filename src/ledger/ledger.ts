@@ -429,7 +429,7 @@ export class LevelLedger implements Ledger {
     this.#blocks.putBlockRows(batch, record)
     await this.#writeBlocks([{ ...record, receipts }], batch)
     const transactions = transactionsOf(receipts)
-    this.#index.remember(height, transactions)
+    this.#index.repaired(height, transactions)
     this.#index.blockProblem(height, transactions)
   }
 

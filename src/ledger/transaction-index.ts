@@ -4,7 +4,7 @@ import type { Digest, Height } from '../types/index.js'
 import { missing, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import { mergePages } from './index-merge.js'
-import { encodeEntries, findEntry, prefixOf, splitEntries } from './index-page.js'
+import { findEntry, GrowingPage, prefixOf, splitEntries } from './index-page.js'
 import { type IndexModules, IndexPages } from './index-pages.js'
 import { decodeRuns, encodeRuns, type IndexPage, type IndexRun, pagesOf } from './index-runs.js'
 import { describeKey, indexKey, indexRange, metaKey, readIndexKey } from './keyspaces.js'
@@ -52,7 +52,7 @@ export class TransactionIndex {
   /** Ascending by height, without gaps. */
   #runs: readonly IndexRun[]
   /** Transactions of the blocks above the runs. */
-  #newest = new Map<Digest, TransactionLocation>()
+  #newest = new GrowingPage()
   /** Blocks above the runs whose receipts are damaged, so that their transactions are unknown. */
   readonly #unread = new Set<Height>()
 
@@ -74,7 +74,7 @@ export class TransactionIndex {
       try {
         const receipts = blocks.receipts(height)
         if (receipts === undefined) throw missing('content', height)
-        this.remember(height, transactionsOf(receipts))
+        this.#remember(height, transactionsOf(receipts))
       } catch (error) {
         if (!(error instanceof EtalonError)) throw error
         this.#unread.add(height)
@@ -107,7 +107,7 @@ export class TransactionIndex {
    * @throws EtalonError `ledger/corrupt` if damage may hide the transaction
    */
   locate(id: Digest): TransactionLocation | undefined {
-    const location = this.#newest.get(id)
+    const location = findEntry(this.#newest.bytes, id)
     if (location !== undefined) return location
     for (const run of this.#held().toReversed()) {
       for (const page of pagesOf(run, prefixOf(id))) {
@@ -135,11 +135,18 @@ export class TransactionIndex {
     }
   }
 
-  /** Indexes a block in memory, unless a run contains it. */
-  remember(height: Height, transactions: readonly Digest[]): void {
+  /** Indexes a block that was repaired, unless a run contains it. */
+  repaired(height: Height, transactions: readonly Digest[]): void {
     this.#unread.delete(height)
     if (height <= this.end) return
-    for (const [index, id] of transactions.entries()) this.#newest.set(id, { height, index })
+    for (const [index, id] of transactions.entries()) {
+      if (findEntry(this.#newest.bytes, id) === undefined) this.#newest.add(id, height, index)
+    }
+  }
+
+  #remember(height: Height, transactions: readonly Digest[]): void {
+    for (let index = 0; index < transactions.length; index++)
+      this.#newest.add(transactions[index] as Digest, height, index)
   }
 
   /**
@@ -149,7 +156,7 @@ export class TransactionIndex {
    * @returns a function to call once the batch is written
    */
   stage(batch: WriteBatch, blocks: readonly IndexedBlock[], isPruning = false): () => void {
-    for (const { sealed, transactions } of blocks) this.remember(sealed.header.height, transactions)
+    for (const { sealed, transactions } of blocks) this.#remember(sealed.header.height, transactions)
     const repaired = isPruning ? [] : this.#pages.unwritten()
     for (const { page, bytes } of repaired)
       if (this.pageOf(indexKey(page)) !== undefined) putRow(batch, indexKey(page), bytes)
@@ -160,7 +167,7 @@ export class TransactionIndex {
     if (runs !== this.#runs) putRow(batch, metaKey('index'), encodeRuns(runs))
     return () => {
       this.#runs = runs
-      if (run !== undefined) this.#newest = new Map()
+      if (run !== undefined) this.#newest = new GrowingPage()
       this.#pages.written(repaired)
     }
   }
@@ -190,7 +197,7 @@ export class TransactionIndex {
   }
 
   #putPages(batch: WriteBatch, run: IndexRun): void {
-    const pages = splitEntries([encodeEntries(this.#newest)], 0, run.bits)
+    const pages = splitEntries([this.#newest.bytes], 0, run.bits)
     for (const [page, bytes] of pages.entries()) putRow(batch, indexKey({ ...run, page }), bytes)
   }
 

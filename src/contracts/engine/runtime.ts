@@ -71,6 +71,8 @@ class ContractRuntime implements Runtime {
   readonly #settings: Settings
   /** Filled by `admit`, so that arguments of admitted transactions are parsed once. */
   readonly #judged = new WeakMap<Transaction, Judged>()
+  /** Shared by all blocks, because a small block fills only a little of a chunk. */
+  readonly #sink = new TextSink()
   #admission: Admission | undefined
   /** Callers as of the last executed block. */
   #executing: Executing | undefined
@@ -106,9 +108,8 @@ class ContractRuntime implements Runtime {
     const context = this.#contextOf(block, state, set)
     const callers = this.#callersFor(block, reader, state)
     const receipts: Receipt[] = []
-    const sink = new TextSink()
     for (const transaction of transactions) {
-      receipts.push(this.#run(transaction, context, set, callers, sink))
+      receipts.push(this.#run(transaction, context, set, callers))
       yield
     }
     return { receipts, changes: state.changes(), contractSet: set.hash }
@@ -195,13 +196,7 @@ class ContractRuntime implements Runtime {
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)
   }
 
-  #run(
-    transaction: Transaction,
-    block: BlockContext,
-    { byName }: ContractSet,
-    callers: Callers,
-    sink: TextSink,
-  ): Receipt {
+  #run(transaction: Transaction, block: BlockContext, { byName }: ContractSet, callers: Callers): Receipt {
     const prepared = this.#prepare(transaction, byName.get(transaction.contract))
     if ('code' in prepared) return refusedReceipt(transaction, prepared)
     const { entry, args } = prepared
@@ -224,7 +219,7 @@ class ContractRuntime implements Runtime {
       const { contract: identity } = this.#options.system.identity
       if (transaction.contract === identity || entry.contract.writes?.includes(identity) === true) callers.forget()
     }
-    return doneReceipt(transaction, result, call, sink)
+    return doneReceipt(transaction, result, call, this.#sink)
   }
 
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {

@@ -1,0 +1,61 @@
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { BenchError } from '../report/bench-error.js'
+import { otherCheckout, ownCheckout } from '../report/checkout.js'
+import { type RunOptions, runScenario } from '../report/run.js'
+import type { Scenario } from '../report/scenarios.js'
+import { summarize } from './summary.js'
+
+const FUNCTIONS_SHOWN = 25
+/** The load continues for this time after the profiles end, because the processes do not start together. */
+const MARGIN_SECONDS = 5
+
+/**
+ * Profiles the main threads of the leader, a follower and the clients under load, and returns the profiles as text.
+ * @param version commit, or the folder of a checkout; this version by default
+ * @throws BenchError if the version cannot be built, or the run fails
+ */
+export async function benchProfile(
+  version: string | undefined,
+  scenario: Scenario,
+  { seconds, warmUpSeconds }: RunOptions,
+  say: (text: string) => void,
+): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-profile-'))
+  try {
+    const checkout = version === undefined ? ownCheckout() : otherCheckout(version, folder, say)
+    const after = warmUpSeconds + MARGIN_SECONDS
+    const preload = new URL('./recorder.js', import.meta.url)
+    preload.search = `${new URLSearchParams({ folder, after: `${after}`, seconds: `${seconds}` })}`
+    say(`profiling ${checkout.name} for ${seconds} s, after ${after} s of load`)
+    // The warm-up may end early, so the measured time alone must cover the profiles.
+    const run = { seconds: after + seconds + MARGIN_SECONDS, warmUpSeconds, preload }
+    const { tps, cpuMicrosPerTxReplica, cpuMicrosPerTxClient, verifyMicros } = await runScenario(
+      checkout,
+      scenario,
+      run,
+    )
+    const inV = (micros: number): string => `${(micros / verifyMicros).toFixed(2)} v`
+    return [
+      `${checkout.name}, ${scenario.name}, Node ${process.versions.node}: ${tps} transactions per second, v = ${verifyMicros} µs`,
+      `CPU time per transaction, all threads and the profiler: replica ${inV(cpuMicrosPerTxReplica)}, client ${inV(cpuMicrosPerTxClient)}`,
+      ...['leader', 'follower', 'client'].flatMap((role) => linesOf(folder, role)),
+    ].join('\n')
+  } finally {
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+function linesOf(folder: string, role: string): readonly string[] {
+  const path = join(folder, role)
+  if (!existsSync(path)) throw new BenchError(`the ${role} wrote no profile`)
+  const functions = summarize(JSON.parse(readFileSync(path, 'utf8')))
+  const rest = functions.slice(FUNCTIONS_SHOWN)
+  const percent = (share: number): string => (100 * share).toFixed(1).padStart(7)
+  return [
+    `\n  own % total %  main thread of the ${role}`,
+    ...functions.slice(0, FUNCTIONS_SHOWN).map(({ name, own, total }) => `${percent(own)} ${percent(total)}  ${name}`),
+    `${percent(rest.reduce((sum, { own }) => sum + own, 0))}          ${rest.length} other functions`,
+  ]
+}
