@@ -10,6 +10,7 @@ import { MerkleTree } from '../src/crypto/index.js'
 import { nativeSuite as suite } from '../src/crypto/native.js'
 import { openLedger, stateRootOf } from '../src/ledger/index.js'
 import type { Ledger, NewBlock } from '../src/ports.js'
+import { SNAPSHOT_EVERY_BLOCKS } from '../src/replica/options.js'
 import { processUsage } from './process-usage.js'
 import { VerifyProbe } from './verify-probe.js'
 
@@ -66,10 +67,15 @@ export async function benchLedger(options: LedgerBenchOptions) {
 async function fill(ledger: Ledger, options: LedgerBenchOptions): Promise<void> {
   const { blocks, retain = blocks } = options
   const run: NewBlock[] = []
+  // A replica always holds one for its peers.
+  let served = ledger.snapshot()
   for (let height = 1; height <= blocks; height++) {
     run.push(nextBlock(ledger, run.at(-1), options))
     if (run.length === RUN_BLOCKS || height === blocks) await ledger.append(run.splice(0))
     if (height % PRUNED_AT_ONCE === 0) await ledger.prune(height - retain + 1)
+    if (height % SNAPSHOT_EVERY_BLOCKS !== 0) continue
+    await served.close()
+    served = ledger.snapshot()
   }
 }
 

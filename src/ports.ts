@@ -276,7 +276,7 @@ export interface Ledger extends StateReader {
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof }
   /** A block with its receipts. */
   whole(height: Height): WholeBlock | undefined
-  /** Captures the state as of the tip. */
+  /** Captures the state as of the tip. Not allowed while blocks are being written. @throws Error if the disk fails */
   snapshot(): LedgerSnapshot
   readonly staging: SnapshotStaging
   /**

@@ -1,10 +1,10 @@
-import type { AbstractSnapshot } from 'abstract-level'
 import { decodeFinality, decodeHeader, decodeReceipt, encodeCertificate } from '../codec/block.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { NewBlock } from '../ports.js'
 import type { Digest, FinalityCertificate, Height, SealedHeader } from '../types/index.js'
 import { ContentStore } from './content-store.js'
 import { corrupt } from './corrupt.js'
+import type { Database, RowReader, WriteBatch } from './database.js'
 import {
   describeKey,
   type HeightSpace,
@@ -16,7 +16,7 @@ import {
   writeHeight,
 } from './keyspaces.js'
 import { malformed, readRow, sealRow } from './rows.js'
-import type { Database, Databases, WriteBatch } from './storage.js'
+import type { Databases } from './storage.js'
 
 /** Height and hash of the newest block, as stored in the database. */
 export interface Tip {
@@ -45,23 +45,19 @@ export class BlockStore {
   readonly contents: ContentStore
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
-  readonly #asOf: () => AbstractSnapshot | undefined
+  readonly #reader: () => RowReader
 
-  /** @param asOf if defined, headers and certificates are read from this snapshot of the main database */
-  constructor(
-    { main, contents }: Databases,
-    sha256: CryptoSuite['sha256'],
-    asOf: () => AbstractSnapshot | undefined = () => undefined,
-  ) {
+  /** @param reader returns where to read single rows of the main database */
+  constructor({ main, contents }: Databases, sha256: CryptoSuite['sha256'], reader: () => RowReader = () => main) {
     this.contents = new ContentStore(contents)
     this.#database = main
     this.#sha256 = sha256
-    this.#asOf = asOf
+    this.#reader = reader
   }
 
-  tip(snapshot?: AbstractSnapshot): Tip | undefined {
+  tip(): Tip | undefined {
     const key = metaKey('tip')
-    const row = readRow(this.#database, key, snapshot)
+    const row = readRow(this.#reader(), key)
     if (row === undefined) return undefined
     if (row.length !== 40) throw malformed(key)
     return { height: readHeight(row, 0), hash: row.toString('hex', 8) }
@@ -81,13 +77,13 @@ export class BlockStore {
 
   /** Returns the greatest height in a key space. */
   async lastHeight(space: HeightSpace): Promise<Height | undefined> {
-    const key = await this.#database.keys({ ...spaceRange(space), reverse: true, limit: 1 }).next()
+    const [key] = await this.#database.keys({ ...spaceRange(space), reverse: true, limit: 1 }).all()
     return key === undefined ? undefined : describeKey(key).height
   }
 
   oldest(): Oldest {
     const key = metaKey('oldest')
-    const row = readRow(this.#database, key, this.#asOf())
+    const row = readRow(this.#reader(), key)
     if (row === undefined) return { block: 1, header: 1 }
     if (row.length !== 16) throw malformed(key)
     return { block: readHeight(row, 0), header: readHeight(row, 8) }
@@ -124,7 +120,7 @@ export class BlockStore {
 
   #decode<T>(space: HeightSpace, height: Height, decode: (bytes: Buffer) => T | undefined): T | undefined {
     const key = heightKey(space, height)
-    const row = readRow(this.#database, key, this.#asOf())
+    const row = readRow(this.#reader(), key)
     if (row === undefined) return undefined
     const value = decode(row)
     if (value === undefined) throw malformed(key)

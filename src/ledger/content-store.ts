@@ -1,7 +1,8 @@
 import type { Height, SealedHeader } from '../types/index.js'
+import type { Database } from './database.js'
 import { heightKey, heightRange } from './keyspaces.js'
 import { malformed, readRow, sealWritten } from './rows.js'
-import { clearSynced, type Database, SYNCED } from './storage.js'
+import { clearSynced, SYNCED } from './storage.js'
 
 /** The large parts of a block, encoded. */
 interface Content {

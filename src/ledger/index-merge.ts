@@ -1,8 +1,8 @@
 import { putRow } from './block-store.js'
+import type { WriteBatch } from './database.js'
 import { splitEntries } from './index-page.js'
 import { dueMerge, type IndexPage, type IndexRun, withMerged } from './index-runs.js'
 import { indexKey } from './keyspaces.js'
-import type { WriteBatch } from './storage.js'
 
 export interface MergeOptions {
   /** 2^`mergeBits` runs are merged at once. */

@@ -1,21 +1,19 @@
-import type { AbstractSnapshot } from 'abstract-level'
 import { EtalonError } from '../base/errors.js'
 import type { Digest, Height } from '../types/index.js'
 import { type BlockStore, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
+import type { RowReader } from './database.js'
 import { GrowingPage, prefixOf } from './index-page.js'
 import type { IndexPage } from './index-runs.js'
 import { describeKey, indexKey } from './keyspaces.js'
 import { readRow } from './rows.js'
-import type { Database } from './storage.js'
 
 export interface IndexModules {
-  readonly database: Database
+  /** Returns where to read the rows of the index. */
+  readonly reader: () => RowReader
   readonly blocks: BlockStore
   /** Returns the first height whose whole block is held. */
   readonly oldest: () => Height
-  /** If it returns a snapshot, pages are read from there. */
-  readonly view?: () => AbstractSnapshot | undefined
 }
 
 interface Repair {
@@ -46,13 +44,12 @@ export class IndexPages {
 
   /** @throws EtalonError `ledger/corrupt` if the page is missing, damaged, or under repair */
   read(page: IndexPage): Buffer {
-    const { database, view } = this.#modules
     const key = indexKey(page)
     const name = nameOf(key)
     const repaired = this.#repaired.get(name)
     if (repaired !== undefined) return repaired.bytes
     if (this.#repairs.has(name)) throw corrupt(`the ${describeKey(key).text} is under repair.`)
-    const bytes = readRow(database, key, view?.())
+    const bytes = readRow(this.#modules.reader(), key)
     if (bytes === undefined) throw corrupt(`the ${describeKey(key).text} is missing.`)
     return bytes
   }

@@ -1,4 +1,5 @@
 export type { Problem, ProblemCode } from './check-block.js'
+export type { Database } from './database.js'
 export { KEY_SPACES, type KeySpace } from './keyspaces.js'
 export type { LevelLedger } from './ledger.js'
 export { linkedCopy } from './linked-copy.js'
@@ -6,6 +7,6 @@ export { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-
 export { LOG_RECORD_BYTES_MAX } from './log-format.js'
 export { type LedgerGenesis, type LedgerOptions, openLedger, TAIL_BLOCKS } from './open-ledger.js'
 export { stateRootOf } from './state-tree.js'
-export { type Database, type LedgerLocation, markedNetwork } from './storage.js'
+export { type LedgerLocation, markedNetwork } from './storage.js'
 export { type LedgerReport, type VerifyOptions, type VerifyProgress, verifyLedger } from './verify-ledger.js'
 export { openWriteAheadLog, readLogRecords, type WriteAheadLogOptions } from './write-ahead-log.js'

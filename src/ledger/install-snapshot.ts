@@ -12,6 +12,7 @@ import type { CryptoSuite } from '../crypto/suite.js'
 import type { Height } from '../types/index.js'
 import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
+import type { Database } from './database.js'
 import {
   chunkKey,
   heightKey,
@@ -24,10 +25,10 @@ import {
   treeKey,
   writeHeight,
 } from './keyspaces.js'
-import { chunkName, PulledSnapshot } from './pulled-snapshot.js'
+import { chunkName, clearPulled } from './pulled-snapshot.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
-import { clearSynced, type Database, type Databases, SYNCED } from './storage.js'
+import { clearSynced, type Databases, SYNCED } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 
 type Sha256 = CryptoSuite['sha256']
@@ -57,7 +58,7 @@ export async function installSnapshot(
   await replaceState(database, sha256, plan)
   await replaceBlocks(databases, sha256, plan, sizes)
   await switchTo(databases, sha256, plan)
-  await new PulledSnapshot(database, sha256).clear()
+  await clearPulled(database)
 }
 
 /** Returns an installation that a crash interrupted, or `undefined`. */
@@ -114,7 +115,7 @@ async function replaceBlocks(
   cleared.del(metaKey('index'))
   await cleared.write(SYNCED)
   const blocks = new BlockStore(databases, sha256)
-  const index = new TransactionIndex(first - 1, { database, blocks, oldest: () => first }, sizes)
+  const index = new TransactionIndex(first - 1, { reader: () => database, blocks, oldest: () => first }, sizes)
   for (let height = first; height <= last; height++) {
     const { record, receipts } = readPulled(database, sha256, height)
     await blocks.contents.write([{ ...record, receipts }])

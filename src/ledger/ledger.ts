@@ -29,7 +29,7 @@ import { Cache } from './cache.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
 import { corrupt } from './corrupt.js'
-import { HeldSnapshot } from './held-snapshot.js'
+import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
 import { installSnapshot } from './install-snapshot.js'
 import { keyText, metaKey, stateHashKey, stateKey, statePrefixRange, treeKey } from './keyspaces.js'
 import { pruneBlocks } from './prune.js'
@@ -41,8 +41,9 @@ import { Scrubber } from './scrub.js'
 import { mergedRows, StagedTree, type StateRows } from './staged-tree.js'
 import { StateSnapshot } from './state-snapshot.js'
 import { StateTree } from './state-tree.js'
-import { closeDatabases, type Database, type Databases, type WriteBatch } from './storage.js'
+import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
+import { Turns } from './turns.js'
 
 /** Maximum number of headers, and of certificates, kept in memory. */
 const RECENT_BLOCKS_MAX = 512
@@ -113,14 +114,10 @@ export class LevelLedger implements Ledger {
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
   #tip: SealedHeader
-  /** State as of the tip, while blocks above it are being written. */
-  #snapshot: HeldSnapshot | undefined
-  /** The old chain, while a peer's snapshot is being installed. */
-  #before: HeldSnapshot | undefined
-  /** The removal of old blocks, while it is being written. */
-  #pruning: Promise<void> | undefined
-  /** Writes in progress. Each may have several steps, so the databases cannot know when it is complete. */
-  readonly #writes = new Set<Promise<void>>()
+  readonly #turns = new Turns()
+  /** Rows as of the tip: the main database itself, unless blocks or a peer's snapshot are being written. */
+  #reader: RowReader
+  #isInstalling = false
   /** After a failed write, the content of the disk is unknown. */
   #broken: EtalonError | undefined
 
@@ -129,10 +126,11 @@ export class LevelLedger implements Ledger {
     const database = databases.main
     this.#databases = databases
     this.#database = database
+    this.#reader = database
     this.#sync = sync
     this.#sha256 = sha256
-    this.#blocks = new BlockStore(databases, sha256, () => this.#before?.view)
-    this.staging = new PulledSnapshot(database, sha256)
+    this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
+    this.staging = new PulledSnapshot(database, sha256, this.#turns)
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, sha256, {
@@ -150,12 +148,7 @@ export class LevelLedger implements Ledger {
   }
 
   #indexUpTo({ header }: SealedHeader): TransactionIndex {
-    const modules = {
-      database: this.#database,
-      blocks: this.#blocks,
-      oldest: () => this.#oldest.block,
-      view: () => this.#snapshot?.view,
-    }
+    const modules = { reader: () => this.#reader, blocks: this.#blocks, oldest: () => this.#oldest.block }
     return new TransactionIndex(header.height, modules, this.#indexSizes)
   }
 
@@ -163,7 +156,7 @@ export class LevelLedger implements Ledger {
     return new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(header.stateRoot, 'hex'),
-      load: (path) => readRow(this.#database, treeKey(path), this.#snapshot?.view),
+      load: (path) => readRow(this.#reader, treeKey(path)),
       ...this.#treeCache,
     })
   }
@@ -186,7 +179,7 @@ export class LevelLedger implements Ledger {
   }
 
   #stored(key: string): Uint8Array | undefined {
-    return readRow(this.#database, stateKey(key), this.#snapshot?.view)
+    return readRow(this.#reader, stateKey(key))
   }
 
   /**
@@ -204,26 +197,38 @@ export class LevelLedger implements Ledger {
    * @throws EtalonError `ledger/write-failed`, and on every call after that
    */
   async append(run: readonly NewBlock[]): Promise<void> {
-    if (this.#broken !== undefined) throw this.#broken
-    assert(this.#snapshot === undefined, 'a run is appended while another is being written')
-    const staged = checkRun({ tip: this.#tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
-    const state = mergedRows(staged)
-    const batch = this.#batchOf(run, state)
-    const indexed = this.#index.stage(batch, run, this.#pruning !== undefined)
-    const snapshot = new HeldSnapshot(this.#database.snapshot())
-    this.#snapshot = snapshot
-    await this.#writeBlocks(run, batch)
-    for (const { key, value } of state.changes) if (this.#values.delete(key)) this.#values.set(key, value ?? null)
-    this.#tree.commit(...staged)
-    indexed()
-    this.#snapshot = undefined
+    // Not `#inTurn`: the caller must continue as soon as the tip has changed.
+    const endTurn = await this.#turns.take()
+    try {
+      if (this.#broken !== undefined) throw this.#broken
+      const staged = checkRun({ tip: this.#tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
+      const state = mergedRows(staged)
+      const batch = this.#batchOf(run, state)
+      const indexed = this.#index.stage(batch, run)
+      const frozen = freeze(this.#database)
+      this.#reader = frozen
+      await this.#writeBlocks(run, batch)
+      this.#reader = this.#database
+      void this.#turns.read(frozen.close())
+      this.#advance(run, state)
+      this.#tree.commit(...staged)
+      indexed()
+    } finally {
+      endTurn()
+    }
+  }
+
+  #advance(run: readonly NewBlock[], { changes }: StateRows): void {
+    for (const { key, value } of changes) if (this.#values.delete(key)) this.#values.set(key, value ?? null)
     for (const { sealed, certificate } of run) {
       this.#headers.set(sealed.header.height, sealed)
       if (certificate !== undefined) this.#certificates.set(certificate.cid, certificate)
       this.#tip = sealed
     }
-    // The caller must learn of the new tip at once. The database waits for its snapshots when it closes.
-    void snapshot.release()
+  }
+
+  #inTurn(task: () => Promise<void>): Promise<void> {
+    return this.#turns.write(() => (this.#broken === undefined ? task() : Promise.reject(this.#broken)))
   }
 
   #batchOf(run: readonly NewBlock[], state: StateRows): WriteBatch {
@@ -241,7 +246,6 @@ export class LevelLedger implements Ledger {
   }
 
   async #written(write: Promise<void>): Promise<void> {
-    this.#writes.add(write)
     try {
       await write
     } catch (cause) {
@@ -251,8 +255,6 @@ export class LevelLedger implements Ledger {
         { cause },
       )
       throw this.#broken
-    } finally {
-      this.#writes.delete(write)
     }
   }
 
@@ -325,8 +327,7 @@ export class LevelLedger implements Ledger {
     const { gte, lt } = statePrefixRange(prefix)
     const gt = after === undefined ? undefined : stateKey(after)
     const from = gt === undefined || Buffer.compare(gt, gte) < 0 ? { gte } : { gt }
-    const snapshot = this.#snapshot?.view
-    const rows = await this.#database.iterator({ ...from, lt, limit, ...(snapshot && { snapshot }) }).all()
+    const rows = await this.#turns.read(this.#reader.iterator({ ...from, lt, limit }).all())
     return rows.map(([key, value]) => ({ key: keyText(key), value: openRow(key, value) }))
   }
 
@@ -351,11 +352,12 @@ export class LevelLedger implements Ledger {
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
-  async recover(link: ViewLink): Promise<void> {
-    if (this.#broken !== undefined) throw this.#broken
-    if (this.#recoveries.some(({ view }) => view.id === link.view.id)) return
-    await this.#written(writeRecovery(this.#database, this.#sha256, link))
-    this.#readRecoveries()
+  recover(link: ViewLink): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#recoveries.some(({ view }) => view.id === link.view.id)) return
+      await this.#written(writeRecovery(this.#database, this.#sha256, link))
+      this.#readRecoveries()
+    })
   }
 
   #readRecoveries(): void {
@@ -364,55 +366,63 @@ export class LevelLedger implements Ledger {
   }
 
   snapshot(): StateSnapshot {
-    const held = this.#snapshot?.hold() ?? new HeldSnapshot(this.#database.snapshot())
-    return new StateSnapshot(this.#tip, { database: this.#database, sha256: this.#sha256, held })
+    assert(this.#reader === this.#database, 'a snapshot is taken while blocks are being written')
+    return new StateSnapshot(this.#tip, this.#sha256, this.#databases.checkpoint())
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
-  async install(manifest: SnapshotManifest, first: Height): Promise<void> {
-    if (this.#broken !== undefined) throw this.#broken
-    const { sealed, finality } = manifest
-    const { height } = sealed.header
-    assert(this.#snapshot === undefined, 'a snapshot is installed while blocks are being written')
-    assert(height > this.#tip.header.height, `a snapshot of height ${height} is not above the tip`)
-    assert(first >= 1 && first <= height, `the blocks of a snapshot begin at ${first}`)
-    assert(isCertificateOf(finality, sealed), 'a snapshot comes without the certificate of its height')
-    const before = new HeldSnapshot(this.#database.snapshot())
-    this.#snapshot = before
-    this.#before = before
-    // New rows may have the keys that it removes.
-    await this.#pruning
-    await this.#written(installSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes))
+  install(manifest: SnapshotManifest, first: Height): Promise<void> {
+    return this.#inTurn(async () => {
+      const { sealed, finality } = manifest
+      const { height } = sealed.header
+      assert(height > this.#tip.header.height, `a snapshot of height ${height} is not above the tip`)
+      assert(first >= 1 && first <= height, `the blocks of a snapshot begin at ${first}`)
+      assert(isCertificateOf(finality, sealed), 'a snapshot comes without the certificate of its height')
+      await this.#written(this.#install(manifest, first))
+    })
+  }
+
+  async #install(manifest: SnapshotManifest, first: Height): Promise<void> {
+    const before = this.#databases.checkpoint()
+    this.#reader = await before.open()
+    this.#isInstalling = true
+    await this.#turns.readsEnded()
+    await installSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes)
+    this.#startFrom(manifest.sealed, first)
+    await this.#turns.readsEnded()
+    await before.close()
+    await this.#blocks.contents.clearBelow(first)
+  }
+
+  #startFrom(sealed: SealedHeader, first: Height): void {
     this.#tip = sealed
     this.#oldest = { block: first, header: first }
     this.#headers = new Recent(RECENT_BLOCKS_MAX)
     this.#certificates = new Recent(RECENT_BLOCKS_MAX)
-    this.#snapshot = undefined
-    this.#before = undefined
+    this.#reader = this.#database
+    this.#isInstalling = false
     this.#tree = this.#treeOf(sealed)
     this.#values = valueCache()
     this.#index = this.#indexUpTo(sealed)
     this.#readRecoveries()
-    await before.release()
-    await this.#written(this.#blocks.contents.clearBelow(first))
   }
 
-  async prune(below: Height): Promise<void> {
-    if (this.#before !== undefined || below <= this.#oldest.block) return
-    assert(below <= this.#tip.header.height, `pruning below ${below} would take the tip`)
-    const oldest = this.#oldest
-    // Hides the rows before they are removed.
-    this.#oldest = { ...oldest, block: below }
-    // A batch that is being written may still merge pages of these blocks. Then the next call removes them.
-    const pages = this.#snapshot === undefined ? this.#index.prunedRange() : undefined
-    this.#pruning = this.#written(pruneBlocks(this.#database, this.#blocks, { oldest, below, pages }))
-    await this.#pruning
-    this.#pruning = undefined
+  prune(below: Height): Promise<void> {
+    return this.#inTurn(async () => {
+      const oldest = this.#oldest
+      if (below <= oldest.block) return
+      assert(below <= this.#tip.header.height, `pruning below ${below} would take the tip`)
+      // Hides the rows before they are removed.
+      this.#oldest = { ...oldest, block: below }
+      await this.#written(
+        pruneBlocks(this.#database, this.#blocks, { oldest, below, pages: this.#index.prunedRange() }),
+      )
+    })
   }
 
   async scrub(rows: number): Promise<ScrubStep> {
-    if (this.#before !== undefined) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
-    const step = await this.#scrubber.step(rows)
+    if (this.#isInstalling) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
+    const step = await this.#turns.read(this.#scrubber.step(rows))
     const { unread } = this.#index
     if (unread !== undefined) step.damage.push({ height: unread, detail: missing('content', unread).message })
     return { ...step, repaired: this.#index.repair(REPAIR_READS_MAX) ? 1 : 0 }
@@ -425,16 +435,19 @@ export class LevelLedger implements Ledger {
 
   async repair(height: Height, { record, receipts }: WholeBlock): Promise<void> {
     assert(record.sealed.header.height === height, `another block is to repair height ${height}`)
-    const batch = this.#database.batch()
-    this.#blocks.putBlockRows(batch, record)
-    await this.#writeBlocks([{ ...record, receipts }], batch)
-    const transactions = transactionsOf(receipts)
-    this.#index.repaired(height, transactions)
-    this.#index.blockProblem(height, transactions)
+    await this.#inTurn(async () => {
+      // A snapshot may have replaced this part of the chain meanwhile.
+      if (height < this.#oldest.header) return
+      const batch = this.#database.batch()
+      this.#blocks.putBlockRows(batch, record)
+      await this.#writeBlocks([{ ...record, receipts }], batch)
+      const transactions = transactionsOf(receipts)
+      this.#index.repaired(height, transactions)
+      this.#index.blockProblem(height, transactions)
+    })
   }
 
   async close(): Promise<void> {
-    await Promise.allSettled(this.#writes)
-    await closeDatabases(this.#databases)
+    await this.#turns.write(() => this.#databases.close())
   }
 }

@@ -1,11 +1,11 @@
 import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
+import { CHECKPOINTS_FOLDER, tableLink } from './checkpoint.js'
 import { CONTENTS_FOLDER, unavailable } from './storage.js'
 
 /** LevelDB writes its own log of events anew at every opening. */
 const EVENTS = /^LOG(\.old)?$/
-const TABLE = /^([0-9]+)\.(?:ldb|sst)$/
 
 export interface LinkedCopy {
   readonly path: string
@@ -16,8 +16,7 @@ export interface LinkedCopy {
  * Creates a temporary folder in which LevelDB can open a ledger without a change to its files. LevelDB rewrites its
  * folder at every opening, and then deletes a log even if it could not read all of it.
  *
- * Tables are large, so they are linked. LevelDB reads tables named `.sst` and writes only `.ldb`, so it never writes
- * through a link. The lock is linked as well, which excludes a running replica.
+ * Tables are large, so they are linked. The lock is linked as well, which excludes a running replica.
  * @throws EtalonError `ledger/unavailable`
  */
 export function linkedCopy(ledger: string): LinkedCopy {
@@ -36,10 +35,10 @@ function linkFolder(from: string, to: string): void {
   mkdirSync(to, { recursive: true })
   for (const name of readdirSync(from)) {
     const file = resolve(from, name)
-    const [, table] = TABLE.exec(name) ?? []
-    if (table !== undefined) symlinkSync(file, join(to, `${table}.sst`))
+    const table = tableLink(name)
+    if (table !== undefined) symlinkSync(file, join(to, table))
     else if (name === 'LOCK') symlinkSync(file, join(to, name))
     else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
-    else if (!EVENTS.test(name)) copyFileSync(file, join(to, name))
+    else if (name !== CHECKPOINTS_FOLDER && !EVENTS.test(name)) copyFileSync(file, join(to, name))
   }
 }

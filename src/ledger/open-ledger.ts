@@ -8,21 +8,13 @@ import type { Digest, Height, SealedHeader } from '../types/index.js'
 import { BlockStore, missing, putRow, type Tip } from './block-store.js'
 import { checkBlock } from './check-block.js'
 import { corrupt } from './corrupt.js'
+import type { Database } from './database.js'
 import { installSnapshot, interruptedInstallation } from './install-snapshot.js'
 import { metaKey, treeKey } from './keyspaces.js'
 import { LevelLedger, putState } from './ledger.js'
 import { readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import {
-  closeDatabases,
-  type Database,
-  type Databases,
-  type LedgerLocation,
-  reading,
-  type Storage,
-  SYNCED,
-  storageOf,
-} from './storage.js'
+import { type Databases, type LedgerLocation, reading, type Storage, SYNCED, storageOf } from './storage.js'
 import type { IndexSizes } from './transaction-index.js'
 
 /**
@@ -66,7 +58,7 @@ export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   try {
     return await reading(() => openIn(databases, storage, options))
   } catch (error) {
-    await closeDatabases(databases)
+    await databases.close()
     throw error
   }
 }

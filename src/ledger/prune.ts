@@ -1,13 +1,14 @@
 import type { Height } from '../types/index.js'
 import type { BlockStore, Oldest } from './block-store.js'
-import { type Database, DELETED_AT_ONCE, SYNCED } from './storage.js'
+import type { Database } from './database.js'
+import { DELETED_AT_ONCE, SYNCED } from './storage.js'
 
 interface Pruning {
   readonly oldest: Oldest
   /** Blocks below this height are removed. */
   readonly below: Height
   /** Bounds of the index pages that contain only pruned blocks. */
-  readonly pages: { readonly gte: Buffer; readonly lt: Buffer } | undefined
+  readonly pages: { readonly gte: Buffer; readonly lt: Buffer }
 }
 
 /**
@@ -20,9 +21,9 @@ export async function pruneBlocks(
   blocks: BlockStore,
   { oldest, below, pages }: Pruning,
 ): Promise<void> {
-  const indexed = pages && (await database.keys({ ...pages, limit: DELETED_AT_ONCE }).all())
+  const indexed = await database.keys({ ...pages, limit: DELETED_AT_ONCE }).all()
   const batch = database.batch()
-  for (const key of indexed ?? []) batch.del(key)
+  for (const key of indexed) batch.del(key)
   blocks.putOldest(batch, { ...oldest, block: below })
   await batch.write(SYNCED)
   await blocks.contents.remove(oldest.block, below)

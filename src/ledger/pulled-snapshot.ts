@@ -4,10 +4,12 @@ import type { CryptoSuite } from '../crypto/suite.js'
 import type { SnapshotStaging } from '../ports.js'
 import type { Height } from '../types/index.js'
 import { putRow } from './block-store.js'
+import type { Database } from './database.js'
 import { chunkKey, heightKey, keyText, spaceRange } from './keyspaces.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
-import { clearSynced, type Database, SYNCED } from './storage.js'
+import { clearSynced, SYNCED } from './storage.js'
+import type { Turns } from './turns.js'
 
 export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex(slot)}`
 
@@ -18,8 +20,10 @@ export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex
 export class PulledSnapshot implements SnapshotStaging {
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
+  readonly #turns: Turns
 
-  constructor(database: Database, sha256: CryptoSuite['sha256']) {
+  constructor(database: Database, sha256: CryptoSuite['sha256'], turns: Turns) {
+    this.#turns = turns
     this.#database = database
     this.#sha256 = sha256
   }
@@ -31,11 +35,13 @@ export class PulledSnapshot implements SnapshotStaging {
 
   async missing(chunks: readonly ChunkRoot[]): Promise<readonly ChunkRoot[]> {
     const wanted = new Map(chunks.map((root) => [chunkName(root), root]))
-    const stale = this.#database.batch()
-    for await (const key of this.#database.keys(spaceRange('chunk'))) {
-      if (!wanted.delete(keyText(key))) stale.del(key)
-    }
-    await stale.write(SYNCED)
+    await this.#turns.write(async () => {
+      const stale = this.#database.batch()
+      for await (const key of this.#database.keys(spaceRange('chunk'))) {
+        if (!wanted.delete(keyText(key))) stale.del(key)
+      }
+      await stale.write(SYNCED)
+    })
     return [...wanted.values()]
   }
 
@@ -52,7 +58,7 @@ export class PulledSnapshot implements SnapshotStaging {
   async #put(key: Buffer, payload: Uint8Array): Promise<void> {
     const batch = this.#database.batch()
     putRow(batch, key, payload)
-    await batch.write(SYNCED)
+    await this.#turns.write(() => batch.write(SYNCED))
   }
 
   block(height: Height): Uint8Array | undefined {
@@ -60,7 +66,11 @@ export class PulledSnapshot implements SnapshotStaging {
   }
 
   async clear(): Promise<void> {
-    await clearSynced(this.#database, spaceRange('chunk'))
-    await clearSynced(this.#database, spaceRange('pulled'))
+    await this.#turns.write(() => clearPulled(this.#database))
   }
+}
+
+export async function clearPulled(database: Database): Promise<void> {
+  await clearSynced(database, spaceRange('chunk'))
+  await clearSynced(database, spaceRange('pulled'))
 }

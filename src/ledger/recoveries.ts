@@ -5,9 +5,10 @@ import type { CryptoSuite } from '../crypto/suite.js'
 import type { Digest, Height, ViewLink } from '../types/index.js'
 import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
+import type { Database } from './database.js'
 import { metaKey } from './keyspaces.js'
 import { readRow } from './rows.js'
-import { type Database, SYNCED } from './storage.js'
+import { SYNCED } from './storage.js'
 
 type Sha256 = CryptoSuite['sha256']
 

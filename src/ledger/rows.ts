@@ -1,8 +1,7 @@
 import { crc32 } from 'node:zlib'
-import type { AbstractSnapshot } from 'abstract-level'
 import { corrupt } from './corrupt.js'
+import type { RowReader } from './database.js'
 import { describeKey } from './keyspaces.js'
-import type { Database } from './storage.js'
 
 /**
  * LevelDB does not detect flipped bits, so every value ends with a CRC-32. The checksum also covers the key and its
@@ -41,11 +40,10 @@ export function openRow(key: Buffer, value: Buffer): Buffer {
 
 /**
  * Returns the payload of a row, or `undefined` if there is none.
- * @param snapshot reads from this snapshot instead of the current content
  * @throws EtalonError `ledger/corrupt` if the checksum fails
  */
-export function readRow(database: Database, key: Buffer, snapshot?: AbstractSnapshot): Buffer | undefined {
-  const value = snapshot === undefined ? database.getSync(key) : database.getSync(key, { snapshot })
+export function readRow(reader: RowReader, key: Buffer): Buffer | undefined {
+  const value = reader.getSync(key)
   return value === undefined ? undefined : openRow(key, value)
 }
 

@@ -1,4 +1,3 @@
-import type { AbstractSnapshot } from 'abstract-level'
 import { equalBytes } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { stateKeyHash, stateValueHash } from '../crypto/sparse-merkle.js'
@@ -8,11 +7,12 @@ import type { Height } from '../types/index.js'
 import { BlockStore, missing } from './block-store.js'
 import { checkBlock, isCovered } from './check-block.js'
 import { corrupt } from './corrupt.js'
+import { freeze, type RowReader } from './database.js'
 import { describeKey, keyText, stateHashKey, stateKey, treeKey } from './keyspaces.js'
 import type { RecoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import type { Database, Databases } from './storage.js'
+import type { Databases } from './storage.js'
 import type { TransactionIndex } from './transaction-index.js'
 
 /** Bytes of rows after which a step ends early. */
@@ -44,14 +44,14 @@ export class Scrubber {
   }
 
   async step(rowsMax: number) {
-    const snapshot = this.#databases.main.snapshot()
+    const snapshot = freeze(this.#databases.main)
     try {
       const check = new ScrubCheck(this.#databases, this.#sha256, snapshot, this.#live)
       const from = this.#last === undefined ? {} : { gt: this.#last }
       let rows = 0
       let bytes = 0
       let last: Buffer | undefined
-      for await (const [key, value] of this.#databases.main.iterator({ ...from, limit: rowsMax, snapshot })) {
+      for await (const [key, value] of snapshot.iterator({ ...from, limit: rowsMax })) {
         check.row(key, value)
         last = key
         rows += 1
@@ -72,9 +72,8 @@ class ScrubCheck {
   /** Size of the bodies that were checked with their headers. */
   bodyBytes = 0
   readonly #oldest: () => Height
-  readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
-  readonly #snapshot: AbstractSnapshot
+  readonly #snapshot: RowReader
   readonly #blocks: BlockStore
   readonly #recovered: RecoveredHeights
   readonly #index: () => TransactionIndex
@@ -83,13 +82,12 @@ class ScrubCheck {
   constructor(
     databases: Databases,
     sha256: CryptoSuite['sha256'],
-    snapshot: AbstractSnapshot,
+    snapshot: RowReader,
     { recovered, index, oldest }: LiveParts,
   ) {
     this.#recovered = recovered()
     this.#index = index
     this.#oldest = oldest
-    this.#database = databases.main
     this.#sha256 = sha256
     this.#snapshot = snapshot
     this.#blocks = new BlockStore(databases, sha256, () => snapshot)
@@ -139,7 +137,7 @@ class ScrubCheck {
     const pruned = height > 0 && height < this.#oldest()
     const { problems, record, sealed, transactions } = checkBlock(this.#blocks, this.#sha256, height, undefined, pruned)
     this.bodyBytes += record?.body.length ?? 0
-    const tip = this.#blocks.tip(this.#snapshot)
+    const tip = this.#blocks.tip()
     if (sealed !== undefined && tip !== undefined) {
       const above = height === tip.height ? undefined : this.#blocks.header(height + 1)
       const expected = height === tip.height ? tip.hash : above?.header.previous
@@ -169,12 +167,12 @@ class ScrubCheck {
       equalBytes(leaf.subarray(0, 32), keyHash) &&
       equalBytes(leaf.subarray(32), stateValueHash(this.#sha256, value))
     if (!fits) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
-    const indexed = readRow(this.#database, stateHashKey(keyHash), this.#snapshot)
+    const indexed = readRow(this.#snapshot, stateHashKey(keyHash))
     if (indexed?.toString('utf8') !== key) throw corrupt(`the state row "${key}" is not found by its hash.`)
   }
 
   #stateHash(key: string): void {
-    if (readRow(this.#database, stateKey(key), this.#snapshot) === undefined) {
+    if (readRow(this.#snapshot, stateKey(key)) === undefined) {
       throw corrupt(`the state row "${key}" is missing.`)
     }
   }
@@ -182,13 +180,13 @@ class ScrubCheck {
   /** The tree as of this step. Every page on the path of a row is verified against its hash. */
   #stateTree(): StateTree {
     if (this.#tree !== undefined) return this.#tree
-    const tip = this.#blocks.tip(this.#snapshot)
+    const tip = this.#blocks.tip()
     const sealed = tip && this.#blocks.header(tip.height)
     if (sealed === undefined) throw missing('header', tip?.height ?? 0)
     this.#tree = new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(sealed.header.stateRoot, 'hex'),
-      load: (path) => readRow(this.#database, treeKey(path), this.#snapshot),
+      load: (path) => readRow(this.#snapshot, treeKey(path)),
     })
     return this.#tree
   }

@@ -2,12 +2,11 @@ import type { ChunkRoot, StateChunk, StateRow } from '../codec/snapshot.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { LedgerSnapshot } from '../ports.js'
 import { LIMITS, type SealedHeader } from '../types/index.js'
+import type { Checkpoint } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
-import type { HeldSnapshot } from './held-snapshot.js'
 import { keyText, stateHashRange, stateKey, treeKey } from './keyspaces.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import type { Database } from './storage.js'
 
 /** Levels of pages whose sizes are counted in one pass: 16^4 subtrees. */
 const PASS_PAGES = 4
@@ -16,32 +15,19 @@ const CACHE_BYTES_MAX = 1024 * 1024
 /** Rows read at once. */
 const ROWS_PER_STEP = 1_000
 
-export interface SnapshotModules {
-  readonly database: Database
-  readonly sha256: CryptoSuite['sha256']
-  /** Released when this snapshot is closed. */
-  readonly held: HeldSnapshot
-}
-
-/** The state as of one block, held by a LevelDB snapshot. Nothing is copied; later writes do not affect it. */
+/** The state as of one block. Later writes do not affect it. */
 export class StateSnapshot implements LedgerSnapshot {
   readonly sealed: SealedHeader
-  readonly #database: Database
-  readonly #held: HeldSnapshot
-  readonly #tree: StateTree
+  readonly #sha256: CryptoSuite['sha256']
+  readonly #checkpoint: Checkpoint
   #chunks: Promise<readonly ChunkRoot[] | undefined> | undefined
   #bytes = 0
 
-  constructor(sealed: SealedHeader, { database, sha256, held }: SnapshotModules) {
+  /** @param checkpoint of the ledger when this block was its tip; closed with this snapshot */
+  constructor(sealed: SealedHeader, sha256: CryptoSuite['sha256'], checkpoint: Checkpoint) {
     this.sealed = sealed
-    this.#database = database
-    this.#held = held
-    this.#tree = new StateTree({
-      sha256,
-      root: Buffer.from(sealed.header.stateRoot, 'hex'),
-      load: (path) => readRow(database, treeKey(path), held.view),
-      cacheBytesMax: CACHE_BYTES_MAX,
-    })
+    this.#sha256 = sha256
+    this.#checkpoint = checkpoint
   }
 
   chunks(): Promise<readonly ChunkRoot[] | undefined> {
@@ -58,8 +44,15 @@ export class StateSnapshot implements LedgerSnapshot {
     const paths: string[] = []
     this.#bytes = await this.#partition('', paths)
     if (paths.length > LIMITS.snapshotChunksMax) return undefined
+    const reader = await this.#checkpoint.open()
+    const tree = new StateTree({
+      sha256: this.#sha256,
+      root: Buffer.from(this.sealed.header.stateRoot, 'hex'),
+      load: (path) => readRow(reader, treeKey(path)),
+      cacheBytesMax: CACHE_BYTES_MAX,
+    })
     return paths.map((path) => {
-      const slot = this.#tree.slotAt(path)
+      const slot = tree.slotAt(path)
       if (slot === undefined) throw corrupt(`the state tree has nothing at ${path}, where there are state rows.`)
       return { path, slot: slot.slice() }
     })
@@ -99,14 +92,14 @@ export class StateSnapshot implements LedgerSnapshot {
   }
 
   async *#rows(path: string) {
-    const snapshot = this.#held.view
-    const iterator = this.#database.iterator({ ...stateHashRange(path), snapshot })
+    const reader = await this.#checkpoint.open()
+    const iterator = reader.iterator(stateHashRange(path))
     try {
       for (;;) {
         const entries = await iterator.nextv(ROWS_PER_STEP)
         if (entries.length === 0) return
         const keys = entries.map(([hashKey, value]) => stateKey(openRow(hashKey, value).toString('utf8')))
-        const values = await this.#database.getMany(keys, { snapshot })
+        const values = await reader.getMany(keys)
         yield entries.map(([hashKey], i) => {
           const key = keys[i] as Buffer
           const value = values[i]
@@ -133,6 +126,6 @@ export class StateSnapshot implements LedgerSnapshot {
   }
 
   close(): Promise<void> {
-    return this.#held.release()
+    return this.#checkpoint.close()
   }
 }

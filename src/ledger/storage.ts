@@ -1,15 +1,11 @@
 import { open, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
-import type { AbstractBatchOperation, AbstractChainedBatch, AbstractLevel } from 'abstract-level'
 import { Level } from 'level'
 import { EtalonError } from '../base/errors.js'
 import type { Digest } from '../types/index.js'
+import { type Checkpoint, Checkpoints } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
-
-/** An ordered key-value database with buffers for keys and values: `level` on disk, `memory-level` in tests. */
-export type Database = AbstractLevel<string | Buffer | Uint8Array, Buffer, Buffer>
-export type WriteBatch = AbstractChainedBatch<Database, Buffer, Buffer>
-export type DatabaseOperation = AbstractBatchOperation<Database, Buffer, Buffer>
+import { type Database, freeze } from './database.js'
 
 /** The open databases of a ledger (ADR 17). Their key spaces are disjoint, so one database can serve as both. */
 export interface Databases {
@@ -17,15 +13,9 @@ export interface Databases {
   readonly main: Database
   /** Bodies and receipts of the blocks. */
   readonly contents: Database
-}
-
-/** The main database closes last, because its lock stands for the whole ledger. */
-export async function closeDatabases({ main, contents }: Databases): Promise<void> {
-  try {
-    await contents.close()
-  } finally {
-    await main.close()
-  }
+  /** Captures the main database. @throws Error if the disk fails */
+  checkpoint(): Checkpoint
+  close(): Promise<void>
 }
 
 /** Location of a ledger: a folder on disk, or a database of the caller with `buffer` encodings. */
@@ -76,6 +66,9 @@ const MAIN_OPTIONS = {
 /** The same content is seldom read twice in a row, so a cache would only take memory. */
 const CONTENT_OPTIONS = { writeBufferSize: CONTENT_BUFFER_BYTES_MAX, maxFileSize: 4 * 1024 * 1024, cacheSize: 0 }
 
+/** A checkpoint is only read, and LevelDB keeps no fewer files open. */
+const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFiles: 74 }
+
 /** Folder of the database of contents, inside that of the main database. */
 export const CONTENTS_FOLDER = 'contents'
 
@@ -103,7 +96,11 @@ function givenStorage(database: Database): Storage {
   return {
     async open() {
       await database.open()
-      return { main: database, contents: database }
+      const checkpoint = (): Checkpoint => {
+        const frozen = freeze(database)
+        return { open: async () => frozen, close: frozen.close }
+      }
+      return { main: database, contents: database, checkpoint, close: () => database.close() }
     },
     network: async () => undefined,
     markCreated: async () => {},
@@ -115,30 +112,8 @@ function diskStorage(
   { openFilesMax = 1_000, copyOf = path }: { readonly openFilesMax?: number; readonly copyOf?: string },
 ): Storage {
   const marker = join(path, MARKER_FILE)
-  async function openLevel(folder: string, options: typeof MAIN_OPTIONS): Promise<Database> {
-    const database = new Level<Buffer, Buffer>(join(path, folder), {
-      ...options,
-      keyEncoding: 'buffer',
-      valueEncoding: 'buffer',
-      maxOpenFiles: Math.floor(openFilesMax / 2),
-    }) as unknown as Database
-    try {
-      await database.open()
-    } catch (error) {
-      throw openingError(join(copyOf, folder), error)
-    }
-    return database
-  }
   return {
-    async open() {
-      const main = await openLevel('', MAIN_OPTIONS)
-      try {
-        return { main, contents: await openLevel(CONTENTS_FOLDER, CONTENT_OPTIONS) }
-      } catch (error) {
-        await main.close()
-        throw error
-      }
-    },
+    open: () => openFolder(path, copyOf, Math.floor(openFilesMax / 2)),
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -146,6 +121,37 @@ function diskStorage(
       await syncFolder(path)
     },
   }
+}
+
+/** @param name of the folder in errors */
+async function openFolder(path: string, name: string, maxOpenFiles: number): Promise<Databases> {
+  const main = await openLevel(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
+  try {
+    const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
+    await checkpoints.clear().catch((error: unknown) => Promise.reject(unavailable(name, error)))
+    const options = { ...CONTENT_OPTIONS, maxOpenFiles }
+    const contents = await openLevel(join(path, CONTENTS_FOLDER), join(name, CONTENTS_FOLDER), options)
+    // The main database closes last, because its lock stands for the whole ledger.
+    const close = () =>
+      checkpoints
+        .clear()
+        .finally(() => contents.close())
+        .finally(() => main.close())
+    return { main, contents, checkpoint: () => checkpoints.take(), close }
+  } catch (error) {
+    await main.close()
+    throw error
+  }
+}
+
+async function openLevel(path: string, name: string, options: typeof CHECKPOINT_OPTIONS): Promise<Database> {
+  const database = new Level<Buffer, Buffer>(path, { ...options, keyEncoding: 'buffer', valueEncoding: 'buffer' })
+  try {
+    await database.open()
+  } catch (error) {
+    throw openingError(name, error)
+  }
+  return database as unknown as Database
 }
 
 /**

@@ -3,13 +3,13 @@ import type { NewBlock, TransactionLocation } from '../ports.js'
 import type { Digest, Height } from '../types/index.js'
 import { missing, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
+import type { WriteBatch } from './database.js'
 import { mergePages } from './index-merge.js'
 import { findEntry, GrowingPage, prefixOf, splitEntries } from './index-page.js'
 import { type IndexModules, IndexPages } from './index-pages.js'
 import { decodeRuns, encodeRuns, type IndexPage, type IndexRun, pagesOf } from './index-runs.js'
 import { describeKey, indexKey, indexRange, metaKey, readIndexKey } from './keyspaces.js'
 import { malformed, readRow } from './rows.js'
-import type { WriteBatch } from './storage.js'
 
 export interface IndexSizes {
   /** Numbers of transactions and of blocks that are indexed in memory before they are written as a run. */
@@ -62,12 +62,12 @@ export class TransactionIndex {
    * @throws EtalonError `ledger/corrupt`
    */
   constructor(tip: Height, modules: IndexModules, sizes: IndexSizes = DEFAULT_SIZES) {
-    const { blocks, database, oldest } = modules
+    const { blocks, reader, oldest } = modules
     this.#oldest = oldest
     this.#sizes = sizes
     this.#pages = new IndexPages(modules)
     const key = metaKey('index')
-    const runs = decodeRuns(readRow(database, key) ?? Buffer.alloc(0))
+    const runs = decodeRuns(readRow(reader(), key) ?? Buffer.alloc(0))
     if (runs === undefined) throw malformed(key)
     this.#runs = runs
     for (let height = Math.max(this.end + 1, oldest()); height <= tip; height++) {
@@ -151,16 +151,14 @@ export class TransactionIndex {
 
   /**
    * Indexes new blocks, and adds all changes of the index to the batch that writes them.
-   * @param isPruning whether blocks are being pruned. A crash could undo this and keep the batch, so the runs of these
-   *   blocks must remain as they are.
    * @returns a function to call once the batch is written
    */
-  stage(batch: WriteBatch, blocks: readonly IndexedBlock[], isPruning = false): () => void {
+  stage(batch: WriteBatch, blocks: readonly IndexedBlock[]): () => void {
     for (const { sealed, transactions } of blocks) this.#remember(sealed.header.height, transactions)
-    const repaired = isPruning ? [] : this.#pages.unwritten()
+    const repaired = this.#pages.unwritten()
     for (const { page, bytes } of repaired)
       if (this.pageOf(indexKey(page)) !== undefined) putRow(batch, indexKey(page), bytes)
-    const merged = isPruning ? this.#runs : this.#merged(batch, blocks)
+    const merged = this.#merged(batch, blocks)
     const run = this.#newRun(blocks)
     if (run !== undefined) this.#putPages(batch, run)
     const runs = run === undefined ? merged : [...merged, run]

@@ -9,6 +9,7 @@ import { BlockStore, type Oldest } from './block-store.js'
 import { type BlockCheck, checkBlock, endsView, type Problem } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import { Coverage } from './coverage.js'
+import type { Database } from './database.js'
 import { countEntries } from './index-page.js'
 import { interruptedInstallation } from './install-snapshot.js'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey } from './keyspaces.js'
@@ -16,7 +17,7 @@ import { readFormat } from './open-ledger.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
-import { closeDatabases, type Database, type Databases, type LedgerLocation, reading, storageOf } from './storage.js'
+import { type Databases, type LedgerLocation, reading, storageOf } from './storage.js'
 import { TransactionIndex } from './transaction-index.js'
 
 /** Maximum number of listed problems. For a ruined ledger the first ones suffice. */
@@ -75,7 +76,7 @@ export async function verifyLedger(location: LedgerLocation, options: VerifyOpti
   try {
     return await reading(() => new Verification(databases, options).run())
   } finally {
-    if ('path' in location) await closeDatabases(databases)
+    if ('path' in location) await databases.close()
   }
 }
 
@@ -118,7 +119,7 @@ class Verification {
     this.#attempt(() => this.#options.onState?.({ get: (key) => readRow(this.#database, stateKey(key)) }))
     this.#recoveries()
     const last = (await this.#blocks.lastHeight('header')) ?? 0
-    const modules = { database: this.#database, blocks: this.#blocks, oldest: () => oldest.block }
+    const modules = { reader: () => this.#database, blocks: this.#blocks, oldest: () => oldest.block }
     this.#index = this.#attempt(() => new TransactionIndex(last, modules))
     const { blocks, transactions, indexed, tip } = await this.#chain(oldest, last)
     if (this.#index !== undefined) await this.#indexPages(this.#index, oldest.block, indexed)

@@ -60,8 +60,8 @@ export class Replica implements ReplicaInterface {
     if (log === undefined) throw new Error('the replica was started before')
     this.#log = undefined
     health.state = 'running'
-    await startCore(this.#parts, log)
     snapshots.start()
+    await startCore(this.#parts, log)
     announcer.check()
     this.#housekeeping.start()
     await transport.start((from, traffic, frame) => frames.take(from, traffic, frame))

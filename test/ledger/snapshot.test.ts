@@ -7,21 +7,19 @@ import {
   decodeManifest,
   encodeChunk,
   encodeManifest,
-  encodeWholeBlock,
-  type SnapshotManifest,
   type StateChunk,
 } from '../../src/codec/snapshot.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
 import { heightKey, metaKey, spaceRange, stateKey, treeKey } from '../../src/ledger/keyspaces.js'
-import type { Height } from '../../src/types/index.js'
 import { LIMITS } from '../../src/types/index.js'
 import {
   appendBlocks,
-  certificateOf,
   digestOf,
+  manifestOf,
   memoryDatabase,
   nextBlock,
   openWith,
+  pull,
   sha256,
   suite,
   watched,
@@ -38,28 +36,6 @@ async function source(): Promise<LevelLedger> {
   await appendBlocks(ledger, 1, { changes: [{ key: 'key/7', value: undefined }] })
   await appendBlocks(ledger, 4)
   return ledger
-}
-
-async function manifestOf(ledger: LevelLedger): Promise<{ manifest: SnapshotManifest; chunks: StateChunk[] }> {
-  const snapshot = ledger.snapshot()
-  const roots = (await snapshot.chunks()) ?? expect.fail('too many chunks')
-  const chunks: StateChunk[] = []
-  for (const { path } of roots) chunks.push((await snapshot.chunk(path)) ?? expect.fail(`no chunk ${path}`))
-  await snapshot.close()
-  const { sealed } = snapshot
-  return { manifest: { sealed, finality: certificateOf(sealed), chunks: roots, views: new Uint8Array() }, chunks }
-}
-
-/** Stages all parts of a snapshot in another ledger. */
-async function pull(from: LevelLedger, to: LevelLedger, first: Height): Promise<SnapshotManifest> {
-  const { manifest, chunks } = await manifestOf(from)
-  for (const [i, chunk] of chunks.entries()) {
-    expect(await to.staging.putChunk(manifest.chunks[i] as ChunkRoot, chunk)).toBe(true)
-  }
-  for (let height = first; height <= manifest.sealed.header.height; height++) {
-    await to.staging.putBlock(height, encodeWholeBlock(from.whole(height) ?? expect.fail()))
-  }
-  return manifest
 }
 
 const problemsOf = async (database: Database) => (await verifyLedger({ database }, { suite })).problems

@@ -3,13 +3,15 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { MemoryLevel } from 'memory-level'
+import { expect } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
 import { encodeReceipt, sealHeader } from '../../src/codec/block.js'
+import { type ChunkRoot, encodeWholeBlock, type SnapshotManifest, type StateChunk } from '../../src/codec/snapshot.js'
 import { MerkleTree } from '../../src/crypto/merkle.js'
 import { nativeSuite } from '../../src/crypto/native.js'
-import { type Database, type LedgerOptions, openLedger, stateRootOf } from '../../src/ledger/index.js'
+import { type Database, type LedgerOptions, type LevelLedger, openLedger, stateRootOf } from '../../src/ledger/index.js'
 import type { Ledger, NewBlock, StateChange } from '../../src/ports.js'
-import type { BlockHeader, Digest, FinalityCertificate, SealedHeader } from '../../src/types/index.js'
+import type { BlockHeader, Digest, FinalityCertificate, Height, SealedHeader } from '../../src/types/index.js'
 
 export const suite = nativeSuite
 export const { sha256 } = nativeSuite
@@ -151,4 +153,26 @@ export function watched(database: Database, before: (write: AskedWrite) => void,
       }
     },
   })
+}
+
+export async function manifestOf(ledger: LevelLedger): Promise<{ manifest: SnapshotManifest; chunks: StateChunk[] }> {
+  const snapshot = ledger.snapshot()
+  const roots = (await snapshot.chunks()) ?? expect.fail('too many chunks')
+  const chunks: StateChunk[] = []
+  for (const { path } of roots) chunks.push((await snapshot.chunk(path)) ?? expect.fail(`no chunk ${path}`))
+  await snapshot.close()
+  const { sealed } = snapshot
+  return { manifest: { sealed, finality: certificateOf(sealed), chunks: roots, views: new Uint8Array() }, chunks }
+}
+
+/** Stages all parts of a snapshot in another ledger. */
+export async function pull(from: LevelLedger, to: LevelLedger, first: Height): Promise<SnapshotManifest> {
+  const { manifest, chunks } = await manifestOf(from)
+  for (const [i, chunk] of chunks.entries()) {
+    expect(await to.staging.putChunk(manifest.chunks[i] as ChunkRoot, chunk)).toBe(true)
+  }
+  for (let height = first; height <= manifest.sealed.header.height; height++) {
+    await to.staging.putBlock(height, encodeWholeBlock(from.whole(height) ?? expect.fail()))
+  }
+  return manifest
 }

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { type Database, type LevelLedger, TAIL_BLOCKS, verifyLedger } from '../../src/ledger/index.js'
-import { encodeEntries, findEntry, splitEntries } from '../../src/ledger/index-page.js'
+import { findEntry, GrowingPage, splitEntries } from '../../src/ledger/index-page.js'
 import { decodeRuns, dueMerge, encodeRuns, type IndexRun, withMerged } from '../../src/ledger/index-runs.js'
 import { heightKey, metaKey, readIndexKey, spaceRange } from '../../src/ledger/keyspaces.js'
 import { openRow } from '../../src/ledger/rows.js'
@@ -10,6 +10,12 @@ import type { Digest } from '../../src/types/index.js'
 import { appendBlocks, digestOf, memoryDatabase, nextRun, openWith, suite, watched } from './support.js'
 
 const problemsOf = async (database: Database) => (await verifyLedger({ database }, { suite })).problems
+
+function encodeEntries(located: ReadonlyMap<string, { readonly height: number; readonly index: number }>): Buffer {
+  const page = new GrowingPage()
+  for (const [id, { height, index }] of located) page.add(id, height, index)
+  return page.bytes
+}
 
 describe('a page of the transaction index', () => {
   const digest = fc.uint8Array({ minLength: 32, maxLength: 32 }).map((bytes) => Buffer.from(bytes).toString('hex'))

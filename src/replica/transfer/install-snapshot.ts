@@ -20,10 +20,12 @@ export async function installSnapshot(
   await runner.reset()
   await chain.stop()
   const isBehind = ledger.tip().header.height < height
-  if (isBehind) await ledger.install(manifest, first)
+  if (isBehind) {
+    await ledger.install(manifest, first)
+    snapshots.start()
+  }
   await startOver(parts)
   if (!isBehind) return undefined
-  snapshots.start()
   submissions.installed()
   return chain.finalBlock(height)
 }

@@ -1,3 +1,4 @@
+import { AssertionFailed } from '../../base/assert.js'
 import type { SnapshotReply, SnapshotRequest } from '../../codec/frame.js'
 import { encodeChunk, encodeManifest, encodeWholeBlock } from '../../codec/snapshot.js'
 import { encodeViewLinks } from '../../codec/view-links.js'
@@ -76,7 +77,13 @@ export class SnapshotServer {
   #take(): void {
     const { height } = this.#ledger.tip().header
     if (height === 0 || this.#held.some(({ snapshot }) => snapshot.sealed.header.height === height)) return
-    this.#held.push({ snapshot: this.#ledger.snapshot(), manifest: undefined })
+    try {
+      this.#held.push({ snapshot: this.#ledger.snapshot(), manifest: undefined })
+    } catch (error) {
+      if (error instanceof AssertionFailed) throw error
+      // The older snapshots remain, and so do the blocks that they need.
+      this.#logger.warn({ height, problem: String(error) }, 'taking a snapshot failed')
+    }
     while (this.#held.length > SNAPSHOTS_MAX) this.#drop(this.#held.shift())
   }
 
