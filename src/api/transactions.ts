@@ -98,11 +98,11 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       },
     },
     async ({ params, headers }) => {
+      await modules.gate.written()
       // Receipts and state are for everyone who reaches the API. Texts of entries may name people.
       requireOwnReader(modules, `/v1/transactions/${params.id}/content`, headers.authorization)
       const location = modules.ledger.locate(params.id)
       if (location === undefined) throw unknownTransaction(modules, params.id)
-      await modules.gate.reached(location.height, 'state/not-final')
       const bytes = transactionIn(modules, location.height, params.id)
       if (bytes === undefined) throw unknownTransaction(modules, params.id)
       return { transaction: toBase64(bytes) }

@@ -392,6 +392,7 @@ export class LevelLedger implements Ledger {
     await this.#turns.readsEnded()
     await before.close()
     await this.#blocks.contents.clearBelow(first)
+    await this.#databases.reclaim(first)
   }
 
   #startFrom(sealed: SealedHeader, first: Height): void {
@@ -407,8 +408,8 @@ export class LevelLedger implements Ledger {
     this.#readRecoveries()
   }
 
-  prune(below: Height): Promise<void> {
-    return this.#inTurn(async () => {
+  async prune(below: Height): Promise<void> {
+    await this.#inTurn(async () => {
       const oldest = this.#oldest
       if (below <= oldest.block) return
       assert(below <= this.#tip.header.height, `pruning below ${below} would take the tip`)
@@ -418,6 +419,7 @@ export class LevelLedger implements Ledger {
         pruneBlocks(this.#database, this.#blocks, { oldest, below, pages: this.#index.prunedRange() }),
       )
     })
+    await this.#databases.reclaim(below)
   }
 
   async scrub(rows: number): Promise<ScrubStep> {

@@ -2,10 +2,11 @@ import { open, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { EtalonError } from '../base/errors.js'
-import type { Digest } from '../types/index.js'
+import type { Digest, Height } from '../types/index.js'
 import { type Checkpoint, Checkpoints } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
 import { type Database, freeze } from './database.js'
+import { heightRange } from './keyspaces.js'
 
 /** The open databases of a ledger (ADR 17). Their key spaces are disjoint, so one database can serve as both. */
 export interface Databases {
@@ -15,6 +16,8 @@ export interface Databases {
   readonly contents: Database
   /** Captures the main database. @throws Error if the disk fails */
   checkpoint(): Checkpoint
+  /** Frees the disk space of the removed contents below a height, once it is worth the work. Writes may continue. */
+  reclaim(below: Height): Promise<void>
   close(): Promise<void>
 }
 
@@ -58,6 +61,9 @@ const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
 /** The system caches the tables, and the state tree caches its pages, so this cache only saves decompression. */
 const BLOCK_CACHE_BYTES_MAX = 8 * 1024 * 1024
 
+/** Size of removed contents from which their space is freed. Each time, LevelDB also rewrites some live tables. */
+const RECLAIMED_BYTES_MIN = 128 * 1024 * 1024
+
 const MAIN_OPTIONS = {
   writeBufferSize: WRITE_BUFFER_BYTES_MAX,
   maxFileSize: 16 * 1024 * 1024,
@@ -100,7 +106,7 @@ function givenStorage(database: Database): Storage {
         const frozen = freeze(database)
         return { open: async () => frozen, close: frozen.close }
       }
-      return { main: database, contents: database, checkpoint, close: () => database.close() }
+      return { main: database, contents: database, checkpoint, reclaim: async () => {}, close: () => database.close() }
     },
     network: async () => undefined,
     markCreated: async () => {},
@@ -137,11 +143,24 @@ async function openFolder(path: string, name: string, maxOpenFiles: number): Pro
         .clear()
         .finally(() => contents.close())
         .finally(() => main.close())
-    return { main, contents, checkpoint: () => checkpoints.take(), close }
+    return { main, contents, checkpoint: () => checkpoints.take(), reclaim: (below) => reclaim(contents, below), close }
   } catch (error) {
     await main.close()
     throw error
   }
+}
+
+/** Methods that `level` has in Node, but not in browsers, so its types omit them. */
+interface Compactable {
+  approximateSize(start: Buffer, end: Buffer): Promise<number>
+  compactRange(start: Buffer, end: Buffer): Promise<void>
+}
+
+/** LevelDB compacts each level from low keys to high ones. While higher ones arrive, it never returns to the low ones. */
+async function reclaim(contents: Database, below: Height): Promise<void> {
+  const level = contents as Database & Compactable
+  const { gte, lt } = heightRange('content', 0, below)
+  if ((await level.approximateSize(gte, lt)) >= RECLAIMED_BYTES_MIN) await level.compactRange(gte, lt)
 }
 
 async function openLevel(path: string, name: string, options: typeof CHECKPOINT_OPTIONS): Promise<Database> {

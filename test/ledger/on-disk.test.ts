@@ -1,12 +1,24 @@
 import { randomBytes } from 'node:crypto'
+import { statSync } from 'node:fs'
 import { cp, readdir, rm } from 'node:fs/promises'
 import { AbstractChainedBatch } from 'abstract-level'
 import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
+import { filesIn } from '../../src/cli/backup-files.js'
 import { type Database, verifyLedger } from '../../src/ledger/index.js'
 import { describeKey, heightKey, spaceRange } from '../../src/ledger/keyspaces.js'
-import { appendBlocks, inFolder, memoryDatabase, openWith, pull, rawDatabase, suite, watched } from './support.js'
+import {
+  appendBlocks,
+  inFolder,
+  memoryDatabase,
+  nextBlock,
+  openWith,
+  pull,
+  rawDatabase,
+  suite,
+  watched,
+} from './support.js'
 
 afterEach(() => vi.restoreAllMocks())
 
@@ -162,6 +174,18 @@ describe('the contents of blocks', () => {
       expect((await ledger.scrub(1_000)).damage).toMatchObject([{ height: 2 }])
       await ledger.repair(2, block)
       await ledger.close()
+      expect(await problemsOf(path)).toEqual([])
+    }))
+
+  it('give their disk space back after pruning', () =>
+    inFolder(async (path) => {
+      const ledger = await openWith({ path })
+      const body = randomBytes(4 * 1024 * 1024)
+      for (let i = 0; i < 40; i++) await ledger.append([{ ...nextBlock(ledger), body }])
+      await ledger.prune(39)
+      await ledger.close()
+      const bytes = filesIn(path).reduce((sum, file) => sum + statSync(`${path}/${file}`).size, 0)
+      expect(bytes).toBeLessThan(10 * body.length)
       expect(await problemsOf(path)).toEqual([])
     }))
 
