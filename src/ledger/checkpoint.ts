@@ -1,6 +1,7 @@
 import { copyFileSync, linkSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { copyFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
+import { untilSuccess } from '../base/until-success.js'
 import type { Database, RowReader } from './database.js'
 
 /** The rows of a database as they were at some time. Unlike a snapshot of LevelDB, it may live long (ADR 18). */
@@ -54,11 +55,11 @@ export class Checkpoints {
     let opened: Promise<Database> | undefined
     let closed: Promise<void> | undefined
     const checkpoint: Checkpoint = {
-      open: async () => {
+      open: untilSuccess(async () => {
         if (closed !== undefined) throw new Error('the checkpoint is closed')
-        opened ??= copyGrowing(folder, growing).then(() => this.#openLevel(folder))
+        opened = copyGrowing(folder, growing).then(() => this.#openLevel(folder))
         return await opened
-      },
+      }),
       close: () => {
         closed ??= discard(folder, opened).finally(() => this.#held.delete(checkpoint))
         return closed

@@ -17,7 +17,7 @@ export interface BlockContent extends Content {
 const PREFIX_LENGTH = 4
 
 /**
- * Stores the content of each block in one row. The keys of its database only ascend, so LevelDB moves the tables from
+ * Stores the content of each block in one row. New rows have ascending keys, so LevelDB moves the tables from
  * level to level and need not rewrite them (ADR 17).
  *
  * No write is atomic across two databases. So callers write a content before the main database refers to it, and remove
@@ -56,9 +56,12 @@ export class ContentStore {
     await batch.write(SYNCED)
   }
 
-  /** Removes all rows below a height. Writes nothing if there are none. */
+  /** Removes all rows below a height. Writes nothing if there are none. Stops at damage, since nobody needs them. */
   async clearBelow(height: Height): Promise<void> {
-    if (height > 1) await clearSynced(this.#database, heightRange('content', 1, height))
+    if (height <= 1) return
+    await clearSynced(this.#database, heightRange('content', 1, height)).catch((error: unknown) => {
+      if (!(error instanceof Error && error.message.startsWith('Corruption: '))) throw error
+    })
   }
 }
 

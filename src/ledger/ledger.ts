@@ -419,7 +419,7 @@ export class LevelLedger implements Ledger {
         pruneBlocks(this.#database, this.#blocks, { oldest, below, pages: this.#index.prunedRange() }),
       )
     })
-    await this.#databases.reclaim(below)
+    await this.#databases.reclaim(this.#oldest.block)
   }
 
   async scrub(rows: number): Promise<ScrubStep> {

@@ -1,3 +1,4 @@
+import { untilSuccess } from '../base/until-success.js'
 import type { ChunkRoot, StateChunk, StateRow } from '../codec/snapshot.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { LedgerSnapshot } from '../ports.js'
@@ -20,7 +21,7 @@ export class StateSnapshot implements LedgerSnapshot {
   readonly sealed: SealedHeader
   readonly #sha256: CryptoSuite['sha256']
   readonly #checkpoint: Checkpoint
-  #chunks: Promise<readonly ChunkRoot[] | undefined> | undefined
+  readonly chunks = untilSuccess(() => this.#findChunks())
   #bytes = 0
 
   /** @param checkpoint of the ledger when this block was its tip; closed with this snapshot */
@@ -28,11 +29,6 @@ export class StateSnapshot implements LedgerSnapshot {
     this.sealed = sealed
     this.#sha256 = sha256
     this.#checkpoint = checkpoint
-  }
-
-  chunks(): Promise<readonly ChunkRoot[] | undefined> {
-    this.#chunks ??= this.#findChunks()
-    return this.#chunks
   }
 
   async bytes(): Promise<number> {

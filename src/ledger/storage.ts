@@ -1,9 +1,9 @@
-import { open, readFile, rename } from 'node:fs/promises'
+import { open, readdir, readFile, rename } from 'node:fs/promises'
 import { join } from 'node:path'
 import { Level } from 'level'
 import { EtalonError } from '../base/errors.js'
 import type { Digest, Height } from '../types/index.js'
-import { type Checkpoint, Checkpoints } from './checkpoint.js'
+import { type Checkpoint, Checkpoints, tableLink } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
 import { type Database, freeze } from './database.js'
 import { heightRange } from './keyspaces.js'
@@ -164,6 +164,11 @@ async function reclaim(contents: Database, below: Height): Promise<void> {
 }
 
 async function openLevel(path: string, name: string, options: typeof CHECKPOINT_OPTIONS): Promise<Database> {
+  // LevelDB would take the folder for a new one, and delete its tables.
+  const files = await readdir(path).catch((): string[] => [])
+  if (!files.includes('CURRENT') && files.some((file) => tableLink(file) !== undefined)) {
+    throw corrupt(`${name} has tables of LevelDB, but its file CURRENT is missing.`)
+  }
   const database = new Level<Buffer, Buffer>(path, { ...options, keyEncoding: 'buffer', valueEncoding: 'buffer' })
   try {
     await database.open()

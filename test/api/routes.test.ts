@@ -153,6 +153,14 @@ it('returns the content of a transaction to clients of the organization, verifie
   expect(() => readContent(context, transaction, { transaction: 'AAAA' })).toThrow('does not belong to transaction')
 })
 
+it('returns the content of a transaction right after its receipt, while final blocks gather', async () => {
+  for (let i = 0; i < 4; i++) {
+    const { transaction } = await client.submit('logbook', 'append', entry(`entry ${i}`))
+    const headers = { authorization: `Bearer ${TEST_TOKEN}` }
+    expect((await fetch(`${url}/v1/transactions/${transaction}/content`, { headers })).status).toBe(200)
+  }
+})
+
 describe('the content of a transaction, read with a key', () => {
   const reader = (organization: number, signer?: ClientSigner): EtalonClient => {
     const { genesis } = network

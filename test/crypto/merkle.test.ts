@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { equalBytes, fromHex, toHex, utf8 } from '../../src/base/bytes.js'
+import { inclusionVerifier } from '../../src/crypto/inclusion-verifier.js'
 import { leafHash, MerkleTree, verifyInclusion } from '../../src/crypto/merkle.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 
@@ -155,4 +156,23 @@ describe('verifyInclusion', () => {
     const tree = treeOf(3)
     expect(verifyInclusion(sha256, leafOf(0), 0, 3, tree.path(0), tree.root.subarray(0, 31))).toBe(false)
   })
+})
+
+it('rejects every changed path, whichever paths of the tree were verified before', () => {
+  const proof = fc.record({ leaf: fc.nat(), flip: fc.option(fc.nat(), { freq: 2 }) })
+  fc.assert(
+    fc.property(fc.integer({ min: 2, max: 40 }), fc.array(proof), (size, proofs) => {
+      const data = Array.from({ length: size }, (_, i) => utf8(`${i}`))
+      const tree = MerkleTree.ofData(sha256, data)
+      const isIncluded = inclusionVerifier(sha256, size, tree.root)
+      for (const { leaf, flip } of proofs) {
+        const index = leaf % size
+        const changed = (hash: Uint8Array) => hash.map((byte, at) => (at === leaf % 32 ? byte ^ 1 : byte))
+        const path = tree
+          .path(index)
+          .map((hash, at, { length }) => (flip !== null && at === flip % length ? changed(hash) : hash))
+        expect(isIncluded(utf8(`${index}`), index, path)).toBe(flip === null)
+      }
+    }),
+  )
 })

@@ -1,6 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { statSync } from 'node:fs'
-import { cp, readdir, rm } from 'node:fs/promises'
+import { cp, mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { AbstractChainedBatch } from 'abstract-level'
 import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
@@ -29,6 +29,16 @@ const problemsOf = async (path: string) => (await verifyLedger({ path }, { suite
 
 async function contentHeights(database: Database) {
   return (await database.keys(spaceRange('content')).all()).map((key) => describeKey(key).height)
+}
+
+/** Creates a ledger of three blocks. @returns path of the table with their contents */
+async function withTable(path: string): Promise<string> {
+  const ledger = await openWith({ path })
+  await appendBlocks(ledger, 3)
+  await ledger.close()
+  // LevelDB moves its log to a table when it opens the folder again.
+  await (await openWith({ path })).close()
+  return `${path}/contents/${(await readdir(`${path}/contents`)).find((name) => name.endsWith('.ldb'))}`
 }
 
 /** Returns a function that tells the most writes that began during the life of one snapshot or iterator of LevelDB. */
@@ -121,6 +131,19 @@ describe('a checkpoint', () => {
       await again.close()
     }))
 
+  it('is read at the next request if it could not be opened', () =>
+    inFolder(async (path) => {
+      const ledger = await openWith({ path })
+      await appendBlocks(ledger, 2)
+      const snapshot = ledger.snapshot()
+      const obstacle = `${path}/checkpoints/1/LOCK`
+      await mkdir(obstacle)
+      await expect(snapshot.chunks()).rejects.toMatchObject({ code: 'ledger/unavailable' })
+      await rm(obstacle, { recursive: true })
+      expect(ledger.staging.rootOf((await snapshot.chunks()) ?? [])).toBe(ledger.tip().header.stateRoot)
+      await ledger.close()
+    }))
+
   it('shows readers the old chain while a snapshot is installed', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
@@ -187,6 +210,26 @@ describe('the contents of blocks', () => {
       const bytes = filesIn(path).reduce((sum, file) => sum + statSync(`${path}/${file}`).size, 0)
       expect(bytes).toBeLessThan(10 * body.length)
       expect(await problemsOf(path)).toEqual([])
+    }))
+
+  it('may be damaged once they are pruned', () =>
+    inFolder(async (path) => {
+      const table = await withTable(path)
+      const ledger = await openWith({ path })
+      await appendBlocks(ledger, 2)
+      await ledger.prune(4)
+      await ledger.close()
+      await writeFile(table, (await readFile(table)).fill(0xff, 0, 10))
+      await (await openWith({ path })).close()
+    }))
+
+  it('are not deleted if LevelDB has lost its list of tables', () =>
+    inFolder(async (path) => {
+      const table = await withTable(path)
+      const before = await readFile(table)
+      await rm(`${path}/contents/CURRENT`)
+      await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
+      expect(await readFile(table)).toEqual(before)
     }))
 
   it('are needed to open the ledger', () =>

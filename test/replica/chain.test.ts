@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { encodeBlockBody, makeValue, sealHeader } from '../../src/codec/block.js'
 import type { Input } from '../../src/consensus/index.js'
@@ -222,6 +222,59 @@ describe('a certificate', () => {
     await run(1, [valueAt(1)])
     const [other] = await peerBlocks([valueAt(2)])
     expect(() => chain.makeFinal(certify(other))).toThrow('final with another block')
+  })
+})
+
+describe('final blocks that follow a write', () => {
+  const values = [1, 2, 3, 4, 5, 6].map(valueAt)
+  const writes = () => told.filter((line) => line.startsWith('written'))
+  let blocks: CarriedBlock[]
+  let otherRelease: CarriedBlock[]
+  let timeUp: () => void
+
+  beforeEach(async () => {
+    const timer = vi.spyOn(systemClock, 'after').mockImplementation((_ms, callback) => {
+      timeUp = callback
+      return () => undefined
+    })
+    blocks = await peerBlocks(values)
+    otherRelease = blocks
+      .slice(3, 4)
+      .map((block) => ({ ...block, sealed: sealHeader(sha256, { ...block.sealed.header, timeMs: 1 }) }))
+    await run(1, values.slice(0, 3))
+    chain.makeFinal(certify(blocks[0]))
+    await until(() => tip() === 1, 'the first write')
+    chain.makeFinal(certify(blocks[1]))
+    await turn()
+    return () => timer.mockRestore()
+  })
+
+  it.each<[string, () => unknown]>([
+    ['the time is up', () => timeUp()],
+    ['a reader waits', () => chain.flush()],
+    ['more than half a window is executed', () => run(4, values.slice(3))],
+    ['the chain stops', () => chain.stop()],
+  ])('share the next write when %s', async (_when, act) => {
+    chain.makeFinal(certify(blocks[2]))
+    await turn()
+    expect(tip()).toBe(1)
+    await act()
+    await until(() => writes().length > 1, 'the second write')
+    expect(writes()).toEqual(['written 1', 'written 3'])
+  })
+
+  it('are written after execution has failed during a write', async () => {
+    let resume = (): void => undefined
+    disk = new Promise((resolve) => {
+      resume = resolve
+    })
+    chain.flush()
+    chain.makeFinal(certify(blocks[2]))
+    install(otherRelease)
+    await until(() => failure !== undefined, 'the failure')
+    resume()
+    await chain.flushed()
+    expect(tip()).toBe(3)
   })
 })
 

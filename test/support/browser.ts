@@ -1,5 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 import { type Browser, chromium, type Page } from 'playwright-core'
 
 /** Chromium as Debian installs it, or any other that the variable names. */
@@ -8,9 +10,12 @@ const CHROMIUM = process.env.CHROMIUM ?? '/usr/bin/chromium'
 export const isInstalled = existsSync(CHROMIUM)
 if (!isInstalled) process.stderr.write(`no ${CHROMIUM}: tests in a browser are skipped\n`)
 
+/** Chromium writes to the folder of settings, which for tests lies in the checkout. */
+const env = { ...process.env, XDG_CONFIG_HOME: join(tmpdir(), 'etalon-chromium') }
+
 /** @param args further arguments of Chromium */
 export const launchBrowser = (...args: readonly string[]): Promise<Browser> =>
-  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', ...args], timeout: 200_000 })
+  chromium.launch({ executablePath: CHROMIUM, args: ['--no-sandbox', ...args], timeout: 200_000, env })
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core'), 'utf8')
 

@@ -31,6 +31,8 @@ const RUN_BLOCKS_MAX = 64
 const RUN_BYTES_MAX = 16 * 1024 * 1024
 /** After a write has begun, final blocks gather for this time, so that they share the next one, ms (rule N7). */
 const RUN_GATHER_MS = 200
+/** Larger blocks are written at once, because their batches take room in the lanes until then. */
+const RUN_GATHER_BYTES_MAX = 1024 * 1024
 
 export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
   readonly executor: Executor
@@ -62,7 +64,9 @@ export class Chain {
   #cancelGather: (() => void) | undefined
   /** Final blocks up to this height do not gather, because somebody waits for them. */
   #awaited: Height = 0
+  /** Execution has ended. Final blocks are still written, because a halted replica answers reads. */
   #stopped = false
+  #mayWrite = true
   #state: StateReader
   #finalState: StateReader
 
@@ -86,6 +90,7 @@ export class Chain {
     this.#state = this.#reader()
     this.#finalState = this.#finalReader()
     this.#stopped = false
+    this.#mayWrite = true
   }
 
   /** Returns a reader of the state that execution sees: the staged blocks on top of the ledger. */
@@ -179,12 +184,14 @@ export class Chain {
     return this.#certificates.get(this.#final) ?? this.#modules.ledger.certificate(this.#final)
   }
 
-  /** Drops queued work. Settles when nothing is being executed or written. */
+  /** Drops queued work and writes the final blocks. Settles when nothing is being executed or written. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#jobs.length = 0
-    this.#endGathering()
     await this.#running
+    await this.flushed()
+    this.#mayWrite = false
+    this.#endGathering()
     await this.#writing
   }
 
@@ -219,8 +226,6 @@ export class Chain {
         else await this.#install(job.run)
       }
     } catch (error) {
-      // A halted replica still answers reads of its final blocks.
-      this.flush()
       this.#stopped = true
       this.#modules.report({ kind: 'failed', error })
     } finally {
@@ -378,7 +383,7 @@ export class Chain {
   }
 
   #write(): void {
-    if (this.#writing !== undefined || this.#stopped || this.#mayGather()) return
+    if (this.#writing !== undefined || !this.#mayWrite || this.#mayGather()) return
     const run = this.#nextRun()
     if (run.length === 0) return
     this.#endGathering()
@@ -388,6 +393,7 @@ export class Chain {
     })
     this.#writing = this.#append(run).catch((error: unknown) => {
       this.#stopped = true
+      this.#mayWrite = false
       this.#writing = undefined
       this.#modules.report({ kind: 'failed', error })
     })
@@ -400,6 +406,7 @@ export class Chain {
       this.#cancelGather !== undefined &&
       this.#awaited <= this.#modules.ledger.tip().header.height &&
       this.#staged.length <= genesis.parameters.window / 2 &&
+      this.#staged.reduce((bytes, { body }) => bytes + body.length, 0) < RUN_GATHER_BYTES_MAX &&
       views.lastHeight() === undefined
     )
   }

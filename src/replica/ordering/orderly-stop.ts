@@ -7,7 +7,7 @@ const HAND_OVER_MS_MAX = 1_000
 const HAND_OVER_POLL_MS = 5
 
 /**
- * Stops all parts and closes log and ledger. In an orderly stop, final blocks are written first, and the log ends with a
+ * Stops all parts and closes log and ledger. Final blocks are written first. In an orderly stop, the log ends with a
  * mark that says it is complete (rule D4).
  */
 export async function stopParts(parts: ReplicaParts): Promise<void> {
@@ -24,9 +24,8 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   await parts.transport.stop()
   await transfer.idle()
   await care.stop()
-  snapshots.stop()
-  if (isOrderly) await chain.flushed()
   await chain.stop()
+  snapshots.stop()
   intake.release()
   budgets.stop()
   await parts.verifier.close()

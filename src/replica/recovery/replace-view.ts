@@ -11,7 +11,6 @@ export async function replaceView(parts: ReplicaParts, link: RecoveryLink): Prom
   const { chain, cores, ledger, logger, runner } = parts
   cores.beginChange('recovery')
   await runner.reset()
-  await chain.flushed()
   await chain.stop()
   const base = link.sealed.header.height
   const height = Math.max(ledger.tip().header.height, chain.final)

@@ -24,7 +24,9 @@ export async function* snapshotReplies(
   const ask = async (request: Partial<SnapshotRequest>): Promise<SnapshotReply> => {
     const reply = await server.answer({ height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request })
     if (reply !== undefined && reply.manifest.length + reply.chunks.length + reply.blocks.length > 0) return reply
-    throw new EtalonError('ledger/corrupt', `a part of the snapshot at height ${height} cannot be read`)
+    throw new EtalonError('ledger/corrupt', `a part of the snapshot at height ${height} cannot be read`, {
+      remedy: 'Check that the disk of the data folder has free space. Then run `etalon ledger verify`.',
+    })
   }
   try {
     const opening = await ask({ manifest: true })

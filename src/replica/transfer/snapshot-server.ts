@@ -1,4 +1,5 @@
 import { AssertionFailed } from '../../base/assert.js'
+import { untilSuccess } from '../../base/until-success.js'
 import type { SnapshotReply, SnapshotRequest } from '../../codec/frame.js'
 import { encodeChunk, encodeManifest, encodeWholeBlock } from '../../codec/snapshot.js'
 import { encodeViewLinks } from '../../codec/view-links.js'
@@ -16,7 +17,8 @@ const ANSWERS_MAX = 8
 
 interface Served {
   readonly snapshot: LedgerSnapshot
-  manifest: Promise<Uint8Array> | undefined
+  /** Built on the first request, because it reads the whole state. */
+  readonly manifest: () => Promise<Uint8Array>
 }
 
 /** A snapshot that a replica holds for others. */
@@ -78,7 +80,8 @@ export class SnapshotServer {
     const { height } = this.#ledger.tip().header
     if (height === 0 || this.#held.some(({ snapshot }) => snapshot.sealed.header.height === height)) return
     try {
-      this.#held.push({ snapshot: this.#ledger.snapshot(), manifest: undefined })
+      const snapshot = this.#ledger.snapshot()
+      this.#held.push({ snapshot, manifest: untilSuccess(() => this.#makeManifest(snapshot)) })
     } catch (error) {
       if (error instanceof AssertionFailed) throw error
       // The older snapshots remain, and so do the blocks that they need.
@@ -136,19 +139,13 @@ export class SnapshotServer {
     const served = this.#find(height)
     if (served === undefined) return { height, ...NOTHING }
     const own = served.snapshot.sealed.header.height
-    if (request.manifest) return { height: own, ...NOTHING, manifest: await this.#manifest(served) }
+    if (request.manifest) return { height: own, ...NOTHING, manifest: await served.manifest() }
     return { height, ...NOTHING, chunks: await this.#chunks(served.snapshot, request.chunks) }
   }
 
   #find(height: Height): Served | undefined {
     const served = this.#held
     return height === 0 ? served.at(-1) : served.find(({ snapshot }) => snapshot.sealed.header.height === height)
-  }
-
-  /** Built on the first request, because it reads the whole state. */
-  #manifest(served: Served): Promise<Uint8Array> {
-    served.manifest ??= this.#makeManifest(served.snapshot)
-    return served.manifest
   }
 
   async #makeManifest(snapshot: LedgerSnapshot): Promise<Uint8Array> {
