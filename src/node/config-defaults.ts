@@ -15,8 +15,8 @@ export const DEFAULTS = {
   logLevel: 'info',
 } as const satisfies Partial<NodeConfigFile>
 
-/** One worker per core that this process is likely to have to itself, at most four; one on small machines. */
-export const verifyWorkersDefault = (): number => Math.min(4, Math.max(1, availableParallelism() - 1))
+/** One worker for each core beside that of the main thread, at most four. */
+export const verifyWorkersDefault = (): number => Math.min(4, availableParallelism() - 1)
 
 /** Returns a config with the default of every optional setting. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
