@@ -8,7 +8,7 @@ export interface OpenFiles {
   readonly api: number
 }
 
-/** For peers, the log, worker threads and Node itself. */
+/** For peers, the log, checkpoints, worker threads and Node itself. */
 const RESERVED = 320
 /** LevelDB keeps at least 74 files of each of the two databases open. */
 const LEDGER_MIN = 148

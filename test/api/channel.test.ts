@@ -1,11 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import WebSocket from 'ws'
 import { CHANNEL_PENDING_MAX } from '../../src/api/channel.js'
+import { Channel, type WebSocketLike } from '../../src/client/channel.js'
 import { EtalonClient, type Submitted } from '../../src/client/index.js'
 import {
   CHANNEL_MESSAGE_BYTES_MAX,
   CHANNEL_SUBMISSIONS_MAX,
+  type ChannelBlock,
   decodeChannelAnswer,
+  encodeChannelAnswer,
   encodeChannelRequest,
 } from '../../src/codec/channel.js'
 import { nativeSuite } from '../../src/crypto/native.js'
@@ -137,5 +140,39 @@ describe('the channel', () => {
     await until(() => counts.final === CHANNEL_PENDING_MAX, 'a receipt for all others')
     expect(counts.other).toBe(0)
     socket.close()
+  })
+})
+
+describe('a client of the channel', () => {
+  it.each<[string, string, (block: ChannelBlock) => Partial<ChannelBlock>]>([
+    ['final', 'nothing', () => ({})],
+    [
+      'lost',
+      'the certificate',
+      ({ finality }) => ({ finality: { ...finality, certificate: { ...finality.certificate, regency: 99 } } }),
+    ],
+    [
+      'lost',
+      'the path',
+      ({ receipts }) => ({ receipts: receipts.map((it) => ({ ...it, path: [...it.path, new Uint8Array(32)] })) }),
+    ],
+    [
+      'lost',
+      'the receipt',
+      ({ receipts }) => ({ receipts: receipts.map((it) => ({ ...it, receipt: it.receipt.with(-1, 0) })) }),
+    ],
+  ])('reports %s if the replica changes %s', async (kind, what, change) => {
+    const { sha256 } = nativeSuite
+    const socket = new WebSocket(`${url.replace('http', 'ws')}/v1/channel`)
+    const emit = socket.emit.bind(socket)
+    socket.emit = (event, ...args) => {
+      if (event !== 'message') return emit(event, ...args)
+      const answer = decodeChannelAnswer(sha256, new Uint8Array(args[0])) ?? expect.fail()
+      const blocks = answer.blocks.map((block) => ({ ...block, ...change(block) }))
+      return emit(event, Uint8Array.from(encodeChannelAnswer({ ...answer, blocks })).buffer, true)
+    }
+    const channel = await Channel.connect(socket as unknown as WebSocketLike, url, client.light, sha256)
+    expect(await channel.submit(await client.encode('logbook', 'append', entry(what)))).toMatchObject({ kind })
+    channel.close()
   })
 })
