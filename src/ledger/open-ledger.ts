@@ -54,7 +54,7 @@ export type LedgerOptions = LedgerLocation & {
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   const storage = storageOf(options)
-  const databases = await storage.open()
+  const databases = await reading(() => storage.open(readFormat))
   try {
     return await reading(() => openIn(databases, storage, options))
   } catch (error) {

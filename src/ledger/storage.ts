@@ -82,8 +82,11 @@ export const CONTENTS_FOLDER = 'contents'
 const MARKER_FILE = 'NETWORK'
 
 export interface Storage {
-  /** @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable` */
-  open(): Promise<Databases>
+  /**
+   * @param check may refuse the main database by throwing, before anything is added to its folder
+   * @throws EtalonError `ledger/locked`, `ledger/corrupt` or `ledger/unavailable`
+   */
+  open(check?: (main: Database) => void): Promise<Databases>
   /**
    * Returns the network of the ledger that was created here before, if there is one. LevelDB may open a damaged folder
    * as an empty database. It must not be mistaken for a new one, because this replica would forget its votes.
@@ -119,7 +122,7 @@ function diskStorage(
 ): Storage {
   const marker = join(path, MARKER_FILE)
   return {
-    open: () => openFolder(path, copyOf, Math.floor(openFilesMax / 2)),
+    open: (check) => openFolder(path, copyOf, Math.floor(openFilesMax / 2), check),
     network: () => markedNetwork(path),
     async markCreated(networkId) {
       await writeSynced(`${marker}.new`, `${networkId}\n`)
@@ -130,9 +133,15 @@ function diskStorage(
 }
 
 /** @param name of the folder in errors */
-async function openFolder(path: string, name: string, maxOpenFiles: number): Promise<Databases> {
+async function openFolder(
+  path: string,
+  name: string,
+  maxOpenFiles: number,
+  check?: (main: Database) => void,
+): Promise<Databases> {
   const main = await openLevel(path, name, { ...MAIN_OPTIONS, maxOpenFiles })
   try {
+    check?.(main)
     const checkpoints = new Checkpoints(path, (folder) => openLevel(folder, folder, CHECKPOINT_OPTIONS))
     await checkpoints.clear().catch((error: unknown) => Promise.reject(unavailable(name, error)))
     const options = { ...CONTENT_OPTIONS, maxOpenFiles }

@@ -7,7 +7,8 @@ import { afterEach, describe, expect, it, vi } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { filesIn } from '../../src/cli/backup-files.js'
 import { type Database, verifyLedger } from '../../src/ledger/index.js'
-import { describeKey, heightKey, spaceRange } from '../../src/ledger/keyspaces.js'
+import { describeKey, heightKey, metaKey, spaceRange } from '../../src/ledger/keyspaces.js'
+import { sealRow } from '../../src/ledger/rows.js'
 import {
   appendBlocks,
   inFolder,
@@ -230,6 +231,15 @@ describe('the contents of blocks', () => {
       await rm(`${path}/contents/CURRENT`)
       await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/corrupt' })
       expect(await readFile(table)).toEqual(before)
+    }))
+
+  it('get no folder in a ledger of an older format, whose release would fail on it', () =>
+    inFolder(async (path) => {
+      const older = rawDatabase(path)
+      await older.put(metaKey('format'), sealRow(metaKey('format'), new Uint8Array(36).with(3, 4)))
+      await older.close()
+      await expect(openWith({ path })).rejects.toMatchObject({ code: 'ledger/format' })
+      expect(await readdir(path)).not.toContain('contents')
     }))
 
   it('are needed to open the ledger', () =>
