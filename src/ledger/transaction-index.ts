@@ -175,6 +175,8 @@ export class TransactionIndex {
     const { transactionsMax, pageBits, mergeBits } = this.#sizes
     const held = this.#runs.findIndex(({ last }) => last >= this.#oldest())
     const runs = held === 0 || this.#runs.length < 2 ? this.#runs : this.#runs.slice(held)
+    // Pruning removes the pages of these runs, so there is nothing to merge.
+    if (held < 0) return runs
     const added = blocks.reduce((sum, { transactions }) => sum + transactions.length, 0)
     const filled = Math.min(1, added / transactionsMax)
     const pagesMax = 1 + Math.floor(filled * SIZES_MERGED * 2 ** (pageBits - mergeBits))

@@ -199,6 +199,16 @@ describe('the transaction index', () => {
     )
   })
 
+  it('abandons a merge whose blocks were all pruned', async () => {
+    const model = await new Model().open()
+    const empty = [0, 0, 0, 0]
+    for (const transactions of [empty, empty, empty, [5, 3], [2], [0]]) await model.append(transactions)
+    await model.ledger.prune(15)
+    await model.append([0])
+    expect(await model.scrub()).toBe(false)
+    await model.ledger.close()
+  })
+
   it('is scrubbed without false alarms while blocks are appended and pruned', async () => {
     await fc.assert(
       fc.asyncProperty(fc.array(change, { minLength: 5, maxLength: 20 }), async (steps) => {
