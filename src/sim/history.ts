@@ -220,15 +220,34 @@ export class History {
       world.violate('stuck', address, `it has no votes again after blocks of ${SILENT_WINDOWS_MAX} windows`)
     }
     if (this.#failed()) return
-    for (const machine of world.correct()) {
-      const { running } = machine
-      if (running !== undefined) this.#report('bound', machine, leftoverProblem(running.replica.status()))
-    }
+    await this.#checkLeftovers()
     if (this.#failed()) return
     await this.#heal()
     const receipts = [...this.#workload.acknowledged.values()]
     await this.#catchUp(Math.max(0, ...receipts.map(({ height }) => height)))
     if (!this.#failed()) this.#checkLedgers(receipts)
+  }
+
+  /**
+   * A Byzantine author can always send new batches behind a gap in its lane. They must expire while it is paused. If a
+   * block appears meanwhile, the leftovers were real work.
+   */
+  async #checkLeftovers(): Promise<void> {
+    const { machines, scheduler } = this.world
+    const left = this.world.correct().flatMap((machine) => {
+      const status = machine.running?.replica.status()
+      return status !== undefined && leftoverProblem(status) !== undefined ? [{ machine, before: status }] : []
+    })
+    const adversaries = machines.filter(isByzantine)
+    if (left.length > 0 && adversaries.length > 0) {
+      for (const { process } of adversaries) process?.pause()
+      await scheduler.runUntil(scheduler.nowMs + LAST_REST_MS, this.#failed)
+    }
+    for (const { machine, before } of left) {
+      const after = machine.running?.replica.status()
+      const hadNoWork = after?.finalized === before.finalized && before.waiting === 0
+      this.#report('bound', machine, leftoverProblem(hadNoWork ? after : before))
+    }
   }
 
   /** A client may hold the receipt of a block that its replica receives only moments later. */
