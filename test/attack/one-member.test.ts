@@ -30,8 +30,8 @@ async function decideWithoutOne(attack: ScriptedAttack, blocks: number, payloads
     attack.say(to, { kind: 'write', cid, regency: 1, digest: value.digest })
     await attack.run(20)
   }
-  await attack.run(100)
-  expect(attack.correct.map((id) => attack.status(id).finalized)).toEqual([blocks, blocks, 0])
+  await attack.run(300)
+  expect(attack.correct.map((id) => attack.running(id).ledger.tip().header.height)).toEqual([blocks, blocks, 0])
   attack.world.network.heal()
 }
 

@@ -55,8 +55,7 @@ async function begin(ignoresOwnVotes = false): Promise<void> {
 afterEach(async () => {
   const outcomes = await Promise.all(CORRECT.map((id) => network.append(id, `good at ${id}`)))
   for (const outcome of outcomes) expect(outcome).toMatchObject({ kind: 'final' })
-  const height = Math.max(...CORRECT.map((id) => network.get(id).ledger.tip().header.height))
-  await until(() => CORRECT.every((id) => network.get(id).ledger.tip().header.height >= height), 'one height')
+  const height = await network.written(CORRECT)
   expect(new Set(CORRECT.map((id) => network.get(id).ledger.header(height)?.hash)).size).toBe(1)
   for (const id of CORRECT) {
     const { health, regency } = network.get(id).replica.status()
@@ -379,6 +378,7 @@ describe('batches', () => {
       )
     }
     await network.append(0, 'after')
+    await network.written([0])
     for (const { id } of transactions) expect(network.get(0).ledger.locate(id)).toBeUndefined()
   })
 
@@ -398,6 +398,8 @@ describe('batches', () => {
     const foreign = await network.encode({ organization: 'org1', client: 'meter-reader' }, 'logbook', 'append', args)
     attacker.sendBatch(attacker.batch([foreign.bytes]).bytes)
     for (const id of CORRECT) await counted(id, 'rejected.foreign-vouching')
+    await network.append(0, 'after')
+    await network.written([0])
     expect(network.get(0).ledger.locate(foreign.id)).toBeUndefined()
   })
 

@@ -202,7 +202,7 @@ describe('9: a replica that was paused catches up, and its memory is bounded', (
       for (const id of ALL) expect(running.get(id).replica.status().openInstances).toBeLessThanOrEqual(2 * window)
     }
     const heightOf = (id: number): number => running.get(id).ledger.tip().header.height
-    const height = heightOf(0)
+    const height = await running.written([0, 1, 2])
     expect(height - heightOf(paused)).toBeGreaterThan(2 * window)
     for (const id of [0, 1, 2]) running.network.reconnect(id, paused)
     await until(() => heightOf(paused) >= height, 'the paused replica level again')

@@ -34,6 +34,7 @@ describe('one replica of four on another release', () => {
     await network.append(0, 'executed otherwise')
     await until(() => status(3).problem?.includes(OTHER_RELEASE_KEY) === true, 'replica 3 halts and compares')
     const height = 2
+    await network.written([0])
     const { problem = '' } = status(3)
     expect(status(3).health).toBe('halted')
     expect(problem).toContain('replica/diverged: ')
@@ -42,7 +43,7 @@ describe('one replica of four on another release', () => {
     expect(network.get(3).ledger.tip().header.height).toBe(height - 1)
 
     await restart([3], 'stop')
-    await until(() => status(3).finalized >= height, 'replica 3 catches up on its own ledger')
+    await network.written([0, 3])
     expect(network.get(3).ledger.header(height)).toEqual(network.get(0).ledger.header(height))
     await network.append(3, 'after')
     expect(status(3).health).toBe('running')
@@ -78,6 +79,7 @@ describe('two replicas of four on another release', () => {
       await until(() => [0, 1, 2, 3].every((id) => status(id).finalized >= 2), 'all go on')
       const advice = (id: number) => network.get(id).replica.network().advice
       await until(() => [0, 1, 2, 3].every((id) => advice(id) === undefined), 'all see a network that works')
+      await network.written([0, 1, 2, 3])
       expect(new Set([0, 1, 2, 3].map((id) => network.get(id).ledger.header(1)?.hash)).size).toBe(1)
     },
   )

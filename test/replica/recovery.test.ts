@@ -38,17 +38,10 @@ async function append(id: number, count: number): Promise<void> {
   for (let i = 0; i < count; i++) expect((await network.append(id, `entry ${id} ${i}`)).kind).toBe('final')
 }
 
-/** All replicas have the same blocks. */
-async function level(ids: readonly number[]): Promise<number> {
-  const top = Math.max(...ids.map((id) => status(id).finalized))
-  await until(() => ids.every((id) => tip(id) >= top), 'all are level')
-  return top
-}
-
 /** Two of four lose their disks, and all restart. @returns the height of the others */
 async function loseTwo(count = 3): Promise<number> {
   await append(0, count)
-  const base = await level([0, 1, 2, 3])
+  const base = await network.written([0, 1, 2, 3])
   await Promise.all([0, 1, 2, 3].map((id) => network.stop(id)))
   for (const id of [2, 3]) network.loseDisk(id)
   await Promise.all([0, 1].map((id) => network.start(id)))
@@ -118,6 +111,7 @@ describe('T3: a recovery by statement', () => {
     await apply(ALL, [link])
     await voteIn(1)
     await append(2, 1)
+    await network.written(ALL)
     const record = JSON.parse(Buffer.from(network.get(0).ledger.get(governanceKeys.view(1)) ?? []).toString())
     expect(record satisfies RecoveredViewRecord).toMatchObject({
       id: 1,
@@ -136,6 +130,7 @@ describe('T3: a recovery by statement', () => {
     await apply(ALL, [await agree()])
     await voteIn(2)
     await append(2, 1)
+    await network.written(ALL)
     // From here on the state has the view, not only the recovery.
     await Promise.all(ALL.map((id) => network.stop(id)))
     await Promise.all(ALL.map((id) => network.start(id)))
@@ -162,7 +157,8 @@ describe('T3: a recovery by statement', () => {
     await until(() => tip(4) > base, 'the new one has all')
     await voteIn(2, [4])
     await append(4, 1)
-    for (let height = 1; height <= tip(4); height++) {
+    const top = await network.written([1, 4])
+    for (let height = 1; height <= top; height++) {
       expect(network.get(4).ledger.header(height)?.hash).toBe(network.get(1).ledger.header(height)?.hash)
     }
   })
@@ -195,7 +191,7 @@ describe('T3: a recovery by statement', () => {
     await network.changeView(changes, [0, 1, 2])
     for (const id of [2, 3]) for (const other of [0, 1, 2, 3]) if (other !== id) network.network.disconnect(id, other)
     await Promise.all([1, 2, 3].map((id) => network.stop(id)))
-    const base = await level([0])
+    const base = await network.written([0])
     expect(network.get(0).ledger.get(governanceKeys.view(1))).toBeDefined()
     expect(status(0).view).toBe(0)
     for (const id of [2, 3]) for (const other of [0, 1, 2, 3]) if (other !== id) network.network.reconnect(id, other)
@@ -240,13 +236,13 @@ describe('T3: a recovery by statement', () => {
 
   it('halts a replica whose ledger continued in the old view', async () => {
     await append(0, 2)
-    await level([0, 1, 2, 3])
+    await network.written([0, 1, 2, 3])
     await Promise.all([2, 3].map((id) => network.stop(id)))
     const link = await agree()
     const base = tip(0)
     await Promise.all([2, 3].map((id) => network.start(id)))
     await append(3, 2)
-    await level([0, 1, 2, 3])
+    await network.written([0, 1, 2, 3])
     await Promise.all([0, 1, 2, 3].map((id) => network.stop(id)))
     for (const id of [0, 1, 2]) network.loseDisk(id)
     await apply([0, 1, 2], [link], [0, 1, 2])
@@ -295,7 +291,7 @@ describe('T3: a recovery by statement', () => {
 
   it('is void once an ordinary change has begun the next view', async () => {
     await append(0, 1)
-    await level([0, 1, 2, 3])
+    await network.written([0, 1, 2, 3])
     const link = await agree()
     await network.start(4)
     await network.changeView([{ kind: 'add', ...testReplica(4) }], [0, 1, 2])
@@ -314,7 +310,7 @@ describe('T3: a recovery by statement', () => {
     network.snapshots = { everyBlocks: 10, retainBlocks: 1 }
     await Promise.all([0, 1, 2].map((id) => network.start(id)))
     await append(0, 4)
-    await level([0, 1, 2])
+    await network.written([0, 1, 2])
     const link = await agree()
     const base = tip(0)
     await apply([0, 1, 2], [link])
@@ -340,7 +336,7 @@ describe('T3: a recovery by statement', () => {
     await apply(ALL, [link])
     await voteIn(1)
     await append(1, 2)
-    await level(ALL)
+    await network.written(ALL)
     expect((await verified(1)).problems).toEqual([])
     const changed = { ...link, recovery: { ...link.recovery, reason: 'another reason' } }
     const key = metaKey('recoveries')
@@ -352,7 +348,7 @@ describe('T3: a recovery by statement', () => {
 
   it('voids certificates of the old view above the base, whatever peer sends them', async () => {
     await append(0, 2)
-    await level(ALL)
+    await network.written(ALL)
     const link = await agree()
     const before = await network.append(0, 'above the base')
     if (before.kind !== 'final') throw new Error('not final')

@@ -11,8 +11,7 @@ describe('a network of replicas', () => {
     network = await InProcessNetwork.start(4)
     const outcomes = await Promise.all(Array.from({ length: 40 }, (_, i) => network.append(i % 4, `entry ${i}`)))
     for (const outcome of outcomes) expect(outcome).toMatchObject({ kind: 'final' })
-    const height = Math.max(...network.replicas.map((_, id) => network.get(id).ledger.tip().header.height))
-    await until(() => network.replicas.every((_, id) => network.get(id).ledger.tip().header.height >= height), 'height')
+    const height = await network.written([0, 1, 2, 3])
     for (let h = 1; h <= height; h++) {
       const hashes = network.replicas.map((_, id) => network.get(id).ledger.header(h)?.hash)
       expect(new Set(hashes).size).toBe(1)
@@ -126,7 +125,7 @@ describe('a network of replicas', () => {
   it('continues with the same data after all stopped', async () => {
     network = await InProcessNetwork.start(4)
     expect(await network.append(0, 'before')).toMatchObject({ kind: 'final' })
-    const { height } = network.get(0).ledger.tip().header
+    const height = await network.written([0])
     for (let id = 0; id < 4; id++) await network.stop(id)
     for (let id = 0; id < 4; id++) await network.start(id)
     const after = await network.append(2, 'after')

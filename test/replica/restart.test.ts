@@ -33,8 +33,7 @@ async function letVote(id: number): Promise<void> {
 }
 
 async function isLevel(): Promise<void> {
-  const height = Math.max(...ALL.map((id) => status(id).finalized))
-  await until(() => ALL.every((id) => tip(id) >= height), 'all are level')
+  const height = await network.written(ALL)
   expect(new Set(ALL.map((id) => network.get(id).ledger.header(height)?.hash)).size).toBe(1)
   for (const id of ALL) expect(network.get(id).replica.evidence()).toEqual([])
 }

@@ -127,8 +127,8 @@ describe('a replica whose peers pruned what it lacks', () => {
     // Now a quorum needs it.
     await network.stop(2)
     expect(await append(0, 'with the new one')).toMatchObject({ kind: 'final' })
-    await until(() => finalized(3) === finalized(0), 'all blocks are final at the new one')
-    expect(network.get(3).ledger.tip().hash).toBe(network.get(0).ledger.header(finalized(3))?.hash)
+    const height = await network.written([0, 3])
+    expect(network.get(3).ledger.header(height)).toEqual(network.get(0).ledger.header(height))
     await expectVerified(3)
     await expectVerified(0)
   })

@@ -118,6 +118,9 @@ export const PATIENT: Partial<CoreTimings> = {
 /** Long, so that no transaction of a test expires because the machine is slow. */
 const DEDUP_WINDOW_MS = 600_000
 
+/** Adds a random time up to this to each write to a ledger, ms. It exposes tests that mistake final for written. */
+const LEDGER_JITTER_MS = Number(process.env.ETALON_TEST_LEDGER_JITTER_MS ?? 0)
+
 /** Bearer token of the client that the served replicas vouch for. */
 export const TEST_TOKEN = 'token-of-the-meter-reader'
 export const TEST_CLIENT = 'meter-reader'
@@ -231,6 +234,19 @@ export class InProcessNetwork {
     const running = { replica, ledger, runtime, counters }
     this.replicas[id] = running
     return running
+  }
+
+  /**
+   * Waits until these replicas have written all blocks that are final at one of them. A receipt comes earlier.
+   * @returns the height of the last block
+   */
+  async written(ids: readonly number[]): Promise<number> {
+    const height = Math.max(...ids.map((id) => this.get(id).replica.status().finalized))
+    await until(
+      () => ids.every((id) => this.get(id).ledger.tip().header.height >= height),
+      `block ${height} is written`,
+    )
+    return height
   }
 
   /** Returns the ledger of a stopped replica. */
@@ -486,7 +502,8 @@ interface ChainedBatch {
 function slowWrite(batch: ChainedBatch, delayMs: () => number): ChainedBatch {
   const write = batch.write.bind(batch)
   batch.write = async (options) => {
-    if (delayMs() > 0) await new Promise((resolve) => setTimeout(resolve, delayMs()))
+    const ms = delayMs() + Math.random() * LEDGER_JITTER_MS
+    if (ms > 0) await new Promise((resolve) => setTimeout(resolve, ms))
     await write(options)
   }
   return batch

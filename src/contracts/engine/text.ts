@@ -6,7 +6,7 @@ import type { Digest } from '../../types/index.js'
 const encoder = new TextEncoder()
 const CHUNK_BYTES = 65_536
 
-/** Encodes the texts of one block into shared chunks of memory. A chunk is freed with the last of its texts. */
+/** Encodes texts into shared chunks of memory. A chunk is freed with the last of its texts. */
 export class TextSink {
   #chunk = new Uint8Array(0)
   #at = 0
