@@ -170,6 +170,8 @@ export class LocalCluster {
       stdio: ['ignore', log, log, 'ipc'],
       serialization: 'json',
       detached: true,
+      // As in deploy/etalon.service. glibc reads this only when a process starts.
+      env: { MALLOC_ARENA_MAX: '1', ...process.env },
     })
     slot.child = child
     return new Promise((resolve, reject) => {

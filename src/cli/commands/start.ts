@@ -9,11 +9,13 @@ import { EXIT, printJson, say, sayError, usage } from '../output.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
-/**
- * By default, V8 lets the heap grow to four times its live objects, and dead objects keep their buffers until then.
- * Only the program sets this: an embedded replica does not own its process. See bench/notes/memory.md.
- */
-const HEAP_GROWTH = '--heap-growing-percent=50'
+/** Only the program sets these, because an embedded replica does not own its process. See bench/notes/memory.md. */
+const V8_FLAGS = [
+  // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
+  '--heap-growing-percent=50',
+  // Under load, V8 mistakes waiting transactions for long-lived objects, and allocates them in the old generation.
+  '--no-allocation-site-pretenuring',
+]
 const DIGEST = /^[0-9a-f]{64}$/
 
 /** Runs one replica until it is stopped. Reports to the parent process, if there is one, and to the terminal. */
@@ -38,7 +40,7 @@ export const start = command('start')
       sayError(error)
       process.exit(EXIT.failed)
     })
-    setFlagsFromString(HEAP_GROWTH)
+    for (const flag of V8_FLAGS) setFlagsFromString(flag)
     // LevelDB has no option for the mode of its files.
     process.umask(OWNER_ONLY)
     const node = await LastingNode.start(config, {
