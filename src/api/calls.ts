@@ -116,7 +116,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       )
       let outcome: Outcome | undefined
       const settled = new Promise<Outcome>((resolve) => {
-        replica.submit(bytes, { client }, (of) => {
+        replica.submitAll([bytes], { client }, (of) => {
           outcome = of
           resolve(of)
         })

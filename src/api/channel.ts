@@ -85,15 +85,17 @@ class ServerChannel {
       this.#socket.close(1007, 'not a request of this channel')
       return
     }
-    for (const { ref, transaction } of submissions) {
-      if (this.#pending >= CHANNEL_PENDING_MAX) {
-        const detail = `at most ${CHANNEL_PENDING_MAX} transactions under way on one channel`
-        this.#refuse({ ref, code: 'replica/busy', detail, retryAfterMs: RETRY_AFTER_MS })
-        continue
-      }
-      this.#pending += 1
-      this.#modules.replica.submit(transaction, this.#submitter, (outcome) => this.#onOutcome(ref, outcome))
+    const room = CHANNEL_PENDING_MAX - this.#pending
+    const refs = submissions.map(({ ref }) => ref)
+    for (const ref of refs.slice(room)) {
+      const detail = `at most ${CHANNEL_PENDING_MAX} transactions under way on one channel`
+      this.#refuse({ ref, code: 'replica/busy', detail, retryAfterMs: RETRY_AFTER_MS })
     }
+    const transactions = submissions.slice(0, room).map(({ transaction }) => transaction)
+    this.#pending += transactions.length
+    this.#modules.replica.submitAll(transactions, this.#submitter, (outcome, position) =>
+      this.#onOutcome(refs[position] as number, outcome),
+    )
   }
 
   #onOutcome(ref: number, outcome: Outcome): void {

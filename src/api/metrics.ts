@@ -68,11 +68,11 @@ function certificateGauge(registry: Registry, files: TlsFiles | undefined): void
 /** Returns a replica whose submissions are measured. */
 export function measured(replica: ApiModules['replica'], { submissions }: Metrics): ApiModules['replica'] {
   return {
-    submit(bytes, submitter, onOutcome) {
+    submitAll(transactions, submitter, onOutcome) {
       const startMs = performance.now()
-      replica.submit(bytes, submitter, (outcome) => {
+      replica.submitAll(transactions, submitter, (outcome, position) => {
         submissions.observe({ outcome: outcome.kind }, (performance.now() - startMs) / 1_000)
-        onOutcome(outcome)
+        onOutcome(outcome, position)
       })
     },
     flush: () => replica.flush(),

@@ -12,7 +12,7 @@ import { ProblemError } from './problems.js'
 export interface ApiModules {
   readonly replica: Pick<
     Replica,
-    'submit' | 'flush' | 'status' | 'peers' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
+    'submitAll' | 'flush' | 'status' | 'peers' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
   >
   readonly context: ReplicaContext
   readonly ledger: Ledger

@@ -36,7 +36,7 @@ export function receiptFile({ context, ledger }: RouteModules, block: FinalBlock
 export function transactionRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, replica } = modules
   const submit = (bytes: Uint8Array, submitter: { readonly client?: string }): Promise<Outcome> =>
-    new Promise((resolve) => replica.submit(bytes, submitter, resolve))
+    new Promise((resolve) => replica.submitAll([bytes], submitter, resolve))
   const fileOf = (outcome: Extract<Outcome, { kind: 'final' }>): string =>
     receiptFile(modules, outcome.block, outcome.index)
 

@@ -2,6 +2,7 @@ import './protobuf.js'
 import protobuf from 'protobufjs/minimal.js'
 import { isExact, type Layout } from './exact.js'
 import { etalon } from './generated/wire.js'
+import { NameReader } from './name-reader.js'
 
 export { etalon as wire }
 
@@ -60,7 +61,7 @@ export function decodeWire<T>(
 export const decodeExact = <T>(type: Decoder<T>, layout: Layout, bytes: Uint8Array): T | undefined => {
   try {
     // The layout bounds the number of fields, so the reader need not count them.
-    return isExact(layout, bytes) ? type.decode(protobuf.Reader.create(bytes)) : undefined
+    return isExact(layout, bytes) ? type.decode(new NameReader(bytes)) : undefined
   } catch {
     return undefined
   }

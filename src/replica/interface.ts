@@ -30,6 +30,9 @@ export interface Submitter {
 /** Receives the outcome of a transaction, exactly once. */
 export type OnOutcome = (outcome: Outcome) => void
 
+/** Receives the outcome of each transaction of a list exactly once, with its position in the list. */
+export type OnEachOutcome = (outcome: Outcome, position: number) => void
+
 /** Status of a replica, for operators. */
 export interface ReplicaStatus extends CoreStatus {
   readonly replica: ReplicaId

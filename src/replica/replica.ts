@@ -7,7 +7,7 @@ import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 import { publishBatch } from './intake/publish-batch.js'
 import { diskFull, halted } from './intake/submissions.js'
-import type { OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
+import type { OnEachOutcome, OnOutcome, ReplicaInterface, ReplicaStatus, Submitter } from './interface.js'
 import { Housekeeping } from './maintenance/housekeeping.js'
 import type { ReplicaOptions } from './options.js'
 import { admittedPeers } from './ordering/admitted-peers.js'
@@ -76,7 +76,14 @@ export class Replica implements ReplicaInterface {
 
   /** Takes a client's encoded transaction. Calls back exactly once, with the receipt or a refusal. */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void {
-    this.#parts.submissions.submit(bytes, submitter, onOutcome)
+    this.#parts.submissions.submit(bytes, submitter, (outcome) => onOutcome(outcome))
+  }
+
+  /** Like `submit`, with one callback for many transactions. */
+  submitAll(transactions: readonly Uint8Array[], submitter: Submitter, onOutcome: OnEachOutcome): void {
+    const { submissions } = this.#parts
+    for (let i = 0; i < transactions.length; i++)
+      submissions.submit(transactions[i] as Uint8Array, submitter, onOutcome, i)
   }
 
   /**

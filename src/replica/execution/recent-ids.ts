@@ -16,30 +16,29 @@ class PrefixSet {
 
   has(prefix: number): boolean {
     const slots = this.#slots
-    for (let at = prefix % slots.length; slots[at] !== 0; at = (at + 1) % slots.length) {
-      if (slots[at] === prefix) return true
-    }
-    return false
+    return slots[slotOf(slots, prefix)] === prefix
   }
 
   add(prefix: number): void {
     if (this.has(prefix)) return
     if (this.#size * 2 >= this.#slots.length) this.#grow()
-    insert(this.#slots, prefix)
+    this.#slots[slotOf(this.#slots, prefix)] = prefix
     this.#size += 1
   }
 
   #grow(): void {
     const grown = new Float64Array(this.#slots.length * 2)
-    for (const prefix of this.#slots) if (prefix !== 0) insert(grown, prefix)
+    for (const prefix of this.#slots) if (prefix !== 0) grown[slotOf(grown, prefix)] = prefix
     this.#slots = grown
   }
 }
 
-function insert(slots: Float64Array, prefix: number): void {
-  let at = prefix % slots.length
-  while (slots[at] !== 0) at = (at + 1) % slots.length
-  slots[at] = prefix
+/** Returns the slot that holds a prefix, or the empty one where it belongs. The number of slots is a power of two. */
+function slotOf(slots: Float64Array, prefix: number): number {
+  const mask = slots.length - 1
+  let at = prefix & mask
+  while (slots[at] !== 0 && slots[at] !== prefix) at = (at + 1) & mask
+  return at
 }
 
 /**

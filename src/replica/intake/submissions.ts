@@ -7,7 +7,7 @@ import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import type { Chain } from '../execution/staged-chain.js'
-import type { OnOutcome, Refusal, Submitter } from '../interface.js'
+import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js'
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
@@ -32,15 +32,23 @@ export interface SubmissionModules extends Pick<ReplicaModules, 'clock' | 'count
   readonly report: Report
 }
 
+/** Where the outcome of one submission goes. The transactions of a message share their callback. */
+interface Listener {
+  readonly onOutcome: OnEachOutcome
+  readonly position: number
+}
+
+const answer = ({ onOutcome, position }: Listener, outcome: Outcome): void => onOutcome(outcome, position)
+
 interface Waiting {
   readonly transaction: Transaction
   readonly sinceMs: number
-  readonly listeners: OnOutcome[]
+  readonly listeners: Listener[]
 }
 
 interface Incoming {
   readonly transaction: Transaction
-  readonly onOutcome: OnOutcome
+  readonly listener: Listener
 }
 
 /** Accepts transactions of clients and reports the outcome of each. */
@@ -66,31 +74,32 @@ export class Submissions {
    * Submits an encoded transaction. Reports the outcome exactly once: the final receipt, or a refusal. Bytes that were
    * submitted before, here or elsewhere, get the first receipt.
    */
-  submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void {
+  submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnEachOutcome, position = 0): void {
+    const listener = { onOutcome, position }
     this.#modules.counters.add('submissions')
     const transaction = decodeTransaction(this.#context, bytes)
     if (isRefused(transaction)) {
-      this.#refuse(onOutcome, transaction.refused, transaction.detail)
+      this.#refuse(listener, transaction.refused, transaction.detail)
       return
     }
     const refusal = this.#precheck(transaction, submitter)
     if (refusal !== undefined) {
-      this.#refuse(onOutcome, refusal.code, refusal.detail, refusal.retryAfterMs)
+      this.#refuse(listener, refusal.code, refusal.detail, refusal.retryAfterMs)
       return
     }
-    if (this.#answerKnown(transaction, onOutcome)) return
+    if (this.#answerKnown(transaction, listener)) return
     // A repeated submission is answered even by a busy replica, because its first one may have been accepted.
     const retryAfterMs = this.#retryAfterMs(transaction.id, submitter)
     if (retryAfterMs !== undefined) {
       const { code, detail } = busy()
-      this.#refuse(onOutcome, code, detail, retryAfterMs)
+      this.#refuse(listener, code, detail, retryAfterMs)
       return
     }
     if (transaction.authentication.mode === 'vouched') {
-      this.#admit(transaction, onOutcome)
+      this.#admit(transaction, listener)
       return
     }
-    this.#incoming.push({ transaction, onOutcome })
+    this.#incoming.push({ transaction, listener })
     if (this.#incoming.length === 1) this.#modules.clock.soon(() => this.#verifyIncoming())
   }
 
@@ -159,18 +168,18 @@ export class Submissions {
   }
 
   /** Answers a repeated submission: with the first receipt, or together with the pending one. */
-  #answerKnown(transaction: Transaction, onOutcome: OnOutcome): boolean {
+  #answerKnown(transaction: Transaction, listener: Listener): boolean {
     const waiting = this.#waiting.get(transaction.id)
     if (waiting !== undefined && equalBytes(waiting.transaction.bytes, transaction.bytes)) {
-      waiting.listeners.push(onOutcome)
+      waiting.listeners.push(listener)
       return true
     }
     const chain = this.#modules.chain
     const location = chain.locate(transaction.id)
     if (location === undefined) return false
     const block = chain.finalBlock(location.height)
-    if (block !== undefined) onOutcome({ kind: 'final', block, index: location.index })
-    else this.#wait(transaction, onOutcome)
+    if (block !== undefined) answer(listener, { kind: 'final', block, index: location.index })
+    else this.#wait(transaction, listener)
     return true
   }
 
@@ -182,44 +191,44 @@ export class Submissions {
       .verifyTransactions(incoming.map(({ transaction }) => transaction))
       .then((verdicts) => {
         this.#verifying -= incoming.length
-        incoming.forEach(({ transaction, onOutcome }, i) => {
+        incoming.forEach(({ transaction, listener }, i) => {
           if (verdicts[i] !== true)
-            this.#refuse(onOutcome, 'transaction/bad-signature', 'the signature does not match key and content')
+            this.#refuse(listener, 'transaction/bad-signature', 'the signature does not match key and content')
           // The transaction may have been executed while its signature was verified.
-          else if (!this.#answerKnown(transaction, onOutcome)) this.#admit(transaction, onOutcome)
+          else if (!this.#answerKnown(transaction, listener)) this.#admit(transaction, listener)
         })
       })
       .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
   }
 
-  #admit(transaction: Transaction, onOutcome: OnOutcome): void {
+  #admit(transaction: Transaction, listener: Listener): void {
     // Reads the final state, not the ledger: receipts leave before their block is written, and a client may submit as
     // soon as it is enrolled.
     const { finalState, final } = this.#modules.chain
     const refusal = this.#modules.runtime.admit(transaction, finalState, final + 1)
     if (refusal !== undefined) {
-      this.#refuse(onOutcome, refusal.code, refusal.detail)
+      this.#refuse(listener, refusal.code, refusal.detail)
       return
     }
     if (!this.#modules.lane.add(transaction)) {
       const { code, detail, retryAfterMs } = busy()
-      this.#refuse(onOutcome, code, detail, retryAfterMs)
+      this.#refuse(listener, code, detail, retryAfterMs)
       return
     }
-    this.#wait(transaction, onOutcome)
+    this.#wait(transaction, listener)
   }
 
-  #wait(transaction: Transaction, onOutcome: OnOutcome): void {
+  #wait(transaction: Transaction, listener: Listener): void {
     const waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
       const sinceMs = this.#modules.clock.monotonicMs()
-      this.#waiting.set(transaction.id, { transaction, sinceMs, listeners: [onOutcome] })
-    } else waiting.listeners.push(onOutcome)
+      this.#waiting.set(transaction.id, { transaction, sinceMs, listeners: [listener] })
+    } else waiting.listeners.push(listener)
   }
 
-  #refuse(onOutcome: OnOutcome, code: string, detail: string, retryAfterMs?: number): void {
+  #refuse(listener: Listener, code: string, detail: string, retryAfterMs?: number): void {
     this.#modules.counters.add(`refused.${code}`)
-    onOutcome({ kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
+    answer(listener, { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
   }
 
   /** Answers clients whose transactions were executed in the blocks of an installed snapshot. */
@@ -230,7 +239,7 @@ export class Submissions {
       const block = location && chain.finalBlock(location.height)
       if (location === undefined || block === undefined) continue
       this.#waiting.delete(id)
-      for (const onOutcome of listeners) onOutcome({ kind: 'final', block, index: location.index })
+      for (const listener of listeners) answer(listener, { kind: 'final', block, index: location.index })
     }
   }
 
@@ -244,7 +253,7 @@ export class Submissions {
       if (waiting === undefined) return
       this.#waiting.delete(id)
       this.#latencies.add(nowMs - waiting.sinceMs, nowMs)
-      for (const onOutcome of waiting.listeners) onOutcome({ kind: 'final', block, index })
+      for (const listener of waiting.listeners) answer(listener, { kind: 'final', block, index })
     })
     this.#admission.finished(size - this.#waiting.size)
   }
@@ -291,7 +300,7 @@ export class Submissions {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return
     this.#waiting.delete(id)
-    for (const onOutcome of waiting.listeners) this.#refuse(onOutcome, code, detail, retryAfterMs)
+    for (const listener of waiting.listeners) this.#refuse(listener, code, detail, retryAfterMs)
   }
 }
 

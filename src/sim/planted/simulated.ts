@@ -102,8 +102,8 @@ export const SIMULATED: readonly Mutant[] = [
     rule: 'receipt',
     about: 'A client is told of the first transaction of the block, not of its own.',
     file: 'replica/intake/submissions.js',
-    find: "onOutcome({ kind: 'final', block, index });\n        });",
-    replace: "onOutcome({ kind: 'final', block, index: 0 });\n        });",
+    find: "answer(listener, { kind: 'final', block, index });\n        });",
+    replace: "answer(listener, { kind: 'final', block, index: 0 });\n        });",
   },
   {
     name: 'lock-of-few',
