@@ -15,8 +15,12 @@ export const DEFAULTS = {
   logLevel: 'info',
 } as const satisfies Partial<NodeConfigFile>
 
-/** One worker for each core beside that of the main thread, at most four. */
-export const verifyWorkersDefault = (): number => Math.min(4, availableParallelism() - 1)
+/**
+ * One worker for each core beside that of the main thread, at most four.
+ * @param replicas number of replicas that share the cores
+ */
+export const verifyWorkersDefault = (replicas = 1, cores = availableParallelism()): number =>
+  Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1))
 
 /** Returns a config with the default of every optional setting. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {

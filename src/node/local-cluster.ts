@@ -11,6 +11,7 @@ import { ed25519PublicKey } from '../crypto/native-keys.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import type { Genesis, ReplicaInfo } from '../types/index.js'
 import type { NodeConfigFile } from './config.js'
+import { verifyWorkersDefault } from './config-defaults.js'
 import { readReplicaKeys } from './keystore.js'
 import { type LinkRelay, startLinkRelay } from './link-relay.js'
 import { createDevelopmentNetwork, type DevelopmentOptions } from './network-files.js'
@@ -141,6 +142,7 @@ export class LocalCluster {
       const config = JSON.parse(readFileSync(configPath, 'utf8')) as NodeConfigFile
       const listen = [address(p2p[i])]
       const changed = {
+        verifyWorkers: verifyWorkersDefault(this.#slots.length),
         ...config,
         ...changes,
         listen,

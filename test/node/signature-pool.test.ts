@@ -1,0 +1,36 @@
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
+import { verifyWorkersDefault } from '../../src/node/config-defaults.js'
+import { workerVerifier } from '../../src/node/signature-pool.js'
+import { createSigner } from '../../src/node/signer.js'
+import type { SignatureJob } from '../../src/ports.js'
+
+const WORKER = new URL('../../dist/bundle/cli/signature-worker.js', import.meta.url)
+const SEED = new Uint8Array(32).fill(7)
+
+function job(isValid: boolean, index: number): SignatureJob {
+  const message = utf8(`message ${index}`)
+  const signature = createSigner(SEED).sign(isValid ? message : utf8('another message'))
+  return { keyType: 'ed25519', publicKey: ed25519PublicKey(SEED), message, signature }
+}
+
+describe('signature workers', () => {
+  it.each([
+    { replicas: 1, cores: 1, workers: 0 },
+    { replicas: 1, cores: 2, workers: 1 },
+    { replicas: 1, cores: 64, workers: 4 },
+    { replicas: 4, cores: 2, workers: 0 },
+    { replicas: 4, cores: 8, workers: 1 },
+  ])('use only free cores: $replicas replicas on $cores cores', ({ replicas, cores, workers }) => {
+    expect(verifyWorkersDefault(replicas, cores)).toBe(workers)
+  })
+
+  it('find the forged signature in each of several concurrent batches', async () => {
+    const verifier = workerVerifier(2, nativeSuite, WORKER)
+    onTestFinished(() => verifier.close())
+    const batches = [40, 2, 5, 9].map((length, forged) => Array.from({ length }, (_, i) => i !== forged))
+    expect(await Promise.all(batches.map((verdicts) => verifier.verify(verdicts.map(job))))).toEqual(batches)
+  })
+})
