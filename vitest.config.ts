@@ -30,6 +30,9 @@ const MOCKING = 'test/{contracts/replay,node/tracing}.test.ts'
 /** Tests that have the same result on every version of Node. CI runs them on one version. */
 const PORTABLE = 'test/{docs,model,sim}/**/*.test.ts'
 
+/** Tests that need the released builds or the registry. Only `npm run test:releases` runs them. */
+const RELEASES = 'test/releases/**/*.test.ts'
+
 const project = (name: string, test: TestProjectInlineConfiguration['test']) => ({
   extends: true as const,
   plugins: [compiled],
@@ -68,11 +71,14 @@ export default defineConfig({
     // Files share processes, so that each process loads the program once.
     isolate: false,
     server: { deps: { external: [/\/dist\/(src|bench)\//] } },
-    projects: [
-      project('code', { include: [CODE], exclude: [MOCKING] }),
-      project('portable', { include: [PORTABLE] }),
-      project('processes', { include: ['test/**/*.test.ts'], exclude: [CODE, PORTABLE, MOCKING] }),
-      { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },
-    ],
+    projects:
+      process.env.ETALON_TEST_RELEASES === '1'
+        ? [project('releases', { include: [RELEASES] })]
+        : [
+            project('code', { include: [CODE], exclude: [MOCKING] }),
+            project('portable', { include: [PORTABLE] }),
+            project('processes', { include: ['test/**/*.test.ts'], exclude: [CODE, PORTABLE, MOCKING, RELEASES] }),
+            { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },
+          ],
   },
 })

@@ -2,6 +2,7 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
+import { RELEASES, releasedBuild, releasesFolder } from './releases.mjs'
 import { setup } from './setup.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -19,6 +20,12 @@ const COMMANDS = {
   test: () => [[bin('vitest/vitest.mjs'), 'run', ...rest]],
   // Unit tests of the pure rooms, the formats and the codec: under a minute on two quiet cores.
   quick: () => [[bin('vitest/vitest.mjs'), 'run', ...QUICK.map((room) => `test/${room}/`), ...rest]],
+  // Tests against the released builds, which need the git history.
+  releases: () => {
+    for (const commit of RELEASES) releasedBuild(commit)
+    Object.assign(process.env, { ETALON_RELEASES: releasesFolder, ETALON_TEST_RELEASES: '1' })
+    return [[bin('vitest/vitest.mjs'), 'run', ...rest]]
+  },
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [[bin('typedoc/bin/typedoc')]],
   'pack-client': () => [[join(root, 'scripts/pack-client.mjs'), ...rest]],
@@ -59,7 +66,7 @@ if (steps === undefined) {
 process.on('SIGINT', () => undefined)
 setup()
 // Tests load the program that was just compiled. See vitest.config.ts.
-if (command === 'test' || command === 'quick') process.env.ETALON_TEST_COMPILED = '1'
+if (['test', 'quick', 'releases'].includes(command)) process.env.ETALON_TEST_COMPILED = '1'
 for (const args of steps()) {
   const code = await hand(args)
   if (code !== 0) process.exit(code)

@@ -1,0 +1,46 @@
+// Builds released commits of this repository from its git history, each with its own lock file and scripts.
+// `node scripts/releases.mjs` builds all of them and prints their folders.
+import { execFileSync } from 'node:child_process'
+import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+
+/** Oldest first. docs/reference/compatibility.md describes them. */
+export const RELEASES = ['138621a', '1e5742b']
+
+/** Folder of all builds. The tests in test/releases read the same variable. */
+export const releasesFolder = resolve(process.env.ETALON_RELEASES ?? join(root, '.releases'))
+
+/** @param {string} commit */
+function sourcesOf(commit) {
+  try {
+    return execFileSync('git', ['archive', commit], { cwd: root, maxBuffer: 2 ** 30, stdio: ['ignore', 'pipe', 2] })
+  } catch (cause) {
+    throw new Error(`the git history lacks the release ${commit}; run \`git fetch --unshallow\``, { cause })
+  }
+}
+
+/**
+ * Returns the folder of a built release. Builds it the first time.
+ * @param {string} commit
+ * @returns {string}
+ */
+export function releasedBuild(commit) {
+  const folder = join(releasesFolder, commit)
+  const stamp = join(folder, '.built')
+  if (existsSync(stamp)) return folder
+  process.stderr.write(`building the release ${commit}\n`)
+  const input = sourcesOf(commit)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  execFileSync('tar', ['-x', '-C', folder], { input })
+  execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: folder, stdio: ['ignore', 2, 2] })
+  writeFileSync(stamp, '')
+  return folder
+}
+
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  for (const commit of RELEASES) process.stdout.write(`${releasedBuild(commit)}\n`)
+}
