@@ -1,6 +1,6 @@
 // The layers of docs/architecture.md. Imports go down only; rooms on one floor do not know each other.
 const FLOORS = [
-  ['base'],
+  ['base', 'sealed'],
   ['types', 'crypto', 'codec', 'formats'],
   ['domain'],
   ['ports.ts'],
@@ -57,6 +57,7 @@ const PURE = [
   '^src/types/',
   '^src/base/',
   '^src/formats/',
+  '^src/sealed/',
 ]
 
 module.exports = {

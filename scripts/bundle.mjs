@@ -1,6 +1,6 @@
 // Bundles the program with its dependencies. Node loads a few large files several times faster than 1,500 small ones.
 import { rmSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { licensesOf } from './licenses.mjs'
@@ -11,6 +11,18 @@ const FOLDER = join(root, 'dist/bundle/cli')
 /** Packages that load native code or workers by their path. */
 const EXTERNAL = ['level', 'pino', 'sodium-native', 'xmllint-wasm']
 
+const SEALED = join(root, 'dist/src/sealed/')
+
+/** Leaves the measuring algorithms outside, so that the files which an auditor examines are those that run. */
+const sealedOutside = {
+  name: 'sealed-outside',
+  /** @type {(path: string, importer?: string) => { id: string, external: true } | undefined} */
+  resolveId(path, importer = root) {
+    const file = resolve(dirname(importer), path)
+    return file.startsWith(SEALED) ? { id: relative(FOLDER, file), external: true } : undefined
+  },
+}
+
 const bundle = await rolldown({
   input: {
     main: join(root, 'dist/src/cli/main.js'),
@@ -18,6 +30,8 @@ const bundle = await rolldown({
   },
   platform: 'node',
   external: EXTERNAL,
+  plugins: [sealedOutside],
+  makeAbsoluteExternalsRelative: false,
 })
 rmSync(FOLDER, { recursive: true, force: true })
 const { output } = await bundle.write({

@@ -1,11 +1,10 @@
-// Generates the static protobuf code from src/codec/etalon.proto, and the hashes of the code of the built-in contracts.
+// Generates the static protobuf code from src/codec/etalon.proto, and the types of the calls of the built-in contracts.
 // `--check` writes nothing and fails when the committed code is not what the schema gives.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { algorithmHashes, codeHashes, contractNames } from './code-hashes.mjs'
-import { contractCalls } from './contract-calls.mjs'
+import { contractCalls, contractNames } from './contract-calls.mjs'
 
 const root = new URL('..', import.meta.url).pathname
 const wire = join(root, 'src/codec/generated')
@@ -14,8 +13,6 @@ const out = mkdtempSync(join(tmpdir(), 'etalon-codegen-'))
 const FILES = [
   [wire, 'wire.js'],
   [wire, 'wire.d.ts'],
-  [join(root, 'src/contracts/generated'), 'algorithm-hashes.ts'],
-  [join(root, 'src/contracts/generated'), 'code-hashes.ts'],
   [join(root, 'src/contracts/generated'), 'calls.ts'],
 ]
 
@@ -43,10 +40,6 @@ const formatted = (name, text) =>
 pbjs('wire.js', '--dts')
 pbjs('wire.js', '--no-comments')
 
-writeFileSync(join(out, 'algorithm-hashes.ts'), algorithmHashes())
-// the hash of a contract covers those of its algorithms
-if (!check) copyFileSync(join(out, 'algorithm-hashes.ts'), join(root, 'src/contracts/generated/algorithm-hashes.ts'))
-writeFileSync(join(out, 'code-hashes.ts'), codeHashes())
 writeFileSync(join(out, 'calls.ts'), formatted('calls.ts', contractCalls(contractNames())))
 
 if (check) {

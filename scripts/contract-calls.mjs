@@ -1,5 +1,6 @@
 // Writes the arguments and results of all methods and queries of the built-in contracts as plain interfaces. Clients import these
 // instead of the types that the compiler infers from the schemas: they compile fast and can be read.
+import { existsSync, readdirSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import ts from 'typescript'
@@ -7,6 +8,12 @@ import ts from 'typescript'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const folder = join(root, 'src/contracts')
 const target = join(folder, 'generated')
+
+/** @returns {string[]} names of the built-in contracts in ascending order */
+export const contractNames = () =>
+  readdirSync(folder)
+    .filter((name) => existsSync(join(folder, name, 'contract.ts')) && name !== 'engine')
+    .sort()
 
 /** Aliases without a meaning for readers. Their structure is written instead. */
 const STRUCTURAL = new Set(['Flat', 'ObjectOf', 'Static'])

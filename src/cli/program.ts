@@ -1,5 +1,5 @@
-import { existsSync, readFileSync } from 'node:fs'
 import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings'
+import { RELEASE } from '../base/release.js'
 import { CheckFailed, EXIT, errorDocument, exitOf, printJson, sayError } from './output.js'
 
 const AFTER_HELP = `
@@ -154,7 +154,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
 export async function createProgram(names = Object.keys(COMMANDS)): Promise<CommandUnknownOpts> {
   const program = new Command('etalon')
     .description('BFT consensus node for legal metrology')
-    .version(ownVersion())
+    .version(RELEASE)
     // `etalon init` and its subcommands have options with the same names.
     .enablePositionalOptions()
     .showHelpAfterError('(--help lists all commands)')
@@ -190,12 +190,4 @@ export async function run(args: readonly string[]): Promise<number> {
     if (json) printJson({ error: errorDocument(error) })
     return exitOf(error)
   }
-}
-
-/** Returns the version in package.json, which is above both the sources and the compiled files. */
-function ownVersion(): string {
-  const candidates = ['../../package.json', '../../../package.json'].map((path) => new URL(path, import.meta.url))
-  const found = candidates.find((candidate) => existsSync(candidate))
-  if (found === undefined) return 'unknown'
-  return (JSON.parse(readFileSync(found, 'utf8')) as { version: string }).version
 }

@@ -18,6 +18,7 @@ export type { CryptographicVerdict } from '../domain/pki/signed-record.js'
 export type { KeyCurve } from '../formats/public-key.js'
 export type { QuantityText } from '../formats/quantity.js'
 export type { StateChange, StateReader } from '../ports.js'
+export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export type {
   Authentication,
   Digest,
@@ -131,7 +132,6 @@ export {
   dccStatus,
   logbookKeys,
 } from './logbook/records.js'
-export type { Amount, Check, Computed, NamedQuantity } from './measuring/algorithms/algorithm.js'
 export type { Finding, VersionProblem } from './measuring/evaluation.js'
 export {
   type Approval,

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
 import { LocalCluster } from '../../dist/src/node/local-cluster.js'
-import { CODE_HASHES } from '../../src/contracts/generated/code-hashes.js'
+import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js'
 
 /**

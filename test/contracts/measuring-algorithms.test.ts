@@ -1,9 +1,10 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { ALGORITHMS, type Computed } from '../../src/contracts/measuring/algorithms/index.js'
-import { rootUp } from '../../src/contracts/measuring/algorithms/uncertain.js'
-import type { BrakeInputs, EnergyParameters, InputsOf, ParametersOf } from '../../src/contracts/measuring/schemas.js'
+import { ALGORITHMS, type Computed } from '../../src/contracts/measuring/algorithms.js'
+import type { InputsOf, ParametersOf } from '../../src/contracts/measuring/schemas.js'
 import { parseQuantity } from '../../src/formats/quantity.js'
+import { rootUp } from '../../src/sealed/contracts/measuring/algorithms/uncertain.js'
+import type { BrakeInputs, EnergyParameters } from '../../src/sealed/contracts/measuring/schemas.js'
 import { BRAKE_PARAMETERS, CAR, ENERGY_PARAMETERS, SPEED_PARAMETERS } from './measuring-support.js'
 
 /** docs/explanation/contracts/measuring.md, "Algorithms". The oracles use floating point. */

@@ -1,11 +1,11 @@
 import type { Answer } from '../../src/contracts/index.js'
-import { ALGORITHMS } from '../../src/contracts/measuring/algorithms/index.js'
+import { ALGORITHMS } from '../../src/contracts/measuring/algorithms.js'
 import type {
   BrakeInputs,
   BrakeParameters,
   EnergyParameters,
   SpeedParameters,
-} from '../../src/contracts/measuring/schemas.js'
+} from '../../src/sealed/contracts/measuring/schemas.js'
 import type { Chain, Result } from './support.js'
 
 export const BRAKE_PARAMETERS: BrakeParameters = {

@@ -53,7 +53,7 @@ function filesOf(folder: string): string[] {
 }
 
 describe('src/contracts and src/formats are pure', () => {
-  const files = [...filesOf('src/contracts'), ...filesOf('src/formats')]
+  const files = [...filesOf('src/contracts'), ...filesOf('src/formats'), ...filesOf('src/sealed')]
 
   it('reads every file', () => {
     expect(files.length).toBeGreaterThan(20)

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { AssertionFailed } from '../../src/base/assert.js'
+import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
 import { canonicalBytes } from '../../src/contracts/engine/canonical.js'
-import { CODE_HASHES } from '../../src/contracts/generated/code-hashes.js'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,

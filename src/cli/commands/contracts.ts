@@ -1,5 +1,5 @@
+import { CODE_HASHES } from '../../contracts/code-hashes.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
-import { CODE_HASHES } from '../../contracts/generated/code-hashes.js'
 import {
   BUILT_IN_CONTRACTS,
   type ContractDescription,

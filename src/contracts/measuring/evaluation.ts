@@ -3,7 +3,7 @@ import type { Digest, Height } from '../../types/index.js'
 import { encodeCanonical } from '../engine/canonical.js'
 import type { Json } from '../engine/contract.js'
 import { hashText } from '../engine/text.js'
-import { ALGORITHMS, type Computed } from './algorithms/index.js'
+import { ALGORITHMS, type Computed } from './algorithms.js'
 import type { SoftwareRecord } from './records.js'
 import type { InputsOf } from './schemas.js'
 

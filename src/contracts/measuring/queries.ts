@@ -1,7 +1,7 @@
 import { Hash, HeightArgument, Limit, Name } from '../engine/argument-types.js'
 import { defineQuery } from '../engine/contract.js'
 import { object, Type } from '../engine/type.js'
-import { ALGORITHMS } from './algorithms/index.js'
+import { ALGORITHMS } from './algorithms.js'
 import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './evaluation.js'
 import { Version } from './methods/software.js'
 import { System } from './methods/systems.js'

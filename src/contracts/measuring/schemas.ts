@@ -88,13 +88,6 @@ export const EnergyParametersSchema = object({
   energyUncertaintyPpm: Ppm,
 })
 
-export type SpeedInputs = Static<typeof SpeedInputsSchema>
-export type SpeedParameters = Static<typeof SpeedParametersSchema>
-export type BrakeInputs = Static<typeof BrakeInputsSchema>
-export type BrakeParameters = Static<typeof BrakeParametersSchema>
-export type EnergyInputs = Static<typeof EnergyInputsSchema>
-export type EnergyParameters = Static<typeof EnergyParametersSchema>
-
 /** Exactly one of them must be present: the one of the algorithm. */
 export const Inputs = object({
   speed: Type.Optional(SpeedInputsSchema),

@@ -1,6 +1,7 @@
 import { group } from '../../command.js'
+import { algorithms } from './algorithms.js'
 import { reevaluate } from './reevaluate.js'
-import { algorithms, approve, identify, propose, run, showLog } from './software.js'
+import { approve, identify, propose, run, showLog } from './software.js'
 
 export const measure = group('measure')
   .addCommand(algorithms)

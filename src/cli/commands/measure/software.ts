@@ -2,27 +2,14 @@ import { createHash } from 'node:crypto'
 import { EtalonError } from '../../../base/errors.js'
 import { eventsOfChain, measuringLog, type VerifiedReceipt } from '../../../client/index.js'
 import { type Finding, measuringKeys, type SoftwareRecord } from '../../../contracts/index.js'
-import { ALGORITHMS } from '../../../contracts/measuring/algorithms/index.js'
+import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import { quantityText } from '../../../formats/quantity-text.js'
 import { readArguments } from '../../arguments.js'
-import { command, contacting, reading, submitting } from '../../command.js'
+import { contacting, reading, submitting } from '../../command.js'
 import { readBinaryFile } from '../../files.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
-
-/** Lists the algorithms of this installation. */
-export const algorithms = command('algorithms')
-  .description('list the algorithms of this installation and the hashes of their code')
-  .action((options) => {
-    const shipped = [...ALGORITHMS].map(([algorithm, { codeHash, summary }]) => ({
-      algorithm,
-      codeHash,
-      summary,
-    }))
-    const text = columns(shipped.map(({ algorithm, codeHash, summary }) => [algorithm, codeHash, summary]))
-    printResult(options.json, { algorithms: shipped }, text)
-  })
 
 export const propose = submitting('propose')
   .description('propose a version of measuring software: an algorithm and its parameters')

@@ -1,5 +1,5 @@
 import { timeText } from '../../../base/time-text.js'
-import { CODE_HASHES } from '../../../contracts/generated/code-hashes.js'
+import { CODE_HASHES } from '../../../contracts/code-hashes.js'
 import type { ProposalBounds } from '../../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../types/proposal-bounds.js'
 import { readArguments } from '../../arguments.js'

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
-import { CODE_HASHES } from '../../../contracts/generated/code-hashes.js'
+import { CODE_HASHES } from '../../../contracts/code-hashes.js'
 import type { ProposalRecord } from '../../../contracts/governance/records.js'
 import { quorumOf } from '../../../types/quorum.js'
 import { type NetworkOptions, reading, submitting } from '../../command.js'

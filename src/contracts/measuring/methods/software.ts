@@ -2,7 +2,7 @@ import { Hash, HeightArgument, Name } from '../../engine/argument-types.js'
 import { defineMethod, type Json, type MutableStateView } from '../../engine/contract.js'
 import { parametersHash } from '../../engine/settings.js'
 import { object, Type } from '../../engine/type.js'
-import { ALGORITHMS } from '../algorithms/index.js'
+import { ALGORITHMS } from '../algorithms.js'
 import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.js'
 import { Parameters } from '../schemas.js'
 

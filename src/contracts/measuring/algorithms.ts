@@ -1,12 +1,12 @@
-import { ALGORITHM_HASHES } from '../../generated/algorithm-hashes.js'
-import type { InputsOf, ParametersOf } from '../schemas.js'
-import type { Algorithm, Computed } from './algorithm.js'
-import { brake1 } from './brake-1.js'
-import { brake2 } from './brake-2.js'
-import { energy1 } from './energy-1.js'
-import { speed1 } from './speed-1.js'
+import type { Algorithm, Computed } from '../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { brake1 } from '../../sealed/contracts/measuring/algorithms/brake-1.js'
+import { brake2 } from '../../sealed/contracts/measuring/algorithms/brake-2.js'
+import { energy1 } from '../../sealed/contracts/measuring/algorithms/energy-1.js'
+import { speed1 } from '../../sealed/contracts/measuring/algorithms/speed-1.js'
+import { SEALS } from '../../sealed/seals.js'
+import type { InputsOf, ParametersOf } from './schemas.js'
 
-export type { Computed } from './algorithm.js'
+export type { Computed }
 
 type Kind = keyof InputsOf & keyof ParametersOf
 
@@ -18,14 +18,14 @@ interface Wrong {
 export interface Shipped {
   readonly kind: Kind
   readonly summary: string
-  /** SHA-256 of its source and of the files that it imports (scripts/code-hashes.mjs). */
+  /** SHA-256 of its source and of the files that it imports (src/sealed/README.md). */
   readonly codeHash: string
   parametersProblem(parameters: ParametersOf): string | undefined
   run(inputs: InputsOf, parameters: ParametersOf): Computed | Wrong
 }
 
 function ship<K extends Kind>(
-  name: string,
+  name: keyof typeof SEALS,
   kind: K,
   algorithm: Algorithm<NonNullable<InputsOf[K]>, NonNullable<ParametersOf[K]>>,
 ): readonly [string, Shipped] {
@@ -40,7 +40,7 @@ function ship<K extends Kind>(
   const shipped: Shipped = {
     kind,
     summary: algorithm.summary,
-    codeHash: ALGORITHM_HASHES[name] ?? '',
+    codeHash: SEALS[name].codeHash,
     parametersProblem(given) {
       const parameters = only('parameters', given)
       return isWrong(parameters) ? parameters.problem : algorithm.parametersProblem(parameters)
@@ -57,7 +57,7 @@ function ship<K extends Kind>(
   return [name, shipped]
 }
 
-/** All revisions, including old ones, so that old results can be reproduced. */
+/** The revisions that `measuring` 1.0.0 offers. A further one would change its receipts, so it needs a new version. */
 export const ALGORITHMS: ReadonlyMap<string, Shipped> = new Map([
   ship('brake-1', 'brake', brake1),
   ship('brake-2', 'brake', brake2),

@@ -1,7 +1,17 @@
-import type { QuantityText } from '../../../formats/quantity.js'
-
 /** A value with its unit in the D-SI and its expanded uncertainty. */
-export type NamedQuantity = { readonly name: string } & { readonly [K in keyof QuantityText]: string }
+export type NamedQuantity = {
+  readonly name: string
+  /** Decimal number, including trailing zeros. */
+  readonly value: string
+  /** D-SI notation. */
+  readonly unit: string
+  /** Expanded uncertainty in the same unit. */
+  readonly uncertainty?: string
+  /** Coverage factor k. */
+  readonly coverageFactor?: string
+  /** Between 0 and 1, such as `0.95`. */
+  readonly coverageProbability?: string
+}
 
 /** A checked rule with its outcome. */
 export type Check = {

@@ -1,4 +1,8 @@
-/** Made by scripts/codegen.mjs: SHA-256 of the code of each built-in contract. */
+/**
+ * Identities of contract versions, by `<name>@<version>`. Receipts and votes name them, so they never change. Each is the
+ * SHA-256 of the sources that first implemented the version (ADR 7). All other versions are identified by their
+ * declaration.
+ */
 export const CODE_HASHES: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '50dcd62b736a19a3b6bd0c643b44a782a630c26c83014f151e342bf598cdeb36',
   'governance@2.2.0': 'f519790d16c270150676ac36a57f8984be18e9a13788a3fb13bed4552555a42b',

@@ -1,0 +1,44 @@
+import { createHash } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { fileURLToPath } from 'node:url'
+import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
+import { SEALS, type Seal } from '../../../sealed/seals.js'
+import { command } from '../../command.js'
+import { failUnless, printResult } from '../../output.js'
+import { packageFile } from '../../package-file.js'
+import { columns } from '../../table.js'
+
+/** Lists the algorithms of this installation. */
+export const algorithms = command('algorithms')
+  .description('list the algorithms of this installation and the hashes of their code')
+  .option('--verify', 'compute the hashes again from the installed source files')
+  .action((options) => {
+    if (options.verify === true) return verify(options.json)
+    const shipped = [...ALGORITHMS].map(([algorithm, { codeHash, summary }]) => ({ algorithm, codeHash, summary }))
+    const text = columns(shipped.map(({ algorithm, codeHash, summary }) => [algorithm, codeHash, summary]))
+    printResult(options.json, { algorithms: shipped }, text)
+  })
+
+function verify(json: true | undefined): void {
+  const folder = packageFile('src/sealed/')
+  const checked = Object.entries(SEALS).map(([algorithm, seal]) => {
+    return { algorithm, ...seal, intact: hashOf(folder, seal) === seal.codeHash }
+  })
+  const intact = checked.every((it) => it.intact)
+  const rows = checked.map((it) => [it.algorithm, it.codeHash, it.intact ? 'matches' : 'DIFFERS from its files'])
+  const result = { intact, folder: fileURLToPath(folder), algorithms: checked }
+  printResult(json, result, `${columns(rows)}\nsources: ${result.folder}`)
+  failUnless(intact)
+}
+
+/** Returns `undefined` if a file is missing. */
+function hashOf(folder: URL, { files }: Seal): string | undefined {
+  const hash = createHash('sha256').update('etalon algorithm code 1\n')
+  for (const file of files) {
+    const url = new URL(file, folder)
+    if (!existsSync(url)) return undefined
+    const text = readFileSync(url)
+    hash.update(`src/${file} ${text.length}\n`).update(text).update('\n')
+  }
+  return hash.digest('hex')
+}
