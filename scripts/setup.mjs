@@ -18,12 +18,23 @@ function checkNode() {
 const say = (text) => process.stderr.write(`${text}\n`)
 
 /** Runs a program with its output on standard error, so that standard output stays the command's own. */
-function run(what, command, args) {
-  const { status } = spawnSync(command, args, { cwd: root, stdio: ['ignore', 2, 2] })
+function run(what, command, args, env = process.env) {
+  const { status } = spawnSync(command, args, { cwd: root, env, stdio: ['ignore', 2, 2] })
   if (status === 0) return
   process.stderr.write(`${what} failed\n`)
   process.exit(1)
 }
+
+/** npm passes its options on to scripts. These undo those of `npm install -g`, `--omit=dev` or `npm pack --dry-run`. */
+const IN_THIS_FOLDER = [
+  '--global=false',
+  '--location=project',
+  '--include=dev',
+  '--include=optional',
+  '--package-lock=true',
+  '--package-lock-only=false',
+  '--dry-run=false',
+]
 
 function install() {
   const lock = createHash('sha256')
@@ -33,7 +44,9 @@ function install() {
   if (existsSync(stamp) && readFileSync(stamp, 'utf8') === lock) return
   say('installing dependencies')
   // Not `npm ci`: it refuses a lock file that was written where a registry lacks builds for other platforms.
-  run('npm install', 'npm', ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error'])
+  const args = ['install', '--no-save', '--no-audit', '--no-fund', '--loglevel=error', ...IN_THIS_FOLDER]
+  // `npm install` runs prepare.mjs, which must not start the set-up again.
+  run('npm install', 'npm', args, { ...process.env, ETALON_SETTING_UP: '1' })
   writeFileSync(stamp, lock)
 }
 

@@ -1,8 +1,9 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, readdirSync } from 'node:fs'
+import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import serveFiles from '@fastify/static'
-import type { FastifyInstance } from 'fastify'
+import send from '@fastify/send'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { ProblemError } from './problems.js'
 
 /** The built pages. The path is the same from the compiled module and from the bundle. */
 const FOLDER = fileURLToPath(new URL('../../dashboard', import.meta.url))
@@ -24,20 +25,34 @@ const POLICY = [
 const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
 
 /** Serves the dashboard under `/`. */
-export async function dashboardRoutes(app: FastifyInstance): Promise<void> {
+export function dashboardRoutes(app: FastifyInstance): void {
   // Some tests run this module from the sources, where nothing is built.
   if (!existsSync(ASSETS)) return
-  app.get('/docs', { schema: { hide: true } }, (_, reply) => reply.redirect('/#/api'))
-  await app.register(serveFiles, {
-    root: FOLDER,
-    wildcard: false,
-    // Only assets have a name that changes with their content.
-    cacheControl: false,
-    setHeaders: (response, path) => {
-      response.header('cache-control', path.startsWith(ASSETS) ? 'public, max-age=31536000, immutable' : 'no-cache')
-      response.header('content-security-policy', path.endsWith('verify.html') ? POLICY_ALONE : POLICY)
-      response.header('x-content-type-options', 'nosniff')
-      response.header('referrer-policy', 'no-referrer')
-    },
-  })
+  const hidden = { schema: { hide: true } }
+  const serve = (url: string, path: string) =>
+    app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
+  app.get('/docs', hidden, (_, reply) => reply.redirect('/#/api'))
+  serve('/', 'index.html')
+  // One route for each file, so that no path of a request reaches the file system.
+  for (const entry of readdirSync(FOLDER, { recursive: true, withFileTypes: true })) {
+    const path = relative(FOLDER, join(entry.parentPath, entry.name))
+    if (entry.isFile()) serve(`/${path}`, path)
+  }
+}
+
+async function sendFile(path: string, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+  const file = await send(request.raw, path, { root: FOLDER, cacheControl: false })
+  if (file.type === 'error')
+    throw file.statusCode === 404 ? new ProblemError('api/not-found', `GET /${path}`) : file.metadata.error
+  return reply
+    .code(file.statusCode)
+    .headers({
+      ...file.headers,
+      // Only assets have a name that changes with their content.
+      'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+      'content-security-policy': path === 'verify.html' ? POLICY_ALONE : POLICY,
+      'x-content-type-options': 'nosniff',
+      'referrer-policy': 'no-referrer',
+    })
+    .send(file.stream)
 }

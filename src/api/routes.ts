@@ -29,6 +29,6 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   readRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)
-  await dashboardRoutes(app)
+  dashboardRoutes(app)
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
 }
