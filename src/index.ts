@@ -11,6 +11,8 @@ export type { AcceptedHeader, HeaderConflict } from './consensus/header-conflict
 export type { ChangedExecution, WishCause } from './consensus/interface.js'
 export type { Phase } from './consensus/state.js'
 export type { MerkleTree } from './crypto/merkle.js'
+export * from './deprecated/client.js'
+export * from './deprecated/protocol.js'
 export { type NodeConfig, type NodeConfigFile, readConfig } from './node/config.js'
 export { createNode, genesisHashOf, type Node, type NodeOptions } from './node/embed.js'
 export { type ClusterOptions, type ClusterReplica, LocalCluster } from './node/local-cluster.js'

@@ -30,6 +30,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsFiles): Metrics {
   peerGauges(registry, modules)
   certificateGauge(registry, tls)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
+  allCounters(registry, modules)
   return { registry, submissions }
 }
 
@@ -165,6 +166,19 @@ function counter(registry: Registry, { counters }: ApiModules, family: string, h
         const [own, kind] = familyOf(name)
         if (own === family) this.inc(kind === undefined ? {} : { kind }, count)
       }
+    },
+  })
+}
+
+function allCounters(registry: Registry, { counters }: ApiModules): void {
+  new Counter({
+    name: 'etalon_events_total',
+    help: 'Deprecated: every count under its name; each has a metric of its own',
+    labelNames: ['name'],
+    registers: [registry],
+    collect() {
+      this.reset()
+      for (const [name, count] of counters()) this.inc({ name }, count)
     },
   })
 }

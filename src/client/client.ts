@@ -3,6 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import { validityMs } from '../codec/genesis.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { formatSignedRead, readStatement } from '../codec/signed-read.js'
+import { decodeTransaction, isRefused } from '../codec/transaction.js'
 import type { ViewLinkDocument } from '../codec/view-links.js'
 import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
 import type { Digest, Genesis, Height } from '../types/index.js'
@@ -121,10 +122,20 @@ export class EtalonClient {
    * Submits previously encoded bytes to one replica after another until one returns a proven receipt. While the replicas
    * are busy, it waits for as long as they ask, and tries again until the transaction expires. The network executes
    * equal bytes once.
+   * @param transaction without `validUntilMs`, the client reads it from the bytes
    * @throws EtalonError, OutcomeUnknownError as `submit`
    */
-  submitEncoded(transaction: EncodedTransaction): Promise<VerifiedReceipt> {
-    return this.#submitEncoded(transaction, false)
+  submitEncoded(
+    transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>,
+  ): Promise<VerifiedReceipt> {
+    const { id, bytes, validUntilMs = this.#validUntilMsOf(bytes) } = transaction
+    return this.#submitEncoded({ id, bytes, validUntilMs }, false)
+  }
+
+  /** Returns 0 for bytes that are no transaction of this network. The replica reports what is wrong with them. */
+  #validUntilMsOf(bytes: Uint8Array): number {
+    const read = decodeTransaction({ networkId: this.light.networkId, sha256: this.#suite.sha256 }, bytes)
+    return isRefused(read) ? 0 : read.validUntilMs
   }
 
   /** @param arrived whether a replica may have taken the transaction in an earlier round */

@@ -32,7 +32,8 @@ export type {
   TimeMs,
   Transaction,
 } from '../types/index.js'
-export { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from './built-in.js'
+export { BUILT_IN_CONTRACTS, codeHashOf } from './built-in.js'
+export * from './deprecated.js'
 export { Hash, Limit, Name, Time } from './engine/argument-types.js'
 export type { AuditEntry } from './engine/audit.js'
 export { StateUnreadable } from './engine/block-state.js'

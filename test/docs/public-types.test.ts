@@ -26,7 +26,7 @@ describe('the entry points of the package', () => {
     expect(program.getInstantiationCount()).toBeLessThan(20_000)
   })
 
-  it('have an example for every function and class', () => {
+  it('have an example for every function and class that is not deprecated', () => {
     const exported = ENTRIES.flatMap((path) => {
       const file = program.getSourceFile(path)
       const module = file && checker.getSymbolAtLocation(file)
@@ -36,7 +36,8 @@ describe('the entry points of the package', () => {
     const isCode = (symbol: ts.Symbol) =>
       (symbol.flags & ts.SymbolFlags.Value) !== 0 &&
       ((symbol.flags & ts.SymbolFlags.Class) !== 0 || checker.getTypeOfSymbol(symbol).getCallSignatures().length > 0)
-    const hasExample = (symbol: ts.Symbol) => symbol.getJsDocTags(checker).some(({ name }) => name === 'example')
+    const hasExample = (symbol: ts.Symbol) =>
+      symbol.getJsDocTags(checker).some(({ name }) => name === 'example' || name === 'deprecated')
     const missing = symbols.filter((symbol) => isCode(symbol) && !hasExample(symbol)).map(({ name }) => name)
     expect([...new Set(missing)]).toEqual([])
   })

@@ -1,9 +1,10 @@
 import { timeText } from '../../../base/time-text.js'
 import { CODE_HASHES } from '../../../contracts/code-hashes.js'
+import { keyProblem } from '../../../contracts/identity/keys.js'
 import type { ProposalBounds } from '../../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../types/proposal-bounds.js'
 import { readArguments } from '../../arguments.js'
-import { collect, group, type OptionsOf, submitting } from '../../command.js'
+import { collect, group, type NetworkOptions, type OptionsOf, submitting } from '../../command.js'
 import { admission, changeText, type ProposedChange, replicaAddition } from '../../org-change.js'
 import { readDuration, readInteger, say, usage } from '../../output.js'
 import { badPublic, readReplicaPart } from '../../public-part.js'
@@ -134,18 +135,37 @@ const replaceReplica = proposing('replace-replica')
 const rotateReplica = proposing('rotate-replica')
   .description('propose a new consensus key for a replica whose key is lost or may be stolen')
   .argument('<replica>', 'id of the replica')
-  .argument('<file>', 'public part of the new key, written by `etalon keys add --public`')
+  .argument('[file]', 'public part of the new key, written by `etalon keys add --public`')
+  .option(
+    '--consensus-key <hex>',
+    'the new key, in place of the file; deprecated, because only a file shows whose key it is',
+  )
   .action(async (id, path, options) => {
     const replica = readReplica(id)
-    const { consensusKey, peerId } = readReplicaPart(path)
-    const { replicas } = await readerOf(options).client.query('governance', 'view', {})
-    const known = replicas.find((member) => member.id === replica)
-    if (known !== undefined && known.peerId !== peerId) {
-      const detail = `its transport key is not that of replica ${replica}; use \`etalon org propose replace-replica\``
-      throw badPublic(path, detail)
+    if (path !== undefined && options.consensusKey !== undefined) {
+      throw usage('the new key is given twice', 'Give the file or --consensus-key, not both.')
     }
+    const consensusKey =
+      path === undefined ? readConsensusKey(options.consensusKey) : await keyInFile(path, replica, options)
     await submitProposal([{ kind: 'rotate', replica, consensusKey }], options)
   })
+
+function readConsensusKey(text: string | undefined): string {
+  if (text === undefined) throw usage('no new key given', 'Give the file that `etalon keys add --public` wrote.')
+  const problem = keyProblem('ed25519', text)
+  if (problem === undefined) return text
+  throw usage(`--consensus-key cannot be ${text}: ${problem}`, 'Use the key that `etalon keys add` printed.')
+}
+
+/** Returns the consensus key of a public part, which must belong to the key file of the replica. */
+async function keyInFile(path: string, replica: number, options: NetworkOptions): Promise<string> {
+  const { consensusKey, peerId } = readReplicaPart(path)
+  const { replicas } = await readerOf(options).client.query('governance', 'view', {})
+  const known = replicas.find((member) => member.id === replica)
+  if (known === undefined || known.peerId === peerId) return consensusKey
+  const detail = `its transport key is not that of replica ${replica}; use \`etalon org propose replace-replica\``
+  throw badPublic(path, detail)
+}
 
 const readReplica = (text: string): number => readInteger('the id of the replica', text, 0, REPLICA_MAX)
 

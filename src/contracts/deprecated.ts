@@ -1,0 +1,94 @@
+import { createRuntime as createCurrentRuntime } from './built-in.js'
+import type { Contract, Refusals } from './engine/contract.js'
+import type { Runtime, RuntimeOptions } from './engine/interface.js'
+import { fuel as fuelContract } from './fuel/contract.js'
+import { governance as governanceContract } from './governance/contract.js'
+import * as records from './governance/records.js'
+import { identity as identityContract } from './identity/contract.js'
+import { logbook as logbookContract } from './logbook/contract.js'
+import { ALGORITHMS } from './measuring/algorithms.js'
+import { measuring as measuringContract } from './measuring/contract.js'
+import * as evaluation from './measuring/evaluation.js'
+import { pki as pkiContract } from './pki/contract.js'
+import { privacy as privacyContract } from './privacy/contract.js'
+
+/** Deprecated names of `etalon/contracts`, and the deprecated form of a contract. */
+
+/** Makes `parameters` another name of `settings`. It is not enumerable, so a copy with other settings does not get it. */
+const withParameters = <C extends Contract>(contract: C) =>
+  Object.defineProperty(contract, 'parameters', { value: contract.settings }) as C & {
+    readonly parameters: C extends { readonly settings: infer S } ? S : undefined
+  }
+
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const fuel = withParameters(fuelContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const governance = withParameters(governanceContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const identity = withParameters(identityContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const logbook = withParameters(logbookContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const measuring = withParameters(measuringContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const pki = withParameters(pkiContract)
+/** @deprecated Find it in `BUILT_IN_CONTRACTS`. @internal */
+export const privacy = withParameters(privacyContract)
+
+/** @deprecated Use `BuiltInCalls` for the types of arguments and results. @internal */
+export interface BuiltIn {
+  readonly fuel: typeof fuel
+  readonly governance: typeof governance
+  readonly identity: typeof identity
+  readonly logbook: typeof logbook
+  readonly measuring: typeof measuring
+  readonly pki: typeof pki
+  readonly privacy: typeof privacy
+}
+
+/** @deprecated Use the query `algorithms` of the contract `measuring`. @internal */
+export const MEASURING_ALGORITHMS = ALGORITHMS
+/** @deprecated Use `etalon measure reevaluate`. @internal */
+export const evaluate = evaluation.evaluate
+/** @deprecated Use `etalon measure reevaluate`. @internal */
+export const findingHash = evaluation.findingHash
+/** @deprecated Use `etalon measure reevaluate`. @internal */
+export const inputHash = evaluation.inputHash
+/** @deprecated Use `etalon measure reevaluate`. @internal */
+export const isShipped = evaluation.isShipped
+/** @deprecated A `ViewRecord` has the same facts. @internal */
+export const scheduledView = records.scheduledView
+
+/** A contract that may have `parameters` for `settings`, and a text for each refusal. */
+interface ContractWithParameters extends Omit<Contract, 'refusals'> {
+  readonly refusals: Readonly<Record<string, string | Refusals[string]>>
+  readonly parameters?: Contract['settings']
+}
+
+/** Returns the contract itself if it has the current form. */
+function inCurrentForm(contract: ContractWithParameters): Contract {
+  const { parameters, settings = parameters, ...rest } = contract
+  const entries = Object.entries(contract.refusals)
+  if (settings === contract.settings && entries.every(([, it]) => typeof it !== 'string')) return contract as Contract
+  const remedy = 'See the documentation of the contract.'
+  const refusals = entries.map(
+    ([code, it]) => [code, typeof it === 'string' ? { title: it.replace(/\.$/, ''), remedy } : it] as const,
+  )
+  return { ...rest, refusals: Object.fromEntries(refusals), ...(settings === undefined ? {} : { settings }) }
+}
+
+/**
+ * Creates the runtime that executes a set of contracts. Nodes create one themselves; call it to test a contract without a network.
+ * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
+ * @example
+ * const runtime = createRuntime({ contracts: [...BUILT_IN_CONTRACTS, weights], suite, genesis })
+ * const { receipts, changes } = runtime.execute({ height: 1, timeMs }, [transaction], state)
+ */
+export function createRuntime(options: RuntimeOptions): Runtime
+/** @deprecated Pass contracts of the type `Contract`. @internal */
+export function createRuntime(options: WithParameters): Runtime
+export function createRuntime(options: WithParameters): Runtime {
+  return createCurrentRuntime({ ...options, contracts: options.contracts.map(inCurrentForm) })
+}
+
+type WithParameters = Omit<RuntimeOptions, 'contracts'> & { readonly contracts: readonly ContractWithParameters[] }
