@@ -1,0 +1,123 @@
+// Reads the interface of a build, released or current, from its compiled modules and from a running replica.
+import { existsSync, readFileSync } from 'node:fs'
+import { register } from 'node:module'
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { formatFacts, inputFacts, outputFacts } from './facts.mjs'
+import { observe } from './observe.mjs'
+import { printExports } from './print-types.mjs'
+
+/** Releases do not export the schema of the config. */
+const EXPORT_CONFIG_SCHEMA = `export async function load(url, context, next) {
+  const loaded = await next(url, context)
+  if (!url.endsWith('/dist/src/node/config.js')) return loaded
+  return { ...loaded, source: loaded.source + '\\nexport { ConfigSchema as SCHEMA_FOR_SNAPSHOT }' }
+}`
+
+/** @param {import('commander').Command} command @param {string} name */
+function* commandFacts(command, name) {
+  const places = command.registeredArguments
+  const traits = [
+    ...places.map((it, i) => [`argument${i + 1}`, it]),
+    ...command.options.map((it) => [it.long, it]),
+  ].flatMap(([flag, it]) => {
+    const isOption = flag.startsWith('-')
+    const value = isOption && it.required ? '=' : ''
+    return [
+      ...[flag, it.short].filter(Boolean).map((spelling) => `${spelling}${value}${it.variadic ? '...' : ''}`),
+      ...((isOption ? it.mandatory : it.required) ? [`required(${flag})`] : []),
+      ...(it.argChoices === undefined ? [] : [`oneOf(${flag})=${it.argChoices.join('|')}`]),
+      ...(String(it.defaultValue ?? '') === '' ? [] : [`default(${flag})=${it.defaultValue}`]),
+    ]
+  })
+  yield [name, traits]
+  for (const child of command.commands) {
+    for (const word of [child.name(), ...child.aliases()]) yield* commandFacts(child, `${name} ${word}`)
+  }
+}
+
+/** @param {Record<string, any>} document of OpenAPI */
+function* routeFacts({ paths, components }) {
+  for (const [name, schema] of Object.entries(components?.schemas ?? {})) yield* outputFacts(name, schema)
+  for (const [path, methods] of Object.entries(paths)) {
+    for (const [method, { operationId, parameters = [], requestBody, responses }] of Object.entries(methods)) {
+      const route = `${method.toUpperCase()} ${path.replace('{*}', '{key}')}`
+      yield [route, [...(operationId === undefined ? [] : [`id=${operationId}`]), ...Object.keys(responses)]]
+      for (const { in: place, name, schema, required } of parameters) {
+        yield* inputFacts(`${route} ${place}=${name.replace('*', 'key')}`, schema, required && place !== 'path')
+      }
+      for (const [type, { schema }] of Object.entries(requestBody?.content ?? {}))
+        yield* inputFacts(`${route} body=${type}`, schema, false)
+      for (const [status, { content = {} }] of Object.entries(responses)) {
+        for (const [type, { schema }] of Object.entries(content)) {
+          if (type !== 'application/problem+json') yield* outputFacts(`${route} ${status}=${type}`, schema)
+        }
+      }
+    }
+  }
+}
+
+/** Node decides which metrics of the process exist. @param {string} text of GET /metrics */
+function* metricFacts(text, registry) {
+  for (const [, name, type] of text.matchAll(/^# TYPE (?!etalon_(?:process|nodejs)_)(\S+) (\S+)/gm)) {
+    const samples = text.match(new RegExp(`^${name}(_sum)?\\{.*\\}`, 'gm')) ?? []
+    const seen = samples.flatMap((sample) => [...sample.matchAll(/(\w+)="/g)].map(([, label]) => label))
+    yield [name, [type, ...(registry?.getSingleMetric(name)?.labelNames ?? seen).map((label) => `label=${label}`)]]
+  }
+  if (text.includes('etalon_process_cpu_seconds_total')) yield ['etalon_process_*', []]
+  if (text.includes('etalon_nodejs_eventloop_lag_seconds')) yield ['etalon_nodejs_*', []]
+}
+
+/** @param {string} build @param {(path: string) => Promise<any>} load @param {readonly { refusals: object }[]} contracts */
+async function errorFacts(build, load, contracts) {
+  const refusals = contracts.flatMap(({ refusals }) => Object.keys(refusals))
+  // The first release lists its codes only on a page, which one of its tests keeps complete.
+  const page = () => [
+    ...readFileSync(join(build, 'docs/errors.md'), 'utf8').matchAll(/^\| `([a-z0-9-]+\/[a-z0-9-]+)` \|/gm),
+  ]
+  const catalogue = (await load('base/error-catalogue.js'))?.ERRORS
+  const { RUNTIME_REFUSALS = {} } = (await load('contracts/engine/describe.js')) ?? {}
+  const codes =
+    catalogue === undefined ? page().map(([, code]) => code) : Object.keys({ ...catalogue, ...RUNTIME_REFUSALS })
+  const { API_PROBLEMS = catalogue } = await load('api/problems.js')
+  return [...codes, ...refusals].map((code) => [
+    code,
+    API_PROBLEMS[code]?.status === undefined ? [] : [`status=${API_PROBLEMS[code].status}`],
+  ])
+}
+
+/**
+ * Returns the texts of a snapshot by their names. Call it once in a process.
+ * @param {string} build folder with package.json, dist/ and node_modules/
+ * @returns {Promise<Record<string, string>>}
+ */
+export async function describeBuild(build) {
+  register(`data:text/javascript,${encodeURIComponent(EXPORT_CONFIG_SCHEMA)}`)
+  const load = async (path) => {
+    const file = join(build, 'dist/src', path)
+    return existsSync(file) ? await import(pathToFileURL(file).href) : undefined
+  }
+  const { exports, bin } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'))
+  const values = []
+  for (const [entry, { default: path }] of Object.entries(exports)) {
+    const module = await import(pathToFileURL(join(build, path)).href)
+    values.push(
+      ...Object.entries(module).map(([name, value]) => [`${join('etalon', entry)} ${typeof value}s`, [`.${name}`]]),
+    )
+  }
+  const { BUILT_IN_CONTRACTS } = await load('contracts/index.js')
+  const { openApi, metrics, answers } = await observe(load)
+  // The first release passes an object in which commands leave their exit status. Later ones take the names to load.
+  const { createProgram, COMMANDS } = await load('cli/program.js')
+  const program = await createProgram(COMMANDS === undefined ? {} : undefined)
+  return {
+    types: printExports(build, BUILT_IN_CONTRACTS),
+    values: formatFacts(values),
+    commands: formatFacts(Object.keys(bin).flatMap((name) => [...commandFacts(program, name)])),
+    openapi: formatFacts(routeFacts(openApi)),
+    answers: formatFacts(answers),
+    config: formatFacts(inputFacts('config', (await load('node/config.js')).SCHEMA_FOR_SNAPSHOT, false)),
+    errors: formatFacts(await errorFacts(build, load, BUILT_IN_CONTRACTS)),
+    metrics: formatFacts(metricFacts(metrics, (await load('api/metrics.js'))?.metricsOf({}).registry)),
+  }
+}

@@ -1,0 +1,158 @@
+// Runs a network of one replica with a build, and notes the members of its JSON answers. OpenAPI describes only some of
+// them, and nothing describes the output of `--json`.
+import { generateKeyPairSync } from 'node:crypto'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { shapeFacts } from './facts.mjs'
+
+const LIMITS = {
+  brake: {
+    heavyAboveKilogram: 3500,
+    imbalancePercentMax: 20,
+    parkingPercentMin: 18,
+    heavyPercentMin: 50,
+    lightPercentMin: 55,
+    forceUncertaintyPpm: 10_000,
+    weightUncertaintyPpm: 5000,
+  },
+}
+const WHEELS = { leftForceNewton: 900, rightForceNewton: 880 }
+const FORCES = { brake: { axles: [7600, 5395].map((weightNewton) => ({ ...WHEELS, weightNewton })), parking: WHEELS } }
+
+/** Command lines in the order in which they run. `as:maker` means the key of that administrator. */
+const COMMANDS = `
+tx submit: logbook append {"category":"note","subject":"a","payload":"b"} --out receipt.json as:maker
+verify: receipt.json
+genesis: genesis.json
+status:
+query: governance view {}
+state: identity/none
+keys member: --organization maker --name anna --out anna.key.json --public anna.json
+keys replica: --organization maker --out replica.key.json --public replica.json
+keys token: --name gateway --out gateway.token
+keys show: anna.key.json
+init organization: --id lab --name Laboratory --roles laboratory --out lab
+org enroll: anna --public anna.json --kind operator as:maker
+org list:
+org show: maker --members
+org did: maker:anna
+org audit: identity
+org propose admit: lab/public.json as:maker
+org vote: 0 --approve as:nmi
+org proposals:
+log append: note meter-17 sealed as:maker
+log list: --subject meter-17
+log export: --subject meter-17 --out log.json
+log verify-export: log.json
+meter propose: meter-17 --type meter --instrument-key meter.pem --operator utility as:maker
+meter endorse: meter-17 as:notified
+meter anchor: meter-17 42 --format etalon-1 --counter 1 --instrument-key meter.pem as:utility
+meter verify: meter-17 43 --format etalon-1 --counter 2 --instrument-key meter.pem
+meter show: meter-17
+meter status: meter-17
+meter proof: meter-17 --out meter.json
+meter check: meter.json
+measure algorithms:
+measure propose: tester 1.0.0 ${JSON.stringify(LIMITS)} --algorithm brake-1 --certificate DE-1 as:maker
+measure approve: tester 1.0.0 as:notified
+tx submit: measuring register {"system":"lane","software":"tester"} as:utility
+measure run: lane 1.0.0 ${JSON.stringify(FORCES)} --out run.json as:utility
+measure reevaluate: run.json ${JSON.stringify(FORCES)}
+measure identify: lane
+measure log: lane
+tx submit: fuel openRegion {"region":"north","country":"br"} as:nmi
+tx submit: fuel registerStation {"station":"market","region":"north"} as:utility
+tx submit: fuel registerDispenser {"dispenser":"market-1","station":"market"} as:utility
+tx submit: fuel analyse {"region":"north"} as:nmi
+fuel ranking: north
+fuel verdict: market-1
+privacy keygen: --out sum.key.json
+privacy recipient: --secret recipient.json as:maker
+privacy seal: report {"error":"1"} --to maker/admin --envelope report.json as:notified
+privacy unseal: report.json --secret recipient.json
+privacy disclose: report.json --secret recipient.json --field error --out error.json
+privacy verify-disclosure: error.json
+`
+
+/** Commands whose answer is the file that their last argument names. */
+const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
+
+const ROUTES = ['status', 'health', 'genesis', 'views', 'evidence', 'blocks/latest', 'state/identity/none']
+
+/** Members that depend on the moment or on the machine. */
+const VARYING = ['scrub', 'diskFreeBytes']
+
+/** @param {string} text */
+const parse = (text) => JSON.parse(text, (name, value) => (VARYING.includes(name) ? undefined : value))
+
+/** Runs a command line in this process, and returns its JSON output. @param {readonly string[]} args */
+async function answerOf(run, args) {
+  const [out, err] = [process.stdout.write, process.stderr.write]
+  const printed = { out: [], err: [] }
+  process.stdout.write = (text) => printed.out.push(text) > 0
+  process.stderr.write = (text) => printed.err.push(text) > 0
+  const onlyFile = WITHOUT_JSON.includes(args.slice(0, 2).join(' ')) ? args.at(-1) : undefined
+  const status = await run(onlyFile === undefined ? [...args, '--json'] : args).finally(() => {
+    process.stdout.write = out
+    process.stderr.write = err
+  })
+  if (status) throw new Error(`\`etalon ${args.join(' ')}\` failed: ${[...printed.err, ...printed.out].join('')}`)
+  return parse(onlyFile === undefined ? printed.out.join('') : readFileSync(onlyFile, 'utf8'))
+}
+
+/** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run */
+async function answersOf(url, run) {
+  Object.assign(process.env, { ETALON_URL: url, ETALON_GENESIS: 'genesis.json' })
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
+  writeFileSync('meter.pem', privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 })
+  const answers = []
+  for (const line of COMMANDS.trim().split('\n')) {
+    const args = line
+      .replace(':', '')
+      .replace(/as:(\w+)/, '--key $1/admin.key.json')
+      .split(' ')
+    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args)))
+  }
+  answers.push(...shapeFacts('receipt file', parse(readFileSync('receipt.json', 'utf8'))))
+  for (const route of [...ROUTES, 'nothing']) {
+    answers.push(...shapeFacts(`GET /v1/${route}`, parse(await (await fetch(`${url}/v1/${route}`)).text())))
+  }
+  const { contracts, ...description } = await (await fetch(`${url}/v1/contracts`)).json()
+  answers.push(
+    ...shapeFacts('GET /v1/contracts', {
+      ...description,
+      contracts: contracts?.filter(({ name }) => name === 'logbook'),
+    }),
+  )
+  const events = (await fetch(`${url}/v1/events?from=1`)).body.pipeThrough(new TextDecoderStream())
+  let text = ''
+  for await (const chunk of events) {
+    text += chunk
+    if (/^data: .*\n/m.test(text)) break
+  }
+  return [...answers, ...shapeFacts('GET /v1/events', parse(/^data: (.*)/m.exec(text)[1]))]
+}
+
+/**
+ * @param {(path: string) => Promise<any>} load imports a module of the build
+ * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][] }>}
+ */
+export async function observe(load) {
+  const { createLogger, createNode, LocalCluster, readConfig } = await load('index.js')
+  const { run } = await load('cli/program.js')
+  const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'etalon-interface-'))]
+  let node
+  try {
+    process.chdir(folder)
+    await LocalCluster.prepare({ folder, replicas: 1, organizations: 4, config: { verifyWorkers: 0 } })
+    node = await createNode(readConfig('nmi/config.json'), { logger: createLogger('error') })
+    const answers = await answersOf(node.url, run)
+    const metrics = await (await fetch(`${node.url}/metrics`)).text()
+    return { answers, metrics, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
+  } finally {
+    await node?.stop()
+    process.chdir(home)
+    rmSync(folder, { recursive: true })
+  }
+}
