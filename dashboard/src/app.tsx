@@ -46,7 +46,7 @@ const PAGES: Readonly<Record<string, (live: Live, argument: string) => JSX.Eleme
   measuring: () => <MeasuringPage />,
   logbook: () => <LogbookPage />,
   privacy: () => <PrivacyPage />,
-  governance: () => <GovernancePage />,
+  governance: (live) => <GovernancePage live={live} />,
   state: (_, key) => <StatePage stateKey={key} />,
   organizations: () => <OrganizationsPage />,
   contracts: (_, name) => <ContractsPage contract={name} />,

@@ -15,6 +15,7 @@ export interface SilentMember extends Member {
 export interface Peer extends Member {
   readonly connected: boolean
   readonly silentForMs?: number
+  readonly release?: string
   readonly finalized?: number
   readonly roundTripMs?: number
   /** What the peer claims about its own round trips. */
@@ -25,6 +26,8 @@ export interface Status {
   readonly replica: number
   readonly organization: string
   readonly network: string
+  readonly release: string
+  readonly missingVersions: readonly MissingVersion[]
   readonly regency: number
   readonly leader: number
   readonly finalized: number
@@ -50,6 +53,16 @@ export interface Status {
   readonly diskFreeBytes?: number
   /** Newest first. */
   readonly leaderChanges: readonly LeaderChange[]
+}
+
+/** A proposed or approved version of a contract that some members lack. */
+export interface MissingVersion {
+  readonly name: string
+  readonly version: string
+  readonly from: number
+  readonly proposal: number
+  readonly approved: boolean
+  readonly lacking: readonly (Member & { readonly release?: string })[]
 }
 
 export interface LeaderChange {

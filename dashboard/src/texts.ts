@@ -651,6 +651,17 @@ const TEXTS = {
   software: ['Software', 'Software', 'Software'],
   versionName: ['Version', 'Version', 'Versão'],
   algorithm: ['Algorithm', 'Algorithmus', 'Algoritmo'],
+  release: ['Release', 'Release', 'Versão'],
+  proposedMissing: [
+    'Proposal {proposal} needs {name} {version}, which is missing at {members}. Install it there before you vote: a replica without it stops at height {from}.',
+    'Vorschlag {proposal} braucht {name} {version}. Diese Version fehlt bei {members}. Installieren Sie sie dort vor der Abstimmung: Ohne sie hält eine Replik bei Höhe {from} an.',
+    'A proposta {proposal} precisa de {name} {version}, que falta em {members}. Instale essa versão antes de votar: sem ela, uma réplica para na altura {from}.',
+  ],
+  approvedMissing: [
+    '{name} {version} is approved, but missing at {members}. A replica without it stops at height {from}.',
+    '{name} {version} ist beschlossen, fehlt aber bei {members}. Ohne diese Version hält eine Replik bei Höhe {from} an.',
+    '{name} {version} foi aprovada, mas falta em {members}. Sem ela, uma réplica para na altura {from}.',
+  ],
   codeHash: ['Hash of the code', 'Hash des Codes', 'Hash do código'],
   parametersHash: ['Hash of the parameters', 'Hash der Parameter', 'Hash dos parâmetros'],
   certificate: ['Certificate', 'Zertifikat', 'Certificado'],

@@ -78,6 +78,7 @@ export function measured(replica: ApiModules['replica'], { submissions }: Metric
     },
     flush: () => replica.flush(),
     status: () => replica.status(),
+    releases: () => replica.releases(),
     peers: () => replica.peers(),
     snapshots: () => replica.snapshots(),
     network: () => replica.network(),

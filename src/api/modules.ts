@@ -12,7 +12,7 @@ import { ProblemError } from './problems.js'
 export interface ApiModules {
   readonly replica: Pick<
     Replica,
-    'submitAll' | 'flush' | 'status' | 'peers' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
+    'submitAll' | 'flush' | 'status' | 'peers' | 'releases' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
   >
   readonly context: ReplicaContext
   readonly ledger: Ledger

@@ -10,6 +10,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
     const { voting, needed, silent: silentMembers, ...more } = replica.network()
     return {
       ...replica.status(),
+      ...replica.releases(),
       peers: replica.peers(),
       network: context.genesis.network,
       contracts: modules.runtime.contractSetHash,

@@ -67,7 +67,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
   app.get(
     '/v1/contracts',
     { schema: { summary: 'Describes all contracts: methods, queries, schemas, roles and refusal codes' } },
-    async () => runtime.describe(),
+    async () => runtime.describe(modules.replica.releases().contractVersions.filter(({ inForce }) => inForce)),
   )
   app.get(
     '/v1/genesis',

@@ -108,6 +108,11 @@ export const ERROR_GROUPS = {
         title: 'The config is not JSON, or one of its fields is wrong',
         remedy: 'Compare it with docs/reference/configuration.md.',
       },
+      'config/contract-module': {
+        title: 'A module of contracts cannot be loaded, or a contract in it is invalid',
+        remedy:
+          'Check `contracts` in the config. Each entry is the path of a JavaScript file that exports contracts, relative to the config.',
+      },
       'config/not-in-genesis': {
         title: 'The genesis contains no replica with this number',
         remedy:
@@ -162,8 +167,13 @@ export const ERROR_GROUPS = {
         remedy: 'Stop that process, or change `api.port` in the config.',
       },
       'runtime/contract-missing': {
-        title: 'The network approved a contract version that this release lacks, so the replica stopped',
-        remedy: 'Install the approved release and start the replica again.',
+        title: 'The network uses a contract or version that neither this release nor a module of the config has',
+        remedy:
+          'For a built-in contract, install a release that has the version. For any other, name its module under `contracts` in the config, or with `--module` where a command has this option.',
+      },
+      'system/self-test': {
+        title: 'This machine computes other results than etalon expects, so a replica on it would diverge',
+        remedy: 'Install etalon again, and run it on an official build of Node. If the error remains, report it.',
       },
       'system/too-few-files': {
         title: 'The limit for open files and connections of this process is too low',
@@ -198,7 +208,7 @@ export const ERROR_GROUPS = {
       },
       'ledger/other-genesis': {
         title: 'The first block that this version derives from the genesis differs from the one in the ledger',
-        remedy: 'Run the version that the network was started with.',
+        remedy: 'Name the modules of the contracts that the network was started with under `contracts` in the config.',
       },
       'ledger/corrupt': {
         title: 'A row is missing or damaged',

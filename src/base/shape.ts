@@ -38,6 +38,22 @@ export function list<T>(item: Shape<T>, min: number, max: number): Shape<readonl
   }
 }
 
+/** A field that may be absent. */
+export function optional<T>(shape: Shape<T>): Shape<T> {
+  return (value) => (value === undefined ? undefined : shape(value))
+}
+
+/** An object with at most `max` fields of one shape. */
+export function dictionary<T>(key: RegExp, item: Shape<T>, max: number): Shape<Readonly<Record<string, T>>> {
+  return (value) => {
+    if (typeof value !== 'object' || value === null || Array.isArray(value)) return ' must be an object'
+    const names = Object.keys(value)
+    if (names.length > max || !names.every((name) => key.test(name)))
+      return ` must have at most ${max} fields, whose names match ${key.source}`
+    return problemWithin(value, names, () => item)
+  }
+}
+
 /** An object with exactly these fields. */
 export function record<T extends object>(fields: { readonly [K in keyof T]-?: Shape<T[K]> }): Shape<T> {
   const shapes = new Map<string, Shape<unknown>>(Object.entries(fields))

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSy
 import { dirname, join, relative } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import type { NodeConfig } from '../node/config.js'
-import { openConfiguredLedger } from '../node/create-node.js'
-import type { SealedHeader } from '../types/index.js'
+import { openConfiguredLedger } from '../node/configured-ledger.js'
+import type { ContractVersion, SealedHeader } from '../types/index.js'
 
 /** Content of a backup. The write-ahead log is never part of it: a replica that forgets votes must abstain. */
 export const BACKUP = {
@@ -24,6 +24,8 @@ export interface Manifest {
   readonly height: number
   readonly hash: string
   readonly time: string
+  /** Versions of contracts that the replica had, besides those of every release. Absent in backups of 0.1.0. */
+  readonly contracts?: readonly ContractVersion[]
   readonly files: readonly BackupFile[]
 }
 

@@ -11,6 +11,9 @@ export const SHARED = { network: 'Network options:', submitter: 'Submitter optio
 const UP = ['--up <dir>', 'folder of a network of `etalon up` (default: .etalon/up, if it exists)'] as const
 const GENESIS = ['--genesis <file>', 'genesis file of the network (or ETALON_GENESIS)'] as const
 
+/** The option for contracts that are not built in. */
+export const MODULE = ['--module <file>', 'JavaScript module with further contracts, may be repeated'] as const
+
 const help = new Help()
 
 /** A command that contains others. */

@@ -23,6 +23,8 @@ export interface GenesisSummary {
   /** Number of Byzantine replicas that the network tolerates. */
   readonly faultsMax: number
   readonly parameters: NetworkParameters
+  /** Versions with which the contracts start. Absent if the genesis names none. */
+  readonly contracts?: Genesis['contracts']
 }
 
 export function genesisSummary(genesis: Genesis): GenesisSummary {
@@ -39,12 +41,13 @@ export function genesisSummary(genesis: Genesis): GenesisSummary {
     replicas: genesis.replicas.length,
     faultsMax: f,
     parameters: genesis.parameters,
+    ...(genesis.contracts === undefined ? {} : { contracts: genesis.contracts }),
   }
 }
 
 /** Formats the contents of a genesis for people. */
 export function genesisText(summary: GenesisSummary): string {
-  const { network, networkId, created, organizations, replicas, faultsMax, parameters } = summary
+  const { network, networkId, created, organizations, replicas, faultsMax, parameters, contracts } = summary
   const rows = organizations.map(({ id, name, roles, replica, addresses }) => [
     id,
     replica === undefined ? 'no replica' : `replica ${replica}`,
@@ -61,12 +64,13 @@ export function genesisText(summary: GenesisSummary): string {
         ? `${replicas}, tolerates no fault; 4 replicas tolerate one`
         : `${replicas}, tolerates ${faultsMax} Byzantine`,
     ],
-    [
-      'parameters',
-      Object.entries(parameters)
-        .map(([name, value]) => `${name} ${value}`)
-        .join(', '),
-    ],
+    ['parameters', pairsText(parameters)],
+    ...(contracts === undefined ? [] : [['contracts', pairsText(contracts)] as const]),
   ])
   return `${title}\n${indent(columns(rows))}`
 }
+
+const pairsText = (values: object): string =>
+  Object.entries(values)
+    .map(([name, value]) => `${name} ${value}`)
+    .join(', ')

@@ -1,4 +1,5 @@
 import { equalBytes, toHex } from '../base/bytes.js'
+import { EtalonError } from '../base/errors.js'
 import {
   batchStatement,
   clientSignature,
@@ -18,11 +19,12 @@ import {
 import { decodeReceipt, encodeReceipt } from '../codec/block.js'
 import { networkIdOf } from '../codec/genesis.js'
 import type { CarriedBatch } from '../codec/transaction.js'
-import type { Runtime } from '../contracts/index.js'
+import type { ContractsInForce, Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { StateChange, StateReader } from '../ports.js'
 import { recoveryChanges, type ViewInForce, ViewSchedule } from '../replica/index.js'
 import type {
+  BlockHeader,
   BlockRecord,
   Digest,
   FinalityCertificate,
@@ -47,6 +49,8 @@ export class LedgerAudit {
   readonly networkId: Uint8Array
   /** Blocks with their own certificate. */
   certified = 0
+  /** A header names contracts that the runtime lacks. From that block on, the checks that need them are left out. */
+  lacksContracts = false
   readonly #genesis: Genesis
   readonly #genesisHash: Digest
   readonly #views: ViewSchedule
@@ -118,7 +122,8 @@ export class LedgerAudit {
   /** Returns the problem of a body, as far as header and receipts follow from it. */
   bodyProblem(record: BlockRecord, receipts: readonly Uint8Array[]): string | undefined {
     const { header } = record.sealed
-    if (header.height === 1 && header.previous !== this.#genesisHash) {
+    const inUse = this.#contractsOf(header)
+    if (inUse !== undefined && header.height === 1 && header.previous !== this.#genesisHash) {
       return `the chain begins with block ${header.previous}, the genesis yields ${this.#genesisHash}`
     }
     if (header.view !== this.#views.namedBy(header.height)) return 'the header names another view'
@@ -128,16 +133,29 @@ export class LedgerAudit {
     const timeMs = Math.max(this.#timeMs, opened.timestampMs)
     this.#timeMs = timeMs
     if (header.timeMs !== timeMs) return `the time is ${header.timeMs}, not ${timeMs}`
+    if (inUse === undefined) return undefined
     const blind = this.#blindUntilMs !== undefined && timeMs <= this.#blindUntilMs
     const candidates = blind ? receipted(opened.transactions, receipts) : opened.transactions
     const inForce = this.#views.at(header.height)
-    const transactions = this.#select(candidates, timeMs, inForce.bounds)
+    const transactions = this.#select(candidates, timeMs, inForce.bounds, inUse)
     const root = toHex(transactionTree(sha256, transactions).root)
     if (root !== header.transactionRoot) return `the transactions have root ${root}, not ${header.transactionRoot}`
     const differs = transactions.findIndex(({ id }, i) => receiptOf(receipts[i]) !== id)
     if (differs >= 0) return `receipt ${differs} does not belong to transaction ${transactions[differs]?.id}`
     if (this.#blindUntilMs !== undefined) return undefined
     return this.#replay?.problem(record, transactions, receipts, inForce)
+  }
+
+  #contractsOf({ height, contracts }: BlockHeader): ContractsInForce | undefined {
+    try {
+      const inForce = this.#runtime.inForce(height, this.#state)
+      this.lacksContracts ||= inForce.hash !== contracts
+      return this.lacksContracts ? undefined : inForce
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'runtime/contract-missing')) throw error
+      this.lacksContracts = true
+      return undefined
+    }
   }
 
   /**
@@ -189,13 +207,18 @@ export class LedgerAudit {
   }
 
   /** Returns the transactions that execution selects, and remembers them until they expire. */
-  #select(candidates: readonly Transaction[], timeMs: TimeMs, { costMax }: ProposalBounds): readonly Transaction[] {
+  #select(
+    candidates: readonly Transaction[],
+    timeMs: TimeMs,
+    { costMax }: ProposalBounds,
+    { costOf }: ContractsInForce,
+  ): readonly Transaction[] {
     for (const [id, validUntilMs] of this.#seen) if (validUntilMs < timeMs) this.#seen.delete(id)
     const { transactions } = selectTransactions(candidates, {
       timeMs,
       dedupWindowMs: this.#genesis.parameters.dedupWindowMs,
       costMax,
-      costOf: (transaction) => this.#runtime.costOf(transaction),
+      costOf,
       isExecuted: (id) => this.#seen.has(id),
     })
     for (const { id, validUntilMs } of transactions) this.#seen.set(id, validUntilMs)

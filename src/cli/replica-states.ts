@@ -1,3 +1,4 @@
+import type { Releases } from '../replica/status/releases.js'
 import type { ProposalBounds } from '../types/index.js'
 import { askReplica } from './ask.js'
 import { errorDocument } from './output.js'
@@ -15,7 +16,7 @@ export interface SilentMember extends Member {
 }
 
 /** The displayed part of a replica's status. */
-export interface ReplicaState {
+export interface ReplicaState extends Partial<Releases> {
   readonly replica: number
   readonly organization: string
   readonly network: string

@@ -4,7 +4,7 @@ import { EtalonClient, type VerifiedReceipt } from '../client/index.js'
 import { RUNTIME_REFUSALS } from '../contracts/engine/describe.js'
 import { BUILT_IN_CONTRACTS, type Refusals } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
-import { genesisHashOf } from '../node/genesis-block.js'
+import { genesisHashOption } from '../node/genesis-block.js'
 import type { Genesis } from '../types/index.js'
 import type { NetworkOptions, SubmitOptions } from './command.js'
 import { refuseExisting, writeNewFile } from './files.js'
@@ -23,7 +23,7 @@ export function readerOf(
   const urls = endpointsOf(options).map(({ url }) => url)
   return {
     genesis,
-    client: new EtalonClient({ genesis, urls, suite: nativeSuite, genesisHash: genesisHashOf(genesis), ...reader }),
+    client: new EtalonClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader }),
   }
 }
 
@@ -109,7 +109,7 @@ export function printReceipt(
 /** Returns the remedy of a refusal by a built-in contract. */
 function remedyOf(code: string): string | undefined {
   const runtime: Refusals = RUNTIME_REFUSALS
-  const contract = BUILT_IN_CONTRACTS.find(({ name }) => code.startsWith(`${name}/`))
+  const contract = BUILT_IN_CONTRACTS.findLast(({ refusals }) => code in refusals)
   return (runtime[code] ?? contract?.refusals[code])?.remedy
 }
 

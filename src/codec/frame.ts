@@ -16,6 +16,7 @@ import {
 import { certificateFromWire, certificateToWire, finalityFromWire, recordFromWire, recordToWire } from './block.js'
 import { type ComparedBlock, comparedFromWire, comparedToWire } from './compared-block.js'
 import type { ReadyStatement } from './ready-statement.js'
+import { type Release, releaseFromWire, releaseToWire } from './release.js'
 import { isTreePath } from './snapshot.js'
 import { digestBytes, isCount, type Sha256, toDigest } from './statements.js'
 import { decodeWire, encodeWire, FIELDS_MAX, wire } from './wire.js'
@@ -38,6 +39,8 @@ export interface Status extends PeerStatus {
   readonly roundTrips: readonly RoundTrip[]
   /** Sent by a replica that is about to join, once it has caught up. */
   readonly ready?: SignedReady
+  /** Absent if the sender runs release 0.1.0. */
+  readonly release?: Release
 }
 
 /** One of several processes that claim to be this replica (rule T5). */
@@ -186,7 +189,7 @@ const ABSTENTIONS: readonly (Abstention | undefined)[] = [undefined, 'barred', '
 
 /** A replica that names no oldest block holds all blocks; one that names no snapshot serves none. */
 function statusToWire(status: Status): wire.Status.$Properties {
-  const { finality, ready } = status
+  const { finality, ready, release } = status
   return {
     view: status.view,
     regency: status.regency,
@@ -200,6 +203,7 @@ function statusToWire(status: Status): wire.Status.$Properties {
     awaitsSync: status.awaitsSync,
     roundTripMs: status.roundTripMs,
     ping: status.ping ?? null,
+    release: release === undefined ? null : releaseToWire(release),
     instance: status.instance,
     lanes: status.lanes as HeldLane[],
     twins: status.twins as Twin[],
@@ -277,6 +281,8 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
   if (carried.finality && finality?.cid !== finalized) return undefined
   const ready = decodeReady(carried.ready)
   if (carried.ready && ready === undefined) return undefined
+  const release = carried.release ? releaseFromWire(carried.release) : undefined
+  if (carried.release && release === undefined) return undefined
   const status: Writable<Status> = {
     view,
     regency,
@@ -298,6 +304,7 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
   if (silent !== undefined) status.silent = silent
   if (finality !== undefined) status.finality = finality
   if (ready !== undefined) status.ready = ready
+  if (release !== undefined) status.release = release
   return { kind: 'status', status }
 }
 

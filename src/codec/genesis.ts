@@ -1,11 +1,14 @@
 import { fromHex, toHex, utf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { integer, list, oneOf, record, text } from '../base/shape.js'
+import { dictionary, integer, list, oneOf, optional, record, text } from '../base/shape.js'
 import { curvePoint } from '../crypto/ecdsa.js'
 import { passesGate } from '../crypto/ed25519-gate.js'
 import {
   type BlockHeader,
+  CONTRACT_NAME,
+  CONTRACT_VERSION,
+  CONTRACT_VERSIONS_MAX,
   type Digest,
   type Genesis,
   type GenesisOrganization,
@@ -16,6 +19,7 @@ import {
   type ReplicaInfo,
   ROLES,
   SHOWN_NAME,
+  VERSION_LENGTH_MAX,
   type View,
 } from '../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../types/proposal-bounds.js'
@@ -63,6 +67,9 @@ const GENESIS = record<Genesis>({
   organizations: list(ORGANIZATION, 1, 1_000),
   replicas: list(REPLICA, 1, LIMITS.replicasMax),
   parameters: PARAMETERS,
+  contracts: optional(
+    dictionary(CONTRACT_NAME, text(CONTRACT_VERSION.source, VERSION_LENGTH_MAX), CONTRACT_VERSIONS_MAX),
+  ),
 })
 
 /** Ed25519 key as an identity multihash in base58btc, as libp2p writes it. */

@@ -1,8 +1,9 @@
 import type { CryptoSuite } from '../crypto/suite.js'
-import type { Digest } from '../types/index.js'
+import type { Digest, Genesis } from '../types/index.js'
 import { CODE_HASHES } from './code-hashes.js'
 import type { Contract } from './engine/contract.js'
 import type { Runtime, RuntimeOptions } from './engine/interface.js'
+import { newestVersions } from './engine/next-version.js'
 import { declarationHash } from './engine/registry.js'
 import { createEngine } from './engine/runtime.js'
 import type { SystemContracts } from './engine/system-contracts.js'
@@ -16,7 +17,10 @@ import { measuring } from './measuring/contract.js'
 import { pki } from './pki/contract.js'
 import { privacy } from './privacy/contract.js'
 
-/** The contracts that every node has, in the order of their names. */
+/**
+ * The contracts that every node has, with all their versions, oldest first. The first seven entries are those of release
+ * 0.1.0. Networks that it founded have hashed them in this order, so later versions and contracts go at the end.
+ */
 export const BUILT_IN_CONTRACTS: readonly Contract[] = [fuel, governance, identity, logbook, measuring, pki, privacy]
 
 const SYSTEM: SystemContracts = {
@@ -27,16 +31,38 @@ const SYSTEM: SystemContracts = {
 /**
  * Creates the runtime that executes a set of contracts. Nodes create one themselves; call it to test a contract without a network.
  * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
+ * @throws EtalonError `runtime/contract-missing` if the genesis names a version that is not among the contracts
  * @example
  * const runtime = createRuntime({ contracts: [...BUILT_IN_CONTRACTS, weights], suite, genesis })
  * const { receipts, changes } = runtime.execute({ height: 1, timeMs }, [transaction], state)
  */
 export const createRuntime = (options: RuntimeOptions): Runtime =>
-  createEngine({ ...options, system: SYSTEM, codeHashes: CODE_HASHES })
+  createEngine({ ...options, system: SYSTEM, codeHashes: CODE_HASHES, initial: initialVersions(options) })
+
+/** A program may leave out built-in contracts, also if the genesis names them. */
+function initialVersions({ contracts, genesis }: RuntimeOptions): Genesis['contracts'] {
+  const has = (list: readonly Contract[], name: string): boolean => list.some((contract) => contract.name === name)
+  const isLeftOut = (name: string): boolean => has(BUILT_IN_CONTRACTS, name) && !has(contracts, name)
+  return genesis.contracts && Object.fromEntries(Object.entries(genesis.contracts).filter(([name]) => !isLeftOut(name)))
+}
 
 /**
- * Returns the hash of a contract that organizations name when they vote for one of its versions. For built-in contracts it covers the
- * sources, for others the version and the declaration.
+ * Returns the field `contracts` of a new genesis: the newest version of each contract, in the order of the names.
+ * @example
+ * const genesis = { ...founders, contracts: foundingVersions([...BUILT_IN_CONTRACTS, weights]) }
+ */
+export const foundingVersions = (
+  contracts: readonly Contract[] = BUILT_IN_CONTRACTS,
+): Readonly<Record<string, string>> =>
+  Object.fromEntries(
+    newestVersions(contracts)
+      .toSorted((a, b) => (a.name < b.name ? -1 : 1))
+      .map(({ name, version }) => [name, version]),
+  )
+
+/**
+ * Returns the hash that organizations name when they vote for a version of a contract. It is a constant for the built-in
+ * versions of release 0.1.0. For all others it covers the version and the declaration.
  * @example
  * const change = { kind: 'contract', contract: 'weights', version: '1.1.0', code: codeHashOf(weights, nobleSuite), from: 120_000 }
  */

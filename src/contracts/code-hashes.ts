@@ -1,5 +1,7 @@
+import type { ContractVersion } from '../types/index.js'
+
 /**
- * Identities of contract versions, by `<name>@<version>`. Receipts and votes name them, so they never change. Each is the
+ * Identities of the contract versions of release 0.1.0, by `<name>@<version>`. Receipts and votes name them, so they never change. Each is the
  * SHA-256 of the sources that first implemented the version (ADR 7). All other versions are identified by their
  * declaration.
  */
@@ -12,3 +14,7 @@ export const CODE_HASHES: Readonly<Record<string, string>> = {
   'pki@2.0.0': 'f153cd2f589a07a777629568ea120cbcb2bba5c64d9cc062afaed1202bc2a12a',
   'privacy@1.0.0': '9fbe03cd8f79eb74a97ca66d51ea72e33de455b2bc9ed969a28b92a0405832ac',
 }
+
+/** Returns whether a version is one of those above, which every release has. */
+export const isInEveryRelease = ({ name, version, code }: ContractVersion): boolean =>
+  CODE_HASHES[`${name}@${version}`] === code

@@ -21,6 +21,7 @@ export type { StateChange, StateReader } from '../ports.js'
 export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export type {
   Authentication,
+  ContractVersion,
   Digest,
   Genesis,
   Height,
@@ -32,7 +33,7 @@ export type {
   TimeMs,
   Transaction,
 } from '../types/index.js'
-export { BUILT_IN_CONTRACTS, codeHashOf } from './built-in.js'
+export { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from './built-in.js'
 export * from './deprecated.js'
 export { Hash, Limit, Name, Time } from './engine/argument-types.js'
 export type { AuditEntry } from './engine/audit.js'
@@ -66,7 +67,17 @@ export type {
   QueryDescription,
   RefusalMeaning,
 } from './engine/describe.js'
-export type { Answer, Block, Description, Execution, Fault, Runtime, RuntimeOptions } from './engine/interface.js'
+export type {
+  Answer,
+  Block,
+  ContractsInForce,
+  Description,
+  Execution,
+  Fault,
+  Runtime,
+  RuntimeOptions,
+} from './engine/interface.js'
+export { type ContractChanges, nextVersion } from './engine/next-version.js'
 export type { QueryReader } from './engine/query-context.js'
 export { type Cell, cell, type Page, type RecordId, type Refusing, type Table, table } from './engine/table.js'
 export {

@@ -6,6 +6,8 @@ import { ECDSA_CURVES, type EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
 import { passesGate } from './ed25519-gate.js'
+import { type GoodSignature, goodSignature } from './known-answers.js'
+import { nobleSuite } from './noble.js'
 import { isLowSignature } from './p256.js'
 import type { CryptoSuite } from './suite.js'
 
@@ -52,7 +54,29 @@ function ecdsaKey(curve: EcdsaCurve, point: Uint8Array): KeyObject | undefined {
   return ecdsaKeys[curve].get(point, point.length === bytes + 1 ? spki.compressed : spki.uncompressed)
 }
 
+const inOpenSsl = new Map<EcdsaCurve, boolean>()
+
+/** Returns whether OpenSSL computes on a curve. Some distributions remove curves, and FIPS mode forbids some. */
+export function isInOpenSsl(curve: EcdsaCurve): boolean {
+  const known = inOpenSsl.get(curve) ?? probe(goodSignature(curve))
+  inOpenSsl.set(curve, known)
+  return known
+}
+
+/** A wrong verdict is no missing curve. The self-test of a replica reports it. */
+function probe({ scheme, key: point, message, signature }: GoodSignature): boolean {
+  const key = ecdsaKey(scheme.curve, point)
+  if (key === undefined) return false
+  try {
+    verify(scheme.hash, message, { key, dsaEncoding: 'ieee-p1363' }, signature)
+    return true
+  } catch {
+    return false
+  }
+}
+
 function verifyEcdsa(scheme: EcdsaScheme, publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
+  if (!isInOpenSsl(scheme.curve)) return nobleSuite.verifyEcdsa(scheme, publicKey, message, signature)
   const compact = compactSignature(scheme, signature)
   if (compact === undefined) return false
   const key = ecdsaKey(scheme.curve, publicKey)

@@ -37,6 +37,8 @@ export type LedgerOptions = LedgerLocation & {
   /** Hash of the genesis document. */
   readonly networkId: Digest
   readonly genesis: LedgerGenesis
+  /** Also opens a ledger that began with other contracts, so that the caller can tell which. */
+  readonly anyContracts?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   readonly logger?: Logger
   /** Memory for pages of the state tree, bytes; 32 MiB by default. */
@@ -87,7 +89,8 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)
   if (first === undefined) throw missing('header', 0)
-  if (first.hash !== genesis.sealed.hash) {
+  const isExcused = options.anyContracts === true && first.header.contracts !== genesis.sealed.header.contracts
+  if (first.hash !== genesis.sealed.hash && !isExcused) {
     throw new EtalonError(
       'ledger/other-genesis',
       `Block 0 of the ledger has hash ${first.hash}, this node makes ${genesis.sealed.hash} of the genesis.`,

@@ -5,7 +5,7 @@ import { nativeSuite } from '../crypto/native.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { ViewSchedule } from '../replica/index.js'
 import type { NodeConfig } from './config.js'
-import { openConfiguredLedger } from './create-node.js'
+import { configuredRuntime, openConfiguredLedger } from './configured-ledger.js'
 import { diskOf } from './disk.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { readReplicaKeys } from './keystore.js'
@@ -13,6 +13,7 @@ import { arePortsFree } from './local-cluster.js'
 import { divideOpenFiles } from './open-files.js'
 import { checkPeers } from './peer-checkup.js'
 import { replicaInfo } from './replica-info.js'
+import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
 
 /** One thing that a replica needs, and whether this machine has it. */
@@ -39,6 +40,10 @@ export async function checkMachine(
       const keys = readReplicaKeys(config.keys)
       replicaInfo(config.genesisDocument, config, keys)
       checkIdentity(config, views, peerIdOf(await decodeTransportKey(keys.transportSeed)))
+    }),
+    selfTestFinding(),
+    await found('contracts', 'all modules load, and no contract of the genesis is missing', async () => {
+      await configuredRuntime(config)
     }),
     await found('files', 'enough files may be open', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
@@ -112,6 +117,20 @@ const problemOf = (what: string, { code, message, remedy }: EtalonError): Findin
   text: `${code}: ${message}`,
   remedy,
 })
+
+function selfTestFinding(): Finding {
+  const what = 'self-test'
+  try {
+    const curves = selfTest()
+    if (curves.length === 0)
+      return { what, isGood: true, text: 'signatures, hashes and receipts have the known results' }
+    const remedy = 'If many instruments use these curves, run an official build of Node.'
+    return { what, isGood: true, isWarning: true, text: slowCurvesText(curves), remedy }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return problemOf(what, error)
+  }
+}
 
 async function diskFinding({ data }: NodeConfig, freeBytesMin: number): Promise<Finding> {
   let folder = data

@@ -6,6 +6,7 @@ import type { NodeConfig, NodeConfigFile } from './config.js'
 
 /** Defaults of optional settings that depend on nothing else. */
 export const DEFAULTS = {
+  contracts: [],
   peers: {},
   security: 'both',
   clients: [],

@@ -33,6 +33,8 @@ export interface NodeConfigFile {
   readonly stateDir?: string
   /** Path of the folder for ledger and log. */
   readonly data: string
+  /** Paths of JavaScript modules that export contracts of the network besides the built-in ones. None by default. */
+  readonly contracts?: readonly string[]
   /** Multiaddrs on which to listen for peers. */
   readonly listen: readonly string[]
   /** Addresses of peers by replica id, if they differ from the genesis. */
@@ -83,6 +85,7 @@ const ConfigSchema = Type.Object(
     keys: Type.String({ minLength: 1 }),
     stateDir: Type.Optional(Type.String({ minLength: 1 })),
     data: Type.String({ minLength: 1 }),
+    contracts: Type.Optional(Type.Array(Type.String({ minLength: 1 }), { maxItems: 64 })),
     listen: Type.Array(Type.String({ minLength: 1 }), { minItems: 1, maxItems: 8 }),
     peers: Type.Optional(
       Type.Record(
@@ -175,6 +178,7 @@ export function readConfig(path: string): NodeConfig {
     keys: resolve(base, document.keys),
     ...(document.stateDir === undefined ? {} : { stateDir: resolve(base, document.stateDir) }),
     data: resolve(base, document.data),
+    ...(document.contracts === undefined ? {} : { contracts: document.contracts.map((path) => resolve(base, path)) }),
     api: { ...document.api, ...(tls === undefined ? {} : { tls }) },
     genesisDocument,
   }

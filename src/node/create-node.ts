@@ -4,11 +4,10 @@ import { join } from 'node:path'
 import { createApi } from '../api/index.js'
 import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
-import { networkIdOf } from '../codec/genesis.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
-import { BUILT_IN_CONTRACTS, createRuntime, type Runtime } from '../contracts/index.js'
+import { createRuntime, type Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
-import { type LogFile, type LogFileSystem, nodeLogFileSystem, openLedger, openWriteAheadLog } from '../ledger/index.js'
+import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { createLibp2pTransport } from '../p2p/libp2p-transport.js'
 import type { KeyRing, Ledger, Logger, SignatureVerifier, Transport } from '../ports.js'
@@ -26,17 +25,20 @@ import type { Genesis, ReplicaInfo } from '../types/index.js'
 import { BlockClock } from './block-times.js'
 import type { NodeConfig } from './config.js'
 import { DEFAULTS, verifyWorkersDefault } from './config-defaults.js'
+import { openConfiguredLedger } from './configured-ledger.js'
+import { loadContracts } from './contract-modules.js'
 import { CounterMap } from './counters.js'
 import { diskOf } from './disk.js'
 import type { Node, NodeOptions } from './embed.js'
-import { genesisBlock } from './genesis-block.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { FileKeyRing } from './key-ring.js'
 import { readReplicaKeys } from './keystore.js'
+import { addedVersions, noteContracts } from './missing-contracts.js'
 import { tokenHash } from './network-files.js'
 import { divideOpenFiles } from './open-files.js'
 import { replicaInfo } from './replica-info.js'
 import { refuseSecondProcess } from './second-process.js'
+import { selfTest, slowCurvesText } from './self-test.js'
 import { inlineVerifier, workerVerifier } from './signature-pool.js'
 import { areVotesLost, countStart, countStop } from './starts.js'
 import { systemClock } from './system-clock.js'
@@ -72,6 +74,8 @@ const VOTES_LOST =
  * @throws EtalonError, AssertionFailed
  */
 export async function startNode(given: NodeConfig, options: TunedOptions): Promise<NodeParts> {
+  const slowCurves = selfTest()
+  if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
   const config = withWritableKeys(given)
   const { genesisDocument: genesis } = config
   const openFiles = divideOpenFiles()
@@ -82,7 +86,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
   const trace = await createTracing(config, info, options.logger)
   const blocks = new BlockClock()
   const counters = new CounterMap()
-  const { contracts = BUILT_IN_CONTRACTS } = options
+  const { contracts = await loadContracts(config.contracts) } = options
   for (const needed of ['identity', 'governance']) {
     assert(
       contracts.some(({ name }) => name === needed),
@@ -109,6 +113,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
       openFilesMax: openFiles.ledger,
     })
     opened.push(ledger)
+    noteContracts(config.data, addedVersions(runtime))
     const fileSystem = config.sync === false ? unsynced(nodeLogFileSystem) : nodeLogFileSystem
     const wal = await openWriteAheadLog({
       path: join(config.data, 'wal'),
@@ -213,27 +218,6 @@ function createPrivateFolder(path: string): void {
   } catch {
     // A mounted folder may belong to another user, who decides about its mode.
   }
-}
-
-/**
- * Opens the ledger of a replica that is not running. Creates it if there is none.
- * @throws EtalonError `ledger/locked` while the replica runs, and as `openLedger`
- */
-export async function openConfiguredLedger(
-  { data, genesisDocument: genesis, sync = true }: NodeConfig,
-  given: { readonly runtime?: Runtime; readonly logger?: Logger; readonly openFilesMax?: number } = {},
-): Promise<Ledger> {
-  const { runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis }) } = given
-  const { logger, openFilesMax } = given
-  return await openLedger({
-    path: join(data, 'ledger'),
-    networkId: toHex(networkIdOf(nativeSuite.sha256, genesis)),
-    genesis: genesisBlock(genesis, runtime),
-    suite: nativeSuite,
-    sync,
-    ...(logger === undefined ? {} : { logger }),
-    ...(openFilesMax === undefined ? {} : { openFilesMax }),
-  })
 }
 
 /** Log data besides the batches of open heights: their values and certificates, and other records. */

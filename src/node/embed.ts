@@ -19,8 +19,9 @@ export interface Node {
 export interface NodeOptions {
   readonly logger: Logger
   /**
-   * Contracts that the replica executes. Default: the built-in ones. `identity` and `governance` are always needed. All
-   * replicas of a network need the same contracts: one that differs halts with `replica/other-contracts`.
+   * Contracts that the replica executes. Default: the built-in ones, and those of the modules that the config names.
+   * `identity` and `governance` are always needed. All replicas of a network need the same contracts: one that differs
+   * halts with `replica/other-contracts`.
    */
   readonly contracts?: readonly Contract[]
   /** Called once if the replica halts by itself. */

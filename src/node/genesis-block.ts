@@ -1,3 +1,4 @@
+import { EtalonError } from '../base/errors.js'
 import { sealHeader } from '../codec/block.js'
 import { genesisHeader } from '../codec/genesis.js'
 import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../contracts/index.js'
@@ -21,4 +22,17 @@ export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis 
 export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] = BUILT_IN_CONTRACTS): Digest {
   const runtime = createRuntime({ contracts, suite: nativeSuite, genesis })
   return genesisBlock(genesis, runtime).sealed.hash
+}
+
+/**
+ * Returns the option `genesisHash` of a client, or nothing if the genesis names a contract that this release lacks. Only a
+ * network without any block needs the option.
+ */
+export function genesisHashOption(genesis: Genesis): { readonly genesisHash?: Digest } {
+  try {
+    return { genesisHash: genesisHashOf(genesis) }
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'runtime/contract-missing') return {}
+    throw error
+  }
 }

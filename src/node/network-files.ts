@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { DEFAULT_PARAMETERS } from '../codec/genesis.js'
+import { foundingVersions } from '../contracts/index.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import type { Genesis, Member, NetworkParameters, ReplicaInfo, Role } from '../types/index.js'
@@ -98,6 +99,7 @@ export async function createDevelopmentNetwork(options: DevelopmentOptions): Pro
     })),
     replicas: made.slice(0, options.replicas).map(({ info }) => info),
     parameters: { ...DEFAULT_PARAMETERS, ...options.parameters },
+    contracts: foundingVersions(),
   }
   writeFileSync(genesisPath, `${JSON.stringify(genesis, undefined, 2)}\n`)
   return { genesis: genesisPath, replicas: made.map((replica) => writeReplica(options, replica)) }

@@ -21,6 +21,7 @@ import { reportAbstention } from './status/abstention-report.js'
 import type { NetworkView } from './status/network-view.js'
 import { type PeerSummary, peersOf } from './status/peer-summary.js'
 import { changedError, problemText } from './status/problem-text.js'
+import { type Releases, releasesOf } from './status/releases.js'
 import { networkOf, statusOf } from './status/replica-status.js'
 import { installSnapshot } from './transfer/install-snapshot.js'
 import type { SnapshotSummary } from './transfer/snapshot-server.js'
@@ -106,6 +107,13 @@ export class Replica implements ReplicaInterface {
   /** Returns the other members of the view, as this replica sees them. */
   peers(): readonly PeerSummary[] {
     return peersOf(this.#parts)
+  }
+
+  /** Returns the contracts of this replica, and the members that lack a proposed or approved version. */
+  releases(): Releases {
+    const { context, ledger, peers, runtime } = this.#parts
+    const members = context.views.current.view.replicas
+    return releasesOf({ self: context.self, members, heard: peers.all, runtime, ledger })
   }
 
   /** Returns whether blocks can become final, as this replica sees it. */

@@ -26,11 +26,14 @@ export function busyRuntime(
       }
     },
     execute: (...block) => runtime.execute(...block),
+    versions: runtime.versions,
+    inForce: (...at) => runtime.inForce(...at),
+    highestCostOf: (transaction) => runtime.highestCostOf(transaction),
     costOf: (transaction) => runtime.costOf(transaction),
     admit: (...transaction) => runtime.admit(...transaction),
     query: (...query) => runtime.query(...query),
     genesisState: () => runtime.genesisState(),
-    describe: () => runtime.describe(),
+    describe: (versions) => runtime.describe(versions),
     explain: (code) => runtime.explain(code),
   }
 }

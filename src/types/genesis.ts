@@ -1,5 +1,5 @@
 import type { KeyType } from './transaction.js'
-import type { ReplicaInfo, TimeMs } from './view.js'
+import type { Digest, ReplicaInfo, TimeMs } from './view.js'
 
 /** Roles that an organization may hold. Contracts name the roles that may call a method. */
 export const ROLES = [
@@ -58,4 +58,24 @@ export interface Genesis {
   readonly organizations: readonly GenesisOrganization[]
   readonly replicas: readonly ReplicaInfo[]
   readonly parameters: NetworkParameters
+  /**
+   * Version with which each contract starts, by name. A contract that is not named starts with the first version that a
+   * replica has. For built-in contracts, that is the version of release 0.1.0.
+   */
+  readonly contracts?: Readonly<Record<string, string>>
 }
+
+/** Identity of a version of a contract. */
+export interface ContractVersion {
+  readonly name: string
+  readonly version: string
+  /** The hash that votes and receipts name. */
+  readonly code: Digest
+}
+
+export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/
+export const CONTRACT_VERSION = /^\d+\.\d+\.\d+$/
+/** Characters of the version of a contract or of a release. */
+export const VERSION_LENGTH_MAX = 64
+/** Versions of all contracts that one replica can have. */
+export const CONTRACT_VERSIONS_MAX = 256

@@ -5,7 +5,7 @@ import { afterEach, expect, it, vi } from 'vitest'
 import { genesisView } from '../../src/codec/genesis.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { readConfig } from '../../src/node/config.js'
-import { openConfiguredLedger } from '../../src/node/create-node.js'
+import { openConfiguredLedger } from '../../src/node/configured-ledger.js'
 import { freePorts } from '../../src/node/local-cluster.js'
 import { createDevelopmentNetwork } from '../../src/node/network-files.js'
 import { checkPeers } from '../../src/node/peer-checkup.js'
@@ -90,7 +90,17 @@ it('asks a running replica about itself', async () => {
     await files.start()
     const { exit, result } = await examine(files.path('config.json'))
     expect([exit, result.running]).toEqual([0, true])
-    expect(result.findings.map(({ what }) => what)).toEqual(['keys', 'files', 'disk', 'peers', 'replica', 'clock'])
+    expect(result.findings.map(({ what }) => what)).toEqual([
+      'keys',
+      'self-test',
+      'contracts',
+      'files',
+      'disk',
+      'peers',
+      'replica',
+      'clock',
+      'release',
+    ])
   } finally {
     await files.close()
   }

@@ -12,12 +12,13 @@ import type { OrganizationRecord } from '../../../src/contracts/identity/records
 import type { Genesis } from '../../../src/types/genesis.js'
 import { useAddress } from '../address.js'
 import { formatTime, short } from '../format.js'
-import { useCurrent, useData } from '../live.js'
+import { type Live, useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Choice } from '../parts/filters.js'
 import { Moment, StateProof } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
+import { MissingVersions } from '../parts/missing-versions.js'
 import { type Column, Table } from '../parts/table.js'
 import { Value } from '../parts/value.js'
 import { entries, get, query } from '../replica.js'
@@ -33,8 +34,9 @@ const STATUS_TEXTS = {
 } as const
 
 /** Who decides, what was proposed, who voted, and which settings are in force. */
-export const GovernancePage = () => (
+export const GovernancePage = ({ live }: { readonly live: Live }) => (
   <>
+    <MissingVersions status={live.status} />
     <Members />
     <Proposals />
     <Parameters />

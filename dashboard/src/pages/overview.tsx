@@ -5,6 +5,7 @@ import { Chart } from '../parts/chart.js'
 import { Figures } from '../parts/figures.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
 import { Mark } from '../parts/mark.js'
+import { MissingVersions } from '../parts/missing-versions.js'
 import { RoundTrips } from '../parts/round-trips.js'
 import { Signatures } from '../parts/signatures.js'
 import { type Column, Table } from '../parts/table.js'
@@ -22,6 +23,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   return (
     <>
       <Headline live={live} status={status} members={members.length} />
+      <MissingVersions status={status} />
       <Figures status={status} blocks={blocks} members={members} />
       <Card title={t('rate')}>
         <Throughput blocks={blocks} />
@@ -112,6 +114,7 @@ function Replicas({ status, members }: { readonly status: Status; readonly membe
     { title: t('state'), cell: (member) => <Voting status={status} member={member} /> },
     { title: t('height'), cell: (member) => formatNumber((peerOf(member) ?? status).finalized ?? 0) },
     { title: t('roundTrip'), cell: (member) => roundTripText(peerOf(member)) },
+    { title: t('release'), cell: (member) => (peerOf(member) ?? status).release ?? '–' },
   ]
   return <Table label={t('replicas')} rows={members} keyOf={({ replica }) => replica} columns={columns} />
 }

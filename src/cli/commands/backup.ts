@@ -5,6 +5,8 @@ import { EtalonError } from '../../base/errors.js'
 import { networkIdOf } from '../../codec/genesis.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { type NodeConfig, readConfig } from '../../node/config.js'
+import { configuredRuntime } from '../../node/configured-ledger.js'
+import { addedVersions } from '../../node/missing-contracts.js'
 import { markerOf } from '../../node/starts.js'
 import { keyFileOf } from '../../node/writable-keys.js'
 import {
@@ -49,6 +51,7 @@ contains secrets. The write-ahead log is left out, because a replica must never 
       height: header.height,
       hash,
       time: new Date().toISOString(),
+      contracts: addedVersions(await configuredRuntime(config)),
       files: describeFiles(options.out),
     }
     // Written last: a folder without a manifest is not a backup.

@@ -1,37 +1,87 @@
-import { CODE_HASHES } from '../../contracts/code-hashes.js'
+import { EtalonError } from '../../base/errors.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
+import { newestVersions } from '../../contracts/engine/next-version.js'
 import {
-  BUILT_IN_CONTRACTS,
   type ContractDescription,
+  codeHashOf,
+  type Description,
   type MethodDescription,
   type QueryDescription,
 } from '../../contracts/index.js'
-import { command } from '../command.js'
+import { nativeSuite } from '../../crypto/native.js'
+import { readConfig } from '../../node/config.js'
+import { loadContracts } from '../../node/contract-modules.js'
+import type { ContractVersion } from '../../types/index.js'
+import { askFirst, askReplica } from '../ask.js'
+import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
+import { endpointsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
+import type { ReplicaState } from '../replica-states.js'
 import { argumentRows } from '../schema-text.js'
 import { columns, indent, wrap } from '../table.js'
 
-/** Describes the built-in contracts: all in short, one in full, or one method or query. */
-export const contracts = command('contracts')
+const declared = contacting('contracts')
   .argument('[contract]', 'contract to describe in full')
   .argument('[member]', 'one of its methods or queries')
-  .action((name, member, options) => {
-    const all = describeContracts(BUILT_IN_CONTRACTS)
-    if (name === undefined) {
-      printResult(options.json, { contracts: all, refusals: refusalMeanings(RUNTIME_REFUSALS) }, overview(all))
-      return
-    }
-    const contract = all.find((candidate) => candidate.name === name)
-    if (contract === undefined) {
-      throw usage(
-        `there is no contract ${name}`,
-        `The contracts are: ${all.map((candidate) => candidate.name).join(', ')}.`,
-      )
-    }
-    const chosen = member === undefined ? contract : narrowed(contract, member)
-    const code = CODE_HASHES[`${contract.name}@${contract.version}`] ?? ''
-    printResult(options.json, { ...chosen, code }, inFull(chosen, code))
-  })
+  .option('--config <file>', 'config file of a replica, for the modules that it names')
+  .option(...MODULE, collect)
+  .addHelpText(
+    'after',
+    `
+Describes the newest versions in this release and in the given modules. With --url or --up, and for a contract that is
+not found otherwise, it asks a replica for the versions in force.`,
+  )
+
+type Options = OptionsOf<typeof declared>
+
+interface Catalogue {
+  readonly described: readonly ContractDescription[]
+  readonly versions: readonly ContractVersion[]
+}
+
+/** Describes contracts: all in short, one in full, or one method or query. */
+export const contracts = declared.action(async (name, member, options) => {
+  const { described: all, versions } = await catalogueOf(name, options)
+  if (name === undefined) {
+    printResult(options.json, { contracts: all, refusals: refusalMeanings(RUNTIME_REFUSALS), versions }, overview(all))
+    return
+  }
+  const contract = all.find((candidate) => candidate.name === name)
+  if (contract === undefined) {
+    const names = all.map((candidate) => candidate.name).join(', ')
+    throw usage(
+      `there is no contract ${name} here, or its module is missing`,
+      `The contracts are: ${names}. For another one, pass --config, --module, or the --url of a replica that has it.`,
+    )
+  }
+  const chosen = member === undefined ? contract : narrowed(contract, member)
+  const own = versions.filter((it) => it.name === name)
+  const code = own.find(({ version }) => version === contract.version)?.code ?? ''
+  printResult(options.json, { ...chosen, code, versions: own }, inFull(chosen, code, own))
+})
+
+async function catalogueOf(wanted: string | undefined, options: Options): Promise<Catalogue> {
+  const { config, module = [], url, up } = options
+  const isLocal = config !== undefined || module.length > 0
+  if (!isLocal && (url ?? up) !== undefined) return await catalogueOfReplica(options)
+  const all = await loadContracts([...(config === undefined ? [] : (readConfig(config).contracts ?? [])), ...module])
+  const versions = all.map((it) => ({ name: it.name, version: it.version, code: codeHashOf(it, nativeSuite) }))
+  const local = { described: describeContracts(newestVersions(all)), versions }
+  if (isLocal || wanted === undefined || all.some(({ name }) => name === wanted)) return local
+  try {
+    return await catalogueOfReplica(options)
+  } catch (error) {
+    if (error instanceof EtalonError) return local
+    throw error
+  }
+}
+
+async function catalogueOfReplica(options: Options): Promise<Catalogue> {
+  const urls = endpointsOf(options).map(({ url }) => url)
+  const { url, answer } = await askFirst(urls, (url) => askReplica(url, '/v1/contracts'))
+  const { contractVersions: versions = [] } = (await askReplica(url, '/v1/status')) as ReplicaState
+  return { described: (answer as Description).contracts, versions }
+}
 
 function narrowed(contract: ContractDescription, member: string): ContractDescription {
   const methods = contract.methods.filter(({ name }) => name === member)
@@ -56,8 +106,10 @@ function overview(all: readonly ContractDescription[]): string {
 
 const LEGEND = 'NAME? is optional; text lengths are in characters'
 
-function inFull(contract: ContractDescription, code: string): string {
-  const head = `${contract.name} ${contract.version}\n${indent(`${wrap(contract.summary)}\ncode ${code}`)}`
+function inFull(contract: ContractDescription, code: string, versions: readonly ContractVersion[]): string {
+  const others = versions.filter(({ version }) => version !== contract.version)
+  const codes = [`code ${code || 'not reported'}`, ...others.map((it) => `also version ${it.version}, code ${it.code}`)]
+  const head = `${contract.name} ${contract.version}\n${indent([wrap(contract.summary), ...codes].join('\n'))}`
   return [head, ...contract.methods.map(methodText), ...contract.queries.map(queryText), LEGEND].join('\n\n')
 }
 

@@ -1,20 +1,23 @@
+import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { checkMachine, checkStart, type Finding } from '../../node/checkup.js'
 import { type NodeConfig, readConfig } from '../../node/config.js'
 import { peerFinding } from '../../node/peer-checkup.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'
+import type { Releases } from '../../replica/status/releases.js'
 import { askReplica } from '../ask.js'
 import { command } from '../command.js'
 import { failUnless, printResult } from '../output.js'
 import { columns } from '../table.js'
+import { MISSING_REMEDY, missingText } from '../version-warnings.js'
 
-interface Status {
+interface Status extends Partial<Releases> {
   readonly replica: number
   readonly organization: string
   readonly health: string
   readonly problem?: string
   readonly clockAheadMs: number
   /** The other members of the current view. */
-  readonly peers: readonly { readonly organization: string; readonly connected: boolean }[]
+  readonly peers: readonly { readonly organization: string; readonly connected: boolean; readonly release?: string }[]
   readonly votesNeeded: number
   readonly advice?: string
 }
@@ -32,7 +35,12 @@ export const doctor = command('doctor')
     const findings =
       status === undefined
         ? await checkStart(config, freeBytesMin)
-        : [...(await checkMachine(config, freeBytesMin)), connections(status), ...replicaFindings(status)]
+        : [
+            ...(await checkMachine(config, freeBytesMin)),
+            connections(status),
+            ...replicaFindings(status),
+            ...releaseFindings(status),
+          ]
     const healthy = findings.every(({ isGood }) => isGood)
     const rows = findings.flatMap(({ what, isGood, isWarning = false, text, remedy = '' }) => [
       [isWarning ? 'WARNING' : isGood ? 'ok' : 'PROBLEM', what, text],
@@ -78,5 +86,25 @@ function replicaFindings({ advice, clockAheadMs, health, organization, problem, 
       text: `the clock is ${difference} those of most peers`,
       remedy: 'Synchronize it, for example with chrony or systemd-timesyncd.',
     },
+  ]
+}
+
+function releaseFindings({ release = FIRST_RELEASE, peers, missingVersions = [] }: Status): readonly Finding[] {
+  const others = peers.map((peer) => `${peer.organization} ${peer.release ?? 'unknown'}`).join(', ')
+  const text = `the replica runs ${release}${others === '' ? '' : `; peers: ${others}`}`
+  const restart = {
+    text: `${text}; this command is ${RELEASE}`,
+    isWarning: true,
+    remedy: 'Restart the replica, if it should run this release.',
+  }
+  return [
+    { what: 'release', isGood: true, text, ...(release === RELEASE ? {} : restart) },
+    ...missingVersions.map((missing) => ({
+      what: 'contracts',
+      isGood: !missing.approved,
+      isWarning: !missing.approved,
+      text: missingText(missing),
+      remedy: MISSING_REMEDY,
+    })),
   ]
 }

@@ -1,5 +1,5 @@
 import { readConfig } from '../../node/config.js'
-import { openConfiguredLedger } from '../../node/create-node.js'
+import { openConfiguredLedger } from '../../node/configured-ledger.js'
 import type { Ledger } from '../../ports.js'
 import { snapshotFirstHeight } from '../../replica/index.js'
 import type { Genesis, Height } from '../../types/index.js'

@@ -2,13 +2,13 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../contracts/index.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { type LedgerReport, linkedCopy, markedNetwork, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
 import { readConfig } from '../../node/config.js'
+import { configuredRuntime, missingContractsError } from '../../node/configured-ledger.js'
 import { genesisBlock } from '../../node/genesis-block.js'
 import type { Genesis } from '../../types/index.js'
-import { checking, group, type NetworkOptions } from '../command.js'
+import { checking, collect, group, MODULE, type NetworkOptions } from '../command.js'
 import { LedgerAudit } from '../ledger-audit.js'
 import { type DataProblem, lostBlocks, readWitness, witnessText } from '../ledger-log.js'
 import { genesisOf } from '../network.js'
@@ -25,10 +25,14 @@ export const ledgerVerify = checking('verify')
   .option('--config <file>', 'config file of the replica')
   .option('--data <dir>', 'data folder of the replica, together with --genesis')
   .option('--replay', 'also execute all transactions again, and compare the receipts')
+  .option(...MODULE, collect)
   .action(async (options) => {
-    const { data, genesis } = placeOf(options)
+    const { data, genesis, modules = [] } = placeOf(options)
     const path = join(data, 'ledger')
-    const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis })
+    const runtime = await configuredRuntime({
+      genesisDocument: genesis,
+      contracts: [...modules, ...(options.module ?? [])],
+    })
     const { sealed } = genesisBlock(genesis, runtime)
     const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
     await checkFolder(path, toHex(audit.networkId))
@@ -50,6 +54,7 @@ export const ledgerVerify = checking('verify')
     const lost = lostBlocks(verified.blocks, witness)
     const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
     const holds = report.problems.length === 0
+    if (holds && audit.lacksContracts) throw await missingContractsError({ data, genesisDocument: genesis }, runtime)
     // Execution needs the state before the first block, which a pruned ledger lacks.
     const replayed = options.replay === true && report.oldest === 1
     if (options.replay === true && !replayed) say('blocks were pruned, so no transaction is executed again')
@@ -66,13 +71,20 @@ export const ledgerVerify = checking('verify')
   })
 
 /** Finds the ledger and its genesis. @throws EtalonError `cli/usage` */
-function placeOf({ config, data, ...network }: Place): { readonly data: string; readonly genesis: Genesis } {
+function placeOf({ config, data, ...network }: Place): Found {
   if (config !== undefined && data === undefined) {
     const read = readConfig(config)
-    return { data: read.data, genesis: read.genesisDocument }
+    return { data: read.data, genesis: read.genesisDocument, modules: read.contracts ?? [] }
   }
   if (config === undefined && data !== undefined) return { data, genesis: genesisOf(network) }
   throw usage('no ledger given', 'Use --config FILE, or --data DIR with --genesis FILE.')
+}
+
+interface Found {
+  readonly data: string
+  readonly genesis: Genesis
+  /** Modules of contracts that the config names. */
+  readonly modules?: readonly string[]
 }
 
 interface Place extends NetworkOptions {

@@ -6,9 +6,10 @@ import { networkIdOf } from '../../codec/genesis.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { type NodeConfig, readConfig } from '../../node/config.js'
 import { replaceFile } from '../../node/keystore.js'
+import { noteContracts } from '../../node/missing-contracts.js'
 import { markerOf } from '../../node/starts.js'
 import { keyFileOf } from '../../node/writable-keys.js'
-import { BACKUP, copyFolder, describeFiles, type Manifest, refuseData } from '../backup-files.js'
+import { BACKUP, copyFolder, describeFiles, type Manifest, refuseData, tipOfStopped } from '../backup-files.js'
 import { command } from '../command.js'
 import { readTextFile } from '../files.js'
 import { printResult, say } from '../output.js'
@@ -31,8 +32,7 @@ more than 2 × \`window\` further blocks are final. Never run it while another p
     checkOwner(manifest, config)
     await refuseData(config)
     checkFiles(folder, manifest)
-    const kept = restoreKeys(folder, config)
-    restoreLedger(folder, config)
+    const kept = await withCopiedLedger(folder, manifest, config, () => restoreKeys(folder, config))
     const { replica, height, hash } = manifest
     const rows = [
       ['newest block', `${height}, header ${hash}`],
@@ -89,10 +89,26 @@ function restoreKeys(folder: string, config: NodeConfig): boolean {
   return isKept
 }
 
-/** An interrupted copy has another name, so that no replica starts with it. */
-function restoreLedger(folder: string, { data }: NodeConfig): void {
-  const partial = join(data, 'ledger.partial')
+/**
+ * Copies the ledger and opens it, which shows whether the config has its contracts. The copy has another name until
+ * `beforeUse` has returned, so that no replica starts with it.
+ */
+async function withCopiedLedger<T>(
+  folder: string,
+  manifest: Manifest,
+  config: NodeConfig,
+  beforeUse: () => T,
+): Promise<T> {
+  const partial = join(config.data, 'ledger.partial')
   rmSync(partial, { recursive: true, force: true })
-  copyFolder(join(folder, BACKUP.ledger), partial)
-  renameSync(partial, join(data, 'ledger'))
+  try {
+    copyFolder(join(folder, BACKUP.ledger), join(partial, 'ledger'))
+    noteContracts(partial, manifest.contracts ?? [])
+    await tipOfStopped({ ...config, data: partial })
+    const result = beforeUse()
+    renameSync(join(partial, 'ledger'), join(config.data, 'ledger'))
+    return result
+  } finally {
+    rmSync(partial, { recursive: true, force: true })
+  }
 }

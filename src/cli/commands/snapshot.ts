@@ -6,8 +6,9 @@ import { timeText } from '../../base/time-text.js'
 import { decodeFrame, encodeFrame, type SnapshotReply } from '../../codec/frame.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { type NodeConfig, readConfig } from '../../node/config.js'
+import { configuredRuntime, openConfiguredLedger } from '../../node/configured-ledger.js'
 import { CounterMap } from '../../node/counters.js'
-import { openConfiguredLedger } from '../../node/create-node.js'
+import { hasContractsOf, missingContractsText } from '../../node/missing-contracts.js'
 import { inlineVerifier } from '../../node/signature-pool.js'
 import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameHeader } from '../../p2p/framing.js'
 import { DEFAULT_LIMITS } from '../../p2p/limits.js'
@@ -97,16 +98,29 @@ async function importInto(config: NodeConfig, path: string): Promise<SealedHeade
   const partial = join(config.data, 'import.partial')
   rmSync(partial, { recursive: true, force: true })
   try {
-    const ledger = await openConfiguredLedger({ ...config, data: partial })
-    const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
-    const context = contextIn(config)
-    context.views.load(ledger, 1, [])
-    const sealed = await installReplies(context, modules, readReplies(path)).finally(() => ledger.close())
-    if (sealed === undefined) throw invalid(path)
+    const sealed = await install({ ...config, data: partial }, path)
     renameSync(join(partial, 'ledger'), join(config.data, 'ledger'))
     return sealed
   } finally {
     rmSync(partial, { recursive: true, force: true })
+  }
+}
+
+/** @throws EtalonError `snapshot/invalid`, `runtime/contract-missing` */
+async function install(config: NodeConfig, path: string): Promise<SealedHeader> {
+  const runtime = await configuredRuntime(config)
+  const ledger = await openConfiguredLedger(config, { runtime })
+  try {
+    const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
+    const context = contextIn(config)
+    context.views.load(ledger, 1, [])
+    const sealed = await installReplies(context, modules, readReplies(path))
+    if (sealed === undefined) throw invalid(path)
+    // Only now does the ledger show which contracts it needs.
+    if (hasContractsOf(ledger, runtime)) return sealed
+    throw new EtalonError('runtime/contract-missing', await missingContractsText(config.data, ledger, runtime))
+  } finally {
+    await ledger.close()
   }
 }
 

@@ -1,6 +1,6 @@
 import { EtalonClient } from '../../client/index.js'
 import { nativeSuite } from '../../crypto/native.js'
-import { genesisHashOf } from '../../node/genesis-block.js'
+import { genesisHashOption } from '../../node/genesis-block.js'
 import { reading } from '../command.js'
 import { writeNewFile } from '../files.js'
 import { endpointsOf, genesisOf } from '../network.js'
@@ -15,7 +15,7 @@ export const state = reading('state')
   .action(async (key, options) => {
     const genesis = genesisOf(options)
     const urls = endpointsOf(options).map(({ url }) => url)
-    const client = new EtalonClient({ genesis, urls, suite: nativeSuite, genesisHash: genesisHashOf(genesis) })
+    const client = new EtalonClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis) })
     if (options.out !== undefined) {
       if (options.quorum === true) throw usage('--out and --quorum exclude each other', 'Use one of them.')
       writeNewFile(options.out, await client.stateFile(key))

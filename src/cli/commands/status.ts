@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
+import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
 import { boundsText } from '../bounds-text.js'
 import { contacting } from '../command.js'
@@ -6,6 +7,7 @@ import { endpointsOf } from '../network.js'
 import { failUnless, printResult, readDuration, WaitText } from '../output.js'
 import { type Member, type ReplicaState, type Row, statusOf, twinsIn, unansweredMember } from '../replica-states.js'
 import { columns } from '../table.js'
+import { MISSING_REMEDY, missingWarnings } from '../version-warnings.js'
 
 const POLL_MS = 500
 
@@ -29,7 +31,9 @@ export const status = contacting('status')
     const limits = bounds.map((limit) => `limits of a proposal: ${limit}`)
     const unanswered = unansweredMember(rows)
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
-    const text = [table, ...limits, ...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)].join('\n')
+    const missing = missingWarnings(rows.flatMap((row) => ('status' in row ? [row.status] : [])))
+    const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
+    const text = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])].join('\n')
     printResult(options.json, { healthy, replicas }, text)
     failUnless(healthy)
   })
@@ -102,13 +106,14 @@ const HEADINGS = [
   'votes',
   'waiting',
   'address',
+  'release',
 ]
 
 /** @param unanswered the member at the only address that does not answer, if it is known */
 function cells(row: Row, unanswered: Member | undefined): readonly string[] {
   if ('error' in row) {
     const { replica = '-', organization = '-' } = unanswered ?? {}
-    return [String(replica), organization, row.error, '-', '-', '-', '-', '-', '-', '-', '-', '-', row.url]
+    return [String(replica), organization, row.error, '-', '-', '-', '-', '-', '-', '-', '-', '-', row.url, '-']
   }
   const { replica, organization, problem, finalized, executed, oldest, view, regency, leader, connected, waiting } =
     row.status
@@ -122,6 +127,7 @@ function cells(row: Row, unanswered: Member | undefined): readonly string[] {
     votesText(row.status),
     String(waiting),
     row.url,
+    row.status.release ?? FIRST_RELEASE,
   ]
 }
 

@@ -1214,6 +1214,9 @@ export namespace etalon {
         /** Status ready. */
         ready?: (etalon.Ready.$Properties|null);
 
+        /** Status release. */
+        release?: (etalon.Release.$Properties|null);
+
         /**
          * Encodes the specified Status message. Does not implicitly {@link etalon.Status.verify|verify} messages.
          * @param message Status message or plain object to encode
@@ -1292,12 +1295,147 @@ export namespace etalon {
             /** Status ready */
             ready?: (etalon.Ready.$Properties|null);
 
+            /** Status release */
+            release?: (etalon.Release.$Properties|null);
+
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
         /** Shape of a Status. */
         type $Shape = etalon.Status.$Properties;
+    }
+
+    /**
+     * Properties of a Release.
+     * @deprecated Use etalon.Release.$Properties instead.
+     */
+    interface IRelease extends etalon.Release.$Properties {
+    }
+
+    /** Represents a Release. */
+    class Release {
+
+        /**
+         * Constructs a new Release.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.Release.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** Release version. */
+        version: string;
+
+        /** Release contracts. */
+        contracts: etalon.ContractVersion.$Properties[];
+
+        /**
+         * Encodes the specified Release message. Does not implicitly {@link etalon.Release.verify|verify} messages.
+         * @param message Release message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.Release.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a Release message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.Release & etalon.Release.$Shape} Release
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.Release & etalon.Release.$Shape;
+    }
+
+    namespace Release {
+
+        /** Properties of a Release. */
+        interface $Properties {
+
+            /** Release version */
+            version?: (string|null);
+
+            /** Release contracts */
+            contracts?: (etalon.ContractVersion.$Properties[]|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a Release. */
+        type $Shape = etalon.Release.$Properties;
+    }
+
+    /**
+     * Properties of a ContractVersion.
+     * @deprecated Use etalon.ContractVersion.$Properties instead.
+     */
+    interface IContractVersion extends etalon.ContractVersion.$Properties {
+    }
+
+    /** Represents a ContractVersion. */
+    class ContractVersion {
+
+        /**
+         * Constructs a new ContractVersion.
+         * @param [properties] Properties to set
+         */
+        constructor(properties?: etalon.ContractVersion.$Properties);
+
+        /** Unknown fields preserved while decoding when enabled */
+        $unknowns?: Uint8Array[];
+
+        /** ContractVersion name. */
+        name: string;
+
+        /** ContractVersion version. */
+        version: string;
+
+        /** ContractVersion code. */
+        code: Uint8Array;
+
+        /**
+         * Encodes the specified ContractVersion message. Does not implicitly {@link etalon.ContractVersion.verify|verify} messages.
+         * @param message ContractVersion message or plain object to encode
+         * @param [writer] Writer to encode to
+         * @returns Writer
+         */
+        static encode(message: etalon.ContractVersion.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+        /**
+         * Decodes a ContractVersion message from the specified reader or buffer.
+         * @param reader Reader or buffer to decode from
+         * @param [length] Message length if known beforehand
+         * @returns {etalon.ContractVersion & etalon.ContractVersion.$Shape} ContractVersion
+         * @throws {Error} If the payload is not a reader or valid buffer
+         * @throws {$protobuf.util.ProtocolError} If required fields are missing
+         */
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.ContractVersion & etalon.ContractVersion.$Shape;
+    }
+
+    namespace ContractVersion {
+
+        /** Properties of a ContractVersion. */
+        interface $Properties {
+
+            /** ContractVersion name */
+            name?: (string|null);
+
+            /** ContractVersion version */
+            version?: (string|null);
+
+            /** ContractVersion code */
+            code?: (Uint8Array|null);
+
+            /** Unknown fields preserved while decoding when enabled */
+            $unknowns?: Uint8Array[];
+        }
+
+        /** Shape of a ContractVersion. */
+        type $Shape = etalon.ContractVersion.$Properties;
     }
 
     /**

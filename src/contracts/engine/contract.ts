@@ -216,8 +216,10 @@ export interface Contract {
   readonly name: string
   /** Form 1.0.0. Must change whenever the behaviour changes. */
   readonly version: string
+  /** The version that this one changes. {@link nextVersion} sets it. */
+  readonly follows?: string
   readonly summary: string
-  /** The contract was added by a later release. It takes effect at the height that organizations vote for. */
+  /** The contract takes effect at the height that organizations vote for, unless the genesis names it. */
   readonly byVotes?: true
   /** Contracts whose state it may read. */
   readonly reads: readonly string[]

@@ -1,6 +1,6 @@
 import type { CryptoSuite } from '../../crypto/suite.js'
 import type { StateChange, StateReader } from '../../ports.js'
-import type { Digest, Genesis, Height, Receipt, TimeMs, Transaction } from '../../types/index.js'
+import type { ContractVersion, Digest, Genesis, Height, Receipt, TimeMs, Transaction } from '../../types/index.js'
 import type { RefusalInfo } from './callers.js'
 import type { Contract, Json, RefusalEntry } from './contract.js'
 import type { ContractDescription, RefusalMeaning } from './describe.js'
@@ -52,10 +52,27 @@ export interface Description {
   readonly refusals: readonly RefusalMeaning[]
 }
 
+/** The contracts that execute the block of one height. */
+export interface ContractsInForce {
+  /** Hash of the set. The header of the block contains it. */
+  readonly hash: Digest
+  readonly versions: readonly ContractVersion[]
+  /** Returns the cost units that a transaction takes of the block. */
+  costOf(transaction: Transaction): number
+}
+
 /** Executes contracts. Deterministic: equal transactions on an equal state produce equal receipts and changes. */
 export interface Runtime {
   /** Hash of the initial contract set of a network. */
   readonly contractSetHash: Digest
+  /** Every version of every contract that it can execute. */
+  readonly versions: readonly ContractVersion[]
+  /**
+   * Returns the contracts of a height.
+   * @param state the one before that height, or any later one
+   * @throws EtalonError `runtime/contract-missing`
+   */
+  inForce(height: Height, state: StateReader): ContractsInForce
   /**
    * Executes the transactions of a block in order. Each one sees the changes of the previous ones.
    * @throws StateUnreadable if the reader fails, EtalonError `runtime/contract-missing` if this release is too old. The
@@ -67,8 +84,13 @@ export interface Runtime {
    * execution.
    */
   execution(block: Block, transactions: readonly Transaction[], state: StateReader): Generator<void, Execution>
-  /** Returns the cost units of a transaction, whether it succeeds or not. */
+  /**
+   * Returns the cost units of a transaction in the initial versions, whether it succeeds or not. They bound a proposal,
+   * because they are the same on all replicas at any time.
+   */
   costOf(transaction: Transaction): number
+  /** Returns the highest cost of a transaction in any version that this runtime has. */
+  highestCostOf(transaction: Transaction): number
   /**
    * Returns the refusal that execution would produce without calling the handler, or `undefined`. The answer is
    * advisory, because the state may change before execution.
@@ -83,8 +105,8 @@ export interface Runtime {
   query(contract: string, query: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer>
   /** Returns the state at height 0, in ascending order of keys. */
   genesisState(): StateChange[]
-  /** Describes the newest version of every contract. */
-  describe(): Description
+  /** Describes every contract: the given version of it, else the newest. */
+  describe(versions?: readonly ContractVersion[]): Description
   /** Returns the meaning and the remedy of a refusal, or `undefined` for an unknown code. */
   explain(code: string): RefusalEntry | undefined
 }

@@ -2,10 +2,17 @@ import { Compile } from 'typebox/compile'
 import { assert } from '../../base/assert.js'
 import { toHex, utf8 } from '../../base/bytes.js'
 import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest } from '../../types/index.js'
+import {
+  CONTRACT_NAME,
+  CONTRACT_VERSION,
+  CONTRACT_VERSIONS_MAX,
+  type ContractVersion,
+  type Digest,
+  VERSION_LENGTH_MAX,
+} from '../../types/index.js'
 import { encodeCanonical } from './canonical.js'
 import type { Contract, Json, Method, Query, RefusalEntry, Refusals } from './contract.js'
-import { type ContractDescription, describeContracts, RUNTIME_REFUSALS } from './describe.js'
+import { RUNTIME_REFUSALS } from './describe.js'
 import { assertBounded, explain, rulesOf } from './schema.js'
 import type { Schema } from './type.js'
 
@@ -19,27 +26,33 @@ export interface Entry<D extends Method | Query> {
   fits(value: unknown): boolean
 }
 
-/** SHA-256 of the sources of contracts, by `<name>@<version>`. */
+/** Fixed identities of versions, by `<name>@<version>`. */
 export type CodeHashes = Readonly<Record<string, Digest>>
 
 export interface Registered {
   readonly contract: Contract
-  /** SHA-256 of the sources, or of the declaration if the contract is not built in. */
+  /** The fixed identity of the version, or else the SHA-256 of its declaration. */
   readonly code: Digest
   readonly methods: ReadonlyMap<string, Entry<Method>>
   readonly queries: ReadonlyMap<string, Entry<Query>>
 }
 
-/**
- * The contracts of a node by name and version. The first version of a name is the initial one of a network. Invalid
- * definitions are bugs and fail an assertion.
- */
+export const versionOf = ({ contract: { name, version }, code }: Registered): ContractVersion => ({
+  name,
+  version,
+  code,
+})
+
+/** The contracts of a node by name and version. Invalid definitions are bugs and fail an assertion. */
 export class Registry {
   readonly #contracts: ReadonlyMap<string, readonly Registered[]>
   readonly names: readonly string[]
-  #description: readonly ContractDescription[] | undefined
 
   constructor(contracts: readonly Contract[], suite: CryptoSuite, codeHashes: CodeHashes) {
+    assert(
+      contracts.length <= CONTRACT_VERSIONS_MAX,
+      `expected at most ${CONTRACT_VERSIONS_MAX} versions of contracts, got ${contracts.length}`,
+    )
     const byName = new Map<string, Registered[]>()
     for (const contract of contracts) {
       assertContract(contract)
@@ -59,32 +72,20 @@ export class Registry {
     this.names = [...byName.keys()]
   }
 
-  /** Descriptions of the newest versions. */
-  get description(): readonly ContractDescription[] {
-    this.#description ??= describeContracts(
-      [...this.#contracts.values()].flatMap((versions) => versions.at(-1)?.contract ?? []),
-    )
-    return this.#description
+  /** Returns the versions of a contract in the order of their registration. */
+  versions(contract: string): readonly Registered[] {
+    return this.#contracts.get(contract) ?? []
   }
 
-  /** @param version the initial one if absent */
-  get(contract: string, version?: string): Registered | undefined {
-    const versions = this.#contracts.get(contract)
-    return version === undefined ? versions?.[0] : versions?.find((known) => known.contract.version === version)
+  get(contract: string, version: string): Registered | undefined {
+    return this.versions(contract).find((known) => known.contract.version === version)
   }
 
-  /**
-   * Returns the cost units of a call. They are those of the initial version, which every release has, so all replicas
-   * compute the same cost.
-   */
-  costOf(contract: string, method: string): number {
-    return this.get(contract)?.methods.get(method)?.definition.cost ?? 1
-  }
-
-  /** Returns the entry of a refusal by the runtime or by a contract. */
+  /** Returns the entry of a refusal by the runtime or by any version of a contract. */
   explain(code: string): RefusalEntry | undefined {
     const runtime: Refusals = RUNTIME_REFUSALS
-    return runtime[code] ?? this.get(code.slice(0, code.indexOf('/')))?.contract.refusals[code]
+    const versions = this.versions(code.slice(0, code.indexOf('/')))
+    return runtime[code] ?? versions.findLast(({ contract }) => code in contract.refusals)?.contract.refusals[code]
   }
 
   /** Returns the SHA-256 of the names, versions and declared methods of a set. Texts for people are excluded. */
@@ -103,10 +104,11 @@ function declarationText(contract: Contract): string {
   return text
 }
 
-function declarationOf({ name, version, reads, writes, methods, settings }: Contract): Json {
+function declarationOf({ name, version, follows, reads, writes, methods, settings }: Contract): Json {
   return {
     name,
     version,
+    ...(follows === undefined ? {} : { follows }),
     reads,
     ...(writes === undefined ? {} : { writes }),
     methods: Object.fromEntries(Object.entries(methods).map(([method, it]) => [method, declaration(it)])),
@@ -116,7 +118,7 @@ function declarationOf({ name, version, reads, writes, methods, settings }: Cont
   }
 }
 
-/** Identifies a contract whose sources were not hashed. */
+/** Identifies a version without a fixed identity. */
 export const declarationHash = (contract: Contract, suite: CryptoSuite): Digest =>
   toHex(suite.sha256(utf8(`etalon contract 1\n${declarationText(contract)}`)))
 
@@ -170,9 +172,12 @@ function checkOf(schema: Schema): Check {
 const RESERVED: readonly string[] = ['lanes']
 
 function assertContract({ name, version, events, refusals, methods, queries, settings }: Contract): void {
-  assert(/^[a-z][a-z0-9-]{0,31}$/.test(name), `invalid name of a contract: ${name}`)
+  assert(CONTRACT_NAME.test(name), `invalid name of a contract: ${name}`)
   assert(!RESERVED.includes(name), `reserved name of a contract: ${name}`)
-  assert(/^\d+\.\d+\.\d+$/.test(version), `${name}: expected a version of the form 1.0.0, got ${version}`)
+  assert(
+    CONTRACT_VERSION.test(version) && version.length <= VERSION_LENGTH_MAX,
+    `${name}: expected a version of the form 1.0.0, got ${version}`,
+  )
   for (const id of [...Object.keys(events), ...Object.keys(refusals)]) {
     assert(
       id.startsWith(`${name}/`) && /^[a-z0-9/-]{1,64}$/.test(id),

@@ -1,20 +1,20 @@
 import { toHex } from '../../base/bytes.js'
 import { networkIdOf } from '../../codec/genesis.js'
 import type { StateChange, StateReader } from '../../ports.js'
-import type { Digest, Height, Receipt, Transaction } from '../../types/index.js'
+import type { ContractVersion, Digest, Genesis, Height, Receipt, Transaction } from '../../types/index.js'
 import { checkArguments, parseArguments } from './arguments.js'
 import { BlockState, readText, StateUnreadable } from './block-state.js'
 import { type BlockContext, Call, encodeOutput, Refusal } from './call.js'
 import { Callers, type RefusalInfo } from './callers.js'
 import { canonicalBytes, compareUtf8 } from './canonical.js'
 import type { Caller, Json, Method, Query, RefusalEntry } from './contract.js'
-import { RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
-import type { Answer, Block, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
+import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
+import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
 import { GuardedReader, type QueryReader, queryContext } from './query-context.js'
-import { type CodeHashes, type Entry, type Registered, Registry } from './registry.js'
+import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
-import type { SystemContracts } from './system-contracts.js'
+import type { ReadText, SystemContracts } from './system-contracts.js'
 import { TextSink } from './text.js'
 import { Versions } from './versions.js'
 
@@ -22,16 +22,20 @@ import { Versions } from './versions.js'
 export interface EngineOptions extends RuntimeOptions {
   readonly system: SystemContracts
   readonly codeHashes: CodeHashes
+  /** Versions with which contracts start, by name. */
+  readonly initial: Genesis['contracts']
 }
 
-/** @throws AssertionFailed if the definition of a contract breaks a rule of contract.ts */
+/**
+ * @throws AssertionFailed if the definition of a contract breaks a rule of contract.ts, EtalonError
+ *   `runtime/contract-missing` if the genesis names a version that is not among the contracts
+ */
 export function createEngine(options: EngineOptions): Runtime {
   return new ContractRuntime(options)
 }
 
 /** The contracts in force at one height. */
 interface ContractSet {
-  /** In the order of their registration. */
   readonly contracts: readonly Registered[]
   readonly byName: ReadonlyMap<string, Registered>
   readonly hash: Digest
@@ -81,13 +85,15 @@ class ContractRuntime implements Runtime {
   /** Newest contract set. */
   #set: ContractSet
   readonly contractSetHash: Digest
+  readonly versions: readonly ContractVersion[]
 
   constructor(options: EngineOptions) {
     const { governance } = options.system
     this.#options = options
     this.#registry = new Registry(options.contracts, options.suite, options.codeHashes)
     this.#settings = new Settings(governance, options.suite)
-    this.#versions = new Versions(governance, this.#registry)
+    this.#versions = new Versions(governance, this.#registry, options.initial)
+    this.versions = this.#registry.names.flatMap((name) => this.#registry.versions(name).map(versionOf))
     this.#network = toHex(networkIdOf(options.suite.sha256, options.genesis))
     this.#set = this.#setOf(this.#versions.all(0, () => undefined))
     this.contractSetHash = this.#set.hash
@@ -104,7 +110,7 @@ class ContractRuntime implements Runtime {
   *execution(block: Block, transactions: readonly Transaction[], reader: StateReader): Generator<void, Execution> {
     this.#admission = undefined
     const state = new BlockState(reader)
-    const set = this.#setAt(block.height, state)
+    const set = this.#setAt(block.height, (key) => state.text(key))
     const context = this.#contextOf(block, state, set)
     const callers = this.#callersFor(block, reader, state)
     const receipts: Receipt[] = []
@@ -115,8 +121,21 @@ class ContractRuntime implements Runtime {
     return { receipts, changes: state.changes(), contractSet: set.hash }
   }
 
-  costOf({ contract, method }: Transaction): number {
-    return this.#registry.costOf(contract, method)
+  inForce(height: Height, reader: StateReader): ContractsInForce {
+    const { hash, contracts, byName } = this.#setAt(height, (key) => readText(reader, key))
+    return {
+      hash,
+      versions: contracts.map(versionOf),
+      costOf: (transaction) => this.#versions.costUnder(byName.get(transaction.contract), transaction),
+    }
+  }
+
+  costOf(transaction: Transaction): number {
+    return this.#versions.initialCost(transaction)
+  }
+
+  highestCostOf(transaction: Transaction): number {
+    return this.#versions.highestCost(transaction)
   }
 
   #contextOf({ height, timeMs }: Block, state: BlockState, { byName }: ContractSet): BlockContext {
@@ -133,9 +152,11 @@ class ContractRuntime implements Runtime {
   /**
    * Returns the contracts of a height. Versions are approved in advance, so a block cannot change its own contracts.
    */
-  #setAt(height: Height, state: BlockState): ContractSet {
-    const contracts = this.#versions.all(height, (key) => state.text(key))
-    if (contracts.some((contract, i) => contract !== this.#set.contracts[i])) this.#set = this.#setOf(contracts)
+  #setAt(height: Height, read: ReadText): ContractSet {
+    const contracts = this.#versions.all(height, read)
+    const known = this.#set.contracts
+    if (contracts.length !== known.length || contracts.some((it, i) => it !== known[i]))
+      this.#set = this.#setOf(contracts)
     return this.#set
   }
 
@@ -266,11 +287,14 @@ class ContractRuntime implements Runtime {
       .sort((a, b) => compareUtf8(a.key, b.key))
   }
 
-  describe(): Description {
-    return {
-      contracts: this.#registry.description,
-      refusals: refusalMeanings(RUNTIME_REFUSALS),
-    }
+  describe(versions: readonly ContractVersion[] = []): Description {
+    const contracts = this.#registry.names.flatMap((name) => {
+      const given = versions.find((it) => it.name === name)
+      const registered =
+        given === undefined ? this.#registry.versions(name).at(-1) : this.#registry.get(name, given.version)
+      return registered?.contract ?? []
+    })
+    return { contracts: describeContracts(contracts), refusals: refusalMeanings(RUNTIME_REFUSALS) }
   }
 
   explain(code: string): RefusalEntry | undefined {

@@ -30,12 +30,26 @@ export class Settings {
     const text = contract.settings === undefined ? undefined : read(`${governance}/${settings.key(contract.name)}`)
     const known = this.#known.get(contract.name)
     if (known?.text === text && known?.inForce.producer.code === code) return known.inForce
-    const values = parseValue<{ readonly values: Json }>(text)?.values ?? contract.settings?.defaults
+    const values = completed(contract, parseValue<{ readonly values: Json }>(text)?.values)
     const parameters = parametersHash(this.#suite, values ?? null)
     const inForce = Object.freeze({ values: frozen(values), producer: Object.freeze({ code, parameters }) })
     this.#known.set(contract.name, { text, inForce })
     return inForce
   }
+}
+
+/** Settings that were voted for under an earlier version lack what a later one adds. */
+function completed({ follows, settings }: Contract, voted: Json | undefined): Json | undefined {
+  return follows === undefined ? (voted ?? settings?.defaults) : withDefaults(voted, settings?.defaults)
+}
+
+const isObject = (value: Json | undefined): value is Readonly<Record<string, Json>> =>
+  typeof value === 'object' && value !== null && !Array.isArray(value)
+
+function withDefaults(voted: Json | undefined, defaults: Json | undefined): Json | undefined {
+  if (!isObject(voted) || !isObject(defaults)) return voted ?? defaults
+  const filled = Object.entries(defaults).map(([name, value]) => [name, withDefaults(voted[name], value) ?? null])
+  return { ...voted, ...Object.fromEntries(filled) }
 }
 
 /** Returns the SHA-256 of the canonical JSON of settings. */

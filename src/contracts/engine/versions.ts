@@ -1,25 +1,41 @@
 import { EtalonError } from '../../base/errors.js'
-import type { Height } from '../../types/index.js'
+import type { Genesis, Height, Transaction } from '../../types/index.js'
 import type { Registered, Registry } from './registry.js'
 import { type GovernanceTables, type ReadText, stateOf } from './system-contracts.js'
 
-/**
- * The organizations approved a version of a contract that this release does not have. The replica must stop, because
- * any other version could produce different blocks.
- */
-function contractMissing(contract: string, version: string, from: Height): EtalonError {
-  const message = `this release has no ${contract} ${version}, which was approved from height ${from} on`
-  return new EtalonError('runtime/contract-missing', message)
-}
+/** Any other version could produce different blocks, so a replica must stop. */
+const contractMissing = (message: string): EtalonError => new EtalonError('runtime/contract-missing', message)
 
-/** Determines the version of each contract at a height: the approved one, else the initial one. */
+const costIn = (registered: Registered | undefined, method: string): number =>
+  registered?.methods.get(method)?.definition.cost ?? 1
+
+/** Determines the version of each contract at a height: the approved one, else the initial one (ADR 7). */
 export class Versions {
   readonly #governance: GovernanceTables
   readonly #registry: Registry
+  /** The version that the genesis names, else the first one. In the order of the contract set. */
+  readonly #initial: ReadonlyMap<string, Registered | undefined>
+  readonly #named: ReadonlyMap<string, string>
 
-  constructor(governance: GovernanceTables, registry: Registry) {
+  /**
+   * @param named versions that the genesis names
+   * @throws EtalonError `runtime/contract-missing`
+   */
+  constructor(governance: GovernanceTables, registry: Registry, named: Genesis['contracts']) {
     this.#governance = governance
     this.#registry = registry
+    this.#named = new Map(Object.entries(named ?? {}))
+    for (const [name, version] of this.#named) {
+      if (registry.get(name, version) === undefined)
+        throw contractMissing(`the contract ${name} ${version} is missing, which the genesis names`)
+    }
+    // Networks whose genesis names no versions have hashed their set in the order of registration.
+    const names = named === undefined ? registry.names : registry.names.toSorted()
+    const initial = (name: string): Registered | undefined => {
+      const version = this.#named.get(name)
+      return version === undefined ? registry.versions(name)[0] : registry.get(name, version)
+    }
+    this.#initial = new Map(names.map((name) => [name, initial(name)]))
   }
 
   /**
@@ -27,19 +43,43 @@ export class Versions {
    * @throws EtalonError `runtime/contract-missing`
    */
   inForce(contract: string, height: Height, read: ReadText): Registered | undefined {
-    const founding = this.#registry.get(contract)
-    if (founding === undefined) return undefined
+    const initial = this.#initial.get(contract)
+    if (initial === undefined) return undefined
     const { contract: governance, versions } = this.#governance
     const approved = versions.get(stateOf(read, governance), contract) ?? []
     const last = approved.findLast(({ from }) => from <= height)
-    if (last === undefined) return founding.contract.byVotes === true ? undefined : founding
+    if (last === undefined) return initial.contract.byVotes === true && !this.#named.has(contract) ? undefined : initial
     const found = this.#registry.get(contract, last.version)
-    if (found === undefined || found.code !== last.code) throw contractMissing(contract, last.version, last.from)
-    return found
+    if (found?.code === last.code) return found
+    const approval = `which was approved from height ${last.from} on`
+    throw contractMissing(
+      found === undefined
+        ? `this release has no ${contract} ${last.version}, ${approval}`
+        : `this release has no ${contract} ${last.version} with code ${last.code}, ${approval}; its own has ${found.code}`,
+    )
   }
 
-  /** Returns all contracts in force, in the order of their registration. */
+  /** Returns all contracts in force, in the order of the contract set. */
   all(height: Height, read: ReadText): readonly Registered[] {
-    return this.#registry.names.flatMap((name) => this.inForce(name, height, read) ?? [])
+    return [...this.#initial.keys()].flatMap((name) => this.inForce(name, height, read) ?? [])
+  }
+
+  /** Returns the cost in the initial version. All replicas have this version, whatever their height and release. */
+  initialCost({ contract, method }: Transaction): number {
+    return costIn(this.#initial.get(contract), method)
+  }
+
+  /** Returns the highest cost in any version. */
+  highestCost({ contract, method }: Transaction): number {
+    const versions = this.#registry.versions(contract)
+    return versions.reduce((cost, it) => Math.max(cost, costIn(it, method)), costIn(versions[0], method))
+  }
+
+  /**
+   * Returns the cost in a block. Only a version that states its changes has costs of its own: release 0.1.0 charged those
+   * of the initial version for every other, and its blocks must replay.
+   */
+  costUnder(inForce: Registered | undefined, transaction: Transaction): number {
+    return inForce?.contract.follows === undefined ? this.initialCost(transaction) : costIn(inForce, transaction.method)
   }
 }

@@ -102,7 +102,7 @@ export class Executor {
         timeMs,
         dedupWindowMs: this.#context.genesis.parameters.dedupWindowMs,
         costMax: bounds.costMax,
-        costOf: (transaction) => this.#modules.runtime.costOf(transaction),
+        costOf: this.#modules.runtime.inForce(height, state).costOf,
         isExecuted: (id) => below.locate(id) !== undefined,
       },
     )

@@ -139,7 +139,7 @@ export class Lane {
     let [count, bytes, cost] = [0, 0, 0]
     for (const transaction of this.#gathered) {
       bytes += transaction.bytes.length + BATCH_OVERHEAD_BYTES
-      cost += this.#modules.runtime.costOf(transaction)
+      cost += this.#modules.runtime.highestCostOf(transaction)
       const isFull = count >= LIMITS.batchTransactionsMax || bytes > GATHERED_BYTES_FULL || cost > costMax
       if (count > 0 && isFull) break
       count += 1

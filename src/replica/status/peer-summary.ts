@@ -1,6 +1,7 @@
 import type { RoundTrip } from '../../codec/frame.js'
 import type { Height, Regency, ReplicaId } from '../../types/index.js'
 import type { ReplicaParts } from '../wiring.js'
+import { releaseIn } from './releases.js'
 
 /** Another member of the view, as this replica sees it. */
 export interface PeerSummary {
@@ -9,6 +10,8 @@ export interface PeerSummary {
   readonly connected: boolean
   /** Time since its last status, ms. Absent if none has arrived. */
   readonly silentForMs?: number
+  /** The release that its last status claims. */
+  readonly release?: string
   readonly finalized?: Height
   readonly regency?: Regency
   /** Highest height for which its ACCEPT arrived since this replica started; 0 if none has. */
@@ -35,6 +38,7 @@ export function peersOf({ context, measures, peers, transport }: ReplicaParts): 
         ? {}
         : {
             silentForMs: measures.nowMs() - heard.atMs,
+            release: releaseIn(heard).version,
             finalized: heard.status.finalized,
             regency: heard.status.regency,
             roundTrips: heard.status.roundTrips.filter(({ replica }) => members.has(replica)),

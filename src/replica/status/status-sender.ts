@@ -1,4 +1,6 @@
 import type { Status } from '../../codec/frame.js'
+import type { Release } from '../../codec/release.js'
+import type { Runtime } from '../../contracts/index.js'
 import type { Counters, Ledger, Transport } from '../../ports.js'
 import type { PeerStatus } from '../../types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
@@ -8,6 +10,7 @@ import type { TwinWatch } from '../ordering/twin-watch.js'
 import { sendFrame } from '../send-frame.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { PeerStatuses } from './peer-statuses.js'
+import { ownRelease } from './releases.js'
 
 export interface StatusSenderModules {
   readonly chain: Chain
@@ -16,6 +19,7 @@ export interface StatusSenderModules {
   readonly measures: Measures
   readonly peers: PeerStatuses
   readonly readiness: Readiness
+  readonly runtime: Runtime
   readonly snapshots: SnapshotServer
   readonly transport: Transport
   readonly twins: TwinWatch
@@ -25,10 +29,12 @@ export interface StatusSenderModules {
 export class StatusSender {
   readonly #modules: StatusSenderModules
   readonly #instance: number
+  readonly #release: Release
 
   constructor(modules: StatusSenderModules, instance: number) {
     this.#modules = modules
     this.#instance = instance
+    this.#release = ownRelease(modules.runtime)
   }
 
   /** @param core the status that the core reports */
@@ -53,6 +59,7 @@ export class StatusSender {
       oldest: ledger.oldest(),
       snapshot: snapshots.newest(),
       instance: this.#instance,
+      release: this.#release,
       twins: twins.twins(measures.nowMs()),
       roundTrips: measures.roundTrips(),
       ...core,

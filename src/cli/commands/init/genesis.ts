@@ -1,10 +1,11 @@
 import { EtalonError } from '../../../base/errors.js'
 import { parseTime } from '../../../base/time-text.js'
 import { DEFAULT_PARAMETERS, parseGenesis } from '../../../codec/genesis.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../../contracts/index.js'
+import { type Contract, createRuntime, foundingVersions } from '../../../contracts/index.js'
 import { nobleSuite } from '../../../crypto/index.js'
+import { loadContracts } from '../../../node/contract-modules.js'
 import type { Genesis } from '../../../types/index.js'
-import { command, type OptionsOf } from '../../command.js'
+import { collect, command, MODULE, type OptionsOf } from '../../command.js'
 import { refuseExisting, writeNewFile } from '../../files.js'
 import { type Founder, readFounder } from '../../founder.js'
 import { genesisSummary, genesisText } from '../../genesis-text.js'
@@ -23,6 +24,7 @@ const declared = command('genesis')
   .option('--proposal-transactions-max <n>', 'maximum number of transactions in a proposal')
   .option('--proposal-bytes-max <n>', 'maximum size of the batches of a proposal, in bytes')
   .option('--proposal-cost-max <n>', 'maximum cost of the transactions of a block, in cost units')
+  .option(...MODULE, collect)
   .requiredOption('--out <file>', 'genesis file to write')
 
 type Options = OptionsOf<typeof declared>
@@ -31,18 +33,19 @@ type Options = OptionsOf<typeof declared>
  * Creates the genesis document from the public files of the founders. Its bytes do not depend on the order of the
  * files.
  */
-export const genesis = declared.action((paths, options) => {
+export const genesis = declared.action(async (paths, options) => {
   checkName('--network', options.network)
   refuseExisting(options.out)
   const createdMs = options.created === undefined ? Date.now() : readTime(options.created)
-  const genesis = assemble(paths.map(readFounder), options, createdMs)
+  const contracts = await loadContracts(options.module)
+  const genesis = { ...assemble(paths.map(readFounder), options, createdMs), contracts: foundingVersions(contracts) }
   const text = `${JSON.stringify(genesis, undefined, 2)}\n`
-  checkGenesis(text)
+  checkGenesis(text, contracts)
   writeNewFile(options.out, text)
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)
   say('compare the network id with the other founders over another channel, such as the telephone')
-  say(`other founders get the same file with: --created ${summary.created}`)
+  say(`with the same release, other founders get the same file with: --created ${summary.created}`)
 })
 
 function assemble(founders: readonly Founder[], options: Options, createdMs: number): Genesis {
@@ -86,10 +89,10 @@ function parametersOf(options: Options): Genesis['parameters'] {
 }
 
 /** Runs the checks of a replica's first start. @throws EtalonError `init/founders-disagree` */
-function checkGenesis(text: string): void {
+function checkGenesis(text: string, contracts: readonly Contract[]): void {
   try {
     const genesis = parseGenesis(text)
-    createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nobleSuite, genesis }).genesisState()
+    createRuntime({ contracts, suite: nobleSuite, genesis }).genesisState()
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
     const remedy =

@@ -9,7 +9,7 @@ import {
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
-import { genesisHashOf } from '../../../node/genesis-block.js'
+import { genesisHashOption } from '../../../node/genesis-block.js'
 import { checking, reading } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
 import { genesisOf } from '../../network.js'
@@ -73,7 +73,7 @@ export const check = withTime(checking('check'))
   .argument('<file>', 'file written by `etalon meter proof`')
   .action((path, options) => {
     const genesis = genesisOf(options)
-    const light = new LightClient(genesis, nativeSuite, genesisHashOf(genesis))
+    const light = new LightClient(genesis, nativeSuite, genesisHashOption(genesis).genesisHash)
     const state = readStateFile(light, nativeSuite.sha256, readTextFile(path))
     tell(entitlementOf(state, questionOf(options)), options.json)
   })

@@ -1,5 +1,4 @@
 import { timeText } from '../../../base/time-text.js'
-import { CODE_HASHES } from '../../../contracts/code-hashes.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import type { ProposalBounds } from '../../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../types/proposal-bounds.js'
@@ -10,6 +9,7 @@ import { readDuration, readInteger, say, usage } from '../../output.js'
 import { badPublic, readReplicaPart } from '../../public-part.js'
 import { readRoles } from '../../roles.js'
 import { readerOf, submitCall } from '../../submit-call.js'
+import { builtInCode, missingWarnings, reportedCodes, reportedReleases } from '../../version-warnings.js'
 
 /** A command that proposes a change. */
 const proposing = (name: string) =>
@@ -88,21 +88,23 @@ const contract = proposing('contract')
   .description('propose a version of a contract')
   .argument('<contract>', 'name of the contract')
   .argument('<version>', 'version, such as 2.1.0')
-  .option('--code <hash>', 'SHA-256 of its code (default: code of this release)')
+  .option('--code <hash>', 'SHA-256 of its code (default: as in this release, or else as the replicas report it)')
   .requiredOption('--from <height>', 'first height at which it runs; the earliest possible height if that is higher')
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
-    const shipped = CODE_HASHES[`${name}@${version}`]
-    const code = options.code ?? shipped
+    const shipped = builtInCode(name, version)
+    const known = shipped === undefined ? reportedCodes(await reportedReleases(options), { name, version }) : [shipped]
+    const code = options.code ?? (known.length === 1 ? known[0] : undefined)
     if (code === undefined) {
       throw usage(
-        `this release has no ${name} ${version}`,
+        `this release has no ${name} ${version}, and ${known.length === 0 ? 'no replica reports it' : 'the replicas report different code for it'}`,
         'Use --code with the hash that a release with this version shows.',
       )
     }
     if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`--code cannot be ${code}`, 'Use 64 lower-case hexadecimal digits.')
-    if (code !== shipped) say(`this release lacks the version; replicas without it stop at its first height`)
+    if (!known.includes(code)) say(`this release lacks the version; replicas without it stop at its first height`)
     await submitProposal([{ kind: 'contract', contract: name, version, code, from }], options)
+    for (const warning of missingWarnings(await reportedReleases(options))) say(warning)
   })
 
 const addReplica = proposing('add-replica')

@@ -1,14 +1,20 @@
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
-import { CODE_HASHES } from '../../../contracts/code-hashes.js'
 import type { ProposalRecord } from '../../../contracts/governance/records.js'
 import { quorumOf } from '../../../types/quorum.js'
 import { type NetworkOptions, reading, submitting } from '../../command.js'
 import { changeDetail } from '../../org-change.js'
-import { printResult, readInteger, usage } from '../../output.js'
+import { printResult, readInteger, say, usage } from '../../output.js'
 import { allPages } from '../../pages.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
+import {
+  builtInCode,
+  MISSING_REMEDY,
+  missingWarnings,
+  reportedCodes,
+  reportedReleases,
+} from '../../version-warnings.js'
 
 const PROPOSAL_MAX = 99_999_999
 
@@ -19,12 +25,12 @@ export const vote = submitting('vote')
   .argument('<proposal>', 'number of the proposal')
   .option('--approve', 'vote for the proposal')
   .option('--reject', 'vote against the proposal')
-  .option('--unseen', 'approve a contract version that this release lacks')
+  .option('--unseen', 'approve a contract version that this release and some replicas lack')
   .action(async (id, options) => {
     const proposal = readProposal(id)
     const { approve = false, reject = false, unseen = false } = options
     if (approve === reject) throw usage('no vote given', 'Use either --approve or --reject.')
-    if (approve && !unseen) await demandSeen(proposal, options)
+    if (approve) await checkVersions(proposal, unseen, options)
     await submitCall('governance', 'vote', { proposal, approve }, options, ({ result }) => {
       const { status, approvals, rejections, needed, waitsFor } = result as Counted
       const counts = `proposal ${proposal} is ${status}: ${approvals} for, ${rejections} against; ${needed} needed`
@@ -41,18 +47,25 @@ const waits = (replicas: readonly number[]): string =>
   `waits until replica ${replicas.join(', ')} runs with its proposed key and has caught up`
 
 /**
- * Refuses a version that this release lacks. If no release has it, all replicas stop, and no vote can revert the
- * change.
+ * Warns of members that lack a proposed version. Refuses a version that neither this release nor the contacted replicas
+ * have: if no replica has it, all of them stop, and no vote can revert the change.
  */
-async function demandSeen(id: number, options: NetworkOptions): Promise<void> {
+async function checkVersions(id: number, unseen: boolean, options: NetworkOptions): Promise<void> {
   const { changes } = (await readerOf(options).client.query('governance', 'proposal', { id })) as ProposalRecord
-  for (const change of changes) {
-    if (change.kind !== 'contract') continue
-    const { contract, version, code, from } = change
-    if (CODE_HASHES[`${contract}@${version}`] === code) continue
+  const versions = changes.filter((change) => change.kind === 'contract')
+  if (versions.length === 0) return
+  const reports = await reportedReleases(options)
+  const warnings = missingWarnings(reports, id)
+  for (const warning of warnings) say(warning)
+  if (warnings.length > 0) say(MISSING_REMEDY)
+  for (const { contract: name, version, code, from } of unseen ? [] : versions) {
+    if (builtInCode(name, version) === code) continue
+    // Only replicas know a module. One that lies about it must not be enough.
+    const haveIt = reports.filter((report) => reportedCodes([report], { name, version }).includes(code))
+    if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
     throw new EtalonError(
       'org/version-unseen',
-      `this release lacks ${contract} ${version} with code ${code}; replicas without it stop at height ${from}`,
+      `this release lacks ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at height ${from}`,
     )
   }
 }

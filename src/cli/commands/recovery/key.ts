@@ -6,7 +6,7 @@ import { certificateDocument, provenRecordDocument, viewLinkDocument } from '../
 import { nativeSuite } from '../../../crypto/native.js'
 import { administratorsOf } from '../../../node/administrators.js'
 import { type NodeConfig, readConfig } from '../../../node/config.js'
-import { openConfiguredLedger } from '../../../node/create-node.js'
+import { openConfiguredLedger } from '../../../node/configured-ledger.js'
 import { readReplicaKeys } from '../../../node/keystore.js'
 import { unusedKey } from '../../../node/unused-key.js'
 import { withWritableKeys } from '../../../node/writable-keys.js'

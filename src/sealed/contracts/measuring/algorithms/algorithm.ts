@@ -11,6 +11,8 @@ export type NamedQuantity = {
   readonly coverageFactor?: string
   /** Between 0 and 1, such as `0.95`. */
   readonly coverageProbability?: string
+  /** Name of the distribution, such as `normal`. */
+  readonly distribution?: string
 }
 
 /** A checked rule with its outcome. */

@@ -1,0 +1,47 @@
+import { assert } from '../../base/assert.js'
+import type { Contract } from './contract.js'
+
+/** What a version changes. Everything else stays as it is. */
+export interface ContractChanges
+  extends Pick<Contract, 'version'>,
+    Partial<
+      Pick<Contract, 'summary' | 'reads' | 'events' | 'refusals' | 'methods' | 'queries' | 'settings' | 'genesis'>
+    > {}
+
+/**
+ * Returns a new version of a contract. Methods, queries, events and refusals are added to those of the previous version,
+ * or replace those with the same name. Other fields replace the previous value.
+ *
+ * The new version finds the state as the previous one left it. Settings that organizations voted for stay in force, and
+ * settings that the new version adds have their defaults.
+ * @throws AssertionFailed if the version is not higher than the previous one
+ * @example
+ * const weights2 = nextVersion(weights, { version: '1.1.0', methods: { calibrate: stricterCalibrate } })
+ */
+export function nextVersion(previous: Contract, changes: ContractChanges): Contract {
+  const { name, version } = previous
+  assert(
+    compareVersions(changes.version, version) > 0,
+    `${name}: expected a version above ${version}, got ${changes.version}`,
+  )
+  const methods = { ...previous.methods, ...changes.methods }
+  const queries = { ...previous.queries, ...changes.queries }
+  // A refusal ends with the last method that lists it.
+  const listed = new Set([...Object.values(methods), ...Object.values(queries)].flatMap(({ refusals }) => refusals))
+  const inherited = Object.entries(previous.refusals).filter(([code]) => listed.has(code))
+  const refusals = { ...Object.fromEntries(inherited), ...changes.refusals }
+  const events = { ...previous.events, ...changes.events }
+  return { ...previous, ...changes, follows: version, methods, queries, events, refusals }
+}
+
+/** Orders versions of the form 1.0.0 by their numbers. */
+export function compareVersions(a: string, b: string): number {
+  const others = b.split('.').map(Number)
+  const differences = a.split('.').map((part, i) => Number(part) - (others[i] ?? 0))
+  return differences.find((difference) => difference !== 0) ?? 0
+}
+
+/** Returns the last version of each contract in a list, in the order in which the names first occur. */
+export const newestVersions = (contracts: readonly Contract[]): readonly Contract[] => [
+  ...new Map(contracts.map((contract) => [contract.name, contract])).values(),
+]

@@ -1,0 +1,81 @@
+import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
+import type { Release } from '../../codec/release.js'
+import { isInEveryRelease } from '../../contracts/code-hashes.js'
+import { type WantedVersion, wantedVersions } from '../../contracts/governance/wanted-versions.js'
+import type { Runtime } from '../../contracts/index.js'
+import type { Ledger } from '../../ports.js'
+import type { ContractVersion, ReplicaId, ReplicaInfo } from '../../types/index.js'
+import type { HeardStatus } from './peer-statuses.js'
+
+/** A member that lacks a version, or has not said that it has it. */
+export interface LackingMember {
+  readonly replica: ReplicaId
+  readonly organization: string
+  /** Absent if no status of the member has arrived. */
+  readonly release?: string
+}
+
+/** A proposed or approved version, with the members that would stop at its first height. */
+export interface MissingVersion extends WantedVersion {
+  readonly lacking: readonly LackingMember[]
+}
+
+/** The contracts of a replica, and whether the members of its view are ready for the next ones. */
+export interface Releases {
+  readonly release: string
+  readonly contractVersions: readonly (ContractVersion & { readonly inForce: boolean })[]
+  readonly missingVersions: readonly MissingVersion[]
+}
+
+export interface ReleasesInput {
+  readonly self: ReplicaId
+  readonly members: readonly ReplicaInfo[]
+  readonly heard: ReadonlyMap<ReplicaId, HeardStatus>
+  readonly runtime: Runtime
+  readonly ledger: Pick<Ledger, 'get' | 'tip'>
+}
+
+export const ownRelease = ({ versions }: Runtime): Release => ({
+  version: RELEASE,
+  contracts: versions.filter((version) => !isInEveryRelease(version)),
+})
+
+export const releaseIn = ({ status }: HeardStatus): Release =>
+  status.release ?? { version: FIRST_RELEASE, contracts: [] }
+
+const isSame = (a: ContractVersion, b: ContractVersion): boolean =>
+  a.name === b.name && a.version === b.version && a.code === b.code
+
+export function releasesOf({ self, members, heard, runtime, ledger }: ReleasesInput): Releases {
+  const releases = new Map([...heard].map(([id, status]) => [id, releaseIn(status)])).set(self, ownRelease(runtime))
+  const { height, timeMs } = ledger.tip().header
+  const known = [...runtime.versions, ...members.flatMap(({ id }) => releases.get(id)?.contracts ?? [])]
+  const names = known.map(({ name }) => name)
+  const wanted = orNone(() => wantedVersions(ledger, { height: height + 1, timeMs }, names))
+  const missingVersions = wanted.flatMap((version) => {
+    const lacking = members.flatMap(({ id: replica, organization }): LackingMember[] => {
+      const release = releases.get(replica)
+      if (isInEveryRelease(version) || release?.contracts.some((it) => isSame(it, version)) === true) return []
+      // A version that already runs is missing only at a member that says so.
+      const hasSaid = replica === self || heard.get(replica)?.status.release !== undefined
+      if (version.approved && version.from <= height && !hasSaid) return []
+      return [{ replica, organization, ...(release === undefined ? {} : { release: release.version }) }]
+    })
+    return lacking.length === 0 ? [] : [{ ...version, lacking }]
+  })
+  const inForce = orNone(() => runtime.inForce(height + 1, ledger).versions)
+  const contractVersions = runtime.versions.map((it) => ({
+    ...it,
+    inForce: inForce.some((other) => isSame(it, other)),
+  }))
+  return { release: RELEASE, contractVersions, missingVersions }
+}
+
+/** A halted replica must still report its status, whose `problem` then says why the state or a version is missing. */
+function orNone<T>(read: () => readonly T[]): readonly T[] {
+  try {
+    return read()
+  } catch {
+    return []
+  }
+}

@@ -1,0 +1,198 @@
+import { describe, expect, it } from 'vitest'
+import { parseGenesis } from '../../src/codec/genesis.js'
+import {
+  BUILT_IN_CONTRACTS,
+  type Contract,
+  codeHashOf,
+  defineMethod,
+  foundingVersions,
+  nextVersion,
+  object,
+  Type,
+} from '../../src/contracts/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import type { Genesis } from '../../src/types/index.js'
+import { Chain, genesisOf, transaction, VIEW } from './support.js'
+
+const Digit = Type.Integer({ minimum: 0, maximum: 9 })
+const REFUSAL = { title: 'No', remedy: 'Wait.' }
+
+const method = (says: string, cost: number, refusals: readonly string[] = []) =>
+  defineMethod({
+    summary: 'Answers.',
+    args: object({}),
+    roles: 'any',
+    cost,
+    events: [],
+    refusals,
+    handler: (ctx) => ({ says, settings: ctx.settings() }),
+  })
+
+const FIRST = {
+  name: 'dial',
+  version: '1.9.0',
+  summary: 'A dial.',
+  reads: [],
+  events: {},
+  refusals: { 'dial/stuck': REFUSAL },
+  methods: { kept: method('kept', 2), changed: method('old', 3, ['dial/stuck']) },
+  queries: {},
+  settings: { schema: object({ limits: object({ low: Digit }) }), defaults: { limits: { low: 1 } } },
+} satisfies Contract
+
+const SECOND = nextVersion(FIRST, {
+  version: '1.10.0',
+  refusals: { 'dial/loose': REFUSAL },
+  methods: { changed: method('new', 4), added: method('added', 7, ['dial/loose']) },
+  settings: {
+    schema: object({ limits: object({ low: Digit, high: Digit }) }),
+    defaults: { limits: { low: 1, high: 8 } },
+  },
+})
+
+const start = (contracts: readonly Contract[], named?: Genesis['contracts']) =>
+  new Chain([...BUILT_IN_CONTRACTS, ...contracts], genesisOf({ replicas: VIEW, ...(named && { contracts: named }) }))
+
+const call = (chain: Chain, name: string) => chain.send(`dial.${name}`, { from: 'grid', client: 'c' })
+
+function decide(chain: Chain, change: object): void {
+  const args = { title: 'a change', changes: [change], expiresMs: chain.timeMs + 1_000_000 }
+  const { proposal } = chain.send('governance.propose', { from: 'maker', args }).value
+  for (const from of ['inmetro', 'ptb']) chain.send('governance.vote', { from, args: { proposal, approve: true } })
+}
+
+const SWITCH = 30
+
+function switchTo(chain: Chain, contract: Contract): void {
+  const { name, version } = contract
+  decide(chain, { kind: 'contract', contract: name, version, code: codeHashOf(contract, nativeSuite), from: SWITCH })
+  while (chain.height < SWITCH - 1) chain.block()
+}
+
+const costs = (costOf: (it: ReturnType<typeof transaction>) => number) =>
+  ['kept', 'changed', 'added'].map((name) => costOf(transaction(`dial.${name}`, { from: 'grid', client: 'c' })))
+
+describe('the next version of a contract', () => {
+  it('keeps, replaces and adds methods from its first height on', () => {
+    const chain = start([FIRST, SECOND])
+    expect(call(chain, 'changed').value.says).toBe('old')
+    expect(call(chain, 'added').code).toBe('runtime/unknown-method')
+    switchTo(chain, SECOND)
+    expect(['kept', 'changed', 'added'].map((name) => call(chain, name).value.says)).toEqual(['kept', 'new', 'added'])
+  })
+
+  it('changes nothing for a release that has it, until the vote', () => {
+    const [old, next] = [start([FIRST]), start([FIRST, SECOND])]
+    expect(next.runtime.contractSetHash).toBe(old.runtime.contractSetHash)
+    expect(costs((it) => next.runtime.costOf(it))).toEqual(costs((it) => old.runtime.costOf(it)))
+    expect(costs(next.runtime.inForce(1, next.state).costOf)).toEqual([2, 3, 1])
+  })
+
+  it('charges its own costs in blocks, while proposals are bounded by those of the initial version', () => {
+    const chain = start([FIRST, SECOND])
+    switchTo(chain, SECOND)
+    expect(costs(chain.runtime.inForce(SWITCH - 1, chain.state).costOf)).toEqual([2, 3, 1])
+    expect(costs(chain.runtime.inForce(SWITCH, chain.state).costOf)).toEqual([2, 4, 7])
+    expect(costs((it) => chain.runtime.costOf(it))).toEqual([2, 3, 1])
+    expect(costs((it) => chain.runtime.highestCostOf(it))).toEqual([2, 4, 7])
+  })
+
+  it('charges the initial costs if it is a whole definition, as release 0.1.0 did', () => {
+    const { follows: _, ...whole } = SECOND
+    const chain = start([FIRST, whole])
+    switchTo(chain, whole)
+    expect(costs(chain.runtime.inForce(SWITCH, chain.state).costOf)).toEqual([2, 3, 1])
+  })
+
+  it('keeps settings that were voted for, and fills in the defaults of new ones', () => {
+    const chain = start([FIRST, SECOND])
+    decide(chain, { kind: 'parameters', contract: 'dial', values: '{"limits":{"low":5}}' })
+    expect(call(chain, 'kept').value.settings).toEqual({ limits: { low: 5 } })
+    switchTo(chain, SECOND)
+    expect(call(chain, 'kept').value.settings).toEqual({ limits: { low: 5, high: 8 } })
+  })
+
+  it('drops refusals that no method lists, which the runtime still explains', () => {
+    expect(Object.keys(SECOND.refusals)).toEqual(['dial/loose'])
+    const { runtime } = start([FIRST, SECOND])
+    expect(['dial/stuck', 'dial/loose', 'dial/other'].map((code) => runtime.explain(code))).toEqual([
+      REFUSAL,
+      REFUSAL,
+      undefined,
+    ])
+  })
+
+  it('must have a higher number', () => {
+    for (const version of ['1.9.0', '1.8.9', 'two'])
+      expect(() => nextVersion(FIRST, { version })).toThrow('above 1.9.0')
+  })
+
+  it('is described once it is in force', () => {
+    const { runtime, state } = start([FIRST, SECOND])
+    const described = (...at: Parameters<typeof runtime.describe>) => runtime.describe(...at).contracts.at(-1)?.version
+    expect([described(), described(runtime.inForce(1, state).versions)]).toEqual(['1.10.0', '1.9.0'])
+  })
+})
+
+describe('a contract that votes add', () => {
+  it('is not in the set of a lower height that executes again after a rollback', () => {
+    const late = { ...FIRST, byVotes: true } as const
+    const chain = start([late])
+    switchTo(chain, late)
+    const setAt = (height: number) => chain.runtime.execute({ height, timeMs: 1 }, [], chain.state).contractSet
+    expect(setAt(SWITCH)).not.toBe(chain.runtime.contractSetHash)
+    expect(setAt(SWITCH - 1)).toBe(chain.runtime.contractSetHash)
+  })
+})
+
+describe('the versions in a genesis', () => {
+  it('are the newest ones in a new network, which starts with them', () => {
+    const named = foundingVersions([...BUILT_IN_CONTRACTS, FIRST, SECOND])
+    expect(named).toMatchObject({ dial: '1.10.0', identity: '2.0.0' })
+    const chain = start([FIRST, SECOND], named)
+    expect(call(chain, 'changed').value.says).toBe('new')
+    expect(costs((it) => chain.runtime.costOf(it))).toEqual([2, 4, 7])
+  })
+
+  it('are those of release 0.1.0 if it names none', () => {
+    const logbook = BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract
+    const { runtime, state } = start([nextVersion(logbook, { version: '99.0.0' })])
+    expect(runtime.inForce(1, state).versions.map(({ name, version }) => `${name} ${version}`)).toEqual([
+      ...['fuel 1.0.0', 'governance 2.2.0', 'identity 2.0.0', 'logbook 2.0.0'],
+      ...['measuring 1.0.0', 'pki 2.0.0', 'privacy 1.0.0'],
+    ])
+  })
+
+  it('put a contract in force that would otherwise wait for votes', () => {
+    expect(call(start([{ ...FIRST, byVotes: true }], { dial: '1.9.0' }), 'kept').code).toBe('')
+    expect(call(start([{ ...FIRST, byVotes: true }], {}), 'kept').code).toBe('runtime/unknown-contract')
+  })
+
+  it('make the contract set independent of the order of modules', () => {
+    const other = { ...FIRST, name: 'knob', refusals: {}, methods: {} }
+    const hash = (...contracts: Contract[]) => start(contracts, foundingVersions()).runtime.contractSetHash
+    expect(hash(FIRST, other)).toBe(hash(other, FIRST))
+  })
+
+  it.each([
+    [{ dial: '1.10.0' }, 'dial 1.10.0'],
+    [{ pki: '99.0.0' }, 'pki 99.0.0'],
+    [{ constructor: '1.0.0' }, 'constructor 1.0.0'],
+  ])('must be there: %j', (named, missing) => {
+    const error = { code: 'runtime/contract-missing', message: expect.stringContaining(missing) }
+    expect(() => start([FIRST], named)).toThrow(expect.objectContaining(error))
+  })
+
+  it('let a program leave out a built-in contract', () => {
+    const contracts = BUILT_IN_CONTRACTS.filter(({ name }) => name !== 'fuel')
+    const { runtime } = new Chain(contracts, genesisOf({ contracts: foundingVersions() }))
+    expect(runtime.versions.map(({ name }) => name)).not.toContain('fuel')
+  })
+
+  it.each([[[]], [null], [{ pki: 2 }], [{ pki: '2' }], [{ 'P K I': '2.0.0' }]])('cannot be %j', (contracts) => {
+    const replicas = [{ ...VIEW[0], peerId: `12D3KooW${'a'.repeat(44)}` }]
+    const text = (value: unknown) => JSON.stringify({ ...genesisOf(), replicas, contracts: value })
+    expect(parseGenesis(text({ pki: '2.0.0' })).contracts).toEqual({ pki: '2.0.0' })
+    expect(() => parseGenesis(text(contracts))).toThrow('genesis/contracts')
+  })
+})

@@ -1,0 +1,114 @@
+import { describe, expect, it } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
+import { decodeFrame, encodeFrame, type Status } from '../../src/codec/frame.js'
+import type { Release } from '../../src/codec/release.js'
+import { BUILT_IN_CONTRACTS, type Contract, codeHashOf, nextVersion } from '../../src/contracts/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { releasesOf } from '../../src/replica/status/releases.js'
+import type { SealedHeader } from '../../src/types/index.js'
+import { Chain, genesisOf, VIEW } from '../contracts/support.js'
+
+const NEXT = nextVersion(BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract, {
+  version: '99.0.0',
+})
+const VERSION = { name: 'logbook', version: '99.0.0', code: codeHashOf(NEXT, nativeSuite) }
+const READY: Release = { version: '0.3.0', contracts: [VERSION] }
+const FROM = 30
+
+const statusWith = (release?: Release): Status => ({
+  ...{ view: 0, regency: 0, asked: 0, executed: 0, finalized: 0, oldest: 1, snapshot: 0, instance: 1 },
+  ...{ silentUntil: 0, awaitsSync: false, roundTripMs: 0, lanes: [], twins: [], roundTrips: [] },
+  ...(release && { release }),
+})
+
+function proposed(contracts: readonly Contract[] = [NEXT]): Chain {
+  const chain = new Chain([...BUILT_IN_CONTRACTS, ...contracts], genesisOf({ replicas: VIEW }))
+  const changes = [{ kind: 'contract', contract: 'logbook', version: '99.0.0', code: VERSION.code, from: FROM }]
+  chain.send('governance.propose', { from: 'maker', args: { title: 't', changes, expiresMs: 1_000_000 } })
+  return chain
+}
+
+function approve(chain: Chain): void {
+  for (const from of ['inmetro', 'ptb']) chain.send('governance.vote', { from, args: { proposal: 0, approve: true } })
+}
+
+/** @param statuses of replicas 1 and 2, as far as replica 0 has heard them */
+function seenBy({ runtime, state, height, timeMs }: Chain, ...statuses: Status[]) {
+  const heard = new Map(statuses.map((status, i) => [i + 1, { status, atMs: 0 }]))
+  const ledger = { get: (key: string) => state.get(key), tip: () => ({ header: { height, timeMs } }) as SealedHeader }
+  return releasesOf({ self: 0, members: VIEW, heard, runtime, ledger })
+}
+
+describe('the versions that members lack', () => {
+  it('are none if all have announced the proposed one', () => {
+    expect(seenBy(proposed(), statusWith(READY), statusWith(READY)).missingVersions).toEqual([])
+  })
+
+  it('name a member with the first release, and one that was not heard', () => {
+    const lacking = [
+      { replica: 1, organization: 'ptb', release: '0.1.0' },
+      { replica: 2, organization: 'body' },
+    ]
+    const missing = { ...VERSION, from: FROM, proposal: 0, approved: false, lacking }
+    expect(seenBy(proposed(), statusWith()).missingVersions).toEqual([missing])
+  })
+
+  it('name this replica, and a member with other code under the same number', () => {
+    const other = { ...READY, contracts: [{ ...VERSION, code: '0'.repeat(64) }] }
+    expect(seenBy(proposed([]), statusWith(READY), statusWith(other)).missingVersions[0]?.lacking).toEqual([
+      { replica: 0, organization: 'inmetro', release: RELEASE },
+      { replica: 2, organization: 'body', release: '0.3.0' },
+    ])
+  })
+
+  it('exclude those of an expired proposal', () => {
+    const chain = proposed()
+    chain.timeMs = 1_000_001
+    expect(seenBy(chain).missingVersions).toEqual([])
+  })
+
+  it('include an approved one. Once it runs, only members that say so lack it', () => {
+    const chain = proposed()
+    approve(chain)
+    const statuses = [statusWith({ version: '0.2.0', contracts: [] })]
+    const lacking = () => seenBy(chain, ...statuses).missingVersions.map((it) => [it.approved, it.lacking.length])
+    expect(lacking()).toEqual([[true, 2]])
+    while (chain.height < FROM) chain.block()
+    expect(lacking()).toEqual([[true, 1]])
+    expect(seenBy(chain).contractVersions.filter(({ name, inForce }) => name === 'logbook' && inForce)).toEqual([
+      { ...VERSION, inForce: true },
+    ])
+  })
+
+  it('are still reported by a replica that has halted for lack of one', () => {
+    const chain = proposed([])
+    approve(chain)
+    while (chain.height < FROM - 1) chain.block()
+    expect(() => chain.runtime.inForce(FROM, chain.state)).toThrow('no logbook 99.0.0')
+    expect(seenBy(chain, statusWith(READY), statusWith(READY)).missingVersions).toMatchObject([
+      { lacking: [{ replica: 0 }] },
+    ])
+  })
+})
+
+describe('the release in a status', () => {
+  const sent = (release?: Release) =>
+    decodeFrame(nativeSuite.sha256, encodeFrame({ kind: 'status', status: statusWith(release) }))
+
+  it('arrives as it was sent, up to its limit', () => {
+    const full = { ...READY, contracts: Array(256).fill(VERSION) }
+    for (const release of [undefined, READY, full])
+      expect(sent(release)).toEqual({ kind: 'status', status: statusWith(release) })
+  })
+
+  it.each([
+    { version: '0.2.0\n\u001b[31m' },
+    { version: '1'.repeat(65) },
+    { contracts: [{ ...VERSION, name: '<b>' }] },
+    { contracts: [{ ...VERSION, version: 'x' }] },
+    { contracts: [{ ...VERSION, code: '00' }] },
+    { contracts: Array(257).fill(VERSION) },
+  ])('is rejected if it is malformed: %#', (wrong) => {
+    expect(sent({ ...READY, ...wrong })).toBeUndefined()
+  })
+})
