@@ -39,5 +39,6 @@ function removeGlobalLink() {
   mkdirSync(target)
 }
 
-if (needsBuild()) setup()
+// Checking the types of a commit again would double the time to compile it.
+if (needsBuild()) setup({ checkTypes: !isTemporaryClone })
 if (isTemporaryClone) removeGlobalLink()

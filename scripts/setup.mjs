@@ -50,13 +50,15 @@ function install() {
   writeFileSync(stamp, lock)
 }
 
-function compile() {
+/** @param {boolean} checkTypes */
+function compile(checkTypes) {
   // Without changes the compiler takes a second, and nobody needs to know.
   if (!existsSync(join(root, 'dist/.tsbuildinfo'))) say('compiling, which takes half a minute the first time')
   run('the compiler', process.execPath, [
     join(root, 'node_modules/typescript/bin/tsc'),
     '-p',
     join(root, 'tsconfig.json'),
+    ...(checkTypes ? [] : ['--noCheck']),
   ])
   // The compiler leaves out code that is JavaScript already.
   const generated = 'src/codec/generated'
@@ -86,11 +88,11 @@ function buildDashboard() {
   run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])
 }
 
-export function setup({ build = true } = {}) {
+export function setup({ build = true, checkTypes = true } = {}) {
   checkNode()
   install()
   if (!build) return
-  compile()
+  compile(checkTypes)
   bundle()
   buildDashboard()
 }

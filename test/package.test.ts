@@ -17,6 +17,32 @@ describe('the npm package', () => {
     expect([...files].filter((path) => path.startsWith('dist/src/sim/') || path.endsWith('.map'))).toEqual([])
   })
 
+  it('contains the examples, the files for operators, and the sealed sources with their compiled form', () => {
+    const folders = ['docs', 'examples', 'deploy', 'src/sealed', 'CHANGELOG.md']
+    const tracked = execFileSync('git', ['ls-files', ...folders], { encoding: 'utf8' })
+      .trim()
+      .split('\n')
+    const compiled = tracked
+      .filter((path) => /^src.*\.ts$/.test(path))
+      .map((path) => `dist/${path.replace(/ts$/, 'js')}`)
+    expect(compiled.length).toBeGreaterThan(4)
+    expect([...tracked, ...compiled].filter((path) => !files.has(path))).toEqual([])
+  })
+
+  it('contains every file that its pages link to', () => {
+    const pages = [...files].filter((path) => path.endsWith('.md') && !path.startsWith('node_modules/'))
+    expect(pages.length).toBeGreaterThan(20)
+    expect(pages.flatMap((page) => linksOutside(files, page, readFileSync(page, 'utf8')))).toEqual([])
+  })
+
+  it('would not pass with a link to a file that only the checkout has', () => {
+    const text = '[a](../src/index.ts) [b](../test/#top) [c](../examples/) [d](start.md#top) [e](https://example.org/a)'
+    expect(linksOutside(files, 'docs/page.md', text)).toEqual([
+      'docs/page.md: ../src/index.ts',
+      'docs/page.md: ../test/',
+    ])
+  })
+
   it('contains the program, the entry points, and every file that its modules import', () => {
     const manifest = JSON.parse(readFileSync('package.json', 'utf8')) as {
       bin: { etalon: string }
@@ -29,6 +55,28 @@ describe('the npm package', () => {
     expect(imported.filter((path) => !files.has(path))).toEqual([])
   })
 })
+
+describe('the lock file', () => {
+  const text = readFileSync('package-lock.json', 'utf8')
+  const { packages } = JSON.parse(text) as { packages: Record<string, { engines?: { node?: string } }> }
+
+  it('names no registry', () => {
+    expect(text).not.toContain('"resolved"')
+  })
+
+  it('has one package that asks for Node 22, which docs/how-to/install.md explains', () => {
+    const newer = Object.entries(packages).filter(([, { engines }]) => Number(/\d+/.exec(engines?.node ?? '0')) > 20)
+    expect(newer.map(([path]) => path)).toEqual(['node_modules/p-retry'])
+  })
+})
+
+/** Returns the relative links of a page that lead to neither a file nor a folder of the package. */
+function linksOutside(files: ReadonlySet<string>, page: string, text: string): readonly string[] {
+  const links = [...text.matchAll(/\]\(([^)#\s:]+)(?:#[^)]*)?\)/g)].map(([, link = '']) => link)
+  const isPacked = (target: string) =>
+    files.has(target) || [...files].some((path) => path.startsWith(join(target, '/')))
+  return links.filter((link) => !isPacked(join(dirname(page), link))).map((link) => `${page}: ${link}`)
+}
 
 function relativeImports(path: string): readonly string[] {
   const names = readFileSync(path, 'utf8').matchAll(/(?:from|import\(|import) ?['"](\.[^'"]+\.js)['"]/g)

@@ -1,0 +1,206 @@
+import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { type Release, releaseFolder } from './builds.js'
+import {
+  fourPorts,
+  type Installation,
+  installAsDependency,
+  installGlobally,
+  type Running,
+  repositoryAt,
+  run,
+  start,
+} from './installs.js'
+
+const folder = mkdtempSync(join(tmpdir(), 'etalon-install-'))
+const at = (name: string): string => join(folder, name)
+const node = process.execPath
+const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string }
+
+const WAYS = ['from git as a dependency', 'from git with -g', 'from `npm pack` in a fresh clone'] as const
+const installed = new Map<(typeof WAYS)[number], Installation>()
+/** What `npm pack` printed, and then the set-up of `npm start` in the same clone. */
+const printed = { pack: '', setup: '' }
+
+async function packAndInstall(): Promise<Installation> {
+  await run(folder, 'git', 'clone', '--quiet', 'repository', 'clone')
+  printed.pack = await run(at('clone'), 'npm', 'pack', '--pack-destination', folder)
+  printed.setup = await run(at('clone'), 'npm', 'run', '--silent', 'setup')
+  return await installAsDependency(at('packed'), at(`etalon-${version}.tgz`))
+}
+
+beforeAll(async () => {
+  await repositoryAt(at('repository'))
+  const url = `git+file://${at('repository')}`
+  const results = await Promise.allSettled([
+    installAsDependency(at('dependency'), url),
+    installGlobally(at('global'), url),
+    packAndInstall(),
+  ])
+  for (const [i, way] of WAYS.entries()) {
+    const result = results[i]
+    if (result?.status !== 'fulfilled') throw result?.reason
+    installed.set(way, result.value)
+  }
+  // Nothing may depend on the sources.
+  for (const name of ['repository', 'clone']) rmSync(at(name), { recursive: true })
+}, 1_800_000)
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+
+/** Returns the program in a README. That of 138621a is marked as TypeScript, but has no types. */
+function programIn(readme: string): string {
+  const [, program] = /```[jt]s\n(.*?)```/s.exec(readFileSync(readme, 'utf8')) ?? []
+  if (program === undefined) throw new Error(`${readme} has no program`)
+  return program
+}
+
+/** The programs name fixed ports. This module, loaded before them, sends their requests to the network of the test. */
+const redirect = (url: string): string => `const { fetch } = globalThis
+globalThis.fetch = (address, init) => fetch(String(address).replace(/^http:\\/\\/[^/]+/, '${url}'), init)`
+
+it('builds a fresh clone once', () => {
+  const steps = ['installing dependencies', 'compiling', 'bundling the program', 'building the dashboard']
+  expect(steps.map((step) => printed.pack.split(`\n${step}`).length - 1)).toEqual([1, 1, 1, 1])
+  expect(printed.setup).toBe('')
+})
+
+describe.each(WAYS)('the package %s', (way) => {
+  let here: Installation
+  let up: Running
+  let url: string
+  const etalon = (...args: readonly string[]) => run(here.app, here.bin, ...args)
+
+  beforeAll(async () => {
+    here = installed.get(way) as Installation
+    up = await start(here.app, /dashboard +(\S+)\n/, here.bin, 'up', '--no-demo', '--port', String(await fourPorts()))
+    url = String(up.match[1])
+    writeFileSync(join(here.app, 'redirect.mjs'), redirect(url))
+  })
+
+  afterAll(async () => {
+    expect(await up?.stop()).toBe(0)
+  })
+
+  it('is a folder of its own, with the version of the checkout', async () => {
+    expect(lstatSync(here.home).isDirectory()).toBe(true)
+    expect(await etalon('--version')).toContain(version)
+  })
+
+  it('gives no warning about a version of Node for the pinned dependencies', () => {
+    expect(here.output).not.toMatch(/'(cookie|content-disposition|p-event|p-timeout)@|TAR_ENTRY_ERROR/)
+  })
+
+  it('runs `etalon up` with its dashboard', async () => {
+    expect(await etalon('status', '--wait', '5m', '--json')).toContain('"healthy":true')
+    const page = await (await fetch(url)).text()
+    const script = await fetch(`${url}${/src="(\/assets\/[^"]+)"/.exec(page)?.[1]}`)
+    expect([script.status, script.headers.get('content-type')]).toEqual([200, expect.stringContaining('javascript')])
+  })
+
+  it('has the sources of the measuring algorithms', async () => {
+    expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
+  })
+
+  it("runs the README's program", async () => {
+    // A program finds a global package only from inside its folder.
+    const program = way === 'from git with -g' ? join(here.home, 'examples/submit.mjs') : 'readme.mjs'
+    writeFileSync(join(here.app, 'readme.mjs'), programIn(join(here.home, 'README.md')))
+    expect(await run(here.app, node, '--import', './redirect.mjs', program)).toMatch(/^final at height \d+: done\n$/)
+  })
+
+  it('runs an embedded node', async () => {
+    const example = join(here.home, 'examples/embedded-node.mjs')
+    const embedded = await start(here.app, /replica at (\S+),/, node, example, 'embedded')
+    onTestFinished(async () => void (await embedded.stop()))
+    const network = ['--url', String(embedded.match[1]), '--genesis', 'embedded/genesis.json']
+    const receipt = await etalon(
+      'log',
+      'append',
+      'note',
+      'a',
+      'b',
+      '--key',
+      'embedded/maker/admin.key.json',
+      '--json',
+      ...network,
+    )
+    expect(receipt).toContain('"status":"done"')
+    expect(await embedded.stop()).toBe(0)
+  })
+
+  if (way !== 'from git as a dependency') return
+
+  it.each<[Release, RegExp]>([
+    ['138621a', /^\d+ done \{\s+entry: /],
+    ['1e5742b', /^final at height \d+: done\n$/],
+  ])('runs the program in the README of %s', async (release, output) => {
+    cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
+    cpSync(join(here.app, '.etalon/up/maker/admin.key.json'), join(here.app, 'admin.key.json'))
+    writeFileSync(join(here.app, `${release}.mjs`), programIn(join(releaseFolder(release), 'README.md')))
+    expect(await run(here.app, node, '--import', './redirect.mjs', `${release}.mjs`)).toMatch(output)
+  })
+
+  // 138621a has no folder of examples.
+  describe('with the examples of 1e5742b', () => {
+    const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
+
+    beforeAll(() => cpSync(join(releaseFolder('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))
+
+    it('takes a record from the meter to the inspector', async () => {
+      await example('meter.mjs', 'station-1', 'records', '3')
+      await example('meter-gateway.mjs', 'station-1', 'records')
+      const files = ['.etalon/up/genesis.json', 'records/T2.ocmf', 'records/T2.ocmf.proof.json']
+      expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
+    })
+
+    it('registers a refuel', async () => {
+      const submit = (organization: string, method: string, args: object) =>
+        etalon(
+          'tx',
+          'submit',
+          'fuel',
+          method,
+          JSON.stringify(args),
+          '--key',
+          `.etalon/up/${organization}/admin.key.json`,
+        )
+      await submit('nmi', 'openRegion', { region: 'north', country: 'br' })
+      await submit('utility', 'registerStation', { station: 'market', region: 'north' })
+      await submit('utility', 'registerDispenser', { dispenser: 'market-1', station: 'market' })
+      await submit('nmi', 'analyse', { region: 'north' })
+      expect(await example('fuel-app.mjs')).toContain('measured 29.75 L at market-1: counted')
+    })
+
+    it('compiles all of them, and runs the contract of their own in an embedded node', async () => {
+      const compile = [
+        '-p',
+        'examples',
+        '--noEmit',
+        'false',
+        '--outDir',
+        'compiled',
+        '--typeRoots',
+        resolve('node_modules/@types'),
+      ]
+      await run(here.app, node, resolve('node_modules/typescript/bin/tsc'), ...compile)
+      const prepare =
+        "import { LocalCluster } from 'etalon'; await LocalCluster.prepare({ folder: 'own', replicas: 1, organizations: 4 })"
+      await run(here.app, node, '--input-type=module', '--eval', prepare)
+      const replica = await start(here.app, /./, node, 'compiled/own-contract/replica.js', 'own/nmi/config.json')
+      onTestFinished(async () => void (await replica.stop()))
+      const { api } = JSON.parse(readFileSync(join(here.app, 'own/nmi/config.json'), 'utf8')) as {
+        api: { port: number }
+      }
+      const address = ['--url', `http://127.0.0.1:${api.port}`]
+      await etalon('status', '--wait', '5m', ...address)
+      const weight = JSON.stringify({ id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })
+      const signer = ['--genesis', 'own/genesis.json', '--key', 'own/maker/admin.key.json']
+      expect(await etalon('tx', 'submit', 'weights', 'register', weight, ...address, ...signer)).toContain(
+        'weights/registered',
+      )
+    })
+  })
+})
