@@ -1,0 +1,167 @@
+// Records test/fixtures/RELEASE with the build of that release: `node scripts/record-fixtures.mjs RELEASE`.
+// A release is recorded once. All keys in its files are throw-away keys.
+import { randomInt } from 'node:crypto'
+import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { firstView, secondView } from './fixtures/story.mjs'
+import { Studio } from './fixtures/studio.mjs'
+import { RELEASES, releasedBuild } from './releases.mjs'
+
+const FOUR = ['nmi', 'notified', 'maker', 'utility']
+/** Every start creates the reserve of the log, 17 MB of random bytes, and removes the checkpoints, which are hard links. */
+const LEFT_OUT = ['scratch', 'wal.reserve', 'checkpoints']
+
+/** @type {(studio: Studio, replicas: number) => Promise<void>} */
+async function found({ json, run, write }, replicas) {
+  const port = randomInt(20_000, 30_000)
+  await run(`init --dev --replicas ${replicas} --out network --p2p-port ${port} --api-port ${port + 10}`)
+  for (const { organization } of json('network/genesis.json').replicas) {
+    const path = `network/${organization}/config.json`
+    // Only the first replica keeps all blocks.
+    const pruning = organization === 'nmi' ? {} : { retainBlocks: 10 }
+    const config = { ...json(path), logLevel: 'error', verifyWorkers: 0, snapshotEveryBlocks: 10, ...pruning }
+    write(path, `${JSON.stringify(config, undefined, 2)}\n`)
+  }
+}
+
+/** @type {(studio: Studio, proposal: string, voters: readonly string[]) => Promise<void>} */
+async function changeView({ as, status, until }, proposal, voters) {
+  await as('nmi', `org propose ${proposal} --out receipts/governance.json`)
+  for (const organization of voters) await as(organization, 'org vote 0 --approve')
+  await until('the second view', async () => (await status('nmi')).view === 1)
+}
+
+/** Returns a function that appends to the logbook, and returns the receipt file. @param {Studio} studio */
+async function appender({ library, read, url }) {
+  const { EtalonClient, parseGenesis, readMemberKey } = await library()
+  const genesis = parseGenesis(read('network/genesis.json'))
+  const identity = readMemberKey(read('network/nmi/admin.key.json'))
+  const client = new EtalonClient({ genesis, identity, urls: [url('nmi')] })
+  /** @type {(payload: string) => Promise<{ file: string, proven: unknown }>} */
+  return (payload) => client.submit('logbook', 'append', { category: 'note', subject: 'filler', payload })
+}
+
+/** Makes blocks until a replica has pruned those of the first view. @param {Studio} studio */
+async function prune(studio) {
+  const { as, json, status, until } = studio
+  await until('pruning', async () => {
+    await as('nmi', 'log append note filler text --unlisted')
+    const [notified, maker] = await Promise.all([status('notified'), status('maker')])
+    return Math.min(notified.oldest, maker.oldest) > json('receipts/pki.json').height
+  })
+  const append = await appender(studio)
+  await Promise.all(['a', 'b', 'c', 'd', 'e'].map(append))
+  await studio.level()
+}
+
+/** Keeps what the release itself prints about its files. @param {Studio} studio */
+async function print({ at, run, write }) {
+  write('printed/genesis.json', await run('genesis --json'))
+  for (const name of readdirSync(at('receipts')))
+    write(`printed/receipt-${name}`, await run(`verify receipts/${name} --json`))
+  for (const name of FOUR)
+    write(`printed/ledger-${name}.json`, await run(`ledger verify --data network/${name}/data --json`))
+}
+
+/** Ends with four ledgers: a whole one, two pruned ones, and one that began with a snapshot. @param {Studio} studio */
+async function record138621a(studio) {
+  const { level, remove, start, stop, stopAll } = studio
+  await found(studio, 5)
+  studio.env.ETALON_URL = studio.url('nmi')
+  await Promise.all([...FOUR, 'nmi-2'].map((name) => start(name)))
+  await firstView(studio)
+  await changeView(studio, 'remove-replica 4', FOUR)
+  await stop('nmi-2')
+  remove('network/nmi-2')
+  await secondView(studio)
+  await prune(studio)
+  await Promise.all([stop('nmi'), stop('utility')])
+  remove('network/utility/data')
+  await start('utility')
+  await level()
+  await stopAll()
+  await print(studio)
+}
+
+/** Ends with a network that was stopped in order, and an earlier copy of it after a crash. @param {Studio} studio */
+async function record1e5742b(studio) {
+  const { copy, level, run, start, stopAll, write } = studio
+  await found(studio, 4)
+  studio.env.ETALON_URL = studio.url('nmi')
+  write('files/passphrase.txt', 'throw-away passphrase\n')
+  await run('keys encrypt network/maker/keys.json')
+  await Promise.all(FOUR.map((name) => start(name)))
+  await firstView(studio)
+  await changeView(studio, 'bounds --cost-max 3000', FOUR.slice(0, 3))
+  await secondView(studio)
+  await run('keys encrypt files/anna.key.json')
+  await run('state identity/organizations/maker --out files/state.json')
+  await prune(studio)
+  await crash(studio)
+  await Promise.all(FOUR.map((name) => start(name)))
+  await studio.as('nmi', 'log append note filler resumed')
+  await level()
+  await run('export --out files/blocks.jsonl')
+  await stopAll()
+  await run('backup --config network/notified/config.json --out backup')
+  await run('snapshot export files/snapshot.bin --config network/nmi/config.json')
+  copy('network', 'scratch/network')
+  await recover(studio)
+  // A context holds absolute paths. This one names no folder of this machine.
+  await run('context add old --url http://127.0.0.1:8001 --genesis /proc/self/cwd/network/genesis.json')
+  await print(studio)
+}
+
+/** Freezes all replicas right after a receipt, lets a transaction time out, and kills them. @param {Studio} studio */
+async function crash(studio) {
+  const { formatReceiptCode, LightClient, parseGenesis } = await studio.library()
+  const append = await appender(studio)
+  for (const payload of ['f', 'g', 'h']) await append(payload)
+  const { file, proven } = await append('last before the crash')
+  for (const child of studio.replicas.values()) child.kill('SIGSTOP')
+  studio.write('receipts/before-crash.json', file)
+  const { networkId } = new LightClient(parseGenesis(studio.read('network/genesis.json')))
+  studio.write('files/receipt-code.txt', await formatReceiptCode(networkId, proven))
+  await studio.as('nmi', 'log append note filler unanswered', [], 3)
+  await studio.stopAll('SIGKILL')
+  studio.copy('network', 'crashed')
+}
+
+/** Recovers a copy of the network, and keeps the files of the recovery and a receipt after it. @param {Studio} studio */
+async function recover({ as, run, start, stopAll }) {
+  const config = (/** @type {string} */ name) => `--config scratch/network/${name}/config.json`
+  const candidate = (/** @type {string} */ name) => `files/candidate-${name}.json`
+  for (const name of FOUR) await run(`recovery key ${config(name)} --out ${candidate(name)}`)
+  await run(`recovery draft ${FOUR.map(candidate).join(' ')} --reason exercise --out scratch/0.json`)
+  const statements = ['scratch/0.json', 'scratch/1.json', 'scratch/2.json', 'scratch/3.json', 'files/recovery.json']
+  for (const [i, name] of FOUR.entries()) await as(name, `recovery sign ${statements[i]} --out ${statements[i + 1]}`)
+  for (const name of FOUR) await run(`recovery apply files/recovery.json ${config(name)} --yes`)
+  await Promise.all(FOUR.map((name) => start(name, 'scratch/network')))
+  await as('nmi', 'log append note filler recovered --out receipts/after-recovery.json')
+  await stopAll()
+}
+
+/** @type {(studio: Studio, target: string) => void} */
+function keep({ build, folder }, target) {
+  for (const entry of readdirSync(folder, { recursive: true, withFileTypes: true })) {
+    const path = join(entry.parentPath, entry.name)
+    const content = entry.isFile() ? readFileSync(path) : Buffer.alloc(0)
+    if (content.includes(folder) || content.includes(build)) throw new Error(`${path} contains a path of this machine`)
+  }
+  cpSync(folder, target, { recursive: true, filter: (path) => !LEFT_OUT.includes(basename(path)) })
+}
+
+const [, , release = ''] = process.argv
+const record = { '138621a': record138621a, '1e5742b': record1e5742b }[release]
+if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
+const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))
+if (existsSync(target)) throw new Error(`${target} exists, and the files of a release are never recorded again`)
+const studio = new Studio(releasedBuild(release))
+try {
+  await record(studio)
+  keep(studio, target)
+} finally {
+  await studio.stopAll('SIGKILL')
+  studio.remove('.')
+}
