@@ -8,6 +8,7 @@ const FLOORS = [
   ['consensus', 'contracts', 'ledger', 'p2p'],
   ['replica'],
   ['client', 'api', 'node', 'sim'],
+  ['format-2'],
   ['cli'],
 ]
 
@@ -105,6 +106,12 @@ module.exports = {
       severity: 'error',
       from: { path: '^src/contracts/engine/' },
       to: { path: '^src/contracts/', pathNot: '^src/contracts/engine/' },
+    },
+    {
+      name: 'format-2-loads-only-for-its-files',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/format-2/' },
+      to: { path: '^src/format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'only-ingress-verifies',

@@ -97,6 +97,20 @@ export const ERROR_GROUPS = {
       },
     },
   },
+  releases: {
+    title: 'Data of other releases',
+    errors: {
+      'release/newer': {
+        title: 'A newer release wrote the file, in a format that this release does not know',
+        remedy: 'Upgrade etalon. Do not change or remove the data.',
+      },
+      'release/old-protocol': {
+        title: 'The network is of release 138621a, whose blocks were signed under another protocol',
+        remedy:
+          'Keep the genesis file and the data folder. Check them with `etalon ledger verify --config FILE`, and save the evidence with `etalon export --config FILE --out FILE`. Found a new network in another folder for new records. See docs/how-to/keep-old-evidence.md.',
+      },
+    },
+  },
   configuration: {
     title: 'Files and configuration of a replica',
     errors: {
@@ -198,9 +212,9 @@ export const ERROR_GROUPS = {
         remedy: 'Check free disk space, and that this user may read and write the folder.',
       },
       'ledger/format': {
-        title: 'Another version wrote the ledger in a different format',
+        title: 'The ledger has the format of a newer release, or one that was never released',
         remedy:
-          'For an older format, start with an empty data folder and catch up from peers; there is no conversion. For a newer one, run the version that wrote it.',
+          'For a newer format, upgrade etalon. For another one, start with an empty data folder and catch up from peers.',
       },
       'ledger/other-network': {
         title: 'The ledger belongs to another network',
@@ -281,7 +295,7 @@ export const ERROR_GROUPS = {
       },
       'wal/format': {
         title: 'Another version wrote the write-ahead log in a different format',
-        remedy: 'Run the version that wrote it.',
+        remedy: 'Upgrade etalon if a newer release wrote it. Otherwise run the version that wrote it.',
       },
       'wal/broken': {
         title: 'The write-ahead log could not be written',

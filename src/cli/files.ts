@@ -1,16 +1,18 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { EtalonError } from '../base/errors.js'
+import { fileText } from '../base/file-text.js'
+import { newerText, refuseNewer } from '../base/formats.js'
 import { parseGenesis } from '../codec/genesis.js'
 import type { Genesis } from '../types/index.js'
 
 /**
- * Reads a file named on the command line, without the byte order mark that some editors add.
- * @throws EtalonError `cli/unreadable`
+ * Reads a file named on the command line, in UTF-8 or UTF-16.
+ * @throws EtalonError `cli/unreadable`, and `release/newer` if it is a file of etalon in a newer format
  */
 export function readTextFile(path: string): string {
-  return readBinaryFile(path)
-    .toString('utf8')
-    .replace(/^\uFEFF/, '')
+  const text = fileText(readBinaryFile(path))
+  refuseNewer(newerText(text, path))
+  return text
 }
 
 /** Reads a file without decoding it. @throws EtalonError `cli/unreadable` */

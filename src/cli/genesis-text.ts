@@ -1,4 +1,5 @@
 import { toHex } from '../base/bytes.js'
+import { isFormat2 } from '../codec/format-2.js'
 import { networkIdOf } from '../codec/genesis.js'
 import { quorumOf } from '../consensus/index.js'
 import { nobleSuite } from '../crypto/index.js'
@@ -25,6 +26,8 @@ export interface GenesisSummary {
   readonly parameters: NetworkParameters
   /** Versions with which the contracts start. Absent if the genesis names none. */
   readonly contracts?: Genesis['contracts']
+  /** Present if the network is of a release whose protocol no longer runs. */
+  readonly release?: '138621a'
 }
 
 export function genesisSummary(genesis: Genesis): GenesisSummary {
@@ -42,6 +45,7 @@ export function genesisSummary(genesis: Genesis): GenesisSummary {
     faultsMax: f,
     parameters: genesis.parameters,
     ...(genesis.contracts === undefined ? {} : { contracts: genesis.contracts }),
+    ...(isFormat2(genesis) ? { release: '138621a' } : {}),
   }
 }
 
@@ -58,6 +62,9 @@ export function genesisText(summary: GenesisSummary): string {
   const title = card(`network ${network}`, [
     ['id', networkId],
     ['created', created],
+    ...(summary.release === undefined
+      ? []
+      : [['release', `${summary.release}; its evidence verifies, but its replicas do not start`] as const]),
     [
       'replicas',
       faultsMax === 0

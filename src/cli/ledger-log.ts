@@ -24,6 +24,7 @@ export interface LogWitness {
 /**
  * Reads the write-ahead log of a data folder without changing it.
  * @param window W, the number of instances that may be open
+ * @throws EtalonError `wal/format`
  */
 export async function readWitness(data: string, window: number): Promise<LogWitness> {
   try {
@@ -32,7 +33,8 @@ export async function readWitness(data: string, window: number): Promise<LogWitn
     const votes = records.flatMap(voteIn)
     return { reached: reachedHeight(votes, window), accepted: highestAccept(votes) }
   } catch (error) {
-    if (!(error instanceof EtalonError)) throw error
+    // A log of another format is not damaged.
+    if (!(error instanceof EtalonError) || error.code === 'wal/format') throw error
     return { problem: { code: error.code, detail: error.message } }
   }
 }

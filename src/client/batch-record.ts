@@ -1,6 +1,8 @@
 import { fromBase64, fromHex, fromUtf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerFormat, refuseNewer } from '../base/formats.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import { isBareRecord, readAnyRecord } from '../domain/pki/any-record.js'
 import {
@@ -186,10 +188,11 @@ const withOldState = (legal: BatchLegalVerdict): BatchLegalVerdict =>
 function parse(text: string): BatchRecordFile {
   let file: Partial<BatchRecordFile> = {}
   try {
-    file = (parseExactJson(text) ?? {}) as Partial<BatchRecordFile>
+    file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<BatchRecordFile>
   } catch {
     // The file is not JSON, and is rejected below.
   }
+  refuseNewer(newerFormat(file, 'the record of a batch'))
   const { format, record, index, path, receipt, instrument } = file
   const isRead =
     format === 'etalon-batch-record-1' &&

@@ -1,4 +1,5 @@
 import { toHex } from '../base/bytes.js'
+import { newerFormat } from '../base/formats.js'
 import { type ProvenBlock, type ProvenBlockDocument, readProvenBlock } from '../codec/proven-block.js'
 import type { Sha256 } from '../codec/statements.js'
 import { MerkleTree } from '../crypto/merkle.js'
@@ -14,7 +15,9 @@ export function blockProblem(
   height: Height,
 ): string | undefined {
   const block = readProvenBlock(sha256, light.networkId, document)
-  if (block === undefined) return 'not a block of this network, or changed after it was written'
+  if (block === undefined) {
+    return newerFormat(document, 'the block')?.message ?? 'not a block of this network, or changed after it was written'
+  }
   if (block.sealed.header.height !== height) return `it has height ${block.sealed.header.height}, not ${height}`
   return light.headerProblem(block.sealed, block.finality) ?? receiptsProblem(sha256, block)
 }

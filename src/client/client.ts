@@ -1,5 +1,6 @@
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { refuseFormat2 } from '../codec/format-2.js'
 import { validityMs } from '../codec/genesis.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { formatSignedRead, readStatement } from '../codec/signed-read.js'
@@ -366,6 +367,8 @@ export class EtalonClient {
 
   /** Opens a streaming channel to the first reachable replica. */
   async channel(): Promise<Channel> {
+    // The channel of release 138621a encoded certificates differently.
+    refuseFormat2(this.light.genesis)
     let last: unknown
     for (const base of this.#options.urls) {
       const url = `${base.replace(/^http/, 'ws')}/v1/channel`

@@ -4,6 +4,8 @@ import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { concatBytes, fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerFormat, refuseNewer } from '../base/formats.js'
 import { leafHash, MerkleTree, verifyInclusion } from '../crypto/index.js'
 import type { Digest } from '../types/index.js'
 
@@ -217,10 +219,11 @@ function unsealKey(place: DocumentPlace, sealed: Sealed, secret: Uint8Array): Ui
 function readEnvelope(text: string): Envelope {
   let envelope: Partial<Envelope>
   try {
-    envelope = JSON.parse(text) as Partial<Envelope>
+    envelope = JSON.parse(withoutMark(text)) as Partial<Envelope>
   } catch {
     throw malformed('it is not JSON')
   }
+  refuseNewer(newerFormat(envelope, 'the envelope'))
   const { format, document, root, nonce, ciphertext, sealed } = envelope ?? {}
   const texts = [document, root, nonce, ciphertext].every((it) => typeof it === 'string')
   const keys =

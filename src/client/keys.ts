@@ -1,6 +1,8 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { fromHex, toHex } from '../base/bytes.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerText, refuseNewer } from '../base/formats.js'
 import type { KeyType } from '../types/index.js'
 
 /** Signs for one member of an organization. An implementation may call a device or a key store. */
@@ -50,12 +52,14 @@ const softwareSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
 /**
  * Parses a member key file. Returns `undefined` if it is not one.
  * @param signerOf creates the signer, for example one with native cryptography
+ * @throws EtalonError `release/newer`
  * @example
  * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
  */
 export function readMemberKey(text: string, signerOf = softwareSigner): MemberKey | undefined {
+  refuseNewer(newerText(text, 'the key file'))
   try {
-    const { format, organization, keyType, seed } = JSON.parse(text) as Record<string, unknown>
+    const { format, organization, keyType, seed } = JSON.parse(withoutMark(text)) as Record<string, unknown>
     const bytes = typeof seed === 'string' ? fromHex(seed, 32) : undefined
     if (format !== 'etalon-member-key-1' || typeof organization !== 'string' || bytes === undefined) return undefined
     return keyType === 'ed25519' || keyType === 'p256' ? { organization, signer: signerOf(keyType, bytes) } : undefined

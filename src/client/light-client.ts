@@ -1,5 +1,6 @@
 import { fromHex, toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { newerText } from '../base/formats.js'
 import {
   chainProblem,
   finalityProblem,
@@ -14,6 +15,7 @@ import {
   statementProblem,
 } from '../chain/index.js'
 import { viewHash } from '../codec/block.js'
+import { isFormat2 } from '../codec/format-2.js'
 import { genesisView, networkIdOf } from '../codec/genesis.js'
 import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../codec/proven-receipt.js'
 import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../crypto/index.js'
@@ -32,6 +34,7 @@ import type {
   ViewId,
   ViewLink,
 } from '../types/index.js'
+import { format2CertificateProblem } from './format-2.js'
 
 /**
  * Number of cached header hashes with a verified certificate. Clients often ask for the same block many times in a row.
@@ -84,6 +87,8 @@ export class LightClient {
   /** Ascending by id, starting with the genesis view. */
   readonly #views: KnownView[]
   readonly #genesisHash: Digest | undefined
+  /** Whether the network is of release 138621a. */
+  readonly #isFormat2: boolean
   readonly #checked = new Map<Digest, string>()
 
   /**
@@ -101,6 +106,7 @@ export class LightClient {
     this.genesis = genesis
     this.#genesisHash = genesisHash
     this.#suite = suite
+    this.#isFormat2 = isFormat2(genesis)
     this.networkId = networkIdOf(suite.sha256, genesis)
     const first = genesisView(genesis)
     this.#views = [knownView(first, toHex(viewHash(suite.sha256, first)))]
@@ -133,6 +139,7 @@ export class LightClient {
   follow(links: readonly ViewLink[]): string | undefined {
     for (const link of links) {
       const { id } = link.view
+      if (this.#isFormat2 && isRecovery(link)) return 'release 138621a had no recoveries'
       const hash = toHex(viewHash(this.#suite.sha256, link.view))
       const known = this.#views[id]
       const problem =
@@ -193,7 +200,10 @@ export class LightClient {
     if (this.#checked.get(certificate.header) === fingerprint) return undefined
     const known = this.#viewOf(certificate)
     if (known === undefined) return this.#unknown(certificate)
-    const problem = finalityProblem(certificate, known, { networkId: this.networkId, suite: this.#suite })
+    const network = { networkId: this.networkId, suite: this.#suite }
+    const problem = this.#isFormat2
+      ? format2CertificateProblem({ ...certificate, kind: 'persist', digest: certificate.header }, known, network)
+      : finalityProblem(certificate, known, network)
     if (problem === undefined) this.#remember(certificate.header, fingerprint)
     return problem
   }
@@ -228,9 +238,14 @@ export class LightClient {
   /** Verifies a receipt file. Everything in it counts, except white space between values. */
   readReceipt(text: string): ReceiptFile | { readonly problem: string } {
     const file = parseProvenReceipt(this.#suite.sha256, this.networkId, text)
-    if (file === undefined) return { problem: 'not a receipt file of this network, or changed after it was written' }
+    if (file === undefined) {
+      const newer = newerText(text, 'the receipt')?.message
+      return { problem: newer ?? 'not a receipt file of this network, or changed after it was written' }
+    }
     const { views = [], finality } = file.proven
-    if (views.length !== finality.certificate.view)
+    // The streaming channel of release 138621a wrote no links. They must be known from other files.
+    const isBare = this.#isFormat2 && file.proven.views === undefined
+    if (!isBare && views.length !== finality.certificate.view)
       return { problem: 'it does not contain exactly the links to its view' }
     const problem = this.receiptProblem(file.proven)
     return problem === undefined ? file : { problem }

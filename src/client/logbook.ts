@@ -1,4 +1,6 @@
 import { EtalonError } from '../base/errors.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerText } from '../base/formats.js'
 import { integer, list, oneOf, record, type Shape, text } from '../base/shape.js'
 import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
 import type { Height } from '../types/index.js'
@@ -162,7 +164,8 @@ export function readLogExport(
   text: string,
 ): LogExport | { readonly problem: string } {
   const document = readDocument(text)
-  if (document === undefined) return { problem: 'this is not an export of a log' }
+  if (document === undefined)
+    return { problem: newerText(text, 'the export')?.message ?? 'this is not an export of a log' }
   const { chain, filter, receipts, end } = document
   const spec = logChain(chain)
   const events: ChainedEvent[] = []
@@ -238,7 +241,7 @@ const exportShape = record<Record<keyof ExportDocument, unknown>>({
 
 function readDocument(text: string): ExportDocument | undefined {
   try {
-    const document: unknown = JSON.parse(text)
+    const document: unknown = JSON.parse(withoutMark(text))
     return exportShape(document) === undefined ? (document as ExportDocument) : undefined
   } catch {
     return undefined

@@ -1,6 +1,8 @@
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerFormat, refuseNewer } from '../base/formats.js'
 import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { ViewLink } from '../types/index.js'
@@ -32,12 +34,13 @@ const MEMBERS = ['format', 'network', 'key', 'answer', 'views']
 
 /**
  * Verifies a state file. Everything in it must be covered by the proof. White space between values does not matter.
- * @throws EtalonError `proof/not-a-proof`, `proof/other-network`, `proof/not-proven`
+ * @throws EtalonError `proof/not-a-proof`, `proof/other-network`, `proof/not-proven`, `release/newer`
  * @example
  * const { key, value, height } = readStateFile(new LightClient(genesis), nobleSuite.sha256, text)
  */
 export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'], text: string): ProvenState {
   const file = parse(text)
+  refuseNewer(newerFormat(file, 'the state file'))
   const { format, network, key, answer, views = [] } = file
   if (format !== 'etalon-state-1' || typeof key !== 'string' || typeof answer !== 'object' || answer === null) {
     throw new EtalonError('proof/not-a-proof', 'this is not a state file', {
@@ -74,7 +77,7 @@ function openProblem(file: Partial<StateFile>, links: readonly ViewLink[]): stri
 
 function parse(text: string): Partial<StateFile> {
   try {
-    return (parseExactJson(text) ?? {}) as Partial<StateFile>
+    return (parseExactJson(withoutMark(text)) ?? {}) as Partial<StateFile>
   } catch {
     return {}
   }

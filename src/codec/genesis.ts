@@ -1,6 +1,8 @@
 import { fromHex, toHex, utf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
+import { withoutMark } from '../base/file-text.js'
+import { newerFormat, refuseNewer, unknownFieldOptions } from '../base/formats.js'
 import { dictionary, integer, list, oneOf, optional, record, text } from '../base/shape.js'
 import { curvePoint } from '../crypto/ecdsa.js'
 import { passesGate } from '../crypto/ed25519-gate.js'
@@ -24,6 +26,7 @@ import {
 } from '../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../types/proposal-bounds.js'
 import { viewHash } from './block.js'
+import { FORMAT_2_GENESIS, isFormat2 } from './format-2.js'
 import { type Sha256, taggedHash } from './statements.js'
 
 const NAME = text('^[a-z0-9][a-z0-9._-]*$', LIMITS.nameLengthMax)
@@ -96,25 +99,28 @@ export function validityMs({ dedupWindowMs }: Genesis['parameters'], wishedMs: n
   return Math.floor(Math.min(wishedMs, VALIDITY_PART * dedupWindowMs))
 }
 
-const fail = (detail: string): EtalonError => new EtalonError('genesis/invalid', detail)
+const fail = (detail: string): EtalonError =>
+  new EtalonError('genesis/invalid', detail, unknownFieldOptions('genesis/invalid', detail))
 
 /**
- * Parses a genesis document.
- * @throws EtalonError `genesis/invalid`
+ * Parses a genesis document. One of release 138621a has no bounds of proposals: it verifies receipts and proofs, but no
+ * replica starts with it.
+ * @throws EtalonError `genesis/invalid`, `release/newer`
  * @example
  * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
  */
 export function parseGenesis(json: string): Genesis {
   let document: unknown
   try {
-    document = parseExactJson(json)
+    document = parseExactJson(withoutMark(json))
   } catch (error) {
     throw fail(`the genesis file is not JSON: ${(error as Error).message}`)
   }
-  const wrong = GENESIS(document)
+  refuseNewer(newerFormat(document, 'the genesis file'))
+  const wrong = isFormat2(document) ? FORMAT_2_GENESIS(document) : GENESIS(document)
   if (wrong !== undefined) throw fail(`genesis${wrong}`)
   const genesis = document as Genesis
-  const problem = inconsistency(genesis)
+  const problem = inconsistency(genesis) ?? (isFormat2(genesis) ? undefined : keyProblem(genesis))
   if (problem !== undefined) throw fail(problem)
   return genesis
 }
@@ -124,19 +130,10 @@ function inconsistency(genesis: Genesis): string | undefined {
   if (organizations.size !== genesis.organizations.length) return 'an organization stands twice'
   const keys = genesis.organizations.flatMap(({ members }) => members.map(({ publicKey }) => publicKey))
   if (new Set(keys).size !== keys.length) return 'a member key stands twice'
-  for (const { id, members } of genesis.organizations) {
-    const twice = members.find(({ name }, index) => members.findIndex((it) => it.name === name) !== index)
-    if (twice !== undefined) return `the member ${twice.name} of ${id} occurs twice`
-  }
-  for (const { name, keyType, publicKey } of genesis.organizations.flatMap(({ members }) => members)) {
-    if (!isKey(keyType, publicKey)) return `the key of the member ${name} is not a valid key of type ${keyType}`
-  }
   let previous = -1
   for (const replica of genesis.replicas) {
     if (!organizations.has(replica.organization))
       return `replica ${replica.id} is of the unknown ${replica.organization}`
-    if (!isKey('ed25519', replica.consensusKey)) return `the consensus key of replica ${replica.id} is not valid`
-    if (!PEER_ID.test(replica.peerId)) return `the peer id of replica ${replica.id} is not valid`
     if (replica.id <= previous) return 'replicas must ascend by id'
     previous = replica.id
   }
@@ -147,13 +144,29 @@ function inconsistency(genesis: Genesis): string | undefined {
   return undefined
 }
 
+/** Checks what release 138621a did not check. */
+function keyProblem(genesis: Genesis): string | undefined {
+  for (const { id, members } of genesis.organizations) {
+    const twice = members.find(({ name }, index) => members.findIndex((it) => it.name === name) !== index)
+    if (twice !== undefined) return `the member ${twice.name} of ${id} occurs twice`
+  }
+  for (const { name, keyType, publicKey } of genesis.organizations.flatMap(({ members }) => members)) {
+    if (!isKey(keyType, publicKey)) return `the key of the member ${name} is not a valid key of type ${keyType}`
+  }
+  for (const { id, consensusKey, peerId } of genesis.replicas) {
+    if (!isKey('ed25519', consensusKey)) return `the consensus key of replica ${id} is not valid`
+    if (!PEER_ID.test(peerId)) return `the peer id of replica ${id} is not valid`
+  }
+  return undefined
+}
+
 function isKey(keyType: KeyType, publicKey: string): boolean {
   const bytes = fromHex(publicKey) ?? new Uint8Array()
   return keyType === 'ed25519' ? bytes.length === 32 && passesGate(bytes) : curvePoint('p256', bytes) !== undefined
 }
 
 /** JSON with sorted keys and no white space, so that one document has one text. */
-function canonicalText(value: unknown): string {
+export function canonicalText(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonicalText).join(',')}]`
   if (value === null || typeof value !== 'object') return JSON.stringify(value)
   const fields = Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1))

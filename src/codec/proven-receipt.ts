@@ -1,7 +1,9 @@
 import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../base/bytes.js'
 import { parseExactJson } from '../base/exact-json.js'
+import { withoutMark } from '../base/file-text.js'
 import type { Finality, Receipt, SealedHeader, ViewLink } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
+import { NO_REGENCY } from './format-2.js'
 import type { Sha256 } from './statements.js'
 import {
   type FinalityDocument,
@@ -36,7 +38,9 @@ const FORMAT = 'etalon-receipt-1'
  * await writeFile('receipt.json', formatProvenReceipt(light.networkId, receipt.proven))
  */
 export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt): string {
-  const { receipt, sealed, finality } = proven
+  const { receipt, sealed, finality, views } = proven
+  // Release 138621a also wrote an empty list.
+  const hasViews = views !== undefined && (views.length > 0 || finality.certificate.regency === NO_REGENCY)
   const document = {
     format: FORMAT,
     network: toHex(networkId),
@@ -54,7 +58,7 @@ export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt
       path: proven.path.map(toHex),
       header: toBase64(sealed.bytes),
       ...finalityDocument(finality),
-      ...(proven.views === undefined || proven.views.length === 0 ? {} : { views: proven.views.map(viewLinkDocument) }),
+      ...(hasViews ? { views: views.map(viewLinkDocument) } : {}),
     },
   }
   return `${JSON.stringify(document, undefined, 2)}\n`
@@ -82,7 +86,7 @@ export interface ReceiptFile {
  */
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {
-    const document = parseExactJson(text)
+    const document = parseExactJson(withoutMark(text))
     const proven = readDocument(sha256, document as Document)
     if (proven === undefined) return undefined
     const canonical = formatProvenReceipt(networkId, proven)

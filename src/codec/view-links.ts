@@ -13,6 +13,7 @@ import type {
 } from '../types/index.js'
 import { LIMITS } from '../types/index.js'
 import { decodeHeader } from './block.js'
+import { NO_REGENCY } from './format-2.js'
 import type { Sha256 } from './statements.js'
 
 /** Certificates and view links as JSON documents, used in receipt files and API answers. */
@@ -20,20 +21,21 @@ import type { Sha256 } from './statements.js'
 /** A certificate as JSON, with binary data in base64. */
 export interface CertificateDocument {
   readonly view: number
+  /** Absent in files of release 138621a. */
   readonly regency: number
   readonly signatures: readonly { readonly replica: number; readonly signature: string }[]
 }
 
 export function certificateDocument({ view, regency, signatures }: FinalityCertificate): CertificateDocument {
   const signed = signatures.map(({ replica, signature }) => ({ replica, signature: toBase64(signature) }))
-  return { view, regency, signatures: signed }
+  return { view, ...(regency === NO_REGENCY ? {} : { regency }), signatures: signed } as CertificateDocument
 }
 
 /**
  * Parses the certificate of a header from its document. Drops a signature that is not base64, so it counts as missing.
  */
 export function readCertificateDocument(
-  { view, regency, signatures }: CertificateDocument,
+  { view, regency = NO_REGENCY, signatures }: CertificateDocument,
   sealed: SealedHeader,
 ): FinalityCertificate {
   const read: ReplicaSignature[] = signatures.flatMap(({ replica, signature }) => {

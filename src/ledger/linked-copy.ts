@@ -1,8 +1,8 @@
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
+import { accessSync, constants, copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { CHECKPOINTS_FOLDER, tableLink } from './checkpoint.js'
-import { CONTENTS_FOLDER, unavailable } from './storage.js'
+import { CONTENTS_FOLDER, type Databases, reading, storageOf, unavailable } from './storage.js'
 
 /** LevelDB writes its own log of events anew at every opening. */
 const EVENTS = /^LOG(\.old)?$/
@@ -31,13 +31,35 @@ export function linkedCopy(ledger: string): LinkedCopy {
   }
 }
 
+/** Opens the databases of a linked copy. Closing them removes the copy. @throws EtalonError as `Storage.open` */
+export async function openCopy(ledger: string): Promise<Databases> {
+  const { path, remove } = linkedCopy(ledger)
+  try {
+    const databases = await reading(() => storageOf({ path, copyOf: ledger }).open())
+    return { ...databases, close: () => databases.close().finally(remove) }
+  } catch (error) {
+    remove()
+    throw error
+  }
+}
+
+/** LevelDB opens its lock for writing. On a read-only medium, such as an archive, the copy gets its own. */
+function linkLock(file: string, link: string): void {
+  try {
+    accessSync(file, constants.W_OK)
+  } catch {
+    return
+  }
+  symlinkSync(file, link)
+}
+
 function linkFolder(from: string, to: string): void {
   mkdirSync(to, { recursive: true })
   for (const name of readdirSync(from)) {
     const file = resolve(from, name)
     const table = tableLink(name)
     if (table !== undefined) symlinkSync(file, join(to, table))
-    else if (name === 'LOCK') symlinkSync(file, join(to, name))
+    else if (name === 'LOCK') linkLock(file, join(to, name))
     else if (name === CONTENTS_FOLDER) linkFolder(file, join(to, name))
     else if (name !== CHECKPOINTS_FOLDER && !EVENTS.test(name)) copyFileSync(file, join(to, name))
   }

@@ -1,6 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { assert } from '../base/assert.js'
 import { EtalonError } from '../base/errors.js'
+import { newerRelease } from '../base/formats.js'
 
 /**
  * The file format of the write-ahead log. Header: magic (8), u32 version, u32 salt, u32 CRC-32 of these 16 bytes. Then
@@ -92,6 +93,7 @@ function decodeSalt(path: string, log: Buffer): number {
   if (!whole || crc32(log.subarray(0, 16)) !== log.readUInt32BE(16)) throw corrupt(path, 'its header is damaged')
   const version = log.readUInt32BE(8)
   if (version === VERSION) return log.readUInt32BE(12)
+  if (version > VERSION) throw newerRelease(`the write-ahead log ${path}`, version, VERSION, 'wal/format')
   throw new EtalonError(
     'wal/format',
     `The write-ahead log ${path} has format ${version}; this version of etalon reads format ${VERSION}.`,

@@ -12,17 +12,12 @@ import type { Database } from './database.js'
 import { installSnapshot, interruptedInstallation } from './install-snapshot.js'
 import { metaKey, treeKey } from './keyspaces.js'
 import { LevelLedger, putState } from './ledger.js'
+import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.js'
+import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
 import { type Databases, type LedgerLocation, reading, type Storage, SYNCED, storageOf } from './storage.js'
 import type { IndexSizes } from './transaction-index.js'
-
-/**
- * Format 5 has one row for body and receipts, in a second database; format 4 had two rows in the main one.
- * Format 4 indexes transactions in pages; format 3 had one row for each. Format 3 has one certificate per block, made of
- * ACCEPTs. Format 2 had two, and not every written block was final.
- */
-export const LEDGER_FORMAT = 5
 
 /** Number of newest blocks checked at every opening. */
 export const TAIL_BLOCKS = 32
@@ -52,13 +47,36 @@ export type LedgerOptions = LedgerLocation & {
 /**
  * Opens a ledger, or creates it with its genesis, and checks its newest blocks.
  * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`,
- *   `ledger/other-genesis`, `ledger/corrupt`
+ *   `ledger/other-genesis`, `ledger/corrupt`, `release/old-protocol`
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
+  if ('path' in options) await refuseOlderFolder(options.path)
   const storage = storageOf(options)
   const databases = await reading(() => storage.open(readFormat))
   try {
     return await reading(() => openIn(databases, storage, options))
+  } catch (error) {
+    await databases.close()
+    throw error
+  }
+}
+
+/**
+ * Opens a linked copy of the ledger of a stopped replica, to read it. The folder does not change. The stored block 0 is
+ * taken as it is, so no contract is needed; the caller must verify what it reads.
+ * @throws EtalonError as `openLedger`
+ */
+export async function openLedgerCopy(
+  options: Pick<LedgerOptions, 'networkId' | 'suite'> & { readonly path: string },
+): Promise<LevelLedger> {
+  const databases = await openCopy(options.path)
+  try {
+    return await reading(async () => {
+      const sealed = readFormat(databases.main) && new BlockStore(databases, options.suite.sha256).header(0)
+      if (sealed === undefined) throw missing('header', 0)
+      const storage = storageOf({ database: databases.main })
+      return await openIn(databases, storage, { ...options, genesis: { sealed, changes: [] } })
+    })
   } catch (error) {
     await databases.close()
     throw error
@@ -114,26 +132,6 @@ const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
     remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
   })
 
-/** Reads the `format` row. @throws EtalonError `ledger/format` if this version does not know the format */
-export function readFormat(database: Database): { readonly networkId: Digest } | undefined {
-  const row = readRow(database, metaKey('format'))
-  if (row === undefined) return undefined
-  const version = row.length < 4 ? undefined : row.readUInt32BE(0)
-  if (version !== LEDGER_FORMAT || row.length !== 36) {
-    throw new EtalonError(
-      'ledger/format',
-      `The ledger has format ${version}; this version of etalon reads format ${LEDGER_FORMAT}.`,
-      {
-        remedy:
-          version !== undefined && version < LEDGER_FORMAT
-            ? 'Start with an empty data folder and catch up from peers. An older format is not converted.'
-            : 'Run the version of etalon that wrote the data folder, or start with an empty one and catch up from peers.',
-      },
-    )
-  }
-  return { networkId: row.toString('hex', 4) }
-}
-
 async function createGenesis(databases: Databases, { genesis, networkId, suite }: LedgerOptions): Promise<void> {
   const { sealed, changes } = genesis
   const staged = new StateTree({ sha256: suite.sha256, root: EMPTY_HASH, load: () => undefined }).stage(changes)
@@ -146,13 +144,6 @@ async function createGenesis(databases: Databases, { genesis, networkId, suite }
   blocks.putTip(batch, sealed)
   putState(batch, staged)
   await batch.write(SYNCED)
-}
-
-function formatRow(networkId: Digest): Buffer {
-  const row = Buffer.alloc(36)
-  row.writeUInt32BE(LEDGER_FORMAT, 0)
-  row.write(networkId, 4, 'hex')
-  return row
 }
 
 async function storedTip(blocks: BlockStore): Promise<Tip> {

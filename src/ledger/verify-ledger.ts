@@ -13,7 +13,7 @@ import type { Database } from './database.js'
 import { countEntries } from './index-page.js'
 import { interruptedInstallation } from './install-snapshot.js'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey } from './keyspaces.js'
-import { readFormat } from './open-ledger.js'
+import { readFormat } from './ledger-format.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
@@ -35,6 +35,8 @@ export interface VerifyProgress {
 }
 
 export interface VerifyOptions {
+  /** Throws `ledger/format` or `release/old-protocol` for a ledger of another format, instead of reporting problems. */
+  readonly refuseOtherFormat?: boolean
   readonly suite: Pick<CryptoSuite, 'sha256'>
   /**
    * Receives the state before the blocks are checked, because their checks need it. The state itself is verified as
@@ -74,9 +76,19 @@ export interface LedgerReport {
 export async function verifyLedger(location: LedgerLocation, options: VerifyOptions): Promise<LedgerReport> {
   const databases = await storageOf(location).open()
   try {
+    if (options.refuseOtherFormat === true) await reading(async () => refuseOtherFormat(databases.main))
     return await reading(() => new Verification(databases, options).run())
   } finally {
     if ('path' in location) await databases.close()
+  }
+}
+
+/** A damaged row is left to the verification. */
+function refuseOtherFormat(database: Database): void {
+  try {
+    readFormat(database)
+  } catch (error) {
+    if (!(error instanceof EtalonError && error.code === 'ledger/corrupt')) throw error
   }
 }
 

@@ -6,6 +6,9 @@ import { Compile } from 'typebox/compile'
 import type { TLocalizedValidationError } from 'typebox/error'
 import { Pointer } from 'typebox/value'
 import { EtalonError } from '../base/errors.js'
+import { fileText } from '../base/file-text.js'
+import { newerFormat, refuseNewer, unknownFieldOptions } from '../base/formats.js'
+import { isFormat2, refuseFormat2 } from '../codec/format-2.js'
 import { parseGenesis } from '../codec/genesis.js'
 import { type Genesis, REPLICA_CLIENT } from '../types/index.js'
 
@@ -152,17 +155,25 @@ const MISSPELT_LETTERS = 3
 const check = Compile(ConfigSchema)
 
 function fail(path: string, detail: string): EtalonError {
-  return new EtalonError('config/invalid', `${path}: ${detail}`)
+  return new EtalonError('config/invalid', `${path}: ${detail}`, unknownFieldOptions('config/invalid', detail))
 }
 
 /**
  * Reads a config file and its genesis.
- * @throws EtalonError `config/unreadable`, `config/invalid`, `genesis/invalid`
+ * @throws EtalonError `config/unreadable`, `config/invalid`, `genesis/invalid`, `release/newer`, `release/old-protocol`
  * @example
  * const config = readConfig('/etc/etalon/config.json')
  */
 export function readConfig(path: string): NodeConfig {
-  const document = readJson(path)
+  const config = readStoredConfig(path)
+  refuseFormat2(config.genesisDocument)
+  return config
+}
+
+/** Like `readConfig`, but also reads the config of a network that can no longer run. */
+export function readStoredConfig(path: string): NodeConfig {
+  const document = withoutOldPeers(path, readJson(path))
+  refuseNewer(newerFormat(document, path))
   if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `no client can have the name ${REPLICA_CLIENT}: under it the replica speaks for itself`)
@@ -184,6 +195,18 @@ export function readConfig(path: string): NodeConfig {
   }
 }
 
+/** Release 138621a accepted any text as the address of a peer. Its replicas do not start, so none is needed. */
+function withoutOldPeers(path: string, document: unknown): unknown {
+  if (check.Check(document)) return document
+  try {
+    const { peers: _, ...rest } = document as NodeConfigFile
+    return isFormat2(readJson(resolve(dirname(path), rest.genesis))) ? rest : document
+  } catch {
+    // The caller reports what is wrong with the config.
+    return document
+  }
+}
+
 /** An unknown field comes first: a field that is missing may only be misspelt. */
 function problemOf(errors: readonly TLocalizedValidationError[]): string {
   for (const { instancePath, keyword, params, schemaPath } of errors) {
@@ -202,7 +225,7 @@ const NO_GENESIS = 'Copy the genesis file of the network there. Any other organi
 
 function readText(path: string, remedy?: string): string {
   try {
-    return readFileSync(path, 'utf8')
+    return fileText(readFileSync(path))
   } catch (error) {
     const more = remedy === undefined ? {} : { remedy }
     throw new EtalonError('config/unreadable', `cannot read ${path}`, { cause: error, ...more })

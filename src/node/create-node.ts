@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { createApi } from '../api/index.js'
 import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
+import { refuseFormat2 } from '../codec/format-2.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
 import { createRuntime, type Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
@@ -74,6 +75,7 @@ const VOTES_LOST =
  * @throws EtalonError, AssertionFailed
  */
 export async function startNode(given: NodeConfig, options: TunedOptions): Promise<NodeParts> {
+  refuseFormat2(given.genesisDocument)
   const slowCurves = selfTest()
   if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
   const config = withWritableKeys(given)

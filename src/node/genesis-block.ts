@@ -1,11 +1,13 @@
 import { EtalonError } from '../base/errors.js'
 import { sealHeader } from '../codec/block.js'
+import { isFormat2 } from '../codec/format-2.js'
 import { genesisHeader } from '../codec/genesis.js'
 import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { LedgerGenesis } from '../ledger/index.js'
 import { stateRootOf } from '../ledger/state-tree.js'
 import type { Digest, Genesis } from '../types/index.js'
+import { format2GenesisHash } from './format-2.js'
 
 /** Block 0 with its state, as every replica computes them. */
 export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis {
@@ -20,6 +22,7 @@ export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis 
  * @param contracts those that the replicas of the network execute
  */
 export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] = BUILT_IN_CONTRACTS): Digest {
+  if (isFormat2(genesis)) return format2GenesisHash(genesis)
   const runtime = createRuntime({ contracts, suite: nativeSuite, genesis })
   return genesisBlock(genesis, runtime).sealed.hash
 }

@@ -16,6 +16,8 @@ import Type from 'typebox'
 import { Compile } from 'typebox/compile'
 import { fromHex, toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { fileText } from '../base/file-text.js'
+import { newerFormat, newerText, refuseNewer } from '../base/formats.js'
 import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
 import { readPassphrase } from './passphrase.js'
 
@@ -148,12 +150,16 @@ export function readReplicaKeys(path: string): ReplicaKeys {
  */
 export function readSecretFile(path: string): unknown {
   const document = parseSecret(path)
-  return isEncrypted(document) ? JSON.parse(decryptSecret(document, readPassphrase())) : document
+  if (!isEncrypted(document)) return document
+  const secret: unknown = JSON.parse(decryptSecret(document, readPassphrase()))
+  refuseNewer(newerFormat(secret, path))
+  return secret
 }
 
-/** Reads the JSON of a secret file as it is. */
+/** Reads the JSON of a secret file as it is. @throws EtalonError `release/newer` */
 export function parseSecret(path: string): unknown {
   const text = readSecretText(path)
+  refuseNewer(newerText(text, path))
   try {
     return JSON.parse(text)
   } catch {
@@ -167,7 +173,7 @@ export function readSecretText(path: string): string {
     if ((statSync(path).mode & 0o077) !== 0) {
       throw new EtalonError('keys/too-open', `${path} can be read by others`, { remedy: `chmod 600 ${path}` })
     }
-    return readFileSync(path, 'utf8')
+    return fileText(readFileSync(path))
   } catch (error) {
     if (error instanceof EtalonError) throw error
     throw new EtalonError('keys/unreadable', `cannot read ${path}`, { cause: error })

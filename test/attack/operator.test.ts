@@ -67,7 +67,7 @@ describe('the config', () => {
       await expectRefusal('config/invalid')
     }
     for (const wrong of [
-      { format: 'etalon-config-2' },
+      { format: 'etalon-config-0' },
       { replica: '0' },
       { replica: -1 },
       { replica: 0.5 },
@@ -116,7 +116,7 @@ describe('the config', () => {
       '{',
       '{}',
       'null',
-      whole.replace('etalon-keys-1', 'etalon-keys-2'),
+      whole.replace('etalon-keys-1', 'etalon-keys-0'),
       whole.replace(/[0-9a-f]{64}/, 'x'),
     ]) {
       writeFileSync(keys, wrong)
@@ -132,7 +132,7 @@ describe('the config', () => {
     const [organization] = genesis.organizations
     const [replica] = genesis.replicas
     for (const wrong of [
-      { format: 'etalon-genesis-2' },
+      { format: 'etalon-genesis-0' },
       { organizations: [] },
       { organizations: [organization, organization] },
       { organizations: [{ ...organization, roles: ['king'] }] },

@@ -353,7 +353,8 @@ describe('records', () => {
     for (const [from, to, code] of [
       ['reading 4', 'reading 5', 'proof/not-proven'],
       ['"index":3', '"index":2', 'proof/not-proven'],
-      ['etalon-batch-record-1', 'etalon-batch-record-2', 'proof/not-a-proof'],
+      ['etalon-batch-record-1', 'etalon-batch-record-0', 'proof/not-a-proof'],
+      ['etalon-batch-record-1', 'etalon-batch-record-2', 'release/newer'],
       ['"counter":4', '"counter":"4"', 'proof/not-a-proof'],
     ] as const) {
       writeFileSync(at('forged.json'), text.replace(from, to))

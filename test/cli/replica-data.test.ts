@@ -49,7 +49,9 @@ describe('etalon verify', () => {
       const invalid = await inProcess('verify', at('tampered.json'), '--genesis', genesis)
       expect([invalid.exit, invalid.stderr], changed).toEqual([
         1,
-        expect.stringMatching(/^error receipt\/(not-|other-)/),
+        expect.stringMatching(
+          line.startsWith('  "format"') ? /^error release\/newer/ : /^error receipt\/(not-|other-)/,
+        ),
       ])
       tried += 1
     }

@@ -254,11 +254,12 @@ test('refuses a folder that is already open', () =>
   }))
 
 test.each([
-  [99, 'Run the version of etalon that wrote'],
-  [3, 'Start with an empty data folder and catch up from peers.'],
-  [2, 'Start with an empty data folder and catch up from peers.'],
-  [1, 'Start with an empty data folder and catch up from peers.'],
-])('refuses format %i', async (version, remedy) => {
+  [99, 'ledger/format', 'by a newer release', 'Upgrade etalon.'],
+  [4, 'ledger/format', 'never released', 'Start with an empty data folder and catch up from peers.'],
+  [3, 'ledger/format', 'never released', 'Start with an empty data folder and catch up from peers.'],
+  [2, 'release/old-protocol', 'signed under another protocol', '`etalon export --config FILE'],
+  [1, 'ledger/format', 'never released', 'Start with an empty data folder and catch up from peers.'],
+])('refuses format %i', async (version, code, message, remedy) => {
   const database = await written()
   const key = metaKey('format')
   const format = Buffer.alloc(36)
@@ -266,7 +267,8 @@ test.each([
   await database.put(key, sealRow(key, format))
   const rows = await database.iterator().all()
   await expect(openWith({ database })).rejects.toMatchObject({
-    code: 'ledger/format',
+    code,
+    message: expect.stringContaining(message),
     remedy: expect.stringContaining(remedy),
   })
   await database.open()

@@ -1,35 +1,27 @@
-import { type FileHandle, open, rm } from 'node:fs/promises'
 import { EtalonError } from '../../base/errors.js'
-import { parseExactJson } from '../../base/exact-json.js'
-import { blockProblem } from '../../client/block-document.js'
-import { LightClient, type ViewLinkDocument } from '../../client/index.js'
-import type { ProvenBlockDocument } from '../../codec/proven-block.js'
+import { LightClient } from '../../client/index.js'
+import { refuseFormat2 } from '../../codec/format-2.js'
 import { nativeSuite } from '../../crypto/native.js'
 import type { Height } from '../../types/index.js'
-import { BlockReader, linksProblem } from '../block-reader.js'
-import { checking, reading } from '../command.js'
+import { BlockReader } from '../block-reader.js'
+import { checking, type NetworkOptions, reading } from '../command.js'
+import { type BlockSource, verifyExport, writeExport, writeUnproven } from '../export-file.js'
 import { refuseExisting } from '../files.js'
 import { endpointsOf, genesisOf } from '../network.js'
 import { failUnless, printResult, readInteger, say, usage } from '../output.js'
 import { card } from '../table.js'
 
-/** A line that proves the next view. It stands before the first block that needs it. */
-interface LinkLine {
-  readonly format: 'etalon-view-1'
-  readonly link: ViewLinkDocument
-}
-
-const PROGRESS_MS = 5_000
-
 const verify = checking('verify')
   .description('verify an exported file offline, against the genesis alone')
   .argument('<file>', 'file written by `etalon export`')
   .action(async (path, options) => {
-    const summary = await verifyLines(path, new LightClient(genesisOf(options), nativeSuite))
-    const { valid, from, to, transactions, problem } = summary
+    const summary = await verifyExport(path, new LightClient(genesisOf(options), nativeSuite))
+    const { valid, from, to, transactions, state, problem } = summary
+    const stateText = state ? `${state.keys} keys at height ${state.height}` : 'none'
     const rows = [
       ['blocks', from === undefined ? 'none' : `${from} to ${to}`],
       ['transactions', String(transactions)],
+      ...(state === undefined ? [] : [['state', stateText] as const]),
       ...(problem === undefined ? [] : [['problem', problem] as const]),
     ] as const
     printResult(options.json, summary, card(valid ? 'valid' : 'NOT VALID', rows))
@@ -42,113 +34,92 @@ export const exportBlocks = reading('export')
   .option('--from <height>', 'first block (default: the oldest one kept)')
   .option('--to <height>', 'last block (default: the newest final one)')
   .option('--out <file>', 'file to write (required)')
+  .option('--config <file>', 'config file of a stopped replica, to read its data folder instead of a network')
+  .option('--data <dir>', 'data folder of a stopped replica, together with --genesis')
+  .option(
+    '--unproven <file>',
+    'of release 138621a after a crash: file for the blocks that are not final, and the state',
+  )
   .addHelpText(
     'after',
     `
 Each line is one block with its header, certificate and all receipts with their events. Verify the file at any later
 time, without a replica, with \`etalon export verify FILE --genesis genesis.json\`. It detects every changed, missing or
-additional block or receipt within the range. Files of successive ranges can be concatenated.`,
+additional block or receipt within the range. Files of successive ranges can be concatenated.
+
+A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
   .action(async (options) => {
-    const { out } = options
+    const { out, config, data, url } = options
     if (out === undefined) throw usage('no output file given', 'Use --out FILE.')
-    refuseExisting(out)
-    const reader = new BlockReader(
-      genesisOf(options),
-      endpointsOf(options).map(({ url }) => url),
-    )
-    const { oldest, finalized } = await reader.range()
-    const from = heightOf('--from', options.from, oldest, finalized)
-    const to = heightOf('--to', options.to, finalized, finalized)
-    if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
-    const transactions = await writeBlocks(reader, from, to, out)
-    const rows = [
-      ['blocks', `${from} to ${to}`],
-      ['transactions', String(transactions)],
-    ] as const
-    printResult(options.json, { file: out, from, to, transactions }, card(`exported to ${out}`, rows))
+    refuseExisting(out, options.unproven)
+    const write = (source: BlockSource): Promise<void> => writeRange(source, { ...options, out })
+    if (config === undefined && data === undefined) return await write(readerOf(options))
+    if (url !== undefined) throw usage('both a replica and a data folder are given', 'Use only one of them.')
+    // An export from a network needs no LevelDB.
+    const { dataFolderOf } = await import('../data-folder.js')
+    const { withStoredBlocks } = await import('../stored-blocks.js')
+    await withStoredBlocks(await dataFolderOf(options), write)
   })
   .addCommand(verify)
 
+/** @throws EtalonError `release/old-protocol`, because replicas of release 138621a do not serve blocks with proofs */
+function readerOf(options: NetworkOptions): BlockReader {
+  const genesis = genesisOf(options)
+  refuseFormat2(genesis)
+  return new BlockReader(
+    genesis,
+    endpointsOf(options).map(({ url }) => url),
+  )
+}
+
+async function writeRange(
+  source: BlockSource,
+  options: {
+    readonly out: string
+    readonly from?: string
+    readonly to?: string
+    readonly unproven?: string
+    readonly json?: true | undefined
+  },
+): Promise<void> {
+  const { out } = options
+  if (options.unproven !== undefined && source.unproven === undefined) {
+    throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
+  }
+  const { oldest, finalized } = await source.range()
+  const from = heightOf('--from', options.from, oldest, finalized)
+  const to = heightOf('--to', options.to, finalized, finalized)
+  if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
+  // Another replica of a network may still have older blocks.
+  if (from < oldest && !(source instanceof BlockReader)) {
+    throw new EtalonError('block/pruned', `the ledger keeps the blocks from height ${oldest} on`)
+  }
+  const written = await writeExport(source, { from, to }, out)
+  const { transactions, stateKeys } = written
+  const rows = [
+    ['blocks', `${from} to ${to}`],
+    ['transactions', String(transactions)],
+    ...(stateKeys === undefined ? [] : [['state', `${stateKeys} keys at height ${to}`] as const]),
+  ] as const
+  printResult(options.json, { file: out, from, to, ...written }, card(`exported to ${out}`, rows))
+  if (stateKeys === undefined) await explainState(source, finalized, options.unproven)
+  else if (options.unproven !== undefined) say(`${options.unproven} is not written, because all blocks are final`)
+}
+
+/** Says why the export of a ledger of release 138621a has no state. Writes what is not final, if a file is named. */
+async function explainState(source: BlockSource, finalized: Height, out: string | undefined): Promise<void> {
+  const { stateHeight } = source
+  if (stateHeight === undefined) return
+  const unproven = stateHeight > finalized ? source.unproven?.(finalized) : undefined
+  say(
+    `the export has no state, because block ${stateHeight} is not ${unproven === undefined ? 'in the range' : 'final'}`,
+  )
+  if (unproven === undefined) return
+  const what = `the blocks above ${finalized} and the state, without proof`
+  if (out !== undefined) await writeUnproven(unproven, out)
+  say(out === undefined ? `--unproven FILE writes ${what}` : `${out} has ${what}`)
+}
+
 const heightOf = (option: string, text: string | undefined, otherwise: Height, finalized: Height): Height =>
   text === undefined ? otherwise : readInteger(option, text, 1, Math.max(1, finalized))
-
-/** Returns the number of transactions. */
-async function writeBlocks(reader: BlockReader, from: Height, to: Height, out: string): Promise<number> {
-  const file = await open(out, 'wx')
-  let transactions = 0
-  let view = 0
-  let next = from
-  let nextReportMs = Date.now() + PROGRESS_MS
-  try {
-    for await (const block of reader.blocks(from, to)) {
-      const { certificate } = block.proof
-      const links = reader.links(view, certificate.view).map((link): LinkLine => ({ format: 'etalon-view-1', link }))
-      view = Math.max(view, certificate.view)
-      await file.appendFile([...links, block].map((line) => `${JSON.stringify(line)}\n`).join(''))
-      transactions += block.transactions.length
-      next = block.height + 1
-      if (Date.now() < nextReportMs) continue
-      nextReportMs = Date.now() + PROGRESS_MS
-      say(`  block ${block.height} of ${to}`)
-    }
-  } catch (error) {
-    if (next === from) await rm(out)
-    else say(`${out} has the blocks ${from} to ${next - 1}; continue in another file with --from ${next}`)
-    throw error
-  } finally {
-    await file.close()
-  }
-  return transactions
-}
-
-interface Summary {
-  readonly valid: boolean
-  readonly from?: Height
-  readonly to?: Height
-  readonly transactions: number
-  /** The first problem. Everything before it is valid. */
-  readonly problem?: string
-}
-
-async function verifyLines(path: string, light: LightClient): Promise<Summary> {
-  let range: { readonly from: Height; readonly to: Height } | undefined
-  let transactions = 0
-  let number = 0
-  for await (const text of linesOf(path)) {
-    number += 1
-    const line = parsed(text)
-    const isLink = line?.format === 'etalon-view-1'
-    const height = range === undefined ? Number(isLink ? 0 : line?.height) : range.to + 1
-    const problem = isLink ? linksProblem(light, [line.link]) : blockProblem(light, nativeSuite.sha256, line, height)
-    if (problem !== undefined) return { valid: false, ...range, transactions, problem: `line ${number}: ${problem}` }
-    if (isLink) continue
-    range = { from: range?.from ?? height, to: height }
-    transactions += line?.transactions.length ?? 0
-  }
-  const problem = 'the file contains no block'
-  return range === undefined ? { valid: false, transactions, problem } : { valid: true, ...range, transactions }
-}
-
-/** @throws EtalonError `cli/unreadable` */
-async function* linesOf(path: string): AsyncGenerator<string> {
-  let file: FileHandle | undefined
-  try {
-    file = await open(path)
-    if (!(await file.stat()).isFile()) throw new Error('not a file')
-  } catch (cause) {
-    await file?.close()
-    throw new EtalonError('cli/unreadable', `cannot read ${path}`, { cause })
-  }
-  // Closes the file at its end, or when the reader stops.
-  yield* file.readLines()
-}
-
-/** The cast is unchecked. `blockProblem` and `linksProblem` verify the content. */
-function parsed(text: string): ProvenBlockDocument | LinkLine | undefined {
-  try {
-    return (parseExactJson(text) ?? undefined) as ProvenBlockDocument | LinkLine | undefined
-  } catch {
-    return undefined
-  }
-}

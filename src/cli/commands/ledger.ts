@@ -1,18 +1,13 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { toHex } from '../../base/bytes.js'
-import { EtalonError } from '../../base/errors.js'
+import { isFormat2 } from '../../codec/format-2.js'
 import { nativeSuite } from '../../crypto/native.js'
-import { type LedgerReport, linkedCopy, markedNetwork, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
-import { readConfig } from '../../node/config.js'
+import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
 import { configuredRuntime, missingContractsError } from '../../node/configured-ledger.js'
 import { genesisBlock } from '../../node/genesis-block.js'
-import type { Genesis } from '../../types/index.js'
-import { checking, collect, group, MODULE, type NetworkOptions } from '../command.js'
+import { checking, collect, group, MODULE } from '../command.js'
+import { type DataFolder, dataFolderOf } from '../data-folder.js'
 import { LedgerAudit } from '../ledger-audit.js'
 import { type DataProblem, lostBlocks, readWitness, witnessText } from '../ledger-log.js'
-import { genesisOf } from '../network.js'
-import { failUnless, printResult, say, usage } from '../output.js'
+import { failUnless, printResult, say } from '../output.js'
 import { card, indent } from '../table.js'
 import { ledgerPrune } from './ledger-prune.js'
 
@@ -27,15 +22,15 @@ export const ledgerVerify = checking('verify')
   .option('--replay', 'also execute all transactions again, and compare the receipts')
   .option(...MODULE, collect)
   .action(async (options) => {
-    const { data, genesis, modules = [] } = placeOf(options)
-    const path = join(data, 'ledger')
+    const folder = await dataFolderOf(options)
+    const { data, ledger: path, genesis, modules = [] } = folder
+    if (isFormat2(genesis)) return await verifyFormat2(folder, options)
     const runtime = await configuredRuntime({
       genesisDocument: genesis,
       contracts: [...modules, ...(options.module ?? [])],
     })
     const { sealed } = genesisBlock(genesis, runtime)
     const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
-    await checkFolder(path, toHex(audit.networkId))
     say(`checking ${path}`)
     // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
     const witness = await readWitness(data, genesis.parameters.window)
@@ -44,6 +39,7 @@ export const ledgerVerify = checking('verify')
       { path: copy.path, copyOf: path },
       {
         suite: nativeSuite,
+        refuseOtherFormat: true,
         onState: (state) => audit.useState(state),
         checkRecoveries: (links) => audit.recoveriesProblem(links),
         checkCertificate: (certificate) => audit.certificateProblem(certificate),
@@ -66,47 +62,36 @@ export const ledgerVerify = checking('verify')
       replayed,
       ...(witness.reached === undefined ? {} : { reached: witness.reached, accepted: witness.accepted }),
     }
-    printResult(options.json, result, reportText(result, witnessText(witness)))
+    printResult(options.json, result, reportText(result, [['log', witnessText(witness)]]))
     failUnless(holds)
   })
 
-/** Finds the ledger and its genesis. @throws EtalonError `cli/usage` */
-function placeOf({ config, data, ...network }: Place): Found {
-  if (config !== undefined && data === undefined) {
-    const read = readConfig(config)
-    return { data: read.data, genesis: read.genesisDocument, modules: read.contracts ?? [] }
+/** This release lacks the contracts of release 138621a, so it verifies everything except their execution. */
+async function verifyFormat2({ ledger, genesis }: DataFolder, { json, replay }: VerifyFlags): Promise<void> {
+  say(`checking ${ledger}`)
+  const report = await (await import('../../format-2/index.js')).verifyLedger(ledger, genesis, progress())
+  if (replay === true)
+    say('no transaction is executed again, because this release lacks the contracts of release 138621a')
+  const { blocks, finalized, problems } = report
+  const result = {
+    holds: problems.length === 0,
+    network: genesis.network,
+    release: '138621a',
+    ...report,
+    replayed: false,
   }
-  if (config === undefined && data !== undefined) return { data, genesis: genesisOf(network) }
-  throw usage('no ledger given', 'Use --config FILE, or --data DIR with --genesis FILE.')
+  const open = `up to block ${finalized}; no quorum signed the later results, or the state`
+  const rows = [
+    ['release', '138621a; transactions are not executed again'],
+    ...(finalized === blocks ? [] : [['final', open] as const]),
+  ] as const
+  printResult(json, result, reportText(result, rows))
+  failUnless(result.holds)
 }
 
-interface Found {
-  readonly data: string
-  readonly genesis: Genesis
-  /** Modules of contracts that the config names. */
-  readonly modules?: readonly string[]
-}
-
-interface Place extends NetworkOptions {
-  readonly config?: string
-  readonly data?: string
-}
-
-/**
- * Checks that the folder contains a ledger of the network, because LevelDB would create an empty one. @throws
- * EtalonError `cli/no-ledger`, `ledger/other-network`, `ledger/corrupt`
- */
-async function checkFolder(path: string, networkId: string): Promise<void> {
-  if (!existsSync(join(path, 'CURRENT'))) {
-    throw new EtalonError('cli/no-ledger', `there is no ledger in ${path}`)
-  }
-  const network = await markedNetwork(path)
-  if (network === undefined || network === networkId) return
-  throw new EtalonError(
-    'ledger/other-network',
-    `the ledger belongs to network ${network}, the genesis to ${networkId}`,
-    { remedy: 'Use the genesis file of the network of this ledger.' },
-  )
+interface VerifyFlags {
+  readonly json?: true | undefined
+  readonly replay?: true | undefined
 }
 
 /** Reports the progress once per second. */
@@ -125,12 +110,12 @@ interface Report extends Omit<LedgerReport, 'problems'> {
   readonly replayed: boolean
 }
 
-function reportText(report: Report, log: string): string {
+function reportText(report: Report, rows: readonly (readonly [string, string])[]): string {
   const { blocks, certified, oldest, replayed, transactions, stateKeys, problems } = report
   const text = card(problems.length === 0 ? 'the ledger is valid' : 'the ledger is invalid', [
     ['blocks', `${blocks}, ${certified} with their own certificate`],
     ...(oldest === 1 ? [] : [['kept', `from block ${oldest} on; older blocks were pruned`] as const]),
-    ['log', log],
+    ...rows,
     ['transactions', `${transactions}${replayed ? ', executed again' : ''}`],
     ['state', `${stateKeys} keys`],
     ['problems', problems.length === 0 ? 'none' : String(problems.length)],

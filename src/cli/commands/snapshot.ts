@@ -1,7 +1,9 @@
-import { createReadStream, renameSync, rmSync } from 'node:fs'
+import { createReadStream, renameSync, rmSync, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { join } from 'node:path'
+import { text } from 'node:stream/consumers'
 import { EtalonError } from '../../base/errors.js'
+import { newerText, refuseNewer } from '../../base/formats.js'
 import { timeText } from '../../base/time-text.js'
 import { decodeFrame, encodeFrame, type SnapshotReply } from '../../codec/frame.js'
 import { nativeSuite } from '../../crypto/native.js'
@@ -80,6 +82,7 @@ const importSnapshot = command('import')
   .requiredOption('--config <file>', 'config file of the replica, which has no data yet')
   .action(async (path, options) => {
     const config = readConfig(options.config)
+    await refuseNewerSnapshot(path)
     await refuseData(config)
     const sealed = await importInto(config, path)
     const { height } = sealed.header
@@ -87,6 +90,17 @@ const importSnapshot = command('import')
     printResult(options.json, result, card(`snapshot installed in ${config.data}`, rowsOf(sealed)))
     say(`start the replica: etalon start ${options.config}`)
   })
+
+/** Bytes in which the first line of a newer snapshot must end. */
+const FORMAT_LINE_BYTES_MAX = 4_096
+
+/** A snapshot of a later format begins with a line of JSON that names it. @throws EtalonError `release/newer` */
+async function refuseNewerSnapshot(path: string): Promise<void> {
+  // Reading the start of a pipe would consume it.
+  if (!statSync(path).isFile()) return
+  const start = await text(createReadStream(path, { end: FORMAT_LINE_BYTES_MAX - 1 }))
+  refuseNewer(newerText(start.split('\n')[0] ?? '', path))
+}
 
 const rowsOf = ({ hash, header }: SealedHeader): readonly (readonly [string, string])[] => [
   ['block', `${header.height}, header ${hash}`],

@@ -1,0 +1,83 @@
+import { ERRORS, type ErrorCode } from './error-catalogue.js'
+import { type ErrorOptions, EtalonError } from './errors.js'
+import { withoutMark } from './file-text.js'
+
+/**
+ * The newest format of every kind of file that this release reads. A file names its format as `etalon-KIND-NUMBER`, and
+ * an incompatible change raises the number.
+ */
+export const FILE_FORMATS: Readonly<Record<string, number>> = {
+  'archived-block': 1,
+  'archived-state': 1,
+  backup: 1,
+  'batch-record': 1,
+  block: 1,
+  config: 1,
+  contexts: 1,
+  disclosure: 1,
+  encrypted: 1,
+  envelope: 1,
+  founder: 1,
+  'fuel-opening': 1,
+  genesis: 1,
+  keys: 1,
+  'log-export': 1,
+  'member-key': 1,
+  paillier: 1,
+  pending: 1,
+  receipt: 1,
+  recipient: 1,
+  recovery: 1,
+  'recovery-candidate': 1,
+  // A snapshot of format 1 has no name. Later ones begin with a line of JSON that names their format.
+  snapshot: 1,
+  state: 1,
+  unproven: 1,
+  view: 1,
+}
+
+const FORMAT_NAME = /^etalon-([a-z-]{1,32})-([1-9][0-9]{0,8})$/
+
+/**
+ * Returns the error for data that a newer release wrote.
+ * @param what the file or folder, as the subject of a sentence
+ * @param code the ledger and the write-ahead log have codes of their own
+ */
+export function newerRelease(
+  what: string,
+  found: string | number,
+  known: string | number,
+  code: ErrorCode = 'release/newer',
+): EtalonError {
+  const message = `${what} was written by a newer release of etalon: it has format ${found}, and this release reads ${known}`
+  return new EtalonError(code, message, { remedy: ERRORS['release/newer'].remedy })
+}
+
+/** Returns the error for a parsed document of a newer format, or nothing for any other value. */
+export function newerFormat(document: unknown, what: string): EtalonError | undefined {
+  const { format } = (document ?? {}) as { readonly format?: unknown }
+  const [name, kind = '', number] = (typeof format === 'string' ? FORMAT_NAME.exec(format) : null) ?? []
+  const known = Object.hasOwn(FILE_FORMATS, kind) ? FILE_FORMATS[kind] : undefined
+  if (name === undefined || known === undefined || Number(number) <= known) return undefined
+  return newerRelease(what, name, `etalon-${kind}-${known}`)
+}
+
+/** Like `newerFormat`, for a text that may be JSON. */
+export function newerText(text: string, what: string): EtalonError | undefined {
+  try {
+    return newerFormat(JSON.parse(withoutMark(text)), what)
+  } catch {
+    return undefined
+  }
+}
+
+/** Throws the result of `newerFormat` or `newerText`, if there is one. @throws EtalonError `release/newer` */
+export function refuseNewer(error: EtalonError | undefined): void {
+  if (error !== undefined) throw error
+}
+
+/** Returns the options of an error about a document. If it has an unknown field, the remedy suggests an upgrade. */
+export function unknownFieldOptions(code: ErrorCode, problem: string): ErrorOptions {
+  if (!problem.includes('unknown field ')) return {}
+  return { remedy: `${ERRORS[code].remedy} A newer release may have written this field; if so, upgrade etalon.` }
+}

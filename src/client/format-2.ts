@@ -1,0 +1,32 @@
+import { isSignedBy, type Members } from '../chain/index.js'
+import { type Format2Statement, format2Statement, NO_REGENCY } from '../codec/format-2.js'
+import type { CryptoSuite } from '../crypto/index.js'
+import type { ReplicaSignature, View } from '../types/index.js'
+import { quorumOf } from '../types/quorum.js'
+
+/** A certificate of release 138621a. ACCEPTs decided a value, and PERSISTs made its block final. */
+export interface Format2Certificate extends Format2Statement {
+  readonly signatures: readonly ReplicaSignature[]
+}
+
+/** Explains why such a certificate is invalid under the keys of a view. Returns nothing if it is valid. */
+export function format2CertificateProblem(
+  certificate: Format2Certificate,
+  { view, members }: { readonly view: View; readonly members: Members },
+  { networkId, suite }: { readonly networkId: Uint8Array; readonly suite: CryptoSuite },
+): string | undefined {
+  const { kind, regency, signatures } = certificate
+  if (certificate.view !== view.id) return `of view ${certificate.view}, not ${view.id}`
+  if ((kind === 'persist') !== (regency === NO_REGENCY)) return `regency ${regency} with kind ${kind}`
+  const { votes } = quorumOf(view.replicas.length)
+  if (signatures.length < votes) return `${signatures.length} signatures, a quorum is ${votes}`
+  const statement = format2Statement(networkId, certificate)
+  let previous = -1
+  for (const { replica, signature } of signatures) {
+    if (replica <= previous) return 'signers are not ascending'
+    if (!isSignedBy(suite, members, replica, statement, signature))
+      return `the signature of replica ${replica} is wrong`
+    previous = replica
+  }
+  return undefined
+}

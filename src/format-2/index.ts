@@ -1,0 +1,7 @@
+/**
+ * Reads the ledger of release 138621a, which has format 2. The command line imports this folder only for such data.
+ * src/codec/format-2.ts has the genesis and the signed bytes of that release.
+ */
+export { ArchiveCheck, type StateLine, type UnprovenLine } from './archive.js'
+export { withArchive } from './export.js'
+export { verifyLedger } from './verify-ledger.js'

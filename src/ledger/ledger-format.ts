@@ -1,0 +1,58 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../base/errors.js'
+import { newerRelease } from '../base/formats.js'
+import { oldProtocol } from '../codec/format-2.js'
+import type { Digest } from '../types/index.js'
+import { corrupt } from './corrupt.js'
+import type { Database } from './database.js'
+import { metaKey } from './keyspaces.js'
+import { openCopy } from './linked-copy.js'
+import { readRow } from './rows.js'
+import { CONTENTS_FOLDER, reading } from './storage.js'
+
+/** Release 138621a wrote format 2, which src/format-2/ reads. No release wrote the formats 1, 3 and 4. */
+export const LEDGER_FORMAT = 5
+
+/**
+ * Reads the `format` row.
+ * @param expected the format that the caller reads
+ * @throws EtalonError `ledger/format` or `release/old-protocol` if the ledger has another format
+ */
+export function readFormat(database: Database, expected = LEDGER_FORMAT): { readonly networkId: Digest } | undefined {
+  const row = readRow(database, metaKey('format'))
+  if (row === undefined) return undefined
+  const version = row.length < 4 ? expected : row.readUInt32BE(0)
+  if (version !== expected) throw otherFormat(version)
+  if (row.length !== 36) throw corrupt('the meta row "format" is malformed.')
+  return { networkId: row.toString('hex', 4) }
+}
+
+function otherFormat(version: number): EtalonError {
+  if (version > LEDGER_FORMAT) return newerRelease('the ledger', version, LEDGER_FORMAT, 'ledger/format')
+  if (version === 2) return oldProtocol('the ledger has format 2 and')
+  if (version === LEDGER_FORMAT) {
+    const message = `the ledger has format ${version}, but the genesis is of release 138621a`
+    return new EtalonError('ledger/other-network', message, { remedy: 'Use the genesis file of this ledger.' })
+  }
+  return new EtalonError('ledger/format', `the ledger has format ${version}, which was never released`, {
+    remedy: 'Start with an empty data folder and catch up from peers. This format is not converted.',
+  })
+}
+
+/**
+ * Refuses the folder of an older ledger before LevelDB rewrites its files. Only older formats lack the folder of contents.
+ * @throws EtalonError as `readFormat`
+ */
+export async function refuseOlderFolder(path: string): Promise<void> {
+  if (!existsSync(join(path, 'CURRENT')) || existsSync(join(path, CONTENTS_FOLDER))) return
+  const copy = await openCopy(path)
+  await reading(async () => readFormat(copy.main)).finally(copy.close)
+}
+
+export function formatRow(networkId: Digest): Buffer {
+  const row = Buffer.alloc(36)
+  row.writeUInt32BE(LEDGER_FORMAT, 0)
+  row.write(networkId, 4, 'hex')
+  return row
+}

@@ -1,0 +1,179 @@
+import { closeSync, openSync, readdirSync, rmSync } from 'node:fs'
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { LocalCluster } from '../../dist/src/node/local-cluster.js'
+import { readContexts } from '../../src/cli/contexts.js'
+import { pendingTransaction } from '../../src/cli/pending.js'
+import { EtalonClient, parseReceiptCode, readMemberKey } from '../../src/client/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { spawned } from '../cli/support.js'
+import { eventually } from '../support/processes.js'
+import {
+  describeFolder,
+  etalon,
+  fixtureCopies,
+  forgeRow,
+  jsonOf,
+  ORGANIZATIONS,
+  type Place,
+  textOf,
+} from './support.js'
+
+const copy = fixtureCopies()
+const TIP = 98
+
+afterEach(() => {
+  vi.unstubAllEnvs()
+})
+
+describe('the data of 1e5742b', () => {
+  it('is exported from the folder exactly as the running release exported it', async () => {
+    const at = copy('1e5742b')
+    const before = describeFolder(at('network'))
+    await etalon(at, 'export --config /network/nmi/config.json --out /by-config.jsonl')
+    await etalon(at, 'export --data /network/nmi/data --out /by-data.jsonl G')
+    for (const name of ['by-config', 'by-data'])
+      expect(textOf(at(`${name}.jsonl`))).toBe(textOf(at('files/blocks.jsonl')))
+    const { json } = await etalon(at, 'export verify /files/blocks.jsonl G')
+    expect(json).toEqual({ valid: true, from: 1, to: TIP, transactions: 92 })
+    expect(describeFolder(at('network'))).toEqual(before)
+  })
+
+  it('is not exported where it is pruned or forged', async () => {
+    const at = copy('1e5742b')
+    const pruned = await etalon(at, 'export --config /network/maker/config.json --from 1 --out /pruned.jsonl')
+    expect(pruned.json).toMatchObject({ error: { code: 'block/pruned' } })
+    const key = Buffer.from('n\0\0\0\0\0\0\0\x02')
+    const change = (payload: Buffer) => Buffer.from(payload.toString('latin1').replaceAll('0.050', '0.005'), 'latin1')
+    await forgeRow(at('network/nmi/data/ledger/contents'), key, change)
+    const forged = await etalon(at, 'export --config /network/nmi/config.json --out /forged.jsonl')
+    expect(forged.json).toMatchObject({
+      error: { code: 'ledger/corrupt', message: expect.stringContaining('height 2') },
+    })
+  })
+
+  it('includes a receipt code, a state file, contexts and a pending transaction', async () => {
+    const at = copy('1e5742b')
+    const code = textOf(at('files/receipt-code.txt'))
+    expect(await parseReceiptCode(nativeSuite.sha256, code)).toBe(textOf(at('receipts/before-crash.json')))
+    expect((await etalon(at, 'verify /files/state.json G')).json).toMatchObject({ valid: true, value: { id: 'maker' } })
+    for (const name of ['XDG_CONFIG_HOME', 'XDG_STATE_HOME']) vi.stubEnv(name, at('home'))
+    expect(readContexts().contexts.old?.url).toEqual(['http://127.0.0.1:8001'])
+    const { id } = jsonOf(at(`home/etalon/pending/${readdirSync(at('home/etalon/pending'))[0]}`))
+    expect(pendingTransaction(String(id))).toMatchObject({ id })
+  })
+
+  it('includes an encrypted key of a member', async () => {
+    const at = copy('1e5742b')
+    vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
+    const { json } = await etalon(at, 'keys show /files/anna.key.json', (...args) => spawned(args))
+    expect(json.publicKey).toBe(jsonOf(at('files/anna.json')).publicKey)
+  })
+
+  it('includes the candidates and the statement of a recovery', async () => {
+    const at = copy('1e5742b')
+    const candidates = ORGANIZATIONS.map((name) => `/files/candidate-${name}.json`).join(' ')
+    expect((await etalon(at, `recovery draft ${candidates} --reason again --out /draft.json G`)).exit).toBe(0)
+    const sign = 'recovery sign /files/recovery.json --key /network/nmi/admin.key.json --out /signed.json G'
+    expect((await etalon(at, sign)).exit).toBe(0)
+  })
+})
+
+/** Starts the four replicas, finalizes a transaction, runs a task, and stops them. Returns the height of the transaction. */
+async function resume(
+  at: Place,
+  folder: string,
+  task: (client: EtalonClient, url: string) => Promise<void>,
+): Promise<number> {
+  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
+  const logTo = openSync(at('replicas.log'), 'a')
+  const cluster = await LocalCluster.prepare({ folder: at(folder), replicas: 4, logTo })
+  try {
+    const urls = (await cluster.start()).map(({ url }) => url)
+    const identity = readMemberKey(textOf(cluster.adminKeyFile('nmi')))
+    if (identity === undefined) throw new Error('the key of the administrator does not open')
+    const client = new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+    const { status, height } = await client.submit('logbook', 'append', {
+      category: 'note',
+      subject: 'new',
+      payload: 'x',
+    })
+    expect(status).toBe('done')
+    for (const url of urls) {
+      const finalized = async () =>
+        ((await (await fetch(`${url}/v1/status`)).json()) as { finalized: number }).finalized
+      await eventually(async () => (await finalized()) >= height, `${url} at height ${height}`)
+    }
+    await task(client, urls[0] ?? '')
+    return height
+  } catch (error) {
+    process.stderr.write(textOf(at('replicas.log')).slice(-4_000))
+    throw error
+  } finally {
+    await cluster.stop()
+    closeSync(logTo)
+  }
+}
+
+async function expectReplay(at: Place, folder: string, height: number): Promise<void> {
+  for (const name of ORGANIZATIONS) {
+    const { json } = await etalon(at, `ledger verify --config /${folder}/${name}/config.json --replay`)
+    expect(json, name).toMatchObject({ holds: true, replayed: name === 'nmi' })
+    expect(json.blocks).toBeGreaterThanOrEqual(height)
+  }
+}
+
+describe('the network of 1e5742b', () => {
+  it('resumes after an orderly stop, with one replica from its backup', async () => {
+    const at = copy('1e5742b')
+    rmSync(at('network/notified/data'), { recursive: true })
+    const restored = await etalon(at, 'restore /backup --config /network/notified/config.json')
+    expect(restored).toMatchObject({ exit: 0, json: { height: TIP } })
+    const height = await resume(at, 'network', async (client, url) => {
+      const run = async (line: string) => (await etalon(at, `${line} --url ${url} G`)).json
+      const admin = '--key /network/nmi/admin.key.json'
+      expect(await run('privacy verify-disclosure /files/disclosure.json')).toMatchObject({ document: 'report-42' })
+      expect(await run(`measure reevaluate /receipts/measuring.json @${at('files/brake-inputs.json')}`)).toMatchObject({
+        same: true,
+      })
+      expect(await run(`privacy register-key again --secret /files/paillier.key.json ${admin}`)).toHaveProperty(
+        'transaction',
+      )
+      expect(await run(`fuel reveal /files/fuel-opening.json ${admin}`)).toMatchObject({ status: 'refused' })
+      expect((await client.state('pki/instruments/meter-77')).value).toMatchObject({ operator: 'utility' })
+      const running = await etalon(at, 'export --config /network/nmi/config.json --out /running.jsonl')
+      expect(running.json).toMatchObject({ error: { code: 'ledger/locked' } })
+      await run('export --out /online.jsonl')
+    })
+    expect(height).toBeGreaterThan(TIP)
+    await expectReplay(at, 'network', height)
+    const { to } = (await etalon(at, 'export verify /online.jsonl G')).json
+    await etalon(at, `export --config /network/nmi/config.json --to ${to} --out /offline.jsonl`)
+    expect(textOf(at('offline.jsonl'))).toBe(textOf(at('online.jsonl')))
+  })
+
+  it('resumes after a crash of all replicas, with the final block that only the logs hold', async () => {
+    const at = copy('1e5742b')
+    const last = jsonOf(at('receipts/before-crash.json'))
+    for (const name of ORGANIZATIONS) {
+      const { json } = await etalon(at, `ledger verify --config /crashed/${name}/config.json`)
+      expect(json.holds).toBe(true)
+      expect(json.blocks, name).toBeLessThan(Number(last.height))
+    }
+    const height = await resume(at, 'crashed', async (client) => {
+      const receipt = await client.receipt(String(last.transaction))
+      expect(receipt).toMatchObject({ height: last.height, result: last.result })
+    })
+    await expectReplay(at, 'crashed', height)
+  })
+
+  it('starts a ledger from its snapshot', async () => {
+    const at = copy('1e5742b')
+    rmSync(at('network/utility/data'), { recursive: true })
+    const imported = await etalon(at, 'snapshot import /files/snapshot.bin --config /network/utility/config.json')
+    expect(imported).toMatchObject({ exit: 0, json: { height: TIP, header: jsonOf(at('backup/manifest.json')).hash } })
+    const { json } = await etalon(at, 'ledger verify --config /network/utility/config.json')
+    expect(json).toMatchObject({ holds: true, blocks: TIP, stateKeys: 70 })
+    await etalon(at, 'export --config /network/utility/config.json --out /export.jsonl')
+    expect((await etalon(at, 'export verify /export.jsonl G')).json).toMatchObject({ valid: true, to: TIP })
+  })
+})

@@ -1,0 +1,30 @@
+import { spawnSync } from 'node:child_process'
+import { readFileSync, statSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { pathsIn, RELEASES, type Release, sha256Of } from './support.js'
+
+/**
+ * These files stand for the data of users. If a build cannot read them, fix the build. To compute a hash, run this in the
+ * folder of the release: `find . -type f | cut -c3- | LC_ALL=C sort | xargs sha256sum | sha256sum`
+ */
+const PINNED: Readonly<Record<Release, string>> = {
+  '138621a': '720b23402073abcc44110a2747d48b30c1f2b08457389ab94a57b152c331e80a',
+  '1e5742b': '9a8fc6b5c42c7f88b573859f6c5badf21927eacf58fefd89018e3fd999ab8465',
+}
+
+describe.each(RELEASES)('the fixture of %s', (release) => {
+  it('is exactly what the release wrote', () => {
+    const folder = join('test/fixtures', release)
+    const files = pathsIn(folder).filter((path) => statSync(path).isFile())
+    const lines = files.map((path) => `${sha256Of(readFileSync(path))}  ${relative(folder, path)}\n`)
+    expect(sha256Of(lines.join(''))).toBe(PINNED[release])
+  })
+
+  it('is not recorded again', () => {
+    const { status, stderr } = spawnSync(process.execPath, ['scripts/record-fixtures.mjs', release], {
+      encoding: 'utf8',
+    })
+    expect([status, stderr]).toEqual([1, expect.stringContaining('are never recorded again')])
+  })
+})
