@@ -2,6 +2,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { fromBase64, toBase64, toHex, utf8 } from '../base/bytes.js'
+import { EtalonError } from '../base/errors.js'
+import { newerFormat, refuseNewer } from '../base/formats.js'
 import {
   type EncodedTransaction,
   type EtalonClient,
@@ -40,9 +42,12 @@ function read(name: string | undefined): EncodedTransaction | undefined {
   if (name === undefined) return undefined
   try {
     const { format, id, bytes, validUntilMs } = JSON.parse(readFileSync(join(folder(), name), 'utf8'))
+    refuseNewer(newerFormat({ format }, join(folder(), name)))
     const decoded = fromBase64(String(bytes))
     return format === FORMAT && decoded !== undefined ? { id, bytes: decoded, validUntilMs } : undefined
-  } catch {
+  } catch (error) {
+    // Passing over a newer file could execute its command twice.
+    if (error instanceof EtalonError) throw error
     return undefined
   }
 }

@@ -6,6 +6,7 @@ import { createServer, type Server } from 'node:net'
 import { join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { refuseFormat2 } from '../codec/format-2.js'
 import { parseGenesis } from '../codec/genesis.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
@@ -101,7 +102,9 @@ export class LocalCluster {
   static async prepare(options: ClusterOptions): Promise<LocalCluster> {
     const genesisPath = join(options.folder, 'genesis.json')
     const earlier = existsSync(genesisPath)
-    const count = earlier ? parseGenesis(readFileSync(genesisPath, 'utf8')).replicas.length : options.replicas
+    const stored = earlier ? parseGenesis(readFileSync(genesisPath, 'utf8')) : undefined
+    if (stored !== undefined) refuseFormat2(stored)
+    const count = stored?.replicas.length ?? options.replicas
     if (earlier && count !== options.replicas) {
       throw new EtalonError(
         'cluster/other-size',

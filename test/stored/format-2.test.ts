@@ -212,6 +212,7 @@ describe('a network of 138621a', () => {
 
   it.each([
     'start /network/nmi/config.json',
+    'up --data /network --replicas 5 --for 1s',
     'doctor /network/nmi/config.json',
     'backup --config /network/nmi/config.json --out /backup',
     'restore /files --config /network/nmi/config.json',

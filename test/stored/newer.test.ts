@@ -6,6 +6,7 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { FILE_FORMATS, newerFormat } from '../../src/base/formats.js'
+import { pendingTransaction } from '../../src/cli/pending.js'
 import {
   LightClient,
   openEnvelope,
@@ -75,6 +76,12 @@ describe('a file of a newer release', () => {
     rmSync(at(path))
   })
 
+  it('says so: pending', () => {
+    vi.stubEnv('XDG_STATE_HOME', at('home'))
+    writeFileSync(at('home/etalon/pending/0-1.json'), newer('pending'))
+    expect(() => pendingTransaction('1')).toThrow(NEWER)
+  })
+
   it('is recognized for every format that the source names', () => {
     const sources = readdirSync('src', { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'))
     const text = sources.map((file) => textOf(join('src', file))).join('\n')
@@ -83,7 +90,6 @@ describe('a file of a newer release', () => {
     expect(
       names.filter(([, kind = '', number]) => Number(number) > (FILE_FORMATS[kind] ?? 0)).map(([name]) => name),
     ).toEqual([])
-    // Commands pass over a pending transaction that they cannot read.
     expect([...KINDS.map(([kind]) => kind), 'pending'].sort()).toEqual(Object.keys(FILE_FORMATS).sort())
   })
 

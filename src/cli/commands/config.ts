@@ -1,4 +1,4 @@
-import { type NodeConfig, readConfig } from '../../node/config.js'
+import { type NodeConfig, readStoredConfig } from '../../node/config.js'
 import { withDefaults } from '../../node/config-defaults.js'
 import { command, group } from '../command.js'
 import { defaultConfig } from '../network.js'
@@ -24,7 +24,7 @@ Secrets are never shown: of keys and passphrases only the path, of clients only 
 means none, or no limit.`,
   )
   .action((options) => {
-    const settings = settingsOf(readConfig(options.config ?? defaultConfig()))
+    const settings = settingsOf(readStoredConfig(options.config ?? defaultConfig()))
     const rows = settings.map(({ name, value, origin }) => [
       name,
       ...(options.origin === true ? [origin] : []),

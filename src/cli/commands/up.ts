@@ -1,9 +1,11 @@
 import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { refuseFormat2 } from '../../codec/format-2.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
 import { DemoWorld } from '../demo-world.js'
+import { readGenesisFile } from '../files.js'
 import { failUnless, printJson, readDuration, readInteger, say } from '../output.js'
 
 const REPLICAS_MAX = 31
@@ -38,6 +40,8 @@ export const up = declared.action(async (options) => {
   if (options.fresh === true && existsSync(join(options.data, 'genesis.json'))) {
     rmSync(options.data, { recursive: true })
   }
+  const genesis = join(options.data, 'genesis.json')
+  if (existsSync(genesis)) refuseFormat2(readGenesisFile(genesis))
   mkdirSync(options.data, { recursive: true, mode: 0o700 })
   const log = join(options.data, 'replicas.log')
   const cluster = await LocalCluster.prepare({
