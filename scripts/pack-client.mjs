@@ -24,16 +24,21 @@ async function bundle(entry, file, { minify = false, ...options } = {}) {
   return output
 }
 
-/** Reduces the catalogue to the errors that these modules raise. A replica sends its errors with their remedies. */
-async function onlyErrorsOf(modules) {
+/** Reduces the catalogue to the errors that a bundle raises. A replica sends its errors with their remedies. */
+async function onlyErrorsOf(output) {
   const { ERRORS } = await import(CATALOGUE)
-  const sources = modules
-    .filter((id) => id.startsWith(compiled) && id !== CATALOGUE)
-    .map((id) => readFileSync(id, 'utf8'))
-  const raised = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(`'${code}'`)))
+  const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
+  const sources = modules.filter(([id]) => id !== CATALOGUE).map(([, { code }]) => code ?? '')
+  const raised = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(`"${code}"`)))
   const errors = Object.fromEntries(raised.map(([code, { remedy }]) => [code, { remedy }]))
   const load = (id) => (id === CATALOGUE ? `export const ERRORS = ${JSON.stringify(errors)}` : undefined)
   return { name: 'only-errors-of-client', load }
+}
+
+/** etalon.proto defines no services. */
+const withoutRpc = {
+  name: 'without-rpc',
+  load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
 }
 
 /** Copies the declarations that the entry points need. */
@@ -63,7 +68,7 @@ const manifest = {
 
 rmSync(out, { recursive: true, force: true })
 const whole = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
-const plugins = [await onlyErrorsOf(whole.flatMap(({ moduleIds }) => moduleIds))]
+const plugins = [withoutRpc, await onlyErrorsOf(await bundle('browser/index.js', 'browser.js'))]
 await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
 copyTypes('index.d.ts', 'browser/index.d.ts')
 cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
