@@ -22,13 +22,13 @@ const compiled: Plugin = {
 
 /** Tests of code that runs in the process of the test. */
 const CODE =
-  'test/{api,attack,base,chain,cli,client,codec,consensus,contracts,crypto,formats,ledger,node,p2p,protocol,replica,rooms}/**/*.test.ts'
+  'test/{api,attack,base,chain,cli,client,codec,consensus,contracts,crypto,formats,history,ledger,node,p2p,protocol,replica,rooms}/**/*.test.ts'
 
 /** Tests that replace modules, which works with sources only, and in a process of their own. */
-const MOCKING = 'test/{contracts/replay,node/tracing}.test.ts'
+const MOCKING = 'test/node/tracing.test.ts'
 
 /** Tests that have the same result on every version of Node. CI runs them on one version. */
-const PORTABLE = 'test/{docs,model,sim}/**/*.test.ts'
+const PORTABLE = 'test/{{docs,model,sim}/**/*,history/planted}.test.ts'
 
 /** Tests that need the released builds or the registry. Only `npm run test:releases` runs them. */
 const RELEASES = 'test/releases/**/*.test.ts'
@@ -75,7 +75,7 @@ export default defineConfig({
       process.env.ETALON_TEST_RELEASES === '1'
         ? [project('releases', { include: [RELEASES] })]
         : [
-            project('code', { include: [CODE], exclude: [MOCKING] }),
+            project('code', { include: [CODE], exclude: [MOCKING, PORTABLE] }),
             project('portable', { include: [PORTABLE] }),
             project('processes', { include: ['test/**/*.test.ts'], exclude: [CODE, PORTABLE, MOCKING, RELEASES] }),
             { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },

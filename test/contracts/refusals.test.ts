@@ -75,10 +75,13 @@ const announcement = (chain: Chain, from: string, consensusKey = CONSENSUS_KEYS[
 const statement = (chain: Chain, said: object = {}, seed = 14) =>
   chain.send('governance.ready', { from: 'ptb', client: 'replica', args: readyArguments(chain, 3, seed, said) }).code
 
-/** `replay.test.ts` runs these cases. */
-const REPLAYED = { ...FUEL_CASES, ...LOGBOOK_CASES, ...MEASURING_CASES, ...PKI_CASES, ...PRIVACY_CASES }
-
 const CASES: Readonly<Record<string, Case>> = {
+  ...FUEL_CASES,
+  ...LOGBOOK_CASES,
+  ...MEASURING_CASES,
+  ...PKI_CASES,
+  ...PRIVACY_CASES,
+
   'governance.propose governance/bad-key': (chain) =>
     proposal(chain, 'maker', addition({ consensusKey: '0'.repeat(64) })),
   'governance.propose governance/key-used': (chain) =>
@@ -267,7 +270,7 @@ describe('refusals', () => {
 
   it('covers exactly the documented refusals of all methods and queries', () => {
     expect(documented.length).toBeGreaterThan(30)
-    expect(Object.keys({ ...REPLAYED, ...CASES }).sort()).toEqual([...documented].sort())
+    expect(Object.keys(CASES).sort()).toEqual([...documented].sort())
     expect(Object.keys(RUNTIME_CASES).sort()).toEqual(refusals.map((refusal) => refusal.code).sort())
   })
 

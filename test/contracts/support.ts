@@ -10,7 +10,6 @@ import {
   BUILT_IN_CONTRACTS,
   type Contract,
   createRuntime,
-  type Execution,
   type Fault,
   type QueryReader,
 } from '../../src/contracts/index.js'
@@ -20,6 +19,7 @@ import { possessionStatement, recordStatement } from '../../src/domain/pki/state
 import type { StateChange } from '../../src/ports.js'
 import type { Authentication, Genesis, Member, Receipt, Role, Transaction } from '../../src/types/index.js'
 import { remembered } from '../support/remembered.js'
+import { capture } from './capture.js'
 
 /**
  * Derives a P-256 key pair from a number. Signatures of noble are deterministic, so everything here is reproducible.
@@ -155,9 +155,6 @@ export function resultOf(receipt: Receipt): Result {
   }
 }
 
-/** Called with every block that any chain executes. */
-export const blocks: { executed: (execution: Execution) => void } = { executed: () => undefined }
-
 /** A runtime with its state, block by block. */
 export class Chain {
   readonly state = new MemoryState()
@@ -167,6 +164,7 @@ export class Chain {
   /** Time of the newest block. Each block is a second later. */
   timeMs = 1_000
   changes: readonly StateChange[] = []
+  readonly #capture: ReturnType<typeof capture>
 
   constructor(contracts: readonly Contract[] = BUILT_IN_CONTRACTS, genesis: Genesis = genesisOf()) {
     this.runtime = createRuntime({
@@ -176,14 +174,20 @@ export class Chain {
       onFault: (fault) => this.faults.push(fault),
     })
     this.state.apply(this.runtime.genesisState())
+    this.#capture = contracts === BUILT_IN_CONTRACTS ? capture(genesis) : undefined
   }
 
   block(...transactions: readonly Transaction[]): Result[] {
     this.height += 1
     this.timeMs += 1_000
-    const execution = this.runtime.execute(this, transactions, this.state)
-    blocks.executed(execution)
-    const { receipts, changes } = execution
+    this.#capture?.({
+      height: this.height,
+      timeMs: this.timeMs,
+      calls: transactions.map(({ contract, method, organization, authentication, args }) => {
+        return { method: `${contract}.${method}`, from: organization, authentication, args: toBase64(args) }
+      }),
+    })
+    const { receipts, changes } = this.runtime.execute(this, transactions, this.state)
     this.state.apply(changes)
     this.changes = changes
     return receipts.map(resultOf)
@@ -203,6 +207,7 @@ export class Chain {
 
   ask(query: string, args: unknown = {}): Promise<Answer> {
     const [contract = '', name = ''] = query.split('.')
+    this.#capture?.({ query, args })
     return this.runtime.query(contract, name, args, this.state, this.height)
   }
 

@@ -1,0 +1,48 @@
+import { join } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { encodeReceipt } from '../../src/codec/block.js'
+import { networkIdOf } from '../../src/codec/genesis.js'
+import { decodeTransaction } from '../../src/codec/transaction.js'
+import { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from '../../src/contracts/index.js'
+import { MerkleTree } from '../../src/crypto/merkle.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { StateTree } from '../../src/ledger/state-tree.js'
+
+/** The code that turns the bytes of transactions into receipts and roots. */
+export const THIS_BUILD = {
+  BUILT_IN_CONTRACTS,
+  codeHashOf,
+  createRuntime,
+  decodeTransaction,
+  encodeReceipt,
+  MerkleTree,
+  networkIdOf,
+  StateTree,
+  suite: nativeSuite,
+}
+
+export type Build = typeof THIS_BUILD
+
+/** Returns one line for each built-in contract version, with its hash. */
+export const codeHashes = (build: Build): string =>
+  build.BUILT_IN_CONTRACTS.map((it) => `${it.name}@${it.version} ${build.codeHashOf(it, build.suite)}\n`).join('')
+
+const MODULES = [
+  'codec/block',
+  'codec/genesis',
+  'codec/transaction',
+  'contracts/index',
+  'crypto/merkle',
+  'crypto/native',
+  'ledger/state-tree',
+]
+
+/** Loads the same code from the folder of a built release. */
+export async function loadBuild(folder: string): Promise<Build> {
+  const urls = MODULES.map((name) => pathToFileURL(join(folder, 'dist/src', `${name}.js`)).href)
+  const found = Object.assign({}, ...(await Promise.all(urls.map((url) => import(/* @vite-ignore */ url)))))
+  const build = { ...found, suite: found.nativeSuite }
+  const missing = Object.keys(THIS_BUILD).filter((name) => build[name] === undefined)
+  if (missing.length > 0) throw new Error(`the build in ${folder} lacks ${missing.join(', ')}`)
+  return build as Build
+}

@@ -1,0 +1,101 @@
+import type { Contract } from '../../../src/contracts/index.js'
+import type { Call, Driver } from '../driver.js'
+import { FUEL } from './fuel.js'
+import { GOVERNANCE } from './governance.js'
+import { IDENTITY } from './identity.js'
+import { LOGBOOK } from './logbook.js'
+import { MEASURING } from './measuring.js'
+import { mutatedBytes, mutatedText, mutatedValue } from './mutate.js'
+import { ORGANIZATIONS } from './network.js'
+import { PKI } from './pki.js'
+import { PRIVACY } from './privacy.js'
+import type { Draft, Repertoire, World } from './world.js'
+
+const REPERTOIRES: Readonly<Record<string, Repertoire>> = {
+  fuel: FUEL,
+  governance: GOVERNANCE,
+  identity: IDENTITY,
+  logbook: LOGBOOK,
+  measuring: MEASURING,
+  pki: PKI,
+  privacy: PRIVACY,
+}
+
+/** Returns the version of a contract that the network started with. */
+export function contractOf({ build, genesis }: Driver, name: string): Contract {
+  const version = genesis.contracts?.[name]
+  const found = build.BUILT_IN_CONTRACTS.find((it) => it.name === name && (version ?? it.version) === it.version)
+  if (found === undefined) throw new Error(`the build has no contract ${name} ${version ?? ''}`)
+  return found
+}
+
+/** Sends a draft as it is two times out of three. Otherwise changes its caller, its arguments or its name. */
+function callOf(world: World, contract: string, name: string, { from, args, edgeMs: _, ...sender }: Draft): Call {
+  const {
+    roles,
+    kinds,
+    signed,
+    args: schema,
+  } = contractOf(world.driver, contract).methods[name] as Contract['methods'][string]
+  const entitled = Object.keys(ORGANIZATIONS).filter(
+    (id) => roles === 'any' || roles.some((role) => ORGANIZATIONS[id]?.includes(role)),
+  )
+  const usual = signed === true ? { member: kinds === undefined ? world.mostly('admin', 'operator') : 'admin' } : {}
+  const vouched = signed !== true && world.chance(0.5) ? { client: 'collector' } : {}
+  const method = `${contract}.${name}`
+  const call = { method, from: from ?? world.pick(entitled), args, ...usual, ...vouched, ...sender }
+  const roll = world.below(100)
+  if (roll < 17) return { ...call, args: mutatedValue(world, schema, args) ?? null }
+  if (roll < 21) return { ...call, args: mutatedBytes(world, args) }
+  if (roll < 28)
+    return { ...call, from: world.pick([world.pick(entitled), world.idOf('identity/organizations', 'id')]) }
+  if (roll < 30) return { ...call, member: world.idOf('identity/members', 'name') }
+  if (roll < 32) return { ...call, client: world.pick(['replica', 'collector', world.text()]) }
+  return roll < 33 ? { ...call, method: mutatedText(world, method) } : call
+}
+
+function drawCall(world: World, shares: Readonly<Record<string, number>>): Call & Pick<Draft, 'edgeMs'> {
+  const choices = Object.entries(shares).flatMap(([contract, share]) =>
+    Object.entries(REPERTOIRES[contract]?.methods ?? {}).map(([name, [weight, drafter]]) => {
+      return { contract, name, drafter, weight: weight * share }
+    }),
+  )
+  const total = choices.reduce((sum, { weight }) => sum + weight, 0)
+  for (;;) {
+    let rest = (world.uint32() / 2 ** 32) * total
+    const choice = choices.find(({ weight }) => {
+      rest -= weight
+      return rest < 0
+    })
+    const draft = choice?.drafter(world)
+    if (choice && draft) return { ...callOf(world, choice.contract, choice.name, draft), edgeMs: draft.edgeMs }
+  }
+}
+
+async function ask(world: World, contract: string): Promise<void> {
+  const [name, draft] = world.pick(Object.entries(REPERTOIRES[contract]?.queries ?? {}))
+  const schema = contractOf(world.driver, contract).queries[name]?.args ?? {}
+  const args = draft(world)
+  await world.driver.ask(`${contract}.${name}`, world.chance(0.1) ? (mutatedValue(world, schema, args) ?? null) : args)
+}
+
+/** Relative frequencies of the contracts in a mixed run. */
+export const ALL_CONTRACTS = { fuel: 1, governance: 1, identity: 1, logbook: 1, measuring: 1, pki: 1, privacy: 1 }
+
+/** Sends about `count` generated calls in small blocks, with queries between them. */
+export async function generate(world: World, shares: Readonly<Record<string, number>>, count: number): Promise<void> {
+  const { driver } = world
+  const asked = Object.keys(shares).filter((contract) => (shares[contract] ?? 0) >= 1)
+  for (let sent = 0; sent < count; ) {
+    const calls = world.several(1, 4, () => drawCall(world, shares))
+    for (const call of calls) {
+      const { edgeMs } = call
+      const isAhead = typeof edgeMs === 'number' && edgeMs > driver.timeMs && edgeMs < 2 ** 48
+      if (isAhead && world.chance(0.08)) await driver.tryAround(edgeMs, call)
+    }
+    await driver.block(calls)
+    sent += calls.length
+    if (world.chance(0.7)) await ask(world, world.pick(asked))
+    driver.timeMs += world.mostly(0, -1_000, -999, 20_000)
+  }
+}

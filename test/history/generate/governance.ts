@@ -1,0 +1,132 @@
+import { keyStatement } from '../../../src/codec/key-statement.js'
+import { readyStatement } from '../../../src/codec/ready-statement.js'
+import type * as records from '../../../src/contracts/governance/records.js'
+import { ROLES } from '../../../src/types/index.js'
+import { memberKey } from './identity.js'
+import { mutatedValue } from './mutate.js'
+import { DAY_MS, hexSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.js'
+import type { Drafter, Repertoire, World } from './world.js'
+
+function replicasOf({ driver }: World): readonly records.ReplicaRecord[] {
+  const id = `${driver.get<records.RegisterRecord>('governance/register')?.view}`.padStart(8, '0')
+  return driver.get<records.ViewRecord>(`governance/views/${id}`)?.replicas ?? []
+}
+
+/** Returns an organization that votes admitted. The founders keep their rights, because other calls need them. */
+const newcomer = (world: World): string => {
+  const id = world.idOf('identity/organizations', 'id')
+  return id in ORGANIZATIONS ? 'nobody' : id
+}
+
+const roles = (world: World): string[] => world.several(0, 3, () => world.pick(ROLES))
+
+function settings(world: World): object {
+  const contract = world.mostly(world.pick(['fuel', 'fuel', 'pki', 'privacy']), 'logbook', 'nothing')
+  const schema = world.driver.build.BUILT_IN_CONTRACTS.find(({ name }) => name === contract)?.settings?.schema
+  const values = mutatedValue(world, schema ?? {}, settingsOf(world.driver, contract))
+  return { kind: 'parameters', contract, values: JSON.stringify(values) ?? '{}' }
+}
+
+const CHANGES: readonly ((world: World) => object)[] = [
+  settings,
+  settings,
+  (world) => ({
+    kind: 'add',
+    organization: world.idOf('identity/organizations', 'id'),
+    consensusKey: world.key('ed25519').key,
+    peerId: world.name('peer').replace('-', ''),
+    addresses: world.several(0, 2, (index) => `/dns/replica.example/tcp/${index}`),
+  }),
+  (world) => ({ kind: 'remove', replica: world.mostly(world.pick(replicasOf(world)).id, 99) }),
+  (world) => ({ kind: 'rotate', replica: world.pick(replicasOf(world)).id, consensusKey: world.key('ed25519').key }),
+  (world) => ({
+    kind: 'bounds',
+    transactionsMax: world.maybe(0.4, world.pick([2_048, 512])),
+    bytesMax: world.maybe(0.4, world.pick([2 ** 21, 2 ** 20])),
+    costMax: world.maybe(0.4, world.pick([4_096, 5_000])),
+  }),
+  (world) => ({
+    kind: 'admit',
+    organization: world.name('late'),
+    name: world.text(),
+    roles: roles(world),
+    admin: { name: 'admin', ...memberKey(world) },
+  }),
+  (world) => ({ kind: 'expel', organization: newcomer(world) }),
+  (world) => ({ kind: 'roles', organization: newcomer(world), roles: roles(world) }),
+  // A version that a build lacks would stop it, so this contract is one that no network has.
+  (world) => ({
+    kind: 'contract',
+    contract: 'absent',
+    version: `1.${world.below(9)}.0`,
+    code: world.hash(),
+    from: world.driver.height + world.below(40),
+  }),
+]
+
+const openProposal = (world: World) =>
+  world.some<records.ProposalRecord>(
+    'governance/proposals',
+    ({ status, expiresMs }) => status === 'open' && expiresMs >= world.timeMs,
+  )
+
+const vote: Drafter = (world) => {
+  const proposal = openProposal(world)
+  if (proposal === undefined) return undefined
+  const voters = replicasOf(world).map(({ organization }) => organization)
+  const from = voters.find((it) => ![...proposal.approvals, ...proposal.rejections].includes(it))
+  const args = { proposal: proposal.id, approve: world.chance(0.85) }
+  return { from: world.mostly(from, world.pick(voters)), args, edgeMs: proposal.expiresMs }
+}
+
+const ready: Drafter = (world) => {
+  const candidates = world.driver.get<records.CandidatesRecord>('governance/candidates') ?? []
+  if (candidates.length === 0) return undefined
+  const { id, consensusKey } = world.pick(candidates).replica
+  const timeMs = world.mostly(world.timeMs - 1_000, world.near(world.timeMs), world.near(world.timeMs - 60_000))
+  const said = { replica: id, height: world.driver.height + world.mostly(0, 1, -3), timeMs, header: world.hash() }
+  return { client: 'replica', args: { ...said, signature: hexSignature(signerOf(consensusKey), readyStatement(said)) } }
+}
+
+export const GOVERNANCE: Repertoire = {
+  methods: {
+    propose: [
+      6,
+      (world) => ({
+        args: {
+          title: world.text(),
+          changes: world.several(1, world.mostly(1, 3), () => world.pick(CHANGES)(world)),
+          expiresMs: world.chance(0.1) ? world.near(world.timeMs + 90 * DAY_MS) : world.future(),
+        },
+      }),
+    ],
+    vote: [12, vote],
+    withdraw: [
+      1,
+      (world) => {
+        const proposal = openProposal(world)
+        return proposal && { from: proposal.organization, args: { proposal: proposal.id } }
+      },
+    ],
+    announceKey: [
+      1,
+      (world) => {
+        const { id, organization } = world.pick(replicasOf(world))
+        const key = world.key('ed25519')
+        const signature = hexSignature(key, keyStatement(world.mostly(id, id + 1), key.key))
+        return { from: organization, client: 'replica', args: { consensusKey: key.key, signature } }
+      },
+    ],
+    ready: [3, ready],
+  },
+  queries: {
+    view: (world) => ({ id: world.maybe(0.5, world.below(5)) }),
+    views: (world) => world.page(world.below(3)),
+    proposal: (world) => ({ id: world.below(20) }),
+    proposals: (world) => world.page(world.below(20)),
+    candidates: () => ({}),
+    parameters: (world) => ({ contract: world.pick(['fuel', 'pki', 'privacy', 'logbook']) }),
+    versions: (world) => ({ contract: world.mostly('absent', 'pki') }),
+    audit: (world) => world.page(world.below(50)),
+  },
+}

@@ -1,0 +1,188 @@
+import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.js'
+import { defaultKey, type InstrumentRecord, KEY_USAGES, standingOf } from '../../../src/domain/pki/key-status.js'
+import { batchStatement, possessionStatement, rotationStatement } from '../../../src/domain/pki/statements.js'
+import { KEY_CURVES } from '../../../src/formats/public-key.js'
+import { keyTexts } from './key-texts.js'
+import { mutatedText } from './mutate.js'
+import { signerOf } from './network.js'
+import { signedRecord } from './records.js'
+import type { Draft, Drafter, Repertoire, World } from './world.js'
+
+/** Returns an instrument whose key for measurements has one of the statuses, with that key. */
+export function someInstrument(world: World, ...statuses: readonly string[]) {
+  const record = world.some<InstrumentRecord>(
+    'pki/instruments',
+    (it) => statuses.length === 0 || statuses.includes(standingOf(it, defaultKey(it))),
+  )
+  if (record === undefined) return undefined
+  const wanted = world.maybe(0.2, world.between(1, record.keys.length + 1))
+  const key = record.keys[(wanted ?? defaultKey(record)) - 1]
+  const counters = world.driver.get<CountersRecord>(`pki/counters/${record.instrument}/${key?.number}`) ?? {}
+  const last = Math.max(0, ...Object.values(counters).map(({ counter }) => counter))
+  return {
+    record,
+    scope: { instrument: record.instrument, key: wanted },
+    signer: signerOf(key?.key),
+    counter: Math.min(last, 1_000_000) + world.mostly(1, 0, 2, 9),
+    edgeMs: key?.validUntilMs,
+  }
+}
+
+type Chosen = NonNullable<ReturnType<typeof someInstrument>>
+
+const on =
+  (statuses: readonly string[], draft: (world: World, chosen: Chosen) => Draft): Drafter =>
+  (world) => {
+    const chosen = someInstrument(world, ...statuses)
+    return chosen && { edgeMs: chosen.edgeMs, ...draft(world, chosen) }
+  }
+
+function newKey(world: World, instrument: string, from: string) {
+  const key = world.key(world.chance(0.7) ? world.mostly('p256', 'ed25519') : world.pick(KEY_CURVES))
+  const { publicKey, curve } = world.pick(keyTexts(key))
+  const text = world.chance(0.08) ? mutatedText(world, publicKey) : publicKey
+  const proof = world.chance(0.7)
+    ? { possession: key.sign(possessionStatement(from, instrument, key.key)) }
+    : { record: world.maybe(0.7, signedRecord(world, key, instrument, 1)) }
+  const validUntilMs = world.maybe(0.3, world.future())
+  return { key, args: { [world.mostly('publicKey', 'pem')]: text, curve, ...proof, validUntilMs } }
+}
+
+const usages = (world: World): string[] => world.several(1, 2, () => world.pick(KEY_USAGES))
+const party = (world: World, { record }: Chosen): string => world.pick([record.organization, record.operator])
+const attested = (world: World) => world.maybe(0.6, world.pick(['instrument', 'register']))
+const LIVING = ['active', 'suspended', 'seal-broken']
+
+const propose: Drafter = (world) => {
+  const approval = world.maybe(0.5, world.some<ApprovalRecord>('pki/approvals'))
+  const [instrument, from] = [world.name('meter'), world.mostly('maker', 'rival')]
+  const args = {
+    instrument,
+    type: world.mostly('energy meter', world.text()),
+    ...newKey(world, instrument, from).args,
+    operator: world.mostly('grid', undefined, 'nobody'),
+    approval: approval?.approval,
+    serial: world.maybe(0.5, world.mostly('S-1', 'S-2')),
+    seals: world.maybe(0.3, ['A 1', 'B/2']),
+    usages: world.maybe(0.15, usages(world)),
+  }
+  return { from, args, edgeMs: approval?.validUntilMs }
+}
+
+const anchorBatch = on(['active'], (world, chosen) => {
+  const count = world.between(1, 5)
+  const [firstCounter, lastCounter] = [chosen.counter, chosen.counter + count + world.mostly(-1, -2, 3)]
+  const batch = { instrument: chosen.record.instrument, root: world.hash(), count, firstCounter, lastCounter }
+  const signature = world.maybe(0.6, chosen.signer.sign(batchStatement(batch)))
+  const stream = world.maybe(0.3, world.pick(['record', 'ocmf-T', 'ocmf-F']))
+  return { from: party(world, chosen), args: { ...chosen.scope, ...batch, signature, stream } }
+})
+
+/** Returns a time and a height at which the status of a key may change. */
+function turningPoint(world: World, { record, edgeMs }: Chosen) {
+  const { sinceMs, height } = world.pick(record.history)
+  return {
+    timeMs: world.near(world.mostly(sinceMs, edgeMs ?? world.timeMs)),
+    knownAtHeight: world.maybe(0.5, world.near(height)),
+  }
+}
+
+export const PKI: Repertoire = {
+  methods: {
+    approveType: [
+      2,
+      (world) => ({
+        args: {
+          approval: world.name('DE/M'),
+          type: 'energy meter',
+          manufacturer: world.mostly('maker', 'rival', 'nobody'),
+          documentHash: world.hash(),
+          validUntilMs: world.maybe(0.5, world.future()),
+        },
+      }),
+    ],
+    withdrawType: [1, (world) => ({ args: { approval: world.idOf('pki/approvals', 'approval'), reason: 'defect' } })],
+    propose: [9, propose],
+    addKey: [
+      2,
+      on([], (world, { record: { instrument, organization: from } }) => ({
+        from,
+        args: { instrument, ...newKey(world, instrument, from).args, usages: world.maybe(0.8, usages(world)) },
+      })),
+    ],
+    endorse: [
+      10,
+      on(['proposed'], (world, { scope }) => ({
+        args: { ...scope, attested: attested(world), sinceMs: world.maybe(0.3, world.past()) },
+      })),
+    ],
+    suspend: [
+      2,
+      on(LIVING, (world, { scope }) => ({
+        args: { ...scope, reason: world.text(), sinceMs: world.maybe(0.5, world.past()) },
+      })),
+    ],
+    resume: [3, on(['suspended'], (world, { scope }) => ({ args: { ...scope, reason: world.maybe(0.5, 'sound') } }))],
+    rotate: [
+      3,
+      on(['active'], (world, chosen) => {
+        const from = party(world, chosen)
+        const { key, args } = newKey(world, chosen.scope.instrument, from)
+        const coSignature = chosen.signer.sign(rotationStatement(chosen.scope.instrument, key.key))
+        return { from, args: { ...chosen.scope, ...args, coSignature } }
+      }),
+    ],
+    emergencyRotate: [
+      2,
+      on([...LIVING, 'revoked'], (world, { scope }) => {
+        const why = { attested: attested(world), reason: 'stolen', invalidSinceMs: world.past() }
+        return { from: 'inmetro', args: { ...scope, ...newKey(world, scope.instrument, 'inmetro').args, ...why } }
+      }),
+    ],
+    revoke: [2, on([], (world, { scope }) => ({ args: { ...scope, reason: 'stolen', invalidSinceMs: world.past() } }))],
+    retire: [
+      1,
+      on([], (world, it) => ({ from: party(world, it), args: { ...it.scope, reason: world.maybe(0.5, 'worn') } })),
+    ],
+    breakSeal: [
+      2,
+      on([], (world, { record: { instrument } }) => ({
+        args: { instrument, reason: world.text(), sinceMs: world.maybe(0.5, world.past()) },
+      })),
+    ],
+    renewSeal: [
+      2,
+      on(['seal-broken'], (world, { record: { instrument } }) => ({
+        args: { instrument, seals: [world.name('S')], reason: world.maybe(0.5, 'verified') },
+      })),
+    ],
+    anchor: [
+      30,
+      on(['active'], (world, it) => ({
+        from: party(world, it),
+        args: { ...it.scope, ...signedRecord(world, it.signer, it.scope.instrument, it.counter) },
+      })),
+    ],
+    anchorBatch: [4, anchorBatch],
+  },
+  queries: {
+    instrument: (world) => ({ instrument: world.idOf('pki/instruments', 'instrument') }),
+    instruments: (world) => world.page(world.idOf('pki/instruments', 'instrument')),
+    keyOwner(world) {
+      const { publicKey, curve } = world.pick(keyTexts(someInstrument(world)?.signer ?? signerOf()))
+      return { publicKey: world.mostly(publicKey, mutatedText(world, publicKey)), curve }
+    },
+    typeApproval: (world) => ({ approval: world.idOf('pki/approvals', 'approval') }),
+    statusAt(world) {
+      const it = someInstrument(world)
+      return it === undefined ? {} : { ...it.scope, ...turningPoint(world, it) }
+    },
+    verify(world) {
+      const it = someInstrument(world)
+      if (it === undefined) return {}
+      const signer = world.mostly(it.signer, signerOf(world.pick(it.record.keys).key))
+      const record = signedRecord(world, signer, it.scope.instrument, it.counter)
+      return { ...it.scope, ...world.maybe(0.5, turningPoint(world, it)), ...record }
+    },
+  },
+}

@@ -1,0 +1,87 @@
+import { existsSync } from 'node:fs'
+import type { Genesis } from '../../src/types/index.js'
+import type { Build } from './build.js'
+import { Driver } from './driver.js'
+import { fileOf, writeHistory } from './files.js'
+import { generate } from './generate/generate.js'
+import { genesisWith } from './generate/network.js'
+import { World } from './generate/world.js'
+import { declaredBy } from './reach.js'
+import { readCaptured, runCaptured } from './scenarios/captured.js'
+import { fuelScenario } from './scenarios/fuel.js'
+import { governanceScenario } from './scenarios/governance.js'
+import { logbookScenario } from './scenarios/logbook.js'
+import { measuringScenario } from './scenarios/measuring.js'
+import { pkiScenario } from './scenarios/pki.js'
+import { privacyScenario } from './scenarios/privacy.js'
+import { querySchemas, runtimeScenario } from './scenarios/runtime.js'
+import type { Entry } from './steps.js'
+
+export { loadBuild } from './build.js'
+
+interface Plan {
+  readonly scenario?: (driver: Driver) => Promise<void>
+  /** Endorsements that the network of the scenario requires. */
+  readonly endorsements?: number
+  /** Generated calls in each of three networks, and the shares of the other contracts in them. */
+  readonly calls: number
+  readonly others?: Readonly<Record<string, number>>
+}
+
+const PLANS: Readonly<Record<string, Plan>> = {
+  fuel: { scenario: fuelScenario, calls: 400, others: { pki: 0.05, governance: 0.2 } },
+  governance: { scenario: governanceScenario, calls: 300, others: { identity: 0.1 } },
+  identity: { calls: 100, others: { governance: 0.1 } },
+  logbook: { scenario: logbookScenario, calls: 200 },
+  measuring: { scenario: measuringScenario, endorsements: 0, calls: 250 },
+  pki: { scenario: pkiScenario, calls: 700, others: { governance: 0.1 } },
+  privacy: { scenario: privacyScenario, calls: 200, others: { pki: 0.2 } },
+  runtime: { scenario: runtimeScenario, calls: 0 },
+}
+
+export interface Recording {
+  readonly build: Build
+  /** Commit of the build. */
+  readonly release: string
+  /** `contract@version`, or `runtime@commit`. */
+  readonly name: string
+  /** Folder of the histories. */
+  readonly folder: string
+  /** Returns the folder that the tests of contracts wrote their inputs into. */
+  readonly captured: () => string
+}
+
+/** Executes the inputs for a contract version on a released build, and writes its history. Never replaces one. */
+export async function record({ build, release, name, folder, captured }: Recording): Promise<void> {
+  if (existsSync(fileOf(name, folder))) throw new Error(`${name} has a history, and it is never recorded again`)
+  const [subject = '', version] = name.split('@')
+  const plan = PLANS[subject]
+  const contract = build.BUILT_IN_CONTRACTS.find((it) => it.name === subject && it.version === version)
+  if (plan === undefined || (contract === undefined && name !== `runtime@${release}`)) {
+    throw new Error(`${release} has no ${name} with a plan in test/history/record.ts`)
+  }
+  // A genesis that names no versions means the first ones, which are those of 1e5742b.
+  const newest = Object.fromEntries(build.BUILT_IN_CONTRACTS.map((it) => [it.name, it.version]))
+  const versions = release === '1e5742b' ? {} : { contracts: { ...newest, ...(contract && { [subject]: version }) } }
+  const entries: Entry[] = []
+  const start = (source: string, genesis: Genesis, probe = false): Promise<Driver> =>
+    Driver.start(build, { name: source, genesis: { ...genesis, ...versions }, probe }, (entry) => {
+      entries.push(entry)
+    })
+
+  const driver = await start('scenario', genesisWith(plan.endorsements ?? 1), contract === undefined)
+  if (contract !== undefined) await querySchemas(driver, subject)
+  await plan.scenario?.(driver)
+  for (const seed of plan.calls === 0 ? [] : [100, 101, 102]) {
+    const world = new World(await start(`seed ${seed}`, genesisWith(seed % 3)), seed)
+    await generate(world, { ...plan.others, [subject]: 1 }, plan.calls)
+  }
+  for (const [genesis, branches] of readCaptured(captured(), (it) => (it in newest ? it : 'runtime') === subject)) {
+    await runCaptured(await start('tests of contracts', genesis), branches)
+  }
+
+  const ofRuntime = driver.machine.runtime.describe().refusals.map(({ code }) => `runtime refuses ${code}`)
+  const code = contract === undefined ? null : build.codeHashOf(contract, build.suite)
+  const declared = contract === undefined ? ofRuntime : declaredBy(contract)
+  writeHistory(name, { format: 'etalon-history-1', release, code, declared, entries }, folder)
+}
