@@ -1,0 +1,10 @@
+import { codeHashes, THIS_BUILD } from './build.js'
+import { readHistory } from './files.js'
+import { replay } from './replay.js'
+
+/** A program for bundles. Its arguments are a folder and names of histories. Prints a difference, or the hashes. */
+
+const [folder, ...names] = process.argv.slice(2)
+let found: string | undefined
+for (const name of names) found ??= await replay(THIS_BUILD, readHistory(name, folder).entries)
+process.stdout.write(found ?? `no difference\n${codeHashes(THIS_BUILD)}`)
