@@ -1,0 +1,61 @@
+import type { Build } from './build.js'
+import { difference } from './difference.js'
+import { Driver } from './driver.js'
+import { runCity } from './generate/city.js'
+import { ALL_CONTRACTS, generate } from './generate/generate.js'
+import { genesisWith } from './generate/network.js'
+import { World } from './generate/world.js'
+import { Machine } from './machine.js'
+import { reachedBy } from './reach.js'
+import type { Entry } from './steps.js'
+
+const CALLS_PER_SEED = 2_400
+
+/** Counts what was compared. */
+export class Tally {
+  readonly reached = new Set<string>()
+  blocks = 0
+  queries = 0
+  transactions = 0
+  done = 0
+  /** Transactions that a contract failed on. */
+  faults = 0
+
+  add(entry: Entry): void {
+    const [step, { transactions = [] }] = entry
+    const codes = transactions.map((it) => ('code' in it ? it.code : it.undecodable))
+    if ('query' in step) this.queries += 1
+    if ('transactions' in step) this.blocks += 1
+    this.transactions += codes.length
+    this.done += codes.filter((code) => code === '').length
+    this.faults += codes.filter((code) => code === 'runtime/contract-fault').length
+    for (const fact of reachedBy([entry])) this.reached.add(fact)
+  }
+
+  toString(): string {
+    const codes = [...this.reached].filter((fact) => fact.startsWith('runtime refuses')).length
+    const transactions = `${this.transactions} transactions (${this.done} done, ${this.faults} faults)`
+    return `${this.blocks} blocks, ${transactions}, ${this.queries} queries, ${codes} refusal codes`
+  }
+}
+
+/**
+ * Generates the calls of a seed from the state of the released build, and performs each step on both builds.
+ * @throws Error at the first difference
+ */
+export async function compareSeed(released: Build, own: Build, seed: number, tally: Tally): Promise<void> {
+  const start = { name: `seed ${seed}`, genesis: genesisWith(seed % 3), probe: false }
+  const machine = new Machine(own, start)
+  const driver = await Driver.start(released, start, async (entry) => {
+    const [step, outcome] = entry
+    const found = difference(step, outcome, await machine.perform(step))
+    if (found !== undefined) {
+      throw new Error(`the builds differ; repeat it with ETALON_FIRST_SEED=${seed} ETALON_SEEDS=1\n${found}`)
+    }
+    tally.add(entry)
+  })
+  const world = new World(driver, seed)
+  const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
+  await driver.aside(() => runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) }))
+  await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
+}

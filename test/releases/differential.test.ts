@@ -1,0 +1,50 @@
+import { describe, expect, it } from 'vitest'
+import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
+import { compareSeed, Tally } from '../history/compare.js'
+import { releaseFolder } from './builds.js'
+
+/** Generated calls must have the same outcome on the released build and on this one. */
+
+function count(name: string, usual: number): number {
+  const text = process.env[name] ?? `${usual}`
+  if (!/^[1-9]\d{0,8}$/.test(text)) throw new Error(`${name} must be a number from 1 to 999999999, got "${text}"`)
+  return Number(text)
+}
+
+const FIRST_SEED = count('ETALON_FIRST_SEED', 1)
+const SEEDS = Array.from({ length: count('ETALON_SEEDS', 3) }, (_, index) => FIRST_SEED + index)
+
+describe('this build and 1e5742b', async () => {
+  const released = await loadBuild(releaseFolder('1e5742b'))
+  const tally = new Tally()
+
+  it('are different code', () => {
+    expect(released.createRuntime).not.toBe(THIS_BUILD.createRuntime)
+  })
+
+  it.each(SEEDS)('agree on the calls of seed %i', async (seed) => {
+    await compareSeed(released, THIS_BUILD, seed, tally)
+  })
+
+  it('were compared on calls of which many succeed and many are refused', () => {
+    process.stdout.write(`${SEEDS.length} seeds from ${FIRST_SEED}: ${tally}\n`)
+    expect(tally.done / tally.transactions).toBeGreaterThan(0.4)
+    expect(tally.done / tally.transactions).toBeLessThan(0.8)
+  })
+
+  // One seed has one number of endorsements, and with none of them nothing can be endorsed.
+  it.runIf(SEEDS.length >= 3)('were compared on a success of every method and query', () => {
+    const calls = released.BUILT_IN_CONTRACTS.flatMap(({ name, methods, queries }) => [
+      ...Object.keys(methods).map((method) => `method ${name}.${method}`),
+      ...Object.keys(queries).map((query) => `query ${name}.${query}`),
+    ])
+    expect(calls.filter((call) => !tally.reached.has(call))).toEqual([])
+  })
+
+  it('differ if one of them accepts no signature, and the report names the seed and the call', async () => {
+    const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
+    await expect(compareSeed(released, deaf, 7, new Tally())).rejects.toThrow(
+      /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,
+    )
+  })
+})
