@@ -32,12 +32,14 @@ function captured() {
 }
 
 try {
-  const program = join(work, 'record.mjs')
-  await bundle({ input: 'test/history/record.ts', platform: 'node', output: { file: program }, logLevel: 'silent' })
-  const recorder = await import(pathToFileURL(program).href)
-  const build = await recorder.loadBuild(releasedBuild(release))
+  const input = ['test/history/build.ts', 'test/history/record.ts']
+  const output = { dir: work, entryFileNames: '[name].mjs', chunkFileNames: 'shared-[hash].mjs' }
+  await bundle({ input, output, platform: 'node', logLevel: 'silent' })
+  const { loadBuild } = await import(pathToFileURL(join(work, 'build.mjs')).href)
+  const { record } = await import(pathToFileURL(join(work, 'record.mjs')).href)
+  const build = await loadBuild(releasedBuild(release))
   for (const name of names) {
-    await recorder.record({ build, release, name, folder, captured })
+    await record({ build, release, name, folder, captured })
     const file = readFileSync(join(folder, `${name}.jsonl.br`))
     process.stdout.write(`'${name}': '${createHash('sha256').update(file).digest('hex')}',\n`)
   }

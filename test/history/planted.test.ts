@@ -25,7 +25,13 @@ async function replayWith(edits: readonly Edit[], names: readonly string[]): Pro
     return own.length === 0 ? undefined : own.reduce((text, [from, to]) => text.replaceAll(from, () => to), code)
   }
   const plugins = [{ name: 'plant', transform }]
-  await build({ input: 'test/history/replay-main.ts', platform: 'node', plugins, output: { file }, logLevel: 'silent' })
+  await build({
+    input: 'test/support/replay-histories.ts',
+    platform: 'node',
+    plugins,
+    output: { file },
+    logLevel: 'silent',
+  })
   for (const [anchor] of missing) throw new Error(`no source file contains \`${anchor}\`; update the planted change`)
   return (await promisify(execFile)(process.execPath, [file, HISTORIES, ...names])).stdout
 }

@@ -17,8 +17,6 @@ import { privacyScenario } from './scenarios/privacy.js'
 import { querySchemas, runtimeScenario } from './scenarios/runtime.js'
 import type { Entry } from './steps.js'
 
-export { loadBuild } from './build.js'
-
 interface Plan {
   readonly scenario?: (driver: Driver) => Promise<void>
   /** Endorsements that the network of the scenario requires. */
@@ -54,7 +52,7 @@ export interface Recording {
 /** Executes the inputs for a contract version on a released build, and writes its history. Never replaces one. */
 export async function record({ build, release, name, folder, captured }: Recording): Promise<void> {
   if (existsSync(fileOf(name, folder))) throw new Error(`${name} has a history, and it is never recorded again`)
-  const [subject = '', version] = name.split('@')
+  const [subject = '', version = ''] = name.split('@')
   const plan = PLANS[subject]
   const contract = build.BUILT_IN_CONTRACTS.find((it) => it.name === subject && it.version === version)
   if (plan === undefined || (contract === undefined && name !== `runtime@${release}`)) {
