@@ -80,8 +80,8 @@ const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
 const ROUTES = ['status', 'health', 'genesis', 'views', 'evidence', 'blocks/latest', 'state/identity/none']
 
-/** Members that depend on the moment or on the machine. */
-const VARYING = ['scrub', 'diskFreeBytes']
+/** Members that depend on the moment, on the machine, or on random keys. */
+const VARYING = ['scrub', 'diskFreeBytes', 'other']
 
 /** @param {string} text */
 const parse = (text) => JSON.parse(text, (name, value) => (VARYING.includes(name) ? undefined : value))
