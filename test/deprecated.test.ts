@@ -81,6 +81,74 @@ describe('a transaction that a program stored as id and bytes', () => {
   })
 })
 
+describe('an error with its remedy as the third argument', () => {
+  it('has a code of its own, the remedy and the cause', () => {
+    const error = new etalon.EtalonError('scale/empty', 'no load', 'put it on', { cause: 7 })
+    expect(error).toMatchObject({ code: 'scale/empty', message: 'no load', remedy: 'put it on', cause: 7 })
+  })
+})
+
+describe('`certificate`', () => {
+  it('is part of every receipt that the client returns, and of a final block', async () => {
+    const blocks: etalon.FinalBlock[] = []
+    onTestFinished(node.replica.onFinal((block) => blocks.push(block)))
+    const { proven, file } = await maker.submit('logbook', 'append', ENTRY)
+    const { certificate } = proven.finality
+    expect(proven.certificate).toBe(certificate)
+    expect(blocks.find(({ sealed }) => sealed.hash === proven.sealed.hash)?.certificate).toMatchObject({
+      header: certificate.header,
+    })
+    const read = maker.light.readReceipt(file)
+    expect('proven' in read && read.proven.certificate).toEqual(certificate)
+    const channel = await maker.channel()
+    onTestFinished(() => channel.close())
+    const { id, bytes } = await maker.encode('logbook', 'append', ENTRY)
+    const submitted = await channel.submit({ id, bytes })
+    expect(submitted.kind === 'final' && submitted.proven.certificate?.signatures).toHaveLength(1)
+  })
+
+  it('proves its own header to a light client, and no other', async () => {
+    const first = (await maker.submit('logbook', 'append', ENTRY)).proven
+    const second = (await maker.submit('logbook', 'append', ENTRY)).proven
+    const light = new etalon.LightClient(genesis)
+    expect(light.headerProblem(first.sealed, first.finality.certificate)).toBeUndefined()
+    expect(light.headerProblem(first.sealed, second.finality.certificate)).toBeDefined()
+  })
+})
+
+describe('an embedded node', () => {
+  it('has its parts, and `delivered` in its status', async () => {
+    const { height } = await maker.submit('logbook', 'append', ENTRY)
+    await expect.poll(() => node.ledger.tip().header.height, { timeout: 120_000 }).toBeGreaterThanOrEqual(height)
+    expect(node.replica.status().delivered).toBeGreaterThanOrEqual(height)
+    expect(node.counters.get('submissions')).toBeGreaterThan(0)
+    expect([node.context.organization, node.transport.connected(), node.replica.evidence()]).toEqual(['nmi', [], []])
+  })
+
+  it('calls the function that a program assigned to `replica.onHalt`', async () => {
+    const other = join(folder, 'other')
+    const cluster = await etalon.LocalCluster.prepare({
+      folder: other,
+      replicas: 1,
+      organizations: 4,
+      config: { verifyWorkers: 0 },
+    })
+    const halting = await etalon.createNode(etalon.readConfig(join(other, 'nmi/config.json')), {
+      logger: etalon.createLogger('silent'),
+    })
+    onTestFinished(() => halting.stop())
+    const halted = new Promise((resolve) => {
+      halting.replica.onHalt = resolve
+    })
+    const failure = new Error('the disk failed')
+    Object.assign(halting.ledger, { append: () => Promise.reject(failure) })
+    const admin = etalon.readMemberKey(readFileSync(join(other, 'maker/admin.key.json'), 'utf8')) as etalon.Identity
+    const sender = new etalon.EtalonClient({ genesis: cluster.genesis, identity: admin, urls: [halting.url] })
+    halting.replica.submit((await sender.encode('logbook', 'append', ENTRY)).bytes, {}, () => undefined)
+    expect(await halted).toBe(failure)
+  })
+})
+
 describe('the metric etalon_events_total', () => {
   it('has the same counts as the metrics of their own', async () => {
     await maker.submit('logbook', 'append', ENTRY)
@@ -129,6 +197,12 @@ describe('`etalon/contracts`', () => {
   it('has the built-in contracts by name, with their settings as `parameters`', () => {
     expect(contracts.BUILT_IN_CONTRACTS).toContain(contracts.fuel)
     expect(contracts.fuel.parameters.defaults).toBe(contracts.fuel.settings.defaults)
+  })
+
+  it('refuses the key of a certificate without its organization, which would prove a false absence', () => {
+    expect(() => Reflect.apply(contracts.logbookKeys.dcc, undefined, ['CLN-1'])).toThrow(
+      'expected an organization and an identifier',
+    )
   })
 
   it('runs a contract with TypeBox schemas, `parameters`, and texts for refusals', async () => {

@@ -7,7 +7,7 @@ import {
   encodeChannelRequest,
   provenFromChannel,
 } from '../codec/channel.js'
-import type { ProvenReceipt } from '../codec/proven-receipt.js'
+import { type ProvenReceipt, withCertificate } from '../codec/proven-receipt.js'
 import { digestBytes } from '../codec/statements.js'
 import { inclusionVerifier } from '../crypto/inclusion-verifier.js'
 import type { CryptoSuite } from '../crypto/index.js'
@@ -118,12 +118,15 @@ export class Channel {
   }
 
   /** Submits an encoded transaction. Never rejects. */
-  submit(transaction: EncodedTransaction): Promise<Submitted> {
+  submit(transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>): Promise<Submitted> {
     return new Promise((resolve) => this.submitThen(transaction, resolve))
   }
 
   /** Like `submit`, but with a callback instead of a promise, for thousands of transactions per second. */
-  submitThen(transaction: EncodedTransaction, onSubmitted: (submitted: Submitted) => void): void {
+  submitThen(
+    transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>,
+    onSubmitted: (submitted: Submitted) => void,
+  ): void {
     if (!this.#open) {
       onSubmitted({ kind: 'lost' })
       return
@@ -200,7 +203,7 @@ export class Channel {
       const proven = provenFromChannel(block, carried)
       if (proven?.receipt.transaction !== pending.id || !isIncluded(carried.receipt, carried.index, carried.path))
         return false
-      this.#settle(carried.ref, { kind: 'final', proven })
+      this.#settle(carried.ref, { kind: 'final', proven: withCertificate(proven) })
     }
     return true
   }

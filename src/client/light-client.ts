@@ -187,8 +187,10 @@ export class LightClient {
   /**
    * Explains why a header is not proven final. Returns nothing if it is. Every signature must be valid, and every link
    * up to the certificate.
+   * @param proof a certificate alone must be that of this header
    */
-  headerProblem(sealed: SealedHeader, finality: Finality): string | undefined {
+  headerProblem(sealed: SealedHeader, proof: Finality | FinalityCertificate): string | undefined {
+    const finality = 'certificate' in proof ? proof : { certificate: proof, headers: [] }
     return chainProblem(sealed, finality) ?? this.#certificateProblem(finality.certificate)
   }
 
@@ -264,7 +266,7 @@ export class LightClient {
    */
   stateProblem(
     sealed: SealedHeader,
-    finality: Finality | undefined,
+    finality: Finality | FinalityCertificate | undefined,
     key: string,
     value: Uint8Array | undefined,
     proof: StateProof,

@@ -1,5 +1,5 @@
 import { fromUtf8 } from '../base/bytes.js'
-import { formatProvenReceipt, type ProvenReceipt } from '../codec/proven-receipt.js'
+import { formatProvenReceipt, type ProvenReceipt, withCertificate } from '../codec/proven-receipt.js'
 import type { Digest, Height } from '../types/index.js'
 
 /** A receipt that was verified against the genesis document. */
@@ -38,7 +38,7 @@ export function verifiedReceipt(networkId: Uint8Array, proven: ProvenReceipt): V
     code: receipt.code,
     detail: receipt.detail,
     events: receipt.events.map(({ name, data }) => ({ name, data: readJson(data) })),
-    proven,
+    proven: withCertificate(proven),
     file: formatProvenReceipt(networkId, proven),
   }
 }

@@ -1,7 +1,7 @@
 import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../base/bytes.js'
 import { parseExactJson } from '../base/exact-json.js'
 import { withoutMark } from '../base/file-text.js'
-import type { Finality, Receipt, SealedHeader, ViewLink } from '../types/index.js'
+import type { Finality, FinalityCertificate, Receipt, SealedHeader, ViewLink } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
 import { NO_REGENCY } from './format-2.js'
 import type { Sha256 } from './statements.js'
@@ -25,9 +25,15 @@ export interface ProvenReceipt {
   readonly sealed: SealedHeader
   /** Proof that this header is final. */
   readonly finality: Finality
+  /** @deprecated Use `finality`. Receipts that the client returns repeat its certificate here. */
+  readonly certificate?: FinalityCertificate
   /** Links from the genesis to the view of the certificate; empty for the first view. */
   readonly views?: readonly ViewLink[]
 }
+
+/** Adds the deprecated member. It is not enumerable, so that copies and comparisons have only one certificate. */
+export const withCertificate = (proven: ProvenReceipt): ProvenReceipt =>
+  Object.defineProperty(proven, 'certificate', { value: proven.finality.certificate, configurable: true })
 
 const FORMAT = 'etalon-receipt-1'
 
@@ -87,8 +93,9 @@ export interface ReceiptFile {
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {
     const document = parseExactJson(withoutMark(text))
-    const proven = readDocument(sha256, document as Document)
-    if (proven === undefined) return undefined
+    const read = readDocument(sha256, document as Document)
+    if (read === undefined) return undefined
+    const proven = withCertificate(read)
     const canonical = formatProvenReceipt(networkId, proven)
     if (canonical === text) return { proven, isReformatted: false }
     return JSON.stringify(JSON.parse(canonical)) === JSON.stringify(document)

@@ -1,5 +1,5 @@
 import type { CoreStatus } from '../consensus/core-status.js'
-import type { Height, ProposalBounds, ReplicaId, TimeMs, ViewId } from '../types/index.js'
+import type { Evidence, Height, ProposalBounds, ReplicaId, TimeMs, ViewId } from '../types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'
@@ -40,6 +40,8 @@ export interface ReplicaStatus extends CoreStatus {
   readonly view: ViewId
   /** Bounds of every proposal in the view (rule N1). */
   readonly bounds: ProposalBounds
+  /** @deprecated Use `executed`, which has the same value. */
+  readonly delivered: Height
   readonly health: HealthState
   /** The reason why the replica halted or refuses its clients. */
   readonly problem?: string
@@ -91,4 +93,10 @@ export interface ReplicaInterface {
   onFinal(listener: (block: FinalBlock) => void): () => void
   /** Returns the current status. */
   status(): ReplicaStatus
+  /** Returns the contradicting messages that replicas signed. @internal */
+  evidence(): readonly Evidence[]
+  /** @deprecated Use `Node.stop`, which also closes the API. */
+  stop(): Promise<void>
+  /** @deprecated Use the option `onHalt` of `createNode`. A function that is assigned here replaces it. */
+  onHalt: (error: unknown) => void
 }

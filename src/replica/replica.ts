@@ -32,7 +32,7 @@ export class Replica implements ReplicaInterface {
   readonly context: ReplicaContext
   readonly #parts: ReplicaParts
   readonly #housekeeping: Housekeeping
-  readonly #onHalt: ReplicaOptions['onHalt']
+  onHalt: (error: unknown) => void
   readonly #observe: ReplicaOptions['observe']
   readonly #listeners = new Set<(block: FinalBlock) => void>()
   /** Present until the start. */
@@ -45,7 +45,7 @@ export class Replica implements ReplicaInterface {
     const log = readLog(context, modules)
     this.context = context
     this.#log = log
-    this.#onHalt = options.onHalt
+    this.onHalt = options.onHalt ?? (() => undefined)
     this.#observe = options.observe
     this.#parts = wire(context, modules, options, log, {
       report: (event) => this.#dispatch(event),
@@ -256,6 +256,6 @@ export class Replica implements ReplicaInterface {
     logger.error({ problem: health.problem, height }, 'replica halted')
     submissions.stop(isDiskFull(cause) ? diskFull() : halted(health.problem))
     if (error instanceof Diverged) comparison.diverged(error)
-    this.#onHalt?.(error)
+    this.onHalt(error)
   }
 }

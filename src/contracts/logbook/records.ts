@@ -1,3 +1,4 @@
+import { assert } from '../../base/assert.js'
 import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'
 
@@ -76,5 +77,9 @@ export const certificateIssuers = table<string, [identifierHash: string, organiz
 /** Keys in the whole state for clients that read with proof. */
 export const logbookKeys = {
   /** Returns the key of a certificate. */
-  dcc: (organization: string, identifier: string): string => `logbook/${certificates.key([organization, identifier])}`,
+  dcc(organization: string, identifier: string): string {
+    // A key without the organization would give a valid proof that the certificate is absent.
+    assert(identifier !== undefined, `expected an organization and an identifier, got only ${organization}`)
+    return `logbook/${certificates.key([organization, identifier])}`
+  },
 }

@@ -1,12 +1,14 @@
 import { decodeReceipt } from '../../codec/block.js'
 import { type CryptoSuite, MerkleTree } from '../../crypto/index.js'
 import type { Ledger } from '../../ports.js'
-import type { Digest, Finality, Height, SealedHeader } from '../../types/index.js'
+import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
 
 /** A block with a proof of finality, and all that receipts and their proofs need. */
 export interface FinalBlock {
   readonly sealed: SealedHeader
   readonly finality: Finality
+  /** @deprecated Use `finality`. This is its certificate, which may be that of a higher header. */
+  readonly certificate: FinalityCertificate
   readonly transactions: readonly Digest[]
   /** Encoded receipts, in the order of the transactions. */
   readonly receipts: readonly Uint8Array[]
@@ -20,5 +22,6 @@ export function loadFinalBlock(ledger: Ledger, sha256: CryptoSuite['sha256'], he
   const finality = ledger.finality(height)
   if (sealed === undefined || receipts === undefined || finality === undefined) return undefined
   const transactions = receipts.map((bytes) => decodeReceipt(bytes)?.transaction ?? '')
-  return { sealed, finality, transactions, receipts, receiptTree: MerkleTree.ofData(sha256, receipts) }
+  const receiptTree = MerkleTree.ofData(sha256, receipts)
+  return { sealed, finality, certificate: finality.certificate, transactions, receipts, receiptTree }
 }

@@ -277,7 +277,7 @@ export class Chain {
       headers.push(above.sealed)
     }
     const certificate = this.#certificates.get(height) as FinalityCertificate
-    return { sealed, finality: { certificate, headers }, transactions, receipts, receiptTree }
+    return { sealed, finality: { certificate, headers }, certificate, transactions, receipts, receiptTree }
   }
 
   /** Executes blocks of a peer, in segments that each end with a certificate. */

@@ -28,6 +28,7 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
   const { freeBytes } = disk
   const { keySinceMs, viewSinceMs } = parts.ages
   const { latency: latencyMs } = submissions
+  const core = cores.core.status()
   const status: Writable<ReplicaStatus> = {
     replica: self,
     organization,
@@ -45,7 +46,8 @@ export function statusOf(parts: ReplicaParts): ReplicaStatus {
     oldest: ledger.oldest(),
     snapshot: snapshots.newest(),
     scrub: care.scrubbed(),
-    ...cores.core.status(),
+    ...core,
+    delivered: core.executed,
     ...problemOf(parts),
   }
   status.finalized = chain.final
