@@ -99,6 +99,12 @@ function endOfText(text: string, from: number): number {
   return text.length
 }
 
+/** What every object inherits. They are listed, because an engine or a module may add to `Object.prototype`. */
+const INHERITED_NAMES: ReadonlySet<string> = new Set([
+  ...['__defineGetter__', '__defineSetter__', '__lookupGetter__', '__lookupSetter__', '__proto__', 'constructor'],
+  ...['hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'toLocaleString', 'toString', 'valueOf'],
+])
+
 class Walk {
   readonly #freeze: boolean
   members = 0
@@ -140,7 +146,7 @@ class Walk {
     this.members += keys.length
     for (let i = 0; i < keys.length; i++) {
       const key = keys[i] as string
-      if (key in Object.prototype) return `contain the key ${shown(key)}`
+      if (INHERITED_NAMES.has(key)) return `contain the key ${shown(key)}`
       const problem = this.visit((object as Record<string, unknown>)[key], depth)
       if (problem !== undefined) return problem
     }

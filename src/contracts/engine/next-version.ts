@@ -2,11 +2,8 @@ import { assert } from '../../base/assert.js'
 import type { Contract } from './contract.js'
 
 /** What a version changes. Everything else stays as it is. */
-export interface ContractChanges
-  extends Pick<Contract, 'version'>,
-    Partial<
-      Pick<Contract, 'summary' | 'reads' | 'events' | 'refusals' | 'methods' | 'queries' | 'settings' | 'genesis'>
-    > {}
+export type ContractChanges = Pick<Contract, 'version'> &
+  Partial<Omit<Contract, 'name' | 'version' | 'follows' | 'byVotes' | 'writes'>>
 
 /**
  * Returns a new version of a contract. Methods, queries, events and refusals are added to those of the previous version,
