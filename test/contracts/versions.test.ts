@@ -134,6 +134,20 @@ describe('the next version of a contract', () => {
   })
 })
 
+describe('arguments', () => {
+  it('are judged alike if a module has extended every object', () => {
+    const send = () =>
+      start([]).send('logbook.append', { from: 'grid', client: 'c', args: { extra: 1 } }).receipt.detail
+    const expected = send()
+    Object.defineProperty(Object.prototype, 'extra', { value: 1, configurable: true, writable: true })
+    try {
+      expect(send()).toBe(expected)
+    } finally {
+      Reflect.deleteProperty(Object.prototype, 'extra')
+    }
+  })
+})
+
 describe('a contract that votes add', () => {
   it('is not in the set of a lower height that executes again after a rollback', () => {
     const late = { ...FIRST, byVotes: true } as const

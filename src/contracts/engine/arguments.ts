@@ -1,5 +1,6 @@
 import { fromUtf8 } from '../../base/bytes.js'
 import { isExactNumber } from '../../base/exact-json.js'
+import { INHERITED_NAMES } from '../../base/inherited-names.js'
 import { LIMITS } from '../../types/index.js'
 import { numberProblem } from './canonical.js'
 import { shown } from './schema.js'
@@ -98,12 +99,6 @@ function endOfText(text: string, from: number): number {
   }
   return text.length
 }
-
-/** What every object inherits. They are listed, because an engine or a module may add to `Object.prototype`. */
-const INHERITED_NAMES: ReadonlySet<string> = new Set([
-  ...['__defineGetter__', '__defineSetter__', '__lookupGetter__', '__lookupSetter__', '__proto__', 'constructor'],
-  ...['hasOwnProperty', 'isPrototypeOf', 'propertyIsEnumerable', 'toLocaleString', 'toString', 'valueOf'],
-])
 
 class Walk {
   readonly #freeze: boolean
