@@ -35,6 +35,7 @@ const SCENES: readonly Scene[] = [governanceScene, fuelScene, measuringScene, lo
 export class DemoWorld {
   readonly #cluster: LocalCluster
   readonly #random: Random
+  readonly #seed: number
   /** Part of names, so that this run does not use those of an earlier one. */
   readonly #run = createHash('sha256').update(String(Date.now())).digest('hex').slice(0, 6)
   #running = true
@@ -47,6 +48,7 @@ export class DemoWorld {
   constructor(cluster: LocalCluster, seed: number) {
     this.#cluster = cluster
     this.#random = new Random(seed)
+    this.#seed = seed
   }
 
   start(): void {
@@ -109,7 +111,8 @@ export class DemoWorld {
     }
     const isFirst = this.#cluster.running().every(({ finalizedAtStart }) => finalizedAtStart === 0)
     return {
-      random: this.#random,
+      // The meters draw at the same time, so a shared source would make the verdicts depend on the speed of the machine.
+      random: new Random(this.#seed),
       folder: this.#cluster.folder,
       name: (base) => (isFirst ? base : `${base}-${this.#run}`),
       clientOf,
