@@ -1,4 +1,4 @@
-import { constants, type VerifyKeyObjectInput } from 'node:crypto'
+import { constants, type KeyObject, type VerifyKeyObjectInput } from 'node:crypto'
 import { RsaSaPssParams } from '@peculiar/asn1-rsa'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import type { AlgorithmIdentifier } from '@peculiar/asn1-x509'
@@ -26,6 +26,16 @@ const SIGNATURES: Readonly<Record<string, SignatureScheme>> = {
   '1.2.840.10045.4.3.3': { hash: 'sha384', options: {} },
   '1.2.840.10045.4.3.4': { hash: 'sha512', options: {} },
   '1.3.101.112': { hash: null, options: {} },
+  '1.3.101.113': { hash: null, options: {} },
+  '1.2.840.113549.1.1.14': { hash: 'sha224', options: {} },
+  '1.2.840.10045.4.3.1': { hash: 'sha224', options: {} },
+  '2.16.840.1.101.3.4.3.2': { hash: 'sha256', options: {} },
+  '2.16.840.1.101.3.4.3.10': { hash: 'sha3-256', options: {} },
+  '2.16.840.1.101.3.4.3.11': { hash: 'sha3-384', options: {} },
+  '2.16.840.1.101.3.4.3.12': { hash: 'sha3-512', options: {} },
+  '2.16.840.1.101.3.4.3.14': { hash: 'sha3-256', options: {} },
+  '2.16.840.1.101.3.4.3.15': { hash: 'sha3-384', options: {} },
+  '2.16.840.1.101.3.4.3.16': { hash: 'sha3-512', options: {} },
 }
 /** In CMS these algorithms take the hash from the field for the digest (RFC 3370, RFC 5753). */
 const WITHOUT_HASH = ['1.2.840.113549.1.1.1', '1.2.840.10045.2.1']
@@ -43,4 +53,40 @@ export function signatureSchemeOf(
   }
   if (digest !== undefined && WITHOUT_HASH.includes(algorithm)) return { hash: digest, options: {} }
   return Object.hasOwn(SIGNATURES, algorithm) ? SIGNATURES[algorithm] : undefined
+}
+
+const BROKEN_HASHES: Readonly<Record<string, string>> = {
+  '1.2.840.113549.1.1.4': 'MD5',
+  '1.2.840.113549.1.1.5': 'SHA-1',
+  '1.2.840.10045.4.1': 'SHA-1',
+  '1.2.840.10040.4.3': 'SHA-1',
+  '1.3.14.3.2.26': 'SHA-1',
+  '1.3.14.3.2.29': 'SHA-1',
+}
+
+/** Returns why a signature on a certificate or a revocation list proves nothing, even if it matches. */
+export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undefined {
+  if (signatureSchemeOf(identifier) !== undefined) return undefined
+  const { algorithm } =
+    identifier.algorithm === RSA_PSS
+      ? AsnConvert.parse(identifier.parameters ?? new ArrayBuffer(0), RsaSaPssParams).hashAlgorithm
+      : identifier
+  const hash = BROKEN_HASHES[algorithm]
+  return `is signed with ${hash === undefined ? `the unsupported algorithm ${algorithm}` : `the weak hash ${hash}`}`
+}
+
+/** Sizes that give 112 bits of security (NIST SP 800-57). */
+const MODULUS_BITS_MIN = 2048
+const CURVE_BITS_MIN = 224
+
+/** Returns why a public key is too weak. */
+export function keyFlawOf({ asymmetricKeyType: type, asymmetricKeyDetails }: KeyObject): string | undefined {
+  if (type === 'ed25519' || type === 'ed448') return undefined
+  const { modulusLength, publicExponent, namedCurve } = asymmetricKeyDetails ?? {}
+  if (publicExponent !== undefined && publicExponent < 3n) return `has a weak key with the exponent ${publicExponent}`
+  // The name of a curve contains its size.
+  const bits = modulusLength ?? Number(/\d{3}/.exec(namedCurve ?? '')?.[0])
+  if (Number.isNaN(bits)) return 'has a key of unknown strength'
+  const bitsMin = modulusLength === undefined ? CURVE_BITS_MIN : MODULUS_BITS_MIN
+  return bits < bitsMin ? `has a weak key of ${bits} bits, below the minimum of ${bitsMin}` : undefined
 }

@@ -14,18 +14,18 @@ export function signatureRows(report: SignatureReport): readonly (readonly [stri
         ['signature', `valid for the whole file, by ${report.signer}`],
         ['signed', report.signingTime === null ? 'at an unknown time' : `${report.signingTime}, as the signer states`],
         ['trust', trustText(report.trust)],
-        ...(report.trust.state === 'not-checked'
-          ? []
-          : ([['revocation', REVOCATION[report.trust.revocation]]] as const)),
+        ...(report.trust.state === 'not-checked' ? [] : ([['revocation', revocationText(report.trust)]] as const)),
       ]
   }
 }
 
 const REVOCATION = {
-  'not-revoked': 'no certificate of the chain is revoked',
-  revoked: 'REVOKED',
-  'not-checked': 'not checked: no current revocation list of each issuer given (--crl)',
+  'not-revoked': '',
+  revoked: 'REVOKED: ',
+  'not-checked': 'unknown: ',
 } as const satisfies Record<TrustReport['revocation'], string>
+
+const revocationText = ({ revocation, revocationWhy }: TrustReport): string => REVOCATION[revocation] + revocationWhy
 
 function trustText({ state, why, at }: TrustReport): string {
   if (state === 'not-checked') return `not checked: ${why}`

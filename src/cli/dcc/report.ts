@@ -26,13 +26,17 @@ export interface TrustReport {
   readonly anchor?: string
   /** Time at which the certificates had to be valid. */
   readonly at?: string
+  /** `not-checked`: it is unknown whether the chain is revoked. */
   readonly revocation: 'not-revoked' | 'revoked' | 'not-checked'
+  /** Reason for `revocation`, in words. */
+  readonly revocationWhy: string
 }
 
 export const TRUST_NOT_CHECKED: TrustReport = {
   state: 'not-checked',
   why: 'no trust anchors given (--trust)',
   revocation: 'not-checked',
+  revocationWhy: 'no trust anchors given (--trust)',
 }
 
 /** Result of the verification of a signature, before the signer is judged. */

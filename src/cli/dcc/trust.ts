@@ -1,16 +1,14 @@
-import { verify, X509Certificate } from 'node:crypto'
-import { AsnConvert } from '@peculiar/asn1-schema'
-import { CertificateList } from '@peculiar/asn1-x509'
-import { toHex } from '../../base/bytes.js'
+import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../base/errors.js'
-import { signatureSchemeOf } from './algorithms.js'
+import { type Chain, chainFlawOf, findChains } from './chain.js'
 import type { TrustReport } from './report.js'
+import { isSignerRevoked, revocationOf } from './revocation.js'
+import { parseRevocationList, type RevocationList } from './revocation-list.js'
+import { profileOf } from './x509.js'
 
-/**
- * Decides whether the signer of a certificate is trusted: a chain of X.509 certificates to a trust anchor, their
- * validity, and revocation lists (RFC 5280). Policies and name constraints are not evaluated, so a chain with name
- * constraints is not trusted.
- */
+export { oneLine } from './x509.js'
+
+/** Decides whether the signer of a certificate is trusted, from trust anchors and revocation lists (RFC 5280). */
 
 export interface TrustStore {
   readonly anchors: readonly X509Certificate[]
@@ -24,10 +22,6 @@ export interface SigningTime {
   /** The signature existed at this time: now, or the time at which the network registered the file. */
   readonly provenMs: number
 }
-
-/** Maximum length of a chain from the signer to the anchor. */
-const CHAIN_MAX = 8
-const NAME_CONSTRAINTS = Buffer.from('0603551d1e', 'hex')
 
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g
 
@@ -50,27 +44,19 @@ export function readCertificates(path: string, file: Uint8Array): readonly X509C
   throw new EtalonError('dcc/bad-trust-file', `${path} contains no X.509 certificate`)
 }
 
-export interface RevocationList {
-  readonly signed: Buffer
-  readonly list: CertificateList
-}
-
 /** Reads certificate revocation lists, PEM or DER. @throws EtalonError `dcc/bad-trust-file` */
 export function readRevocationLists(path: string, file: Uint8Array): readonly RevocationList[] {
+  let cause = ''
   try {
-    const found = documentsOf(file, 'X509 CRL', 'CRL').map((der): RevocationList => {
-      const list = AsnConvert.parse(der, CertificateList)
-      const { tbsCertListRaw } = list
-      if (tbsCertListRaw === undefined) throw new Error('the list has no content')
-      return { list, signed: Buffer.from(tbsCertListRaw) }
-    })
+    const found = documentsOf(file, 'X509 CRL', 'CRL').map((der) => parseRevocationList(der))
     if (found.length > 0) return found
-  } catch {
-    // The file is damaged, and is rejected below.
+  } catch (error) {
+    cause = ` that can be read: ${(error as Error).message}`
   }
-  throw new EtalonError('dcc/bad-trust-file', `${path} contains no certificate revocation list`)
+  throw new EtalonError('dcc/bad-trust-file', `${path} contains no certificate revocation list${cause}`)
 }
 
+/** Judges every chain from the signer to an anchor, and reports the best one. */
 export function judgeTrust(
   signer: X509Certificate,
   others: readonly X509Certificate[],
@@ -79,87 +65,32 @@ export function judgeTrust(
 ): TrustReport {
   const atMs = Math.min(claimedMs ?? provenMs, provenMs)
   const at = new Date(atMs).toISOString()
-  const chain = chainOf([signer], others, anchors)
-  if (chain === undefined) {
-    return { state: 'not-trusted', why: 'no chain leads to a trust anchor', at, revocation: 'not-checked' }
+  const withoutChain = (why: string): TrustReport => {
+    return { state: 'not-trusted', why, at, revocation: 'not-checked', revocationWhy: 'there is no chain to check' }
   }
-  const anchor = oneLine((chain.at(-1) as X509Certificate).subject)
-  const revocation = revocationOf(chain, revocationLists, provenMs)
-  const facts = { anchor, at, revocation }
-  const expired = chain.find((it) => atMs < Date.parse(it.validFrom) || atMs > Date.parse(it.validTo))
-  if (expired !== undefined) {
-    const why = `the certificate of ${oneLine(expired.subject)} was valid from ${expired.validFrom} to ${expired.validTo}`
-    return { state: 'not-trusted', why, ...facts }
+  const profile = profileOf(signer)
+  if (profile === undefined) return withoutChain('the certificate of the signer is damaged')
+  const times = { atMs: provenMs, nowMs: Math.max(Date.now(), provenMs) }
+  const judge = (chain: Chain): TrustReport => {
+    const anchor = chain.at(-1)?.name ?? ''
+    const { state: revocation, why: revocationWhy } = revocationOf(chain, revocationLists, times)
+    const flaw = chainFlawOf(chain, atMs) ?? (revocation === 'revoked' ? REVOKED : undefined)
+    const state = flaw === undefined ? 'trusted' : 'not-trusted'
+    return { state, why: flaw ?? `the chain leads to ${anchor}`, anchor, at, revocation, revocationWhy }
   }
-  if (revocation === 'revoked') return { state: 'not-trusted', why: 'a certificate of the chain is revoked', ...facts }
-  if (chain.slice(1).some(({ raw }) => raw.includes(NAME_CONSTRAINTS))) {
-    return { state: 'not-trusted', why: 'the chain has name constraints, which are not evaluated', ...facts }
-  }
-  return { state: 'trusted', why: `the chain leads to ${anchor}`, ...facts }
+  const { chains, limit } = findChains(profile, others, anchors)
+  // Another chain can avoid a revoked CA, but it cannot undo the revocation of the signer.
+  const revoked = chains.find((chain) => isSignerRevoked(chain, revocationLists, times))
+  if (revoked !== undefined) return judge(revoked)
+  const [best] = chains.map(judge).sort((a, b) => rankOf(a) - rankOf(b))
+  const within = limit === undefined ? '' : ` within the limit of ${limit}`
+  return best ?? withoutChain(`no chain leads to a trust anchor${within}`)
 }
 
-/** Returns a chain from the signer to an anchor, each certificate signed by the next one. */
-function chainOf(
-  chain: readonly X509Certificate[],
-  others: readonly X509Certificate[],
-  anchors: readonly X509Certificate[],
-): readonly X509Certificate[] | undefined {
-  const last = chain.at(-1) as X509Certificate
-  if (anchors.some(({ raw }) => raw.equals(last.raw))) return chain
-  if (chain.length === CHAIN_MAX) return undefined
-  for (const issuer of [...anchors, ...others]) {
-    if (!issuer.ca || chain.includes(issuer) || !isIssuer(last, issuer)) continue
-    const found = chainOf([...chain, issuer], others, anchors)
-    if (found !== undefined) return found
-  }
-  return undefined
+const REVOKED = 'a certificate of the chain is revoked'
+
+/** Lower is better. Among chains that are not trusted, a revoked one tells the most. */
+function rankOf({ state, revocation }: TrustReport): number {
+  if (state === 'trusted') return revocation === 'not-revoked' ? 0 : 1
+  return revocation === 'revoked' ? 2 : 3
 }
-
-function isIssuer(certificate: X509Certificate, issuer: X509Certificate): boolean {
-  try {
-    return certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey)
-  } catch {
-    return false
-  }
-}
-
-/** @param atMs a later revocation does not concern a signature that existed before it */
-function revocationOf(
-  chain: readonly X509Certificate[],
-  lists: readonly RevocationList[],
-  atMs: number,
-): TrustReport['revocation'] {
-  const states = chain.slice(0, -1).map((certificate, index) => {
-    const issuer = chain[index + 1] as X509Certificate
-    const own = lists.filter((list) => isListOf(list, issuer))
-    const isRevoked = own.some(({ list }) =>
-      list.tbsCertList.revokedCertificates?.some(
-        ({ userCertificate, revocationDate }) =>
-          serialOf(userCertificate) === certificate.serialNumber.toLowerCase().replace(/^0+/, '') &&
-          revocationDate.getTime().getTime() <= atMs,
-      ),
-    )
-    if (isRevoked) return 'revoked'
-    // A list says nothing about the time after the next one was due.
-    const isCurrent = own.some(({ list }) => (list.tbsCertList.nextUpdate?.getTime().getTime() ?? atMs) >= atMs)
-    return isCurrent ? 'not-revoked' : 'not-checked'
-  })
-  if (states.includes('revoked')) return 'revoked'
-  return states.includes('not-checked') ? 'not-checked' : 'not-revoked'
-}
-
-const serialOf = (serial: ArrayBuffer): string => toHex(new Uint8Array(serial)).replace(/^0+/, '')
-
-function isListOf({ list, signed }: RevocationList, issuer: X509Certificate): boolean {
-  const scheme = signatureSchemeOf(list.signatureAlgorithm)
-  if (scheme === undefined) return false
-  try {
-    const key = { key: issuer.publicKey, ...scheme.options }
-    return verify(scheme.hash, signed, key, Buffer.from(list.signature))
-  } catch {
-    // The key of this certificate has another type.
-    return false
-  }
-}
-
-export const oneLine = (name: string): string => name.split('\n').join(', ')

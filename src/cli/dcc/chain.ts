@@ -1,0 +1,99 @@
+import type { X509Certificate } from 'node:crypto'
+import { type Profile, profileOf } from './x509.js'
+
+/** Builds and validates chains of certificates (RFC 5280, section 6.1). */
+
+/** The signer comes first and a trust anchor last. Each certificate is signed by the next one. */
+export type Chain = readonly Profile[]
+
+/** Maximum length of a chain. */
+const CHAIN_MAX = 8
+/** Maximum number of different certificates that are taken from a signature. */
+const CERTIFICATES_MAX = 100
+/** Maximum number of issuers that one search tries. CAs that certify each other form exponentially many chains. */
+const LINKS_MAX = 1000
+
+export interface Search {
+  /** Ascending by length. */
+  readonly chains: readonly Chain[]
+  /** The limit at which the search stopped, in words. */
+  readonly limit: string | undefined
+}
+
+/** Finds the chains from a signer to the anchors, valid or not. */
+export function findChains(
+  signer: Profile,
+  others: readonly X509Certificate[],
+  anchors: readonly X509Certificate[],
+): Search {
+  const trusted = new Set(anchors.map(idOf))
+  const isAnchor = ({ x509 }: Profile): boolean => trusted.has(idOf(x509))
+  const given = distinct(others)
+  const issuers = distinct([...anchors, ...given.slice(0, CERTIFICATES_MAX)]).flatMap((it) => profileOf(it) ?? [])
+  let limit = given.length > CERTIFICATES_MAX ? `${CERTIFICATES_MAX} certificates in a signature` : undefined
+  let links = 0
+  const verified = new Map<string, boolean>()
+  const queue: Chain[] = [[signer]]
+  search: for (const chain of queue) {
+    const last = chain.at(-1) as Profile
+    if (isAnchor(last)) continue
+    for (const issuer of issuers) {
+      if (issuer.subject !== last.issuer || chain.some(({ x509 }) => x509.raw.equals(issuer.x509.raw))) continue
+      if (++links > LINKS_MAX) {
+        limit = `${LINKS_MAX} attempts`
+        break search
+      }
+      const link = `${idOf(last.x509)} ${idOf(issuer.x509)}`
+      if (!verified.has(link)) verified.set(link, isSignedBy(last, issuer))
+      if (!verified.get(link)) continue
+      if (chain.length < CHAIN_MAX) queue.push([...chain, issuer])
+      else limit ??= `${CHAIN_MAX} certificates in a chain`
+    }
+  }
+  return { chains: queue.filter((chain) => isAnchor(chain.at(-1) as Profile)), limit }
+}
+
+const idOf = ({ fingerprint256 }: X509Certificate): string => fingerprint256
+
+const distinct = (all: readonly X509Certificate[]): readonly X509Certificate[] => [
+  ...new Map(all.map((it) => [idOf(it), it])).values(),
+]
+
+function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
+  try {
+    return x509.verify(issuer.x509.publicKey)
+  } catch {
+    // The key of this issuer has another type.
+    return false
+  }
+}
+
+/** Returns why a chain is not valid at a time. The limits that an anchor states for itself apply too. */
+export function chainFlawOf(chain: Chain, atMs: number): string | undefined {
+  for (const [index, certificate] of chain.entries()) {
+    const flaw =
+      (index === 0 ? signerFlawOf(certificate) : issuerFlawOf(certificate, chain.slice(1, index))) ??
+      certificate.flaw ??
+      (index === chain.length - 1 ? undefined : certificate.signatureFlaw) ??
+      validityFlawOf(certificate, atMs)
+    if (flaw !== undefined) return `the certificate of ${certificate.name} ${flaw}`
+  }
+  return undefined
+}
+
+function signerFlawOf({ maySign, isForDocuments }: Profile): string | undefined {
+  if (!maySign) return 'has a key usage that does not allow signatures'
+  return isForDocuments ? undefined : 'has an extended key usage that does not allow signing documents'
+}
+
+/** @param below the CAs between this one and the signer */
+function issuerFlawOf({ isCa, maySignCertificates, pathLength }: Profile, below: Chain): string | undefined {
+  if (!isCa) return 'is not that of a CA'
+  if (!maySignCertificates) return 'has a key usage that does not allow signing certificates'
+  const length = below.filter(({ subject, issuer }) => subject !== issuer).length
+  return length <= pathLength ? undefined : `allows a path length of ${pathLength}, and the chain has ${length}`
+}
+
+function validityFlawOf({ fromMs, toMs, x509 }: Profile, atMs: number): string | undefined {
+  return fromMs <= atMs && atMs <= toMs ? undefined : `was valid from ${x509.validFrom} to ${x509.validTo}`
+}

@@ -1,0 +1,115 @@
+import type { Chain } from './chain.js'
+import type { TrustReport } from './report.js'
+import type { RevocationList } from './revocation-list.js'
+import { ALL_REASONS, type Profile } from './x509.js'
+
+/**
+ * Decides whether a chain is revoked (RFC 5280, section 6.3). An entry in any authentic list proves a revocation. The
+ * absence of an entry proves something only if the lists cover the certificate, the time and all reasons.
+ */
+
+export interface Revocation {
+  readonly state: TrustReport['revocation']
+  readonly why: string
+}
+
+export interface Times {
+  /** The time in question. A later revocation does not concern a signature that existed before it. */
+  readonly atMs: number
+  readonly nowMs: number
+}
+
+const NOT_REVOKED: Revocation = { state: 'not-revoked', why: 'no certificate of the chain is revoked' }
+
+/** Judges every certificate of a chain except the anchor. */
+export function revocationOf(chain: Chain, lists: readonly RevocationList[], times: Times): Revocation {
+  if (chain.length === 1) return { state: 'not-checked', why: 'the signer is itself a trust anchor' }
+  const all = chain.slice(0, -1).map((it, index) => statusOf(it, chain.slice(index + 1), lists, times))
+  return all.find(({ state }) => state === 'revoked') ?? all.find(({ state }) => state === 'not-checked') ?? NOT_REVOKED
+}
+
+export const isSignerRevoked = ([signer, ...above]: Chain, lists: readonly RevocationList[], times: Times): boolean =>
+  signer !== undefined && statusOf(signer, above, lists, times).state === 'revoked'
+
+function statusOf(certificate: Profile, above: Chain, lists: readonly RevocationList[], times: Times): Revocation {
+  const named = lists.filter(({ issuer }) => issuer === certificate.issuer)
+  // A CA that has changed its key appears several times in the chain.
+  const issuers = above.filter(({ subject }) => subject === certificate.issuer)
+  const authentic = named.filter((list) => listFlawOf(list, issuers) === undefined)
+  const revoked = revokedOf(certificate, authentic, times.atMs)
+  if (revoked !== undefined) return { state: 'revoked', why: `the certificate of ${certificate.name} ${revoked}` }
+  const gaps = new Set<string>()
+  let reasons = 0
+  for (const list of named) {
+    const gap =
+      listFlawOf(list, issuers) ?? scopeGapOf(list, certificate) ?? timeGapOf(list, authentic, certificate, times)
+    if (gap === undefined) reasons |= reasonsCovered(list, certificate)
+    gaps.add(`the list ${gap ?? 'covers only some reasons for a revocation'}`)
+  }
+  if (reasons === ALL_REASONS) return NOT_REVOKED
+  const cause = named.length === 0 ? `no list of ${above[0]?.name} was given (--crl)` : [...gaps].join('; ')
+  return { state: 'not-checked', why: `no revocation list covers the certificate of ${certificate.name}: ${cause}` }
+}
+
+function listFlawOf(list: RevocationList, issuers: Chain): string | undefined {
+  if (list.flaw !== undefined) return list.flaw
+  const signers = issuers.filter((issuer) => list.isSignedBy(issuer))
+  if (signers.length === 0) return 'is not signed with the key of the issuer'
+  return signers.some(({ maySignLists }) => maySignLists) ? undefined : 'is signed with a key that may not sign lists'
+}
+
+/** Returns in words since when the certificate was revoked or on hold. */
+function revokedOf({ serial }: Profile, lists: readonly RevocationList[], atMs: number): string | undefined {
+  const isReleasedBy = (hold: RevocationList, later: RevocationList): boolean => {
+    if (later.scope.id !== hold.scope.id || !isAfter(later, hold) || later.issuedMs > atMs) return false
+    const entries = later.entries.get(serial)
+    return entries === undefined ? later.baseNumber === undefined : entries.every(({ kind }) => kind === 'removed')
+  }
+  for (const list of lists) {
+    for (const { kind, sinceMs } of list.entries.get(serial) ?? []) {
+      if (kind === 'removed' || sinceMs > atMs) continue
+      const since = new Date(sinceMs).toISOString()
+      if (kind === 'revoked') return `is revoked as of ${since}`
+      if (!lists.some((later) => isReleasedBy(list, later))) return `is on hold as of ${since}`
+    }
+  }
+  return undefined
+}
+
+const isAfter = (a: RevocationList, b: RevocationList): boolean =>
+  a.number === undefined || b.number === undefined ? a.issuedMs > b.issuedMs : a.number > b.number
+
+function scopeGapOf(list: RevocationList, certificate: Profile): string | undefined {
+  if (list.scope.onlyCas && !certificate.isCa) return 'covers only CAs'
+  if (list.scope.onlyUsers && certificate.isCa) return 'covers no CAs'
+  if (reasonsCovered(list, certificate) === 0) return 'belongs to another distribution point'
+  return list.baseNumber === undefined ? undefined : 'is a delta list, which counts only with its complete list'
+}
+
+function reasonsCovered({ scope: { names, reasons } }: RevocationList, { points, issuer }: Profile): number {
+  // The name of the issuer is a distribution point of every certificate.
+  if (names === undefined || names.includes(issuer)) return reasons
+  const matching = points.filter((point) => point.names.some((name) => names.includes(name)))
+  return reasons & matching.reduce((sum, point) => sum | point.reasons, 0)
+}
+
+/** Returns why a complete list, also with its delta lists, says nothing about the time in question. */
+function timeGapOf(
+  list: RevocationList,
+  lists: readonly RevocationList[],
+  { toMs }: Profile,
+  { atMs, nowMs }: Times,
+): string | undefined {
+  const gapOf = ({ issuedMs, dueMs, keepsExpiredFromMs }: RevocationList): string | undefined => {
+    if (issuedMs > nowMs) return `is dated ${new Date(issuedMs).toISOString()}, which is in the future`
+    if (dueMs < atMs) return `says nothing about the time after ${new Date(dueMs).toISOString()}`
+    return toMs < keepsExpiredFromMs ? 'was issued after the certificate expired, and may omit it' : undefined
+  }
+  return lists.some((delta) => isDeltaOf(delta, list) && gapOf(delta) === undefined) ? undefined : gapOf(list)
+}
+
+/** RFC 5280, section 5.2.4. */
+function isDeltaOf(delta: RevocationList, { number, scope }: RevocationList): boolean {
+  if (delta.baseNumber === undefined || delta.number === undefined || number === undefined) return false
+  return delta.scope.id === scope.id && delta.baseNumber <= number && number < delta.number
+}

@@ -1,0 +1,160 @@
+import type { X509Certificate } from 'node:crypto'
+import { AsnConvert } from '@peculiar/asn1-schema'
+import * as asn from '@peculiar/asn1-x509'
+import { keyFlawOf, signatureFlawOf } from './algorithms.js'
+
+/** Reads the fields of an X.509 certificate that path validation needs (RFC 5280, section 4). */
+
+export interface Profile {
+  readonly x509: X509Certificate
+  /** Subject for people. */
+  readonly name: string
+  /** Subject and issuer as `nameOf` returns them. */
+  readonly subject: string
+  readonly issuer: string
+  readonly serial: string
+  readonly fromMs: number
+  readonly toMs: number
+  readonly isCa: boolean
+  /** Number of CAs that may follow. Self-issued certificates do not count. */
+  readonly pathLength: number
+  readonly maySign: boolean
+  readonly maySignCertificates: boolean
+  readonly maySignLists: boolean
+  /** The extended key usage is absent, or allows signatures on documents. */
+  readonly isForDocuments: boolean
+  /** Places at which the issuer itself publishes revocation lists for this certificate. */
+  readonly points: readonly Point[]
+  /** Why no chain may contain the certificate. It continues "the certificate of X". */
+  readonly flaw: string | undefined
+  /** Why the issuer's signature proves nothing. It does not concern a trust anchor. */
+  readonly signatureFlaw: string | undefined
+}
+
+interface Point {
+  readonly names: readonly string[]
+  readonly reasons: number
+}
+
+/** The reasons for a revocation, one bit each. Bit 0 is unused. */
+export const ALL_REASONS = 0x1fe
+
+/** Any policy is acceptable, so the extensions on policies matter only if a CA requires an explicit one. */
+const UNDERSTOOD = [
+  asn.id_ce_basicConstraints,
+  asn.id_ce_keyUsage,
+  asn.id_ce_extKeyUsage,
+  asn.id_ce_subjectAltName,
+  asn.id_ce_cRLDistributionPoints,
+  asn.id_ce_certificatePolicies,
+  asn.id_ce_policyMappings,
+  asn.id_ce_policyConstraints,
+  asn.id_ce_inhibitAnyPolicy,
+  asn.id_ce_nameConstraints,
+]
+
+/** Any purpose, e-mail protection, and document signing as RFC 9336, Microsoft and Adobe name it. */
+const DOCUMENT_PURPOSES = [
+  '2.5.29.37.0',
+  '1.3.6.1.5.5.7.3.4',
+  '1.3.6.1.5.5.7.3.36',
+  '1.3.6.1.4.1.311.10.3.12',
+  '1.2.840.113583.1.1.5',
+]
+
+/** @returns `undefined` if the certificate, its key or one of its extensions is damaged */
+export function profileOf(x509: X509Certificate): Profile | undefined {
+  try {
+    return readProfile(x509)
+  } catch {
+    return undefined
+  }
+}
+
+function readProfile(x509: X509Certificate): Profile {
+  const { tbsCertificate: body, signatureAlgorithm } = AsnConvert.parse(x509.raw, asn.Certificate)
+  const all = [...(body.extensions ?? [])]
+  const basic = extensionOf(all, asn.id_ce_basicConstraints, asn.BasicConstraints)
+  const usage = extensionOf(all, asn.id_ce_keyUsage, asn.KeyUsage)
+  const purposes = extensionOf(all, asn.id_ce_extKeyUsage, asn.ExtendedKeyUsage)
+  const points = [...(extensionOf(all, asn.id_ce_cRLDistributionPoints, asn.CRLDistributionPoints) ?? [])]
+  const allows = (flags: number): boolean => usage === undefined || (bitsOf(usage) & flags) !== 0
+  return {
+    x509,
+    name: oneLine(x509.subject),
+    subject: nameOf(body.subject),
+    issuer: nameOf(body.issuer),
+    serial: serialOf(body.serialNumber),
+    fromMs: body.validity.notBefore.getTime().getTime(),
+    toMs: body.validity.notAfter.getTime().getTime(),
+    isCa: basic?.cA === true,
+    pathLength: Number(basic?.pathLenConstraint ?? Number.POSITIVE_INFINITY),
+    maySign: allows(asn.KeyUsageFlags.digitalSignature | asn.KeyUsageFlags.nonRepudiation),
+    maySignCertificates: allows(asn.KeyUsageFlags.keyCertSign),
+    maySignLists: allows(asn.KeyUsageFlags.cRLSign),
+    isForDocuments: purposes === undefined || DOCUMENT_PURPOSES.some((it) => purposes.includes(it)),
+    points: points.flatMap(({ distributionPoint, reasons, cRLIssuer }) =>
+      distributionPoint === undefined || cRLIssuer !== undefined
+        ? []
+        : [{ names: pointNamesOf(distributionPoint, body.issuer), reasons: reasonsOf(reasons) }],
+    ),
+    flaw: extensionFlawOf(all, UNDERSTOOD) ?? constraintFlawOf(all) ?? keyFlawOf(x509.publicKey),
+    signatureFlaw: signatureFlawOf(signatureAlgorithm),
+  }
+}
+
+function constraintFlawOf(all: readonly asn.Extension[]): string | undefined {
+  if (all.some(({ extnID }) => extnID === asn.id_ce_nameConstraints)) {
+    return 'has name constraints, which are not evaluated'
+  }
+  const policy = extensionOf(all, asn.id_ce_policyConstraints, asn.PolicyConstraints)
+  return policy?.requireExplicitPolicy === undefined ? undefined : 'requires a policy, which is not evaluated'
+}
+
+/** Returns why the extensions of a certificate, a list or an entry forbid its use. */
+export function extensionFlawOf(all: readonly asn.Extension[], understood: readonly string[]): string | undefined {
+  const unknown = all.find(({ extnID, critical }) => critical && !understood.includes(extnID))
+  if (unknown !== undefined) return `has the unknown critical extension ${unknown.extnID}`
+  return new Set(all.map(({ extnID }) => extnID)).size < all.length ? 'has an extension twice' : undefined
+}
+
+/** @throws Error if the extension is damaged */
+export function extensionOf<T>(all: readonly asn.Extension[], id: string, type: new () => T): T | undefined {
+  const found = all.find(({ extnID }) => extnID === id)
+  return found === undefined ? undefined : AsnConvert.parse(found.extnValue, type)
+}
+
+/** Returns a text that is equal for equal names. String type, letter case and repeated spaces do not count. */
+export function nameOf(name: readonly asn.RelativeDistinguishedName[]): string {
+  const textOf = ({ type, value }: asn.AttributeTypeAndValue): string =>
+    value.anyValue === undefined
+      ? `${type}=${value.toString().normalize('NFKC').toLowerCase().replace(/\s+/g, ' ').trim()}`
+      : `${type}#${value.toString()}`
+  return JSON.stringify(Array.from(name, (part) => Array.from(part, textOf).sort()))
+}
+
+/** Returns the names of a distribution point, as texts that are equal for equal names. */
+export function pointNamesOf(point: asn.DistributionPointName, issuer: asn.Name): readonly string[] {
+  if (point.nameRelativeToCRLIssuer !== undefined) return [nameOf([...issuer, point.nameRelativeToCRLIssuer])]
+  return (point.fullName ?? []).map((name) =>
+    name.directoryName === undefined
+      ? Buffer.from(AsnConvert.serialize(name)).toString('hex')
+      : nameOf(name.directoryName),
+  )
+}
+
+export const reasonsOf = (reasons: asn.Reason | undefined): number =>
+  reasons === undefined ? ALL_REASONS : bitsOf(reasons) & ALL_REASONS
+
+/** Returns the first 9 bits of a bit string. The first one is the least significant. */
+function bitsOf({ value }: { readonly value: ArrayBuffer }): number {
+  const bytes = new Uint8Array(value)
+  let bits = 0
+  for (let at = 0; at < 9; at++) bits |= (((bytes[at >> 3] ?? 0) >> (7 - (at & 7))) & 1) << at
+  return bits
+}
+
+export const serialOf = (serial: ArrayBuffer): string => Buffer.from(serial).toString('hex').replace(/^0+/, '')
+
+/** @param name as Node returns it: one line for each part, and `undefined` if the name is empty */
+export const oneLine = (name: string | undefined): string => (name ?? '').split('\n').join(', ')
