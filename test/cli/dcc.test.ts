@@ -2,9 +2,11 @@ import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import type { Certificate } from '../../src/cli/dcc/certificate.js'
 import { readCertificateFile } from '../../src/cli/dcc/file.js'
-import { checkXmlSignature as checkSignature } from '../../src/cli/dcc/signature.js'
-import { parseXml, XML_BYTES_MAX, XML_DEPTH_MAX } from '../../src/cli/dcc/xml.js'
+import { checkXmlSignature } from '../../src/cli/dcc/signature.js'
+import { readXml, XML_BYTES_MAX, XML_DEPTH_MAX } from '../../src/cli/dcc/xml.js'
 
+const parseXml = (bytes: Uint8Array): void => readXml(bytes, () => undefined)
+const checkSignature = (bytes: Uint8Array) => readXml(bytes, checkXmlSignature)
 const file = (name: string): Buffer => readFileSync(`test/vectors/dcc/${name}.xml`)
 const changed = (name: string, from: string | RegExp, to: string): Buffer => {
   const text = file(name).toString('utf8')
@@ -64,7 +66,7 @@ describe('readCertificate', () => {
 
   it.each<[string, Buffer, string]>([
     ['a version before 2.1', changed('dcc-2.4.0', '"2.4.0"', '"2.0.0"'), 'dcc/other-version'],
-    ['a version after 3.3', changed('dcc-3.3.0', '"3.3.0"', '"3.4.0"'), 'dcc/other-version'],
+    ['a version after 3.4', changed('dcc-3.3.0', '"3.3.0"', '"3.5.0"'), 'dcc/other-version'],
     ['no version', changed('dcc-3.3.0', ' schemaVersion="3.3.0"', ''), 'dcc/other-version'],
     ['another namespace', changed('dcc-3.3.0', 'https://ptb.de/dcc', 'https://example.org/dcc'), 'dcc/not-a-dcc'],
     ['no identifier', changed('dcc-3.3.0', /<dcc:uniqueIdentifier>.*<\/dcc:uniqueIdentifier>/, ''), 'dcc/incomplete'],
@@ -105,7 +107,7 @@ describe('reading malicious or malformed XML', () => {
     ['an unfinished comment', '<a><!-- </a>', 'dcc/not-xml'],
     ['an undeclared entity', '<a>&b;</a>', 'dcc/not-xml'],
     ['an unclosed tag', '<a><b></a>', 'dcc/not-xml'],
-    ['an undeclared prefix', '<x:a/>', 'dcc/not-a-dcc'],
+    ['an undeclared prefix', '<x:a/>', 'dcc/not-xml'],
     ['nothing', '', 'dcc/not-xml'],
     ['text', 'hello', 'dcc/not-xml'],
     ['another encoding', '<?xml version="1.0" encoding="UTF-16"?><a/>', 'dcc/not-utf8'],

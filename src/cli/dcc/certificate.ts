@@ -1,8 +1,9 @@
+import type { XmlDocument, XmlElement } from 'libxml2-wasm'
 import { EtalonError } from '../../base/errors.js'
 import { parseUnit } from '../../formats/units.js'
-import { children, only, textOf } from './xml.js'
+import { attributeOf, children, only, select, textOf } from './xml.js'
 
-/** The fields of a digital calibration certificate that the registry needs (PTB, DCC schema 2.1 to 3.3). */
+/** The fields of a digital calibration certificate that the registry needs (PTB, DCC schema 2.1 to 3.4). */
 export interface Certificate {
   readonly identifier: string
   /** SHA-256 of the file, hexadecimal. */
@@ -21,8 +22,8 @@ export interface Certificate {
 }
 
 export const DCC_NAMESPACE = 'https://ptb.de/dcc'
-const SI_NAMESPACE = 'https://ptb.de/si'
-const VERSIONS = /^(2\.[1-4]|3\.[0-3])\.\d+(-[0-9A-Za-z.-]{1,16})?$/
+export const SI_NAMESPACE = 'https://ptb.de/si'
+const VERSIONS = /^(2\.[1-4]|3\.[0-4])\.\d+(-[0-9A-Za-z.-]{1,16})?$/
 const FOREIGN_UNITS_MAX = 16
 
 /**
@@ -30,13 +31,13 @@ const FOREIGN_UNITS_MAX = 16
  * @param hash hash of the file
  * @throws EtalonError `dcc/not-a-dcc`, `dcc/other-version`, `dcc/incomplete`
  */
-export function certificateOf(document: Document, hash: string): Certificate {
-  const root = document.documentElement
-  if (root.localName !== 'digitalCalibrationCertificate' || root.namespaceURI !== DCC_NAMESPACE) {
-    const message = `the root element is ${root.nodeName}, not digitalCalibrationCertificate of ${DCC_NAMESPACE}`
+export function certificateOf(document: XmlDocument, hash: string): Certificate {
+  const root = document.root
+  if (root.name !== 'digitalCalibrationCertificate' || root.namespaceUri !== DCC_NAMESPACE) {
+    const message = `the root element is ${root.name}, not digitalCalibrationCertificate of ${DCC_NAMESPACE}`
     throw new EtalonError('dcc/not-a-dcc', message)
   }
-  const schemaVersion = root.getAttribute('schemaVersion') ?? ''
+  const schemaVersion = attributeOf(root, 'schemaVersion') ?? ''
   if (!VERSIONS.test(schemaVersion)) {
     const message = `the schema version is ${schemaVersion.slice(0, 32) || '(none)'}`
     throw new EtalonError('dcc/other-version', message)
@@ -69,17 +70,17 @@ function incomplete(what: string): EtalonError {
 }
 
 /** An xs:date without its time zone. */
-function dateOf(core: Element, name: string): string {
+function dateOf(core: XmlElement, name: string): string {
   return /^(\d{4}-\d{2}-\d{2})(Z|[+-]\d{2}:\d{2})?$/.exec(textOf(only(core, DCC_NAMESPACE, name)))?.[1] ?? ''
 }
 
 /** Returns the first of the names in several languages. */
-function nameOf(element: Element | undefined): string {
+function nameOf(element: XmlElement | undefined): string {
   const name = element && only(element, DCC_NAMESPACE, 'name')
   return name === undefined ? '' : textOf(children(name, DCC_NAMESPACE, 'content')[0])
 }
 
-function itemsOf(data: Element): Certificate['items'] {
+function itemsOf(data: XmlElement): Certificate['items'] {
   const list = only(data, DCC_NAMESPACE, 'items')
   const items = list === undefined ? [] : children(list, DCC_NAMESPACE, 'item')
   if (items.length === 0) throw incomplete('item')
@@ -96,12 +97,11 @@ function itemsOf(data: Element): Certificate['items'] {
   })
 }
 
-function foreignUnits(root: Element): readonly string[] {
+function foreignUnits(root: XmlElement): readonly string[] {
   const foreign = new Set<string>()
-  const units = root.getElementsByTagNameNS(SI_NAMESPACE, 'unit')
-  for (let i = 0; i < units.length && foreign.size < FOREIGN_UNITS_MAX; i++) {
-    const unit = textOf(units.item(i) ?? undefined)
-    if ('problem' in parseUnit(unit)) foreign.add(unit.slice(0, 64))
+  // Each text once: a long certificate repeats a few units.
+  for (const unit of new Set(select(root, 'descendant::n:unit', SI_NAMESPACE).map(textOf))) {
+    if (foreign.size < FOREIGN_UNITS_MAX && 'problem' in parseUnit(unit)) foreign.add(unit.slice(0, 64))
   }
   return [...foreign]
 }

@@ -4,7 +4,7 @@ import { openContainer } from './cms.js'
 import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED } from './report.js'
 import { checkXmlSignature } from './signature.js'
 import { judgeTrust, oneLine, type TrustStore } from './trust.js'
-import { parseXml } from './xml.js'
+import { readXml } from './xml.js'
 
 /** A certificate with the finding on its signature, from an XML file or a signed container with one. */
 export interface CertificateFile {
@@ -16,14 +16,16 @@ export interface CertificateFile {
 
 /**
  * Reads a file.
- * @throws EtalonError as `parseXml`, and `dcc/not-a-dcc`, `dcc/other-version`, `dcc/incomplete`, `dcc/bad-container`
+ * @throws EtalonError as `readXml`, and `dcc/not-a-dcc`, `dcc/other-version`, `dcc/incomplete`, `dcc/bad-container`
  */
 export function readCertificateFile(bytes: Uint8Array): CertificateFile {
   const hash = createHash('sha256').update(bytes).digest('hex')
   const container = openContainer(bytes)
   const xml = container?.content ?? bytes
-  const signature = container?.signature ?? checkXmlSignature(xml)
-  return { certificate: certificateOf(parseXml(xml), hash), signature, xml }
+  return readXml(xml, (document) => {
+    const signature = container?.signature ?? checkXmlSignature(document)
+    return { certificate: certificateOf(document, hash), signature, xml }
+  })
 }
 
 /**

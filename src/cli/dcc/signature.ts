@@ -1,73 +1,87 @@
-import { X509Certificate } from 'node:crypto'
-import { SignedXml } from 'xml-crypto'
-import { certificateOf } from './certificate.js'
+import { verify, X509Certificate } from 'node:crypto'
+import type { XmlDocument, XmlElement } from 'libxml2-wasm'
+import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.js'
 import type { SignatureFinding } from './report.js'
-import { children, parseXml, textOf } from './xml.js'
-import { CANONICAL_1_1, DIGESTS, DS, FILTER_2, installAlgorithms, SIGNATURES, TRANSFORMS } from './xml-algorithms.js'
+import { children, only, select, textOf } from './xml.js'
+import { DS, SIGNATURES } from './xml-algorithms.js'
+import {
+  algorithmOf,
+  canonical,
+  canonicalizationOf,
+  elementWithId,
+  hasDigest,
+  type Reference,
+  readReference,
+  Unsupported,
+} from './xml-reference.js'
 
 /** Verifies the XML signature of a certificate (W3C XML Signature, on which XAdES builds). */
 
 /** Maximum number of certificates in one signature. */
 const CERTIFICATES_MAX = 16
-/** Selects all signatures. The prefix is that of the XML signature namespace. */
-const ALL_SIGNATURES = /^(?:\/descendant::|\/\/|here\(\)\/ancestor::)([\w.-]+):Signature(?:\[1\])?$/
+/** Maximum number of references in one signature. Each takes a pass over the document. */
+const REFERENCES_MAX = 8
 const XADES = 'http://uri.etsi.org/01903/v1.3.2#'
 
-/** Returns the algorithms of all elements with a name within a signature. */
-function listOf(signature: Element, name: string): readonly string[] {
-  return elementsOf(signature, DS, name).map((it) => it.getAttribute('Algorithm') ?? '')
-}
-
-function elementsOf(within: Element, namespace: string, name: string): readonly Element[] {
-  const elements = within.getElementsByTagNameNS(namespace, name)
-  return Array.from({ length: elements.length }, (_, i) => elements.item(i) as Element)
-}
+const NO_MATCH = { state: 'invalid', why: 'the signature does not match the content' } as const
 
 /**
- * Verifies the signature in a certificate. The signed content is parsed again and must equal the certificate. This
- * detects a signature over another part of the file, and a second certificate hidden in it.
+ * Verifies the signature in a certificate. If it is valid, it is removed from the document, which then has only signed
+ * elements and values.
  */
-export function checkXmlSignature(bytes: Uint8Array): SignatureFinding {
-  const document = parseXml(bytes)
-  const [signature] = children(document.documentElement, DS, 'Signature')
+export function checkXmlSignature(document: XmlDocument): SignatureFinding {
+  const [signature] = children(document.root, DS, 'Signature')
   if (signature === undefined) return { state: 'none' }
-  // A filter may subtract all signatures, so another one could hide a change.
-  if (elementsOf(document.documentElement, DS, 'Signature').length > 1) {
-    return { state: 'unsupported', why: 'there is more than one signature' }
+  try {
+    // A filter may subtract all signatures, so another one could hide a change.
+    if (select(document.root, 'descendant::n:Signature', DS).length > 1)
+      throw new Unsupported('there is more than one signature')
+    return check(document, signature)
+  } catch (error) {
+    if (error instanceof Unsupported) return { state: 'unsupported', why: error.message }
+    throw error
   }
-  const [algorithm = ''] = listOf(signature, 'SignatureMethod')
-  const why = unsupported(bytes, signature, algorithm)
-  if (why !== undefined) return { state: 'unsupported', why }
+}
+
+function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
+  const info = only(signature, DS, 'SignedInfo')
+  if (info === undefined) return { state: 'invalid', why: 'the signature has no SignedInfo, or more than one' }
+  const algorithm = algorithmOf(only(info, DS, 'SignatureMethod'))
+  if (!SIGNATURES.has(algorithm)) throw new Unsupported(`the algorithm ${algorithm.slice(0, 96)}`)
+  const listed = children(info, DS, 'Reference')
+  if (listed.length > REFERENCES_MAX) throw new Unsupported(`more than ${REFERENCES_MAX} references`)
+  const references = listed.map(readReference)
+  const signed = canonical(document, canonicalizationOf(only(info, DS, 'CanonicalizationMethod')), info)
   const certificates = certificatesOf(signature)
-  if (certificates.length === 0) return { state: 'unsupported', why: 'it contains no X.509 certificate of the signer' }
-  return verify(bytes, signature, algorithm, certificates)
-}
+  if (certificates.length === 0) throw new Unsupported('it contains no X.509 certificate of the signer')
+  const value = Buffer.from(textOf(only(signature, DS, 'SignatureValue')), 'base64')
+  // The certificate of the signer is often not the first.
+  const signer = certificates.find((certificate) => isSignedBy(certificate, algorithm, signed, value))
+  if (signer === undefined) return NO_MATCH
 
-/** Explains why a signature cannot be verified here. Such a signature is neither valid nor invalid. */
-function unsupported(bytes: Uint8Array, signature: Element, algorithm: string): string | undefined {
-  if (!SIGNATURES.has(algorithm)) return `the algorithm ${algorithm.slice(0, 96)}`
-  const digest = listOf(signature, 'DigestMethod').find((it) => !DIGESTS.has(it))
-  if (digest !== undefined) return `the digest ${digest.slice(0, 96)}`
-  const transforms = [...listOf(signature, 'CanonicalizationMethod'), ...listOf(signature, 'Transform')]
-  const unknown = transforms.find((it) => !TRANSFORMS.includes(it))
-  if (unknown !== undefined) return `the transform ${unknown.slice(0, 96)}`
-  const filters = elementsOf(signature, FILTER_2, 'XPath')
-  if (filters.length < transforms.filter((it) => it === FILTER_2).length || !filters.every(isCommonFilter)) {
-    return 'an XPath filter that does more than subtract the signature'
+  const whole = references.filter(
+    ({ id, isEnveloped }) =>
+      isEnveloped && (id === undefined || elementWithId(document, id)?.isSameNode(document.root)),
+  )
+  // Other programs would read values that stand inside the signature.
+  const hidesValues = [DCC_NAMESPACE, SI_NAMESPACE].some(
+    (namespace) => signature.get('descendant::n:*', { n: namespace }) !== null,
+  )
+  if (whole.length === 0 || hidesValues)
+    return { state: 'invalid', why: 'the signature does not cover the whole certificate' }
+  if (!references.every((it) => it.isEnveloped || hasDigest(document, it))) return NO_MATCH
+  const signingMs = signingTimeOf(document, references)
+  signature.remove()
+  if (!references.every((it) => !it.isEnveloped || hasDigest(document, it))) return NO_MATCH
+  // A stylesheet decides what people see.
+  if (whole.every(({ id }) => id !== undefined) && document.eval('count(/processing-instruction())') !== 0) {
+    throw new Unsupported('it covers only the root element, and not the processing instructions outside it')
   }
-  if (transforms.includes(CANONICAL_1_1) && /\sxml:[a-z]+\s*=/.test(Buffer.from(bytes).toString('utf8'))) {
-    return 'canonical XML 1.1 of a document with attributes of the name space xml'
-  }
-  return undefined
+  return { state: 'valid', signer, certificates, algorithm, signingMs }
 }
 
-function isCommonFilter(filter: Element): boolean {
-  const [, prefix = ''] = ALL_SIGNATURES.exec(textOf(filter)) ?? []
-  return filter.getAttribute('Filter') === 'subtract' && filter.lookupNamespaceURI(prefix) === DS
-}
-
-function certificatesOf(signature: Element): readonly X509Certificate[] {
-  return elementsOf(signature, DS, 'X509Certificate')
+function certificatesOf(signature: XmlElement): readonly X509Certificate[] {
+  return select(signature, 'descendant::n:X509Certificate', DS)
     .slice(0, CERTIFICATES_MAX)
     .flatMap((element) => {
       try {
@@ -78,61 +92,26 @@ function certificatesOf(signature: Element): readonly X509Certificate[] {
     })
 }
 
-function verify(
-  bytes: Uint8Array,
-  signature: Element,
-  algorithm: string,
-  certificates: readonly X509Certificate[],
-): SignatureFinding {
-  const xml = Buffer.from(bytes).toString('utf8')
-  // The algorithms try all certificates. The library only demands that there is a key.
-  const checker = new SignedXml({ publicCert: 'none', getCertFromKeyInfo: () => null })
-  let signer: X509Certificate | undefined
-  installAlgorithms(checker, certificates, (found) => {
-    signer = found
-  })
+function isSignedBy(certificate: X509Certificate, algorithm: string, signed: Buffer, value: Buffer): boolean {
+  const [hash, options] = SIGNATURES.get(algorithm) ?? []
   try {
-    checker.loadSignature(signature)
-    if (!checker.checkSignature(xml) || signer === undefined) return NO_MATCH
-    const whole = JSON.stringify(certificateOf(parseXml(bytes), ''))
-    const parts = checker.getSignedReferences()
-    if (!parts.some((signed) => isSame(signed, whole)) || !namesRoot(signature))
-      return { state: 'invalid', why: 'the signature does not cover the whole certificate' }
-    return { state: 'valid', signer, certificates, algorithm, signingMs: signingTimeOf(parts) }
-  } catch (error) {
-    const why = error instanceof Error ? error.message : String(error)
-    return why.startsWith('invalid signature') ? NO_MATCH : { state: 'invalid', why: why.slice(0, 200) }
-  }
-}
-
-const NO_MATCH = { state: 'invalid', why: 'the signature does not match the content' } as const
-
-/**
- * Returns whether a reference covers the whole document, or its root element by an id. The library ensures that ids are
- * unique.
- */
-function namesRoot(signature: Element): boolean {
-  const root = signature.parentNode as Element
-  const ids = ['Id', 'ID', 'id'].flatMap((name) => (root.hasAttribute(name) ? [`#${root.getAttribute(name)}`] : []))
-  const info = children(signature, DS, 'SignedInfo')
-  const references = info.flatMap((it) => children(it, DS, 'Reference'))
-  return references.some((it) => ['', ...ids].includes(it.getAttribute('URI') ?? '(absent)'))
-}
-
-function isSame(signed: string, whole: string): boolean {
-  try {
-    return JSON.stringify(certificateOf(parseXml(Buffer.from(signed)), '')) === whole
+    const key = certificate.publicKey
+    return (
+      (key.asymmetricKeyType === 'ec') === algorithm.includes('#ecdsa-') &&
+      verify(hash, signed, { key, ...options }, value)
+    )
   } catch {
-    // This reference covers another part of the file, such as the properties that XAdES signs too.
+    // The key of this certificate has another type.
     return false
   }
 }
 
 /** Returns the time in the properties that XAdES signs (ETSI EN 319 132-1, section 5.2.1). */
-function signingTimeOf(parts: readonly string[]): number | undefined {
-  const properties = parts.find((part) => /^<(?:[\w.-]+:)?SignedProperties[\s>]/.test(part))
-  const root = properties === undefined ? undefined : parseXml(Buffer.from(properties)).documentElement
-  const [time] = root === undefined ? [] : elementsOf(root, XADES, 'SigningTime')
+function signingTimeOf(document: XmlDocument, references: readonly Reference[]): number | undefined {
+  const [time] = references.flatMap(({ id, isEnveloped }) => {
+    const element = id === undefined || isEnveloped ? undefined : elementWithId(document, id)
+    return element === undefined ? [] : select(element, 'self::n:SignedProperties/descendant::n:SigningTime', XADES)
+  })
   const timeMs = Date.parse(textOf(time))
   return Number.isNaN(timeMs) ? undefined : timeMs
 }
