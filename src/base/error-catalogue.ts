@@ -37,6 +37,10 @@ export const ERROR_GROUPS = {
         title: 'The arguments of a contract call are not one JSON object',
         remedy: 'Put the object in single quotes, or pass `@FILE`, or `-` for standard input.',
       },
+      'cli/bad-table': {
+        title: 'A table is ambiguous, has an impossible value, or exceeds a limit',
+        remedy: 'Follow the message, which names the cause and the line.',
+      },
       'cli/unreadable': {
         title: 'A file named on the command line cannot be read',
         remedy: 'Check path and permissions.',

@@ -46,7 +46,7 @@ describe('etalon fuel', () => {
     const table = secret('obd.csv', 'TIME (s),FUEL ()\n0,10.0\n1,10.5\n2,40.0\n3,80.0\n4,80.5\n')
     const levels = { before: [100_000, 105_000], after: [800_000, 805_000] }
     expect(readLevels(table, { percent: true, rows: '1-2,4-5' })).toEqual(levels)
-    expect(() => readLevels(table, { percent: true, rows: '0-2,4-5' })).toThrow('must be lists of numbers')
+    expect(() => readLevels(table, { percent: true, rows: '0-2,4-5' })).toThrow('the header is row 0 (line 1)')
     expect(() => readLevels(table, { rows: 'all' })).toThrow('--rows cannot be all')
   })
 

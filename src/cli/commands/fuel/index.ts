@@ -1,8 +1,10 @@
 import { group } from '../../command.js'
+import { read } from './read.js'
 import { commit, declare, reveal } from './refuel.js'
 import { ranking, verdict } from './verdicts.js'
 
 export const fuel = group('fuel')
+  .addCommand(read)
   .addCommand(commit)
   .addCommand(declare)
   .addCommand(reveal)

@@ -16,7 +16,7 @@ import { refuseExisting } from '../../files.js'
 import { readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
-import { badLevels, readLevels } from './levels.js'
+import { badLevels, inTank, readLevels } from './levels.js'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 
@@ -26,8 +26,13 @@ export const commit = submitting('commit')
   .argument('<vehicle>', 'pseudonym of the vehicle')
   .argument('<dispenser>', 'id of the dispenser')
   .requiredOption('--levels <file>', 'tank levels: JSON with the lists `before` and `after`, or a table (CSV)')
-  .option('--percent', 'levels are in per cent of the tank, as in OBD (default: in ppm)')
-  .option('--rows <ranges>', 'rows of the table before and after the refuel, such as 1-60,300-360')
+  .option('--percent', 'levels are in per cent of the tank, as in OBD (default: the unit in the header, or ppm)')
+  .option(
+    '--rows <ranges>',
+    'rows of the table before and after the refuel, such as 1-60,300-360 (default: its only refuel)',
+  )
+  .option('--column <column>', 'title or number of the column with the level (default: found by its title)')
+  .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .option('--distance <column>', 'column of the table with the distance in km, to notice a stuck sensor')
   .requiredOption('--vehicle-key <file>', 'key file of the vehicle (its pseudonym)')
   .requiredOption('--opening <file>', 'file for the secret opening, needed by `etalon fuel reveal`')
@@ -38,7 +43,7 @@ export const commit = submitting('commit')
     if (!('signer' in identity)) throw usage('the vehicle has no key', 'Use --vehicle-key FILE.')
     const levels = readLevels(options.levels, options)
     const known = await readerOf(options).client.query('fuel', 'vehicle', { vehicle })
-    const measured = measuredVolume(levels, known.tankMicrolitre)
+    const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')
     const opening = commitReading(nativeSuite, {
       vehicle,

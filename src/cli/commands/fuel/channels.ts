@@ -1,0 +1,129 @@
+import { usage } from '../../output.js'
+import { badTable, quoted, type Row } from '../../tables/records.js'
+import { plainTitle, type Table } from '../../tables/table.js'
+
+/** The quantities of a log. In the wide layout each has a column. In the long one, each row names its quantity. */
+
+export interface Channel {
+  readonly name: string
+  /** Unit in lower case, or empty. */
+  readonly unit: string
+  readonly rows: readonly Row[]
+  /** Index of the cell with the value. */
+  readonly index: number
+}
+
+const NAME = /^(?:pid|parameter|parametro|sensor|signal|name|nome|messgro(?:ss|ß)e)(?: name)?$/
+const VALUE = /^(?:value|wert|messwert|valor)$/
+const UNIT = /^(?:units?|einheit(?:en)?|unidades?)$/
+const LEVEL =
+  /\b(?:fuel ?(?:tank ?)?level|tank ?level|(?:tank|kraftstoff)? ?fue?llstand|(?:tank|kraftstoff)(?:stand|inhalt|niveau|pegel)|nivel (?:d[eo] )?(?:combustivel|tanque)|(?:pid ?|0x|01 ?|k)2f)\b/
+/** Titles that mean the level only if no other does. */
+const VAGUE_LEVEL = /^(?:fuel|fuel tank|tank|level|nivel|combustivel|tanque|kraftstoff)(?: ?[([%]|$)|^fuel remaining/
+const OTHER_QUANTITY =
+  /temp|speed|rpm|load|throttle|pedal|volt|press|trim|oil|\bol\b|oleo|adblue|coolant|batter|warning|status|odomet|distan|time|zeit|drehzahl|geschwind|veloc|consum|verbrauch/
+
+const isLevel = (name: string, form: RegExp): boolean =>
+  form.test(plainTitle(name)) && !OTHER_QUANTITY.test(plainTitle(name))
+
+/** Returns whether a title belongs to the header of a log of levels. */
+export const isLogTitle = (title: string): boolean =>
+  isLevel(title, LEVEL) || isLevel(title, VAGUE_LEVEL) || VALUE.test(plainTitle(title))
+
+const UNITS = {
+  '%': /^(?:%|percent(?:age)?|per cent|pct|prozent|por ?cento|percentual)$/,
+  ppm: /^ppm$/,
+  L: /^(?:l|lt|ltr|lit(?:er|re|ro)s?)$/,
+} as const
+
+export type LevelUnit = keyof typeof UNITS
+
+export const levelUnitOf = (unit: string): LevelUnit | undefined =>
+  (['%', 'ppm', 'L'] as const).find((it) => UNITS[it].test(unit.toLowerCase()))
+
+/** Returns the unit at the end of a title: `level (%)`, `level [L]`, `level in %` or `level_pct`. */
+function unitIn(title: string): string {
+  const plain = plainTitle(title)
+  const words = plain.split(/[^a-z%]+|(?=%)/).filter((it) => it !== '')
+  const bracket = /[([]([^()[\]]{0,12})[)\]]$/.exec(plain)?.[1]?.replace(/^ ?(?:in|em) /, '')
+  return bracket?.trim() ?? words.findLast((it) => levelUnitOf(it) ?? /^(?:gal\w*|ml|km|mi|miles)$/.test(it)) ?? ''
+}
+
+export function channelsOf({ header, rows }: Table): Channel[] {
+  const [name = -1, index = -1, unit = -1] = [NAME, VALUE, UNIT].map((form) =>
+    header.findIndex((title) => form.test(plainTitle(title))),
+  )
+  if (name >= 0 && index >= 0) {
+    const channels = new Map<string, Channel & { readonly rows: Row[] }>()
+    for (const row of rows) {
+      const [title = '', stated = ''] = [row.cells[name], row.cells[unit]]
+      const key = `${title}\n${stated}`
+      const channel = channels.get(key) ?? { name: title, unit: stated.toLowerCase() || unitIn(title), rows: [], index }
+      channels.set(key, channel)
+      channel.rows.push(row)
+    }
+    return [...channels.values()]
+  }
+  const second = rows[0]?.cells ?? []
+  const hasUnits = !second.some((it) => /\d/.test(it)) && second.some((it) => levelUnitOf(unitIn(it)) !== undefined)
+  const data = hasUnits ? rows.slice(1) : rows
+  return header.map((title, i) => ({
+    name: title,
+    unit: (hasUnits && unitIn(`(${second[i]?.replace(/[()[\]]/g, '') ?? ''})`)) || unitIn(title),
+    rows: data,
+    index: i,
+  }))
+}
+
+const listOf = (channels: readonly Channel[]): string =>
+  channels
+    .slice(0, 40)
+    .map(({ name }) => quoted(name))
+    .join(', ')
+
+/** Returns the channel with a name, or with a number from 1. @throws EtalonError `cli/usage` */
+export function namedChannel(channels: readonly Channel[], name: string): Channel {
+  const exact = channels.filter((it) => it.name === name)
+  const named = exact.length > 0 ? exact : channels.filter((it) => plainTitle(it.name) === plainTitle(name))
+  if (named.length > 1) {
+    const numbers = named.map((it) => channels.indexOf(it) + 1).join(' or ')
+    throw usage(`the table has several columns ${name}`, `Use the number of the column: ${numbers}.`)
+  }
+  const found = named[0] ?? channels[Number(name) - 1]
+  if (found === undefined) throw usage(`the table has no column ${name}`, `Use one of: ${listOf(channels)}.`)
+  return found
+}
+
+/** Returns the channel whose title says that it is the level. @throws EtalonError `cli/bad-table` if several do */
+export function levelChannel(channels: readonly Channel[]): Channel | undefined {
+  const clear = channels.filter(({ name }) => isLevel(name, LEVEL))
+  const named = clear.length > 0 ? clear : channels.filter(({ name }) => isLevel(name, VAGUE_LEVEL))
+  // Apps compute litres from the sensor's per cent and a tank size that the driver typed.
+  const inPercent = named.filter(({ unit }) => levelUnitOf(unit) === '%')
+  const best = inPercent.length > 0 ? inPercent : named
+  if (best.length > 1) throw badTable(`several columns may be the level: ${listOf(best)}`, 'Choose one with --column.')
+  return best[0]
+}
+
+/** Returns the last column, unless its title names another quantity. */
+export function lastChannel(channels: readonly Channel[]): Channel | undefined {
+  const last = channels.at(-1)
+  const isWide = last?.index === channels.length - 1 && last.rows === channels[0]?.rows
+  return isWide && !OTHER_QUANTITY.test(plainTitle(last.name)) ? last : undefined
+}
+
+export const noLevelChannel = (channels: readonly Channel[]): Error =>
+  badTable(`no column is named as the fuel level; the table has ${listOf(channels)}`, 'Choose one with --column.')
+
+const VEHICLE = /^(?:vehicle|car|vin|plate|fahrzeug|kennzeichen|veiculo|placa)(?: id| name)?$/
+
+/** Refuses a log of several vehicles, in which a change of the vehicle looks like a refuel. */
+export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): void {
+  const index = header.findIndex((title) => VEHICLE.test(plainTitle(title)))
+  const named = rows.map(({ line, cells }) => ({ line, name: cells[index] ?? '' })).filter(({ name }) => name !== '')
+  const first = named[0]?.name ?? ''
+  const other = named.find(({ name }) => name !== first && plainTitle(name) !== plainTitle(first))
+  if (other === undefined) return
+  const why = `the log has several vehicles: ${quoted(first)} and ${quoted(other.name)}`
+  throw badTable(why, 'Export one vehicle at a time.', other.line)
+}

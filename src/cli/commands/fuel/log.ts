@@ -1,0 +1,146 @@
+import { decimalMarkOf, isBlank, readingsOf, readingsWith } from '../../tables/numbers.js'
+import { badTable, quoted, type Row } from '../../tables/records.js'
+import { type Dropped, parseTable, type Table } from '../../tables/table.js'
+import {
+  type Channel,
+  channelsOf,
+  isLogTitle,
+  type LevelUnit,
+  lastChannel,
+  levelChannel,
+  levelUnitOf,
+  namedChannel,
+  noLevelChannel,
+  refuseSeveralVehicles,
+} from './channels.js'
+
+/** The levels in a table that a diagnostic device has recorded (OBD). */
+
+export const FULL_PPM = 1_000_000
+/** Levels that all stay below this are per cent, litres or raw bytes, and not ppm. */
+export const LEVEL_PPM_MIN = 1_000
+/** Capacity of the largest tank that the contract registers. */
+export const TANK_LITRES_MAX = 2_000
+
+export interface LogOptions {
+  /** Whether levels are in per cent, as the OBD parameter 2F states them. */
+  readonly percent?: true | undefined
+  /** Title or number of the column with the level. */
+  readonly column?: string | undefined
+}
+
+export interface Sample extends Row {
+  /** Positive level in ppm of the tank, or in microlitres if the unit of the log is `L`. */
+  readonly level: number
+  /** The number as it is written. */
+  readonly text: string
+}
+
+export interface Log {
+  readonly table: Table
+  readonly channels: readonly Channel[]
+  readonly column: string
+  readonly unit: LevelUnit
+  readonly samples: readonly Sample[]
+  readonly dropped: readonly Dropped[]
+  /** Assumptions that the user must be told. */
+  readonly notes: readonly string[]
+}
+
+const SCALE = { '%': 10_000, ppm: 1, L: 1_000_000 } as const
+const HIGHEST = { '%': 100, ppm: FULL_PPM, L: TANK_LITRES_MAX } as const
+
+/**
+ * Reads the levels of a log.
+ * @param isChosen lines that the user chose; a bad level on another line is dropped and not refused
+ * @throws EtalonError `cli/bad-table`, `cli/usage`
+ */
+export function parseLog(text: string, options: LogOptions, isChosen?: (line: number) => boolean): Log {
+  const table = parseTable(text, (title) => title === options.column || isLogTitle(title))
+  const channels = channelsOf(table)
+  const named = options.column === undefined ? levelChannel(channels) : namedChannel(channels, options.column)
+  const channel = named ?? (isChosen === undefined ? undefined : lastChannel(channels))
+  if (channel === undefined) throw noLevelChannel(channels)
+  const notes = named === undefined ? [`the level is taken from the last column, ${quoted(channel.name)}`] : []
+  const isUsed = isChosen ?? (() => true)
+  refuseSeveralVehicles(
+    table,
+    channel.rows.filter(({ line }) => isUsed(line)),
+  )
+  const cells = channel.rows.map((row) => ({ ...row, ...splitUnit(row.cells[channel.index] ?? '') }))
+  const used = cells.filter(({ line }) => isUsed(line))
+  const unit = unitOf(channel, used, options, notes)
+  const mark = decimalMarkOf(cells.map((it) => it.text))
+  const dropped = [...table.dropped]
+  const samples: Sample[] = []
+  for (const cell of cells) {
+    // Of the two readings of `25.098`, only one is a possible level.
+    const readings = readingsWith(cell.text, mark)
+    const value = unit === 'ppm' ? readings.at(-1) : readings[0]
+    const problem = isBlank(cell.text) ? undefined : problemOf(cell.text, value, unit)
+    if (problem !== undefined && isUsed(cell.line)) throw badTable(...problem, cell.line)
+    const level = problem === undefined && value !== undefined ? Math.round(value * SCALE[unit]) : undefined
+    if (level !== undefined && level > 0) samples.push({ ...cell, level })
+    else dropped.push({ line: cell.line, reason: level === undefined ? 'no level' : 'sensor drop-out' })
+  }
+  if (samples.length === 0) throw badTable(`the column ${quoted(channel.name)} has no level above 0`, OTHER_COLUMN)
+  return { table, channels, column: channel.name, unit, samples, dropped, notes }
+}
+
+const OTHER_COLUMN = 'Check the file, or choose another column with --column.'
+
+interface Cell {
+  readonly line: number
+  readonly text: string
+  readonly unit: LevelUnit | undefined
+}
+
+/** Splits a cell such as `25,1 %`. */
+function splitUnit(cell: string): Omit<Cell, 'line'> {
+  const suffix = /(?<=[\d\s])(?:%|[a-z]{1,7})$/i.exec(cell)?.[0] ?? ''
+  const unit = levelUnitOf(suffix)
+  return { text: unit === undefined ? cell : cell.slice(0, -suffix.length).trim(), unit }
+}
+
+function problemOf(text: string, value: number | undefined, unit: LevelUnit): [string, string] | undefined {
+  if (value === undefined) return [`the level ${quoted(text)} is not a number`, OTHER_COLUMN]
+  if (value > HIGHEST[unit]) {
+    const remedy = 'Check column and unit. A raw byte of the OBD parameter 2F must be multiplied by 100/255.'
+    return [`the level ${text} is above ${HIGHEST[unit]} ${unit}`, remedy]
+  }
+  if (unit !== 'ppm' || Number.isInteger(value)) return undefined
+  return [`the level ${text} is not a whole number of ppm`, 'Use --percent if the levels are in per cent.']
+}
+
+const UNIT_NAMES = { '%': 'per cent', ppm: 'ppm', L: 'litres' } as const
+const STATE_UNIT = 'Use --percent if they are in per cent, or end the title with (%), (L) or (ppm).'
+
+/** Returns the unit on which header, cells and `--percent` agree. */
+function unitOf(channel: Channel, cells: readonly Cell[], { percent }: LogOptions, notes: string[]): LevelUnit {
+  const titled = levelUnitOf(channel.unit)
+  if (titled === undefined && !/^(?:|obd|ecu|can|(?:pid ?|0x|01 ?)?2f)$/.test(channel.unit)) {
+    const why = `the column ${quoted(channel.name)} has the unit ${quoted(channel.unit)}`
+    throw badTable(why, 'Export the level in per cent or litres, or choose another column with --column.')
+  }
+  const stated = titled ?? cells.find((it) => it.unit !== undefined)?.unit
+  const other = cells.find((it) => it.unit !== undefined && it.unit !== stated)
+  if (other !== undefined)
+    throw badTable(`the level is in ${other.unit}, not in ${stated}`, 'Use one unit.', other.line)
+  if (stated !== undefined && stated !== '%' && percent === true) {
+    const why = `the ${titled === undefined ? 'table' : 'header'} says ${UNIT_NAMES[stated]}, but --percent is given`
+    throw badTable(why, 'Leave out --percent, or correct the table.')
+  }
+  if (stated !== undefined) return stated
+  const values = cells.flatMap(({ text }) => readingsOf(text).slice(0, 1)).filter((it) => it > 0)
+  if (values.length > 0 && values.every((it) => it <= 1)) {
+    throw badTable('no level is above 1, so they seem to be fractions of the tank', 'Export them in per cent.')
+  }
+  if (percent === true || values.length === 0) return '%'
+  if (values.some((it) => it >= LEVEL_PPM_MIN)) return 'ppm'
+  const isObdStep = (value: number) => value <= 100 && Math.abs(value - Math.round(value * 2.55) / 2.55) < 0.0051
+  if (!values.every(isObdStep) || values.every(Number.isInteger)) {
+    throw badTable(`the column ${quoted(channel.name)} names no unit, and its levels are too small for ppm`, STATE_UNIT)
+  }
+  notes.push('the header names no unit; the levels are taken as per cent, because all are steps of 100/255 as in OBD')
+  return '%'
+}

@@ -1,0 +1,83 @@
+import { VALUE_LENGTH_MAX } from './numbers.js'
+
+/** Dates in cells, as ISO 8601, Germany, Brazil and the US write them. */
+
+/** Order of day and month in a date such as 03/04/2026. */
+export type DateOrder = 'dmy' | 'mdy'
+
+export interface Moment {
+  /** ISO 8601, with a time and an offset only if the cell has them. */
+  readonly iso: string
+  /** Time for comparisons, ms. A cell without an offset counts as UTC. */
+  readonly ms: number
+}
+
+/** Beginnings of the names of months in English, German and Portuguese. */
+const MONTHS = 'jan fe[bv] m(?:ar|är|rz) a[pb]r ma[yi] jun jul a(?:ug|go) se[pt] o[cku]t nov de[cz]'
+  .split(' ')
+  .map((start) => new RegExp(`^${start}`, 'i'))
+
+const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
+const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d):?(\d\d)|Z|GMT|UTC)/
+const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i
+const DATES = [
+  /^(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)$/,
+  /^(?<d>\d\d?)\. ?(?<m>\d\d?)\. ?(?<y>\d{4}|\d\d)$/,
+  /^(?<a>\d\d?)[-/](?<b>\d\d?)[-/](?<y>\d{4}|\d\d)$/,
+  /^(?<d>\d\d?)\.?(?: de |[-/ ])(?<m>\p{L}{3,9})\.?(?: de |[-/ ])(?<y>\d{4}|\d\d)$/u,
+  /^(?<m>\p{L}{3,9})\.? (?<d>\d\d?),? (?<y>\d{4})$/u,
+]
+
+/** Returns the moment that a cell names, or `undefined` if it is no date or does not exist in that order. */
+export function readDate(cell: string, order: DateOrder): Moment | undefined {
+  if (cell.length > VALUE_LENGTH_MAX) return undefined
+  const text = cell.replace(/\s+/g, ' ').replace(WEEKDAY, '')
+  const clock = CLOCK.exec(text)
+  const rest = clock === null ? '' : text.slice(clock.index + clock[0].length)
+  const offset = OFFSET.exec(rest)
+  const day = dayOf(clock === null ? text : text.slice(0, clock.index) + rest.slice(offset?.[0].length ?? 0), order)
+  if (day === undefined) return undefined
+  if (clock === null) return { iso: day, ms: Date.parse(day) }
+  const zone = offset === null ? '' : offset[1] === undefined ? 'Z' : `${offset[1]}:${offset[2]}`
+  const local = `${day}T${timeOf(clock)}`
+  const ms = Date.parse(`${local}${zone || 'Z'}`)
+  return Number.isNaN(ms) ? undefined : { iso: `${local}${zone}`, ms }
+}
+
+/** Returns the ms since midnight of a cell that has only a time of day. */
+export function readClock(cell: string): number | undefined {
+  return readDate(`1970-01-01 ${cell}`, 'dmy')?.ms
+}
+
+/** Returns the orders in which all dates of a column exist. With two, the caller must not choose one silently. */
+export function dateOrdersOf(cells: readonly string[]): DateOrder[] {
+  const orders = new Set<DateOrder>(['dmy', 'mdy'])
+  let differs = false
+  for (const cell of cells) {
+    if (!/(?<![\d/-])\d\d?[-/]\d\d?[-/]\d\d/.test(cell)) continue
+    const [dmy, mdy] = [readDate(cell, 'dmy'), readDate(cell, 'mdy')]
+    if (dmy?.ms === mdy?.ms) continue
+    differs = true
+    if (dmy === undefined) orders.delete('dmy')
+    if (mdy === undefined) orders.delete('mdy')
+  }
+  return differs ? [...orders] : ['dmy']
+}
+
+const two = (value: number | string): string => String(value).padStart(2, '0')
+
+function dayOf(text: string, order: DateOrder): string | undefined {
+  const parts = DATES.find((form) => form.test(text))?.exec(text)?.groups
+  if (parts === undefined) return undefined
+  const [first, second] = order === 'dmy' ? [parts.a, parts.b] : [parts.b, parts.a]
+  const { y = '', d = first ?? '', m = second ?? '' } = parts
+  const month = /^\d/.test(m) ? m : MONTHS.findIndex((name) => name.test(m)) + 1
+  const day = `${y.padStart(4, '20')}-${two(month)}-${two(d)}`
+  // Date.parse moves 30 February into March.
+  return new Date(day).getUTCDate() === Number(d) ? day : undefined
+}
+
+function timeOf([, hours, minutes, seconds = '00', fraction, half]: RegExpExecArray): string {
+  const hour = half === undefined ? Number(hours) : (Number(hours) % 12) + (/p/i.test(half) ? 12 : 0)
+  return `${two(hour)}:${minutes}:${seconds}${fraction === undefined ? '' : `.${fraction.padEnd(3, '0').slice(0, 3)}`}`
+}

@@ -1,0 +1,42 @@
+/** Numbers in cells, with a decimal point or a decimal comma. */
+
+export type DecimalMark = '.' | ','
+
+/** Characters of a cell that can be a number or a date. */
+export const VALUE_LENGTH_MAX = 64
+
+const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i
+
+/** Returns whether a cell is empty, or has a sign for a missing value such as `-` or `N/A`. */
+export const isBlank = (cell: string): boolean => NO_VALUE.test(cell)
+
+const FORMS = {
+  '.': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[,'\s]\d{3})+)(?:\.\d*)?|\.\d+)(?:e[+-]?\d{1,3})?$/i,
+  ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,
+} as const
+
+function withMark(cell: string, mark: DecimalMark): number | undefined {
+  if (cell.length > VALUE_LENGTH_MAX || !FORMS[mark].test(cell)) return undefined
+  const value = Number(cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.'))
+  return Number.isFinite(value) ? value : undefined
+}
+
+/** Returns the values that a cell can mean, ascending: none for text, and two for a number such as `1.234`. */
+export function readingsOf(cell: string): number[] {
+  const values = new Set([withMark(cell, '.'), withMark(cell, ',')])
+  return [...values].filter((it) => it !== undefined).sort((a, b) => Math.abs(a) - Math.abs(b))
+}
+
+/** Returns the decimal mark that some cells prove and none contradicts. */
+export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined {
+  const possible = (['.', ','] as const).filter((mark) =>
+    cells.every((cell) => withMark(cell, mark) !== undefined || readingsOf(cell).length === 0),
+  )
+  return possible.length === 1 ? possible[0] : undefined
+}
+
+/** Returns the values that a cell can mean in a column whose decimal mark may be known. */
+export function readingsWith(cell: string, mark: DecimalMark | undefined): number[] {
+  const value = mark === undefined ? undefined : withMark(cell, mark)
+  return value === undefined ? readingsOf(cell) : [value]
+}

@@ -1,0 +1,107 @@
+import { statSync } from 'node:fs'
+import { CsvError, parse } from 'csv-parse/sync'
+import { EtalonError } from '../../base/errors.js'
+import { encodingOf, fileText } from '../../base/file-text.js'
+import { readBinaryFile } from '../files.js'
+import { readingsOf } from './numbers.js'
+
+/** From the bytes of a file to rows of cells: encoding, separator and quotes. */
+
+export const TABLE_BYTES_MAX = 32 * 1_048_576
+export const TABLE_LINES_MAX = 500_000
+export const LINE_LENGTH_MAX = 65_536
+/** Filled lines at the start of a file in which separator and header are looked for. */
+export const HEAD_LINES_MAX = 100
+
+export interface Row {
+  /** Line of the file on which the row begins, from 1. */
+  readonly line: number
+  /** Cells without the spaces around them. */
+  readonly cells: readonly string[]
+}
+
+export function badTable(why: string, remedy: string, line?: number): EtalonError {
+  return new EtalonError('cli/bad-table', line === undefined ? why : `line ${line}: ${why}`, { remedy })
+}
+
+/** Returns a cell for a message: in quotes, on one line, and short. */
+export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 ? `${cell.slice(0, 60)}…` : cell)
+
+const SPLIT = 'Split the file, or export fewer columns.'
+
+/** Reads a file in UTF-8, UTF-16 or Windows-1252. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+export function readTableText(path: string): string {
+  if (sizeOf(path) > TABLE_BYTES_MAX) throw badTable(`the file has more than ${TABLE_BYTES_MAX} bytes`, SPLIT)
+  const bytes = readBinaryFile(path)
+  if (encodingOf(bytes) !== 'utf-8') return fileText(bytes)
+  if (bytes[1] === 0 && bytes[3] === 0) return new TextDecoder('utf-16le').decode(bytes)
+  if (bytes[0] === 0 && bytes[2] === 0) return new TextDecoder('utf-16be').decode(bytes)
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    return new TextDecoder('windows-1252').decode(bytes)
+  }
+}
+
+function sizeOf(path: string): number {
+  try {
+    return statSync(path).size
+  } catch {
+    // Reading the file reports the cause.
+    return 0
+  }
+}
+
+/** Returns the rows that have a filled cell. @throws EtalonError `cli/bad-table` */
+export function rowsOf(text: string): Row[] {
+  if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
+  const lines = text.split(/\r{0,2}\n|\r/, TABLE_LINES_MAX + 2)
+  if (lines.length > TABLE_LINES_MAX + 1) throw badTable(`the file has more than ${TABLE_LINES_MAX} lines`, SPLIT)
+  const long = lines.findIndex((line) => line.length > LINE_LENGTH_MAX)
+  if (long >= 0) throw badTable(`it has more than ${LINE_LENGTH_MAX} characters`, SPLIT, long + 1)
+  const rows: Row[] = []
+  let line = 1
+  try {
+    parse(lines.join('\n'), {
+      delimiter: separatorOf(lines),
+      record_delimiter: '\n',
+      relax_column_count: true,
+      relax_quotes: true,
+      ltrim: true,
+      skip_empty_lines: true,
+      on_record: (record: string[], { lines: last }) => {
+        const cells = record.map((cell) => cell.trim().replace(/^"(.*)"$/, '$1'))
+        const breaks = record.join('').split('\n').length - 1
+        if (cells.some((cell) => cell !== '')) rows.push({ line: last - breaks, cells })
+        line = last + 1
+        return null
+      },
+    })
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    throw badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
+  }
+  return rows
+}
+
+/** The comma comes last, because it is also a decimal mark. */
+const SEPARATORS = ['\t', ';', '|', ','] as const
+
+/** Returns the separator that most lines and a header have. */
+function separatorOf(lines: readonly string[]): string {
+  const head = lines
+    .filter((line) => line.trim() !== '')
+    .slice(0, HEAD_LINES_MAX)
+    .map((line) => line.replace(/"[^"]*"/g, (cell) => cell.slice(1, -1).replace(/[\t;|,]/g, '.')))
+  const declared = /^sep=([\t;|,])$/i.exec(head[0] ?? '')?.[1]
+  if (declared !== undefined) return declared
+  const tail = head.slice(head.length >> 1)
+  const common = SEPARATORS.filter((it) => tail.filter((line) => line.includes(it)).length * 2 >= tail.length)
+  const isText = (line: string, separator: string) =>
+    line.split(separator).every((cell) => readingsOf(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
+  const inHeader = common.find((it) => head.some((line) => line.includes(it) && isText(line, it)))
+  if (inHeader !== undefined) return inHeader
+  // A title above lines such as `25,1` is one column with decimal commas.
+  const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => readingsOf(line.trim()).length > 0)
+  return isOneColumn ? ';' : (common[0] ?? ';')
+}

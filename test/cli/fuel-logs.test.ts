@@ -1,0 +1,178 @@
+import { writeFileSync } from 'node:fs'
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { EtalonError } from '../../src/base/errors.js'
+import { inTank, type LevelOptions, readLevels } from '../../src/cli/commands/fuel/levels.js'
+import { reportOf } from '../../src/cli/commands/fuel/read.js'
+import { measuredVolume } from '../../src/client/index.js'
+import { inProcess, temporaryFolder } from './support.js'
+
+const at = temporaryFolder()
+const TANK = 50_000_000
+const ROWS = { percent: true, rows: '1-6,7-12' } as const
+
+const times = (count: number, level: number): number[] => Array.from({ length: count }, () => level)
+/** A refuel of 30 L. */
+const LEVELS = [...times(6, 20.5), ...times(6, 80.5)]
+const comma = (level: number) => String(level).replace('.', ',')
+
+function logOf(header: string, row: (level: number, i: number) => string, levels = LEVELS): string {
+  return `${[header, ...levels.map(row)].join('\n')}\n`
+}
+const plain = (levels = LEVELS) => logOf('Time (s),Fuel level (%)', (it, i) => `${i},${it}`, levels)
+const stuck = (header: string, distance: (i: number) => string) =>
+  logOf(header, (it, i) => `${distance(Math.min(i, 5))};${comma(it)}`)
+
+function committed(text: string, options: LevelOptions = {}, tank = TANK): number | undefined {
+  writeFileSync(at('log.csv'), text)
+  return measuredVolume(inTank('log.csv', readLevels(at('log.csv'), options), tank), tank)?.volumeMicrolitre
+}
+const volumes = (text: string) => reportOf(text, {}, TANK).refuels.map((it) => it.volumeMicrolitre)
+
+describe('a log of tank levels', () => {
+  it.each([
+    ['decimal commas', logOf('Zeit (s);Tankfüllstand (%)', (it, i) => `${i};${comma(it)}`)],
+    ['one column', logOf('Füllstand in %', comma)],
+    ['Portuguese', logOf('Hora;Nível de combustível', (it, i) => `10:00:${10 + i};${comma(it)} %`)],
+    ['the level in the middle', logOf('Time,Fuel level (%),Air (C)', (it, i) => `${i},${it},${30 + i},`)],
+    ['per cent and litres', logOf('Fuel level input (%),Fuel level input (L)', (it) => `"${it}","${it / 3}"`)],
+    [
+      'the columns of Torque',
+      logOf(
+        'Device Time, Fuel Remaining (Calculated from vehicle profile)(%),Fuel Level (From Engine ECU)(%)',
+        (it, i) => `04-Mar-2026 10:00:${10 + i}.500,50,${i === 2 ? '-' : it}`,
+      ),
+    ],
+  ])('gives the same volume with %s', (_, text) => {
+    expect([committed(text, ROWS), committed(text), ...volumes(text)]).toEqual(times(3, 30_000_000))
+  })
+
+  it.each([
+    [
+      'the long layout',
+      logOf('SECONDS;PID;VALUE;UNITS;', (it, i) => `${i};Fuel level input;${it};%;\n${i};Engine RPM;800;rpm;`),
+    ],
+    ['a title', `# StartTime = 03/04/2026 10:00:00 AM\n${plain()}`],
+    ['a row of units', logOf('Time,Fuel level\ns,%', (it, i) => `${i},${it}`)],
+    ['litres', logOf('Time,Fuel level [L]', (it, i) => `${i},${it / 2}`)],
+    ['the newest row first', logOf('Datum;Tank (%)', (it, i) => `${20 - i}.03.2026;${it}`, LEVELS.toReversed())],
+    ['a spike and a drop-out', plain([20.5, 20.5, 95, 20.5, 0, ...LEVELS])],
+    [
+      'samples while filling',
+      plain([...times(9, 20.5), ...times(119, 0).map((_, i) => 21 + i / 2), ...times(9, 80.5)]),
+    ],
+  ])('has its refuel found with %s', (_, text) => {
+    expect([committed(text), ...volumes(text)]).toEqual(times(2, 30_000_000))
+  })
+
+  it.each<[string, string, LevelOptions]>([
+    ['line 2: the row is longer', logOf('Time,Fuel level (%)', (it, i) => `${i},${comma(it)}`), ROWS],
+    ['the header says litres', logOf('Time,Fuel level (L)', (it, i) => `${i},${it / 2}`), ROWS],
+    ['80.5 L is above the tank of 50 L', logOf('Time,Fuel level (L)', (it, i) => `${i},${it}`), {}],
+    ['has the unit "gal"', logOf('Time,Fuel level (gal)', (it, i) => `${i},${it / 8}`), ROWS],
+    ['line 8: the level 161 is above 100 %', logOf('Time,PID 2F', (it, i) => `${i},${it * 2}`), ROWS],
+    ['fractions of the tank', logOf('Time,Fuel level', (it, i) => `${i},${it / 100}`), ROWS],
+    ['names no unit', logOf('Time,Fuel level', (it, i) => `${i},${it}`), {}],
+    ['no column is named as the fuel level', logOf('Time,Air temperature', (it, i) => `${i},${it}`), ROWS],
+    ['several columns may be', logOf('Fuel level 1 (%),Fuel level 2 (%)', (it) => `${it},${it}`), {}],
+    ['line 8: the log has several vehicles', logOf('Vehicle,Fuel (%)', (it, i) => `${i < 6 ? 'A' : 'B'},${it}`), {}],
+    ['line 4: the level "low" is not a number', plain().replace('2,20.5', '2,low'), ROWS],
+    ['line 6: the time', logOf('Date,Fuel (%)', (it, i) => `2026-03-${i === 4 ? 10 : 10 + i},${it}`), {}],
+    ['Title rows count', `Car 7\n${plain()}`, ROWS],
+    ['row 900 is beyond the end', plain(), { rows: '1-6,7-900' }],
+    ['the ranges overlap', plain(), { rows: '1-9,4-12' }],
+    ['the log has 2 refuels', plain([...LEVELS, ...LEVELS]), {}],
+    ['the log shows no refuel', plain(times(9, 20)), {}],
+    ['use --percent', '{"before":[25],"after":[85]}', {}],
+    ['above 100 %', '{"before":[64],"after":[218]}', { percent: true }],
+    ['over 150 km (rows 2 to 7)', stuck('# Car 7\nOdometer (km);Fuel (%)', (i) => `${i * 30}`), { rows: '2-7,8-13' }],
+    ['over 150 km', stuck('Kilometerstand;Tank (%)', (i) => `48.${100 + i * 30}`), {}],
+    ['over 64 km', stuck('Trip Distance(miles);Fuel (%)', (i) => `${i * 8}`), {}],
+  ])('is refused with "%s"', (cause, text, options) => {
+    const refusal = (): string => {
+      try {
+        return String(committed(text, options))
+      } catch (error) {
+        return error instanceof EtalonError ? `${error.message} ${error.remedy}` : 'no code'
+      }
+    }
+    expect(refusal()).toContain(cause)
+  })
+
+  it('takes the column that is named, or the last one if rows are given', () => {
+    const text = logOf('a,b,c', (it, i) => `${i},${it},${it / 2}`)
+    const options = [{ column: 'B' }, { column: '2' }, {}]
+    expect(options.map((it) => committed(text, { ...ROWS, ...it }))).toEqual([30_000_000, 30_000_000, 15_000_000])
+  })
+
+  it('takes levels without a unit as per cent if they are steps of OBD, and says so', () => {
+    const text = logOf('RUN_TIME (),FUEL_TANK ()', (_, i) => `${i}, ${i < 6 ? '25.098' : '85.49'},`)
+    expect(reportOf(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
+  })
+
+  it('has each refuel found, with rows that give the same volume', () => {
+    const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
+    const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
+    const { refuels } = reportOf(text, {}, TANK)
+    expect(refuels.map((it) => it.volumeMicrolitre)).toEqual([30_000_000, 20_000_000])
+    expect(refuels.map((it) => committed(text, { rows: it.rows ?? '' }))).toEqual([30_000_000, 20_000_000])
+  })
+
+  it('does not take sloshing fuel for a refuel', () => {
+    const drive = (level: number) => times(400, 0).map((_, i) => level + Math.round(9 * Math.sin(i / 5)))
+    expect(volumes(plain(drive(50)))).toEqual([])
+    expect(volumes(plain([...drive(20), ...times(40, 20), ...times(40, 80), ...drive(80)]))).toEqual([30_000_000])
+  })
+
+  it('has ambiguous dates shown as written, unless their order is given', () => {
+    const text = logOf('Data;Hora;Tanque (%)', (it, i) => `04/03/2026;10:${10 + i};${it}`)
+    const timeIn = (dates?: string) => reportOf(text, { dates }, TANK).refuels[0]?.time
+    expect([timeIn(), timeIn('dmy'), timeIn('mdy')]).toEqual([null, '2026-03-04T10:16:00', '2026-04-03T10:16:00'])
+    expect(reportOf(text, {}, TANK).notes).toEqual([expect.stringContaining('--dates')])
+  })
+
+  it('gives a result or a coded error, whatever it contains', () => {
+    const piece = fc.oneof(
+      fc.constantFrom(...',;\t"\n\r-%#{', '1e999', '1.234', '31/02/2026', '2026-03-04 25:61', 'PID,VALUE', 'Odometer'),
+      fc.string({ unit: 'binary', maxLength: 8 }),
+    )
+    const dated = logOf('Date;Odometer (km);Fuel (%)', (it, i) => `${10 + i}/03/2026;${i};${comma(it)}`)
+    const edits = fc.array(fc.tuple(fc.nat(300), fc.nat(20), piece), { maxLength: 4 })
+    const outcomes = new Set<string>()
+    const property = fc.property(fc.constantFrom('', plain(), dated), edits, (base, changes) => {
+      const text = changes.reduce((it, [from, cut, put]) => it.slice(0, from) + put + it.slice(from + cut), base)
+      try {
+        for (const volume of volumes(text)) expect(volume !== null && volume > 0 && volume <= TANK).toBe(true)
+        outcomes.add('result')
+      } catch (error) {
+        if (!(error instanceof EtalonError)) throw error
+        outcomes.add(error.code)
+      }
+    })
+    fc.assert(property, { seed: 47, numRuns: 400 })
+    expect([...outcomes]).toEqual(expect.arrayContaining(['result', 'cli/bad-table']))
+  })
+})
+
+describe('etalon fuel read', () => {
+  it('prints column, unit, refuels and dropped lines', async () => {
+    writeFileSync(at('trip.csv'), `Car 7\n${plain()}12,-\n13`)
+    const { stdout } = await inProcess('fuel', 'read', at('trip.csv'), '--tank-litres', '50', '--json')
+    expect(JSON.parse(stdout)).toEqual({
+      column: 'Fuel level (%)',
+      unit: '%',
+      samples: 12,
+      refuels: [
+        { time: null, timeText: '6', rows: '2-7,8-13', samples: 6, risePpm: 600_000, volumeMicrolitre: 30_000_000 },
+      ],
+      dropped: [
+        { reason: 'above the header', count: 1, lines: [1] },
+        { reason: 'incomplete row', count: 1, lines: [16] },
+        { reason: 'no level', count: 1, lines: [15] },
+      ],
+      notes: [],
+    })
+    expect((await inProcess('fuel', 'read', at('trip.csv'))).stdout).toContain('60.0 % of the tank')
+    expect((await inProcess('fuel', 'read', at('trip.csv'), '--tank-litres', '0')).exit).toBe(2)
+  })
+})
