@@ -1,6 +1,7 @@
 import { EtalonError } from '../base/errors.js'
 import { refusalText, timeText } from '../base/time-text.js'
 import { OutcomeUnknownError } from '../client/outcome-unknown.js'
+import { escaped } from './table.js'
 
 /** Exit statuses that scripts rely on. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, unknown: 3 } as const
@@ -15,9 +16,9 @@ export function failUnless(success: boolean): void {
   if (!success) throw new CheckFailed()
 }
 
-/** Prints text for people on standard error. Standard output is for results. */
+/** Prints one line for people on standard error. Standard output is for results. */
 export function say(text: string): void {
-  process.stderr.write(`${visible(text)}\n`)
+  process.stderr.write(`${escaped(text)}\n`)
 }
 
 /** Says on standard error what a command waits for. */
@@ -29,7 +30,7 @@ export class WaitText {
     if (text === this.#shown) return
     this.#shown = text
     const { columns, isTTY } = process.stderr
-    if (isTTY) process.stderr.write(`${CLEAR_LINE}${visible(text).slice(0, (columns || 80) - 1)}`)
+    if (isTTY) process.stderr.write(`${CLEAR_LINE}${escaped(text).slice(0, (columns || 80) - 1)}`)
     else say(text)
   }
 
@@ -41,21 +42,13 @@ export class WaitText {
 
 const CLEAR_LINE = '\r\u001b[K'
 
-/** Prints the result as the last line of standard output. */
+/** Prints the result as the last line of standard output. The escapes do not change its value. */
 export function printJson(result: unknown): void {
-  process.stdout.write(`${JSON.stringify(result)}\n`)
+  process.stdout.write(`${escaped(JSON.stringify(result))}\n`)
 }
 
-/**
- * Characters that control a terminal or change the direction of text. Texts of other organizations may contain them,
- * and could make an answer look different from what it is.
- */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: the pattern must match control characters
-const DECEPTIVE = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/g
-
-/** Replaces deceptive characters with their escapes in JSON. */
-const visible = (text: string): string =>
-  text.replaceAll(DECEPTIVE, (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`)
+/** Escapes each line of a text whose line breaks are intended. */
+const visible = (text: string): string => text.split('\n').map(escaped).join('\n')
 
 /** Prints the result on standard output, as one line of JSON with `--json`, otherwise as text. */
 export function printResult(json: boolean | undefined, result: unknown, text: string): void {
@@ -67,10 +60,12 @@ export function printResult(json: boolean | undefined, result: unknown, text: st
 export function sayError(error: unknown): void {
   const known = knownError(error)
   if (known !== undefined) {
-    say(`error ${known.code}: ${refusalText(known.message)}\n  what to do: ${known.remedy}`)
+    say(`error ${known.code}: ${refusalText(known.message)}`)
+    say(`  what to do: ${known.remedy}`)
     return
   }
-  say(error instanceof Error ? (error.stack ?? error.message) : String(error))
+  const trace = error instanceof Error ? (error.stack ?? error.message) : String(error)
+  process.stderr.write(`${visible(trace)}\n`)
 }
 
 /** Returns an error in the form that scripts read. */

@@ -1,7 +1,21 @@
 const GAP = '  '
 
-/** Formats rows with aligned columns. */
-export function columns(rows: readonly (readonly string[])[]): string {
+/**
+ * Characters that control a terminal, break a line or change the direction of text. Files and the ledger may contain
+ * them, and could make an answer look different from what it is.
+ */
+const DECEPTIVE = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu
+
+/**
+ * Returns a text as one line, with deceptive characters replaced by their escapes in JSON. Titles, cells and messages
+ * pass through it. Call it for any other text from a file or the ledger that becomes part of a result.
+ */
+export const escaped = (text: string): string =>
+  text.replaceAll(DECEPTIVE, (it) => `\\u${it.charCodeAt(0).toString(16).padStart(4, '0')}`)
+
+/** Formats rows with aligned columns. Each row is one line, whatever its cells contain. */
+export function columns(cells: readonly (readonly string[])[]): string {
+  const rows = cells.map((row) => row.map(escaped))
   const widths: number[] = []
   for (const row of rows) {
     row.forEach((cell, i) => {
@@ -20,7 +34,7 @@ export function columns(rows: readonly (readonly string[])[]): string {
 
 /** Formats a title with indented pairs of a label and a value. */
 export function card(title: string, fields: readonly (readonly [string, string])[]): string {
-  return `${title}\n${indent(columns(fields))}`
+  return `${escaped(title)}\n${indent(columns(fields))}`
 }
 
 export function indent(text: string, by = GAP): string {
@@ -33,7 +47,7 @@ const WIDTH = 100
 export function wrap(text: string, width = WIDTH): string {
   const lines: string[] = []
   let line = ''
-  for (const word of text.split(' ')) {
+  for (const word of escaped(text).split(' ')) {
     if (line !== '' && line.length + 1 + word.length > width) {
       lines.push(line)
       line = word

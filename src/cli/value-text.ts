@@ -1,5 +1,5 @@
 import { timeText } from '../base/time-text.js'
-import { columns, indent } from './table.js'
+import { columns, escaped, indent } from './table.js'
 
 type Row = readonly [string, string]
 
@@ -14,7 +14,7 @@ const TIME_MIN = 1e12
  */
 export function valueText(value: unknown): string {
   const parts = partsOf(value)
-  return parts === undefined ? scalarText('', value) : columns(rowsOf(parts))
+  return parts === undefined ? escaped(scalarText('', value)) : columns(rowsOf(parts))
 }
 
 /** Returns the lines of `valueText` as rows of a card. Only the first one has the label. */
@@ -54,7 +54,7 @@ function scalarText(name: string, value: unknown): string {
  */
 export const fieldsText = (fields: object): string =>
   Object.entries(fields)
-    .map(([name, value]) => `${name}=${wordText(value)}`)
+    .map(([name, value]) => escaped(`${name}=${wordText(value)}`))
     .join(' ')
 
 const wordText = (value: unknown): string =>

@@ -32,7 +32,7 @@ export function verdictRows(it: Verdicts): readonly (readonly [string, string])[
   return [
     ['signature', problem === undefined && isChecked ? `${signature} (${named(key)})` : signature],
     ['key', legal === null ? 'its status is not checked' : legalText(legal)],
-    ...(isChecked || quality.findings.length > 0 ? findingRows(quality.findings) : []),
+    ...(isChecked || quality.findings.length > 0 ? findingRows(quality.findings, verdict === 'good') : []),
     ['not known', unknownText(legal, knownAtHeight)],
   ]
 }
@@ -59,9 +59,19 @@ function timesText({ timeMs, possibleMs }: BatchLegalVerdict): string {
 const TOO_OLD =
   'NOT DECIDED: its status is only known up to a height before the record was anchored; pass a newer proof with --proof'
 
-export function findingRows(findings: readonly string[]): readonly (readonly [string, string])[] {
+/** The findings in words that do not call the signature good. */
+const UNPROVEN_FINDINGS = {
+  ...RECORD_FINDINGS,
+  'signature-not-der': 'The signature is not in the DER encoding that the format requires.',
+}
+
+export function findingRows(
+  findings: readonly string[],
+  isSignatureGood = true,
+): readonly (readonly [string, string])[] {
   if (findings.length === 0) return [['quality', 'no findings']]
-  return findings.map((finding) => ['quality', `${finding}: ${RECORD_FINDINGS[finding as RecordFinding] ?? ''}`])
+  const texts = isSignatureGood ? RECORD_FINDINGS : UNPROVEN_FINDINGS
+  return findings.map((finding) => ['quality', `${finding}: ${texts[finding as RecordFinding] ?? ''}`])
 }
 
 function unknownText(legal: BatchLegalVerdict | null, knownAtHeight: number | null): string {

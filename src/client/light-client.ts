@@ -237,7 +237,7 @@ export class LightClient {
       : 'the receipt is not in the block'
   }
 
-  /** Verifies a receipt file. Everything in it counts, except white space between values. */
+  /** Verifies a receipt file. Everything in it counts, except white space and the order of members. */
   readReceipt(text: string): ReceiptFile | { readonly problem: string } {
     const file = parseProvenReceipt(this.#suite.sha256, this.networkId, text)
     if (file === undefined) {

@@ -2,6 +2,7 @@ import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../base/bytes.js
 import { EtalonError } from '../base/errors.js'
 import { decodeHeader } from '../codec/block.js'
 import { isFormat2 } from '../codec/format-2.js'
+import { isSameJson } from '../codec/same-json.js'
 import { type FinalityDocument, finalityDocument, readFinalityDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { StateProof } from '../ports.js'
@@ -70,7 +71,7 @@ export function readFiledAnswer(
   // Release 138621a also wrote the number of the replica that answered.
   const { replica, ...covered } = answer
   const filed = isFormat2(light.genesis) && Number.isSafeInteger(replica) ? covered : answer
-  if (JSON.stringify(filedAnswer(key, proven)) !== JSON.stringify(filed))
+  if (!isSameJson(filedAnswer(key, proven), filed))
     throw unproven('it contains something that the proof does not cover')
   return stateOf(proven)
 }

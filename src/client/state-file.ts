@@ -3,6 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
 import { withoutMark } from '../base/file-text.js'
 import { newerFormat, refuseNewer } from '../base/formats.js'
+import { isSameJson } from '../codec/same-json.js'
 import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { ViewLink } from '../types/index.js'
@@ -33,7 +34,7 @@ export interface ProvenState extends VerifiedState {
 const MEMBERS = ['format', 'network', 'key', 'answer', 'views']
 
 /**
- * Verifies a state file. Everything in it must be covered by the proof. White space between values does not matter.
+ * Verifies a state file. Everything in it must be covered by the proof. White space and the order of members do not matter.
  * @throws EtalonError `proof/not-a-proof`, `proof/other-network`, `proof/not-proven`, `release/newer`
  * @example
  * const { key, value, height } = readStateFile(new LightClient(genesis), nobleSuite.sha256, text)
@@ -70,7 +71,7 @@ function openProblem(file: Partial<StateFile>, links: readonly ViewLink[]): stri
   const { view = 0 } = (file.answer?.certificate ?? {}) as { readonly view?: number }
   if (links.length < view) return 'the links to its view are missing'
   const isClosed = Object.keys(file).every((name) => MEMBERS.includes(name)) && links.length === view
-  return isClosed && JSON.stringify(links.map(viewLinkDocument)) === JSON.stringify(file.views)
+  return isClosed && isSameJson(links.map(viewLinkDocument), file.views)
     ? undefined
     : 'it contains something that the proof does not cover'
 }

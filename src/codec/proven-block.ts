@@ -2,6 +2,7 @@ import { fromBase64, toBase64, toHex } from '../base/bytes.js'
 import type { Finality, SealedHeader } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
 import { readable } from './proven-receipt.js'
+import { isSameJson } from './same-json.js'
 import type { Sha256 } from './statements.js'
 import { type FinalityDocument, finalityDocument, readFinalityDocument } from './view-links.js'
 
@@ -74,8 +75,7 @@ export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document:
     if (sealed === undefined || finality === undefined) return undefined
     const receipts = proof.receipts.flatMap((text) => fromBase64(text) ?? [])
     const block = { sealed, finality, receipts }
-    const canonical = JSON.stringify(provenBlockDocument(networkId, block))
-    return canonical === JSON.stringify(document) ? block : undefined
+    return isSameJson(provenBlockDocument(networkId, block), document) ? block : undefined
   } catch {
     // The cast is unchecked. Any other content fails in one of these steps.
     return undefined

@@ -4,6 +4,7 @@ import { withoutMark } from '../base/file-text.js'
 import type { Finality, FinalityCertificate, Receipt, SealedHeader, ViewLink } from '../types/index.js'
 import { decodeHeader, decodeReceipt } from './block.js'
 import { NO_REGENCY } from './format-2.js'
+import { isSameJson } from './same-json.js'
 import type { Sha256 } from './statements.js'
 import {
   type FinalityDocument,
@@ -82,13 +83,13 @@ export function readable(json: Uint8Array): unknown {
 /** A receipt file whose form was checked. Its proof is not verified yet. */
 export interface ReceiptFile {
   readonly proven: ProvenReceipt
-  /** Whether white space differs from what `formatProvenReceipt` writes. */
+  /** Whether white space or the order of members differs from what `formatProvenReceipt` writes. */
   readonly isReformatted: boolean
 }
 
 /**
  * Parses a receipt file. Returns `undefined` unless it contains exactly what `formatProvenReceipt` writes. Editors may
- * have changed white space.
+ * have changed white space and the order of members.
  */
 export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
   try {
@@ -98,9 +99,7 @@ export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: 
     const proven = withCertificate(read)
     const canonical = formatProvenReceipt(networkId, proven)
     if (canonical === text) return { proven, isReformatted: false }
-    return JSON.stringify(JSON.parse(canonical)) === JSON.stringify(document)
-      ? { proven, isReformatted: true }
-      : undefined
+    return isSameJson(JSON.parse(canonical), document) ? { proven, isReformatted: true } : undefined
   } catch {
     return undefined
   }

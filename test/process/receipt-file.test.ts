@@ -106,12 +106,15 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
     )
   })
 
-  it('does not verify with reordered or additional keys in any object', () => {
+  it('is reformatted with reordered keys in any object, and does not verify with an additional key', () => {
     const document: unknown = JSON.parse(read().toString('utf8'))
     const variants = reordered(document)
     expect(variants.length).toBeGreaterThan(5)
     for (const variant of variants) {
-      expect(verifies(Buffer.from(`${JSON.stringify(variant, undefined, 2)}\n`))).toBe(false)
+      expect(light.readReceipt(`${JSON.stringify(variant, undefined, 2)}\n`)).toEqual({
+        ...light.readReceipt(read().toString('utf8')),
+        isReformatted: true,
+      })
     }
     const more = { ...(document as object), note: 'checked' }
     expect(verifies(Buffer.from(`${JSON.stringify(more, undefined, 2)}\n`))).toBe(false)

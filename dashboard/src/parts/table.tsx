@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact'
+import { csvText } from '../csv.js'
 import { t } from '../texts.js'
 import { Scroll } from './scroll.js'
 
@@ -52,15 +53,13 @@ export const PlainTable = <T,>({ rows, keyOf, columns }: Content<T>) => (
   </table>
 )
 
-/** Saves the rows of a table as they are shown, in the form of RFC 4180. */
+/** Saves the rows of a table as they are shown. */
 function saveAsCsv(place: HTMLElement | null, name: string): void {
   const rows = place?.querySelectorAll('tr') ?? []
-  const lines = Array.from(rows, ({ cells }) =>
-    Array.from(cells, (cell) => `"${textOf(cell).replaceAll('"', '""')}"`).join(','),
-  )
+  const text = csvText(Array.from(rows, ({ cells }) => Array.from(cells, textOf)))
   const link = document.createElement('a')
   link.download = `${name}.csv`
-  link.href = `data:text/csv;charset=utf-8,${encodeURIComponent(lines.join('\r\n'))}`
+  link.href = `data:text/csv;charset=utf-8,${encodeURIComponent(text)}`
   link.click()
 }
 

@@ -9,7 +9,7 @@ import { readInstrumentProof } from '../instrument-proof.js'
 import { genesisOf } from '../network.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../output.js'
 import { type ReceiptSummary, receiptText, summarize } from '../receipt-text.js'
-import { columns, indent } from '../table.js'
+import { columns, escaped, indent } from '../table.js'
 import { valueText } from '../value-text.js'
 import { verdictRows } from '../verdict-text.js'
 import { verificationPage } from '../verification-page.js'
@@ -71,7 +71,7 @@ function verifyState(
   if (page !== undefined || proof !== undefined) throw usage('--page and --proof need a receipt', 'Omit them.')
   const { key, value, height } = readStateFile(light, nativeSuite.sha256, text)
   const present = value !== undefined
-  const title = `valid\n  ${key} ${present ? 'had this value' : 'was absent'} at height ${height}`
+  const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
   const shown = present ? `${title}\n${indent(valueText(value))}` : title
   printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height }, shown)
 }

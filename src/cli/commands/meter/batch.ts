@@ -1,4 +1,4 @@
-import { toBase64 } from '../../../base/bytes.js'
+import { fromUtf8, toBase64 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { parseExactJson } from '../../../base/exact-json.js'
 import { timeText } from '../../../base/time-text.js'
@@ -9,6 +9,7 @@ import {
   batchOf,
   instrumentStateKey,
   LightClient,
+  type ProvenReceipt,
   readBatchRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
@@ -16,7 +17,7 @@ import { isBareRecord, readAnyRecord } from '../../../domain/pki/any-record.js'
 import { defaultKey, type InstrumentRecord } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
-import { batchStatement } from '../../../domain/pki/statements.js'
+import { type BatchStatement, batchStatement } from '../../../domain/pki/statements.js'
 import { isProblem } from '../../../formats/problem.js'
 import { checking, reading, submitting } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
@@ -25,7 +26,7 @@ import { readInstrumentProof } from '../../instrument-proof.js'
 import { genesisOf } from '../../network.js'
 import { failUnless, printResult, readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
-import { card } from '../../table.js'
+import { card, escaped } from '../../table.js'
 import { verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
 import { defined, keyNumber, NUMBER } from './options.js'
@@ -109,7 +110,9 @@ export const extract = reading('extract')
     const batch = batchOf(nativeSuite.sha256, options.instrument, records)
     const receipt = readTextFile(options.receipt)
     const light = new LightClient(genesisOf(options), nativeSuite)
-    const minHeight = heightOf(light, receipt)
+    const proven = provenReceipt(light, receipt)
+    demandAnchored(path, batch.statement, proven)
+    const minHeight = proven.sealed.header.height
     const instrument =
       options.proof === undefined
         ? await readerOf(options).client.stateFile(instrumentStateKey(options.instrument), { minHeight })
@@ -122,15 +125,37 @@ export const extract = reading('extract')
       receipt,
       instrument,
     }
-    writeNewFile(options.out, `${JSON.stringify(file)}\n`)
+    const text = `${JSON.stringify(file)}\n`
+    // The recipient runs the same check. It refuses, for example, the proof of another instrument.
+    readBatchRecord(light, nativeSuite, text)
+    writeNewFile(options.out, text)
     say(`written to ${options.out}; anyone can verify it with \`etalon meter check-record\``)
   })
 
-/** Returns the height of a receipt. @throws EtalonError `receipt/not-proven` */
-function heightOf(light: LightClient, receipt: string): number {
+/** Verifies a receipt. @throws EtalonError `receipt/not-proven` */
+function provenReceipt(light: LightClient, receipt: string): ProvenReceipt {
   const read = light.readReceipt(receipt)
   if ('problem' in read) throw new EtalonError('receipt/not-proven', read.problem)
-  return read.proven.sealed.header.height
+  return read.proven
+}
+
+/** Checks that a file holds the batch that a receipt anchored. @throws EtalonError `proof/not-proven` */
+function demandAnchored(path: string, own: BatchStatement, { receipt }: ProvenReceipt): void {
+  const event = receipt.events.find(({ name }) => name === 'pki/batch-anchored')
+  const problem =
+    event === undefined
+      ? 'the receipt does not belong to a batch'
+      : differenceOf(own, JSON.parse(fromUtf8(event.data) ?? '') as BatchStatement)
+  if (problem === undefined) return
+  const remedy = 'Use the file that was anchored, unchanged, with the receipt and the instrument of that batch.'
+  throw new EtalonError('proof/not-proven', `${path} is not the anchored batch: ${problem}`, { remedy })
+}
+
+function differenceOf(own: BatchStatement, anchored: BatchStatement): string | undefined {
+  if (own.instrument !== anchored.instrument)
+    return `the receipt belongs to a batch of ${anchored.instrument}, not of ${own.instrument}`
+  if (own.count !== anchored.count) return `it has ${own.count} records, and ${anchored.count} were anchored`
+  return own.root === anchored.root ? undefined : 'at least one of its records differs from the anchored ones'
 }
 
 /** Verifies a record of a batch against the genesis. */
@@ -158,9 +183,13 @@ export const checkRecord = checking('check-record')
       writeNewFile(options.page, verificationPage(JSON.stringify(genesis), text, newer))
       say(`page written to ${options.page}`)
     }
-    printResult(options.json, result, `${checkedText(it)}\n${it.record.message}`)
+    printResult(options.json, result, `${checkedText(it)}\n${messageText(it.record.message)}`)
     failUnless(valid)
   })
+
+/** Returns a message as one line. One that could pass for a row of the verdict is quoted. */
+const messageText = (message: string): string =>
+  escaped(/^[^!-~]|\s\s|^valid/.test(message) ? JSON.stringify(message) : message)
 
 const TITLES = {
   valid: 'valid',

@@ -1,10 +1,9 @@
 import { createHash } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { possessionStatement, rotationStatement } from '../../../domain/pki/statements.js'
 import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/public-key.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
-import { readTextFile } from '../../files.js'
+import { readBinaryFile, readTextFile } from '../../files.js'
 import { readInstrumentPublicKey, readInstrumentSigner } from '../../instrument-key.js'
 import { printResult, say, usage } from '../../output.js'
 import { submitCall } from '../../submit-call.js'
@@ -224,8 +223,7 @@ export const approveType = submitting('approve-type')
   .option('--valid-until <time>', 'end of the validity')
   .action(async (approval, certificate, options) => {
     const { type, manufacturer, validUntil } = options
-    readTextFile(certificate)
-    const documentHash = createHash('sha256').update(readFileSync(certificate)).digest('hex')
+    const documentHash = createHash('sha256').update(readBinaryFile(certificate)).digest('hex')
     const args = {
       approval,
       type,

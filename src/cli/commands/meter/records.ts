@@ -14,7 +14,7 @@ import { command, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile } from '../../files.js'
 import { readInstrumentSigner } from '../../instrument-key.js'
 import { formatOf, isContainer, recordText } from '../../offline-verdict.js'
-import { failUnless, printResult, say, usage } from '../../output.js'
+import { failUnless, printJson, printResult, say, usage } from '../../output.js'
 import { READABLE_MESSAGE } from '../../receipt-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { optionalTime } from '../../times.js'
@@ -46,13 +46,16 @@ const withRecord = <Options extends OptionValues>(command: Command<[], Options>)
 
 type RecordOptions = OptionsOf<ReturnType<typeof withRecord<Record<never, never>>>>
 
-/** Reads a record from the command line, and signs it if the private key is given. */
-function recordOf(instrument: string, message: string, options: RecordOptions): Given {
+/** Reads a record from the command line: its message, or `@FILE`. */
+const recordOf = (instrument: string, message: string, options: RecordOptions): Given =>
+  recordWith(instrument, message.startsWith('@') ? readTextFile(message.slice(1)) : message, options)
+
+/** Returns the record with a message, and signs it if the private key is given. */
+function recordWith(instrument: string, text: string, options: RecordOptions): Given {
   const { format, signature, instrumentKey } = options
   const timeMs = optionalTime('--time', options.time)
   const counter = wholeNumber('--counter', options.counter)
   const clock = (options.clock ?? (timeMs === undefined ? undefined : 'informative')) as ClockState | undefined
-  const text = message.startsWith('@') ? readTextFile(message.slice(1)) : message
   const given = { format: format as RecordFormat, message: text, counter, timeMs, clock }
   const own = signature ?? signatureOf(instrument, given, instrumentKey)
   return { format: given.format, message: text, ...defined({ counter, timeMs, clock, signature: own }) }
@@ -107,18 +110,25 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
 export const signRecord = withRecord(command('sign'))
   .description('sign a record, and print it as a line for a file of records')
   .action((instrument, message, options) => {
-    process.stdout.write(`${JSON.stringify(recordOf(instrument, message, options))}\n`)
+    printJson(recordOf(instrument, message, options))
   })
 
 /** Reads a record to be verified offline. Its content shows the format, unless its signature is given separately. */
 function offlineRecord(record: string, options: RecordOptions & { readonly publicKey?: string | undefined }): Given {
-  const text = recordText(record)
-  const { signature, instrumentKey, publicKey } = options
-  const format = signature === undefined && instrumentKey === undefined ? formatOf(text) : undefined
-  if (format === undefined && publicKey === undefined && !isContainer(text)) {
-    throw usage('no message given', 'Pass an instrument and a message, or a signed record, or --public-key.')
+  const hasSignature = options.signature !== undefined || options.instrumentKey !== undefined
+  const text = recordText(record, hasSignature)
+  const format = hasSignature ? undefined : formatOf(text)
+  if (format === undefined && !isContainer(text)) {
+    if (options.publicKey === undefined) {
+      const problem =
+        text === record
+          ? 'no message given, and no file of this name exists'
+          : `${record} is in no known format of signed records`
+      throw usage(problem, 'Pass an instrument and a message, or a signed record, or --public-key.')
+    }
+    if (text === record && !hasSignature) say('no file of this name exists, so the argument is read as a record')
   }
-  return recordOf('', text, { ...options, format: format ?? options.format })
+  return recordWith('', text, { ...options, format: format ?? options.format })
 }
 
 export const verifyRecord = reading('verify')

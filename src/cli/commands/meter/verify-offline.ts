@@ -8,7 +8,7 @@ import { KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/publ
 import { quantityText } from '../../../formats/quantity-text.js'
 import type { Reading } from '../../../formats/reading.js'
 import { command } from '../../command.js'
-import { readBinaryFile } from '../../files.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
 import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from '../../offline-verdict.js'
 import { failUnless, printResult, usage } from '../../output.js'
@@ -32,7 +32,8 @@ export function printOffline(file: KeyFile | undefined, record: BareRecord, json
     file && ((pointCurve) => readInstrumentPublicKey(file.path, file.curve, pointCurve))
   const contained = record.signature === undefined ? verifyContainer(record.message, given) : undefined
   const verdicts = contained ?? [verifyOffline(record, given)]
-  const text = verdicts.map((it) => textOf(it, file?.path)).join('\n')
+  const text =
+    verdicts.length === 0 ? 'the container has no records' : verdicts.map((it) => textOf(it, file?.path)).join('\n')
   printResult(json, contained === undefined ? verdicts[0] : { records: verdicts }, text)
   failUnless(verdicts.length > 0 && verdicts.every(({ cryptographic }) => cryptographic.verdict === 'good'))
 }
@@ -116,6 +117,6 @@ function signatureBytes(text: string): Uint8Array {
   const ofText = (it: string) => fromHex(it.trim().toLowerCase()) ?? fromBase64(it.trim())
   const own = ofText(text)
   if (own !== undefined && own.length > 0) return own
-  const bytes = readBinaryFile(text)
+  const bytes = readBinaryFile(text, FILE_BYTES_MAX.record)
   return ofText(bytes.toString('latin1')) ?? bytes
 }

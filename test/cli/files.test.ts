@@ -1,0 +1,80 @@
+import { spawnSync } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
+import { truncateSync, writeFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { readBinaryFile } from '../../src/cli/files.js'
+import { testKey } from '../contracts/pki-support.js'
+import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
+
+const at = temporaryFolder()
+const GENESIS = ['--genesis', 'test/fixtures/1e5742b/network/genesis.json']
+const KEY = ['--public-key', at('key')]
+writeFileSync(at('key'), testKey('p256', 933).key)
+
+describe('a file on the command line', () => {
+  it.each([0, 1, 65_535, 65_536, 1_200_000])('is read whole at a limit of %i bytes, and refused above it', (size) => {
+    const bytes = randomBytes(size)
+    writeFileSync(at('sized'), bytes)
+    expect(readBinaryFile(at('sized'), size).equals(bytes)).toBe(true)
+    writeFileSync(at('sized'), 'x', { flag: 'a' })
+    expect(() => readBinaryFile(at('sized'), size)).toThrow(`it has ${size + 1} bytes, more than the limit of ${size}`)
+  })
+
+  it('may be a pipe that is longer than one chunk', () => {
+    writeFileSync(at('source'), `<values>${' '.repeat(200_000)}</values>`)
+    const line = 'cat "$0" | "$1" "$2" meter verify /dev/stdin'
+    const { stdout } = spawnSync('sh', ['-c', line, at('source'), process.execPath, BUILT], { encoding: 'utf8' })
+    expect(stdout).toBe('the container has no records\n')
+  })
+
+  it('is refused if it never ends', async () => {
+    const { exit, stderr } = await inProcess('meter', 'verify', '/dev/zero')
+    expect([exit, stderr]).toEqual([2, expect.stringContaining('it is longer than the limit of 16777216 bytes')])
+  })
+
+  it.each([
+    ['meter verify', []],
+    ['verify', GENESIS],
+    ['meter check-record', GENESIS],
+    ['log verify-export', GENESIS],
+    ['genesis', []],
+  ])('is refused by its size of 1 GiB: %s', async (command, options) => {
+    writeFileSync(at('large'), '')
+    truncateSync(at('large'), 2 ** 30)
+    const outcome = await inProcess(...command.split(' '), at('large'), ...options, '--json')
+    const error = { code: 'cli/unreadable', message: expect.stringContaining('it has 1073741824 bytes') }
+    expect([outcome.exit, lastJson(outcome)]).toMatchObject([2, { error }])
+  })
+})
+
+describe('etalon meter verify', () => {
+  it.each([
+    ['absent.xml', []],
+    ['absent.xml', KEY],
+    ['./absent record', KEY],
+    ['absent.ocmf', [...KEY, '--format', 'ocmf']],
+  ])('calls the missing file %s missing (%#)', async (name, options) => {
+    const { exit, stderr } = await inProcess('meter', 'verify', name, ...options)
+    expect([exit, stderr]).toEqual([2, expect.stringContaining(`cannot read ${name}: the file does not exist`)])
+  })
+
+  it.each([[[]], [KEY]])('says that a word is no file (%#)', async (options) => {
+    expect((await inProcess('meter', 'verify', 'absent', ...options)).stderr).toContain('no file of this name exists')
+  })
+
+  it('does not take the content of a file for the name of another', async () => {
+    writeFileSync(at('pointer'), `@${at('absent')}`)
+    expect((await inProcess('meter', 'verify', at('pointer'), ...KEY)).stdout).toMatch(/^signature malformed/)
+  })
+
+  it('says that a file is in no known format', async () => {
+    writeFileSync(at('letter'), 'Dear customer')
+    expect((await inProcess('meter', 'verify', at('letter'))).stderr).toContain('letter is in no known format')
+  })
+
+  it('says that a container has no records', async () => {
+    writeFileSync(at('empty.xml'), '<values></values>')
+    const outcome = await inProcess('meter', 'verify', at('empty.xml'))
+    expect(outcome).toMatchObject({ exit: 1, stdout: 'the container has no records\n' })
+  })
+})
