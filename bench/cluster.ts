@@ -100,7 +100,8 @@ export async function benchCluster(
     if (options.cores !== undefined) for (const { pid } of replicas) restrictToCores(pid, options.cores)
     return await measure(cluster, replicas, options, say)
   } catch (error) {
-    say(`the replicas said last:\n${readFileSync(log, 'utf8').slice(-LOG_TAIL_CHARACTERS)}`)
+    say('the replicas said last:')
+    for (const line of readFileSync(log, 'utf8').slice(-LOG_TAIL_CHARACTERS).split('\n')) say(line)
     throw error
   } finally {
     await cluster.stop()

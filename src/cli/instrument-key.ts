@@ -5,7 +5,7 @@ import { ownScheme } from '../domain/pki/signed-record.js'
 import { isProblem } from '../formats/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../formats/public-key.js'
 import { readSecretText } from '../node/keystore.js'
-import { readBinaryFile, readTextFile } from './files.js'
+import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from './files.js'
 
 /**
  * Private key of an instrument, from a PEM file. This is for tests and pilots. In the field, the key never leaves the
@@ -49,7 +49,7 @@ export function readInstrumentPublicKey(
   curve: KeyCurve | undefined,
   pointCurve?: KeyCurve | undefined,
 ): PublicKey {
-  const bytes = readBinaryFile(path)
+  const bytes = readBinaryFile(path, FILE_BYTES_MAX.record)
   const text = certifiedKey(bytes) ?? (isText(bytes) ? readTextFile(path) : bytes.toString('hex'))
   const own = parsePublicKey(text, curve)
   const point = isProblem(own) && curve === undefined ? parsePublicKey(text, pointCurve) : own

@@ -8,7 +8,7 @@ import { type DataFolder, dataFolderOf } from '../data-folder.js'
 import { LedgerAudit } from '../ledger-audit.js'
 import { type DataProblem, lostBlocks, readWitness, witnessText } from '../ledger-log.js'
 import { failUnless, printResult, say } from '../output.js'
-import { card, indent } from '../table.js'
+import { card, escaped, indent } from '../table.js'
 import { ledgerPrune } from './ledger-prune.js'
 
 const PROGRESS_MS = 1_000
@@ -122,7 +122,7 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
   ])
   if (problems.length === 0) return text
   const lines = problems.slice(0, PROBLEMS_SHOWN).map(({ code, height, detail }) => {
-    return `${code}${height === undefined ? '' : ` at height ${height}`}: ${detail}`
+    return `${code}${height === undefined ? '' : ` at height ${height}`}: ${escaped(detail)}`
   })
   const more =
     problems.length > PROBLEMS_SHOWN ? [`and ${problems.length - PROBLEMS_SHOWN} more; --json lists all`] : []
