@@ -3,7 +3,7 @@ import type { Problem } from './problem.js'
 /**
  * A strict reader for the XML of meter records. It rejects document types, and with them entities, and bounds nesting
  * and elements. The caller bounds the length. Names lose their prefix, because senders use different ones. Calibration
- * certificates need canonical XML, which cli/dcc/xml.ts reads.
+ * certificates need canonical XML, which verify/dcc/xml.ts reads.
  */
 export interface XmlElement {
   /** Without prefix. */

@@ -1,6 +1,5 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { toHex } from '../../src/base/bytes.js'
-import { LedgerAudit } from '../../src/cli/ledger-audit.js'
 import {
   decodeBlockBody,
   decodeReceipt,
@@ -18,6 +17,7 @@ import { nativeSuite } from '../../src/crypto/native.js'
 import { genesisBlock } from '../../src/node/genesis-block.js'
 import { createSigner } from '../../src/node/signer.js'
 import type { BlockHeader, BlockRecord, Genesis, Receipt } from '../../src/types/index.js'
+import { LedgerAudit } from '../../src/verify/ledger-audit.js'
 import { InProcessNetwork, testGenesis, testSeed, until } from '../support/in-process.js'
 
 interface Block {

@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { LedgerAudit } from '../../src/cli/ledger-audit.js'
 import { makeValue } from '../../src/codec/block.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { MODULUS_DIGITS } from '../../src/crypto/paillier.js'
 import { verifyLedger } from '../../src/ledger/index.js'
 import { genesisHashOf } from '../../src/node/genesis-block.js'
 import type { Height, ProposalBounds } from '../../src/types/index.js'
+import { LedgerAudit } from '../../src/verify/ledger-audit.js'
 import { ByzantineMember } from '../support/byzantine.js'
 import { InProcessNetwork, until } from '../support/in-process.js'
 

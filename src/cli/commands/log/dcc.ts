@@ -1,3 +1,4 @@
+import { basename } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient } from '../../../client/index.js'
 import {
@@ -8,14 +9,14 @@ import {
   dccStatus,
   logbookKeys,
 } from '../../../contracts/index.js'
+import type { Certificate } from '../../../verify/dcc/certificate.js'
+import { readCertificateFile, reportSignature } from '../../../verify/dcc/file.js'
+import type { SignatureReport } from '../../../verify/dcc/report.js'
+import { readCertificates, readRevocationLists, type TrustStore } from '../../../verify/dcc/trust.js'
 import { collect, group, reading, submitting } from '../../command.js'
-import type { Certificate } from '../../dcc/certificate.js'
-import { readCertificateFile, reportSignature } from '../../dcc/file.js'
-import type { SignatureReport } from '../../dcc/report.js'
-import { signatureRows } from '../../dcc/report-text.js'
-import { readCertificates, readRevocationLists, type TrustStore } from '../../dcc/trust.js'
 import { readBinaryFile } from '../../files.js'
 import { failUnless, printResult, say } from '../../output.js'
+import { signatureRows } from '../../signature-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
 
@@ -117,8 +118,11 @@ const check = reading('check')
 async function mismatchOf(xml: Uint8Array, schemas: readonly string[] | undefined) {
   if (schemas === undefined) return undefined
   // Few commands need the validator, which is large.
-  const { schemaProblem } = await import('../../dcc/schema.js')
-  const problem = await schemaProblem(xml, schemas)
+  const { schemaProblem } = await import('../../../verify/dcc/schema.js')
+  const problem = await schemaProblem(
+    xml,
+    schemas.map((path) => ({ name: basename(path), bytes: readBinaryFile(path) })),
+  )
   return problem === undefined ? {} : { problem, flaw: 'NOT VALID, because the file does not match the schema' }
 }
 

@@ -1,22 +1,26 @@
-import { basename } from 'node:path'
 import { validateXML } from 'xmllint-wasm'
 import { fromUtf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import { readBinaryFile } from '../files.js'
 
 /** Schemas name their imports by address. Without a network, a file of the same name replaces them. */
 const LOCATION = /(\bschemaLocation\s*=\s*["'])[^"']*\/(?=[^/"']+["'])/g
 
+export interface SchemaFile {
+  /** Name of the file, without its folder. */
+  readonly name: string
+  readonly bytes: Uint8Array
+}
+
 /**
  * Checks a document against XML schemas (W3C XML Schema 1.0).
- * @param paths schema of the document, followed by the schemas that it imports
+ * @param files schema of the document, followed by the schemas that it imports
  * @returns the first problem, or `undefined` if the document matches
- * @throws EtalonError `cli/unreadable`, `dcc/bad-schema`
+ * @throws EtalonError `dcc/bad-schema`
  */
-export async function schemaProblem(xml: Uint8Array, paths: readonly string[]): Promise<string | undefined> {
-  const [schema, ...preload] = paths.map((path) => ({
-    fileName: basename(path),
-    contents: (fromUtf8(readBinaryFile(path)) ?? '').replaceAll(LOCATION, '$1'),
+export async function schemaProblem(xml: Uint8Array, files: readonly SchemaFile[]): Promise<string | undefined> {
+  const [schema, ...preload] = files.map(({ name, bytes }) => ({
+    fileName: name,
+    contents: (fromUtf8(bytes) ?? '').replaceAll(LOCATION, '$1'),
   }))
   if (schema === undefined) return undefined
   const document = { fileName: 'certificate.xml', contents: xml }

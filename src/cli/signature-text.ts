@@ -1,4 +1,4 @@
-import type { SignatureReport, TrustReport } from './report.js'
+import type { SignatureReport, TrustReport } from '../verify/dcc/report.js'
 
 /** The findings on a signature in words, one line each: signature, signer, trust, revocation and time. */
 export function signatureRows(report: SignatureReport): readonly (readonly [string, string])[] {
