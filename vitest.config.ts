@@ -22,7 +22,7 @@ const compiled: Plugin = {
 
 /** Tests of code that runs in the process of the test. */
 const CODE =
-  'test/{api,attack,base,chain,cli,client,codec,consensus,contracts,crypto,formats,history,ledger,node,p2p,protocol,replica,rooms}/**/*.test.ts'
+  'test/{api,attack,base,chain,cli,client,codec,consensus,contracts,crypto,formats,history,ledger,node,p2p,protocol,replica,rooms,verify}/**/*.test.ts'
 
 /** Tests that replace modules, which works with sources only, and in a process of their own. */
 const MOCKING = 'test/node/tracing.test.ts'

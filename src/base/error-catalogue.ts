@@ -43,7 +43,7 @@ export const ERROR_GROUPS = {
       },
       'cli/unreadable': {
         title: 'A file named on the command line cannot be read',
-        remedy: 'Check path and permissions.',
+        remedy: 'Check the path, the permissions and the size of the file.',
       },
       'cli/exists': {
         title: 'An output file already exists',
@@ -481,8 +481,12 @@ export const ERROR_GROUPS = {
         remedy: 'Find out who changed the record. Anchor only what the instrument has signed.',
       },
       'receipt/not-a-receipt': {
-        title: 'The file is not a receipt',
-        remedy: 'Pass a file written by `etalon tx submit --out` or by a replica.',
+        title: 'The file is neither a receipt nor another kind of evidence',
+        remedy: 'Pass a receipt, a proof, an export, signed meter records or a calibration certificate.',
+      },
+      'verify/bad-option': {
+        title: 'An option of `verifyEvidence` is missing, or does not apply to the kind of the file',
+        remedy: 'Check that this is the right file, and pass only the options of its kind.',
       },
       'receipt/other-network': {
         title: 'The receipt belongs to another network than the genesis',
@@ -512,10 +516,14 @@ export const ERROR_GROUPS = {
         title: 'The export was changed, lacks an entry, or has invalid proofs',
         remedy: 'Do not rely on it. Export the entries again.',
       },
-      'dcc/too-large': { title: 'The calibration certificate has more than 8 MiB', remedy: ASK_LABORATORY },
+      'dcc/too-large': {
+        title: 'The calibration certificate has more than 8 MiB of XML, or its file more than 16 MiB',
+        remedy: ASK_LABORATORY,
+      },
       'dcc/not-utf8': {
-        title: 'The file is not encoded in UTF-8',
-        remedy: 'Ask the laboratory for a file in UTF-8.',
+        title: 'The file is not in UTF-8, UTF-16 or Latin-1, or not in the encoding that it declares',
+        remedy:
+          'Use the file as the laboratory sent it, without saving it in an editor. Otherwise ask for one in UTF-8.',
       },
       'dcc/document-type': {
         title: 'The file declares a document type or entities. Certificates never do this, but attacks do',
@@ -533,7 +541,7 @@ export const ERROR_GROUPS = {
       },
       'dcc/other-version': {
         title: 'The certificate uses an unsupported version of the DCC schema',
-        remedy: 'Versions 2.1 to 3.3 are supported.',
+        remedy: 'Versions 2.1 to 3.4 are supported.',
       },
       'dcc/bad-container': {
         title: 'The signed container (.p7m) cannot be read, or does not contain the certificate',

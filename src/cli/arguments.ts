@@ -1,12 +1,16 @@
-import { readFileSync } from 'node:fs'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { readTextFile } from './files.js'
+import { FILE_BYTES_MAX, readStandardInput, readTextFile } from './files.js'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */
 export function readArguments(text: string): Readonly<Record<string, unknown>> {
   const source = text === '-' ? 'standard input' : text.startsWith('@') ? text.slice(1) : 'the arguments'
-  const json = text === '-' ? readFileSync(0, 'utf8') : text.startsWith('@') ? readTextFile(text.slice(1)) : text
+  const json =
+    text === '-'
+      ? readStandardInput(FILE_BYTES_MAX.record)
+      : text.startsWith('@')
+        ? readTextFile(source, FILE_BYTES_MAX.record)
+        : text
   let value: unknown
   try {
     value = parseExactJson(json)

@@ -1,10 +1,11 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import type { NodeConfig } from '../node/config.js'
 import { openConfiguredLedger } from '../node/configured-ledger.js'
 import type { ContractVersion, SealedHeader } from '../types/index.js'
+import { readBinaryFile } from './files.js'
 
 /** Content of a backup. The write-ahead log is never part of it: a replica that forgets votes must abstain. */
 export const BACKUP = {
@@ -49,7 +50,7 @@ export function describeFiles(folder: string): readonly BackupFile[] {
   return filesIn(folder)
     .filter((path) => path !== BACKUP.manifest)
     .map((path) => {
-      const content = readFileSync(join(folder, path))
+      const content = readBinaryFile(join(folder, path))
       return { path, bytes: content.length, sha256: createHash('sha256').update(content).digest('hex') }
     })
 }
@@ -63,7 +64,7 @@ export function copyFolder(from: string, to: string): void {
 /** Copies a file so that only its owner can read the copy. Never overwrites a file. */
 export function copySecret(from: string, to: string): void {
   mkdirSync(dirname(to), { recursive: true, mode: 0o700 })
-  writeFileSync(to, readFileSync(from), { mode: 0o600, flag: 'wx', flush: true })
+  writeFileSync(to, readBinaryFile(from), { mode: 0o600, flag: 'wx', flush: true })
 }
 
 /**

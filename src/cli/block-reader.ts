@@ -3,9 +3,9 @@ import { EtalonError } from '../base/errors.js'
 import { blockProblem } from '../client/block-document.js'
 import { LightClient, type ViewLinkDocument } from '../client/index.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import { readViewLink } from '../codec/view-links.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { Genesis, Height, ViewId } from '../types/index.js'
+import { linksProblem } from '../verify/block-export.js'
 import { askReplica } from './ask.js'
 
 /** Blocks that are requested at the same time. */
@@ -89,18 +89,3 @@ export class BlockReader {
 }
 
 const unproven = (problem: string): EtalonError => new EtalonError('client/unproven', problem)
-
-/** Adds links to further views. Returns the problem of the first invalid one. */
-export function linksProblem(light: LightClient, documents: readonly ViewLinkDocument[]): string | undefined {
-  try {
-    return light.follow(
-      documents.map((document) => {
-        const link = readViewLink(nativeSuite.sha256, document)
-        if (link === undefined) throw new Error('malformed')
-        return link
-      }),
-    )
-  } catch {
-    return 'a link to a view cannot be read'
-  }
-}

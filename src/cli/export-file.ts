@@ -1,31 +1,15 @@
 import { type FileHandle, open, rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
-import { EtalonError } from '../base/errors.js'
-import { parseExactJson } from '../base/exact-json.js'
-import { encodingOf, withoutMark } from '../base/file-text.js'
-import { newerFormat, refuseNewer } from '../base/formats.js'
-import { blockProblem } from '../client/block-document.js'
-import type { LightClient, ViewLinkDocument } from '../client/index.js'
-import { isFormat2 } from '../codec/format-2.js'
-import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import { nativeSuite } from '../crypto/native.js'
-import type { ArchiveCheck, StateLine, UnprovenLine } from '../format-2/index.js'
+import { encodingOf } from '../base/file-text.js'
+import type { ViewLinkDocument } from '../client/index.js'
+import type { StateLine, UnprovenLine } from '../format-2/index.js'
 import type { Height, ViewId } from '../types/index.js'
-import { linksProblem } from './block-reader.js'
+import type { BlockLine, LinkLine } from '../verify/block-export.js'
+import { unreadable } from './files.js'
 import { say } from './output.js'
 
-/** Writes and verifies the JSON lines of `etalon export`. */
-
-type BlockLine = Omit<ProvenBlockDocument, 'format'> & {
-  readonly format: 'etalon-block-1' | 'etalon-archived-block-1'
-}
-
-/** A line that proves the next view. It stands before the first block that needs it. */
-interface LinkLine {
-  readonly format: 'etalon-view-1'
-  readonly link: ViewLinkDocument
-}
+/** Writes and reads the JSON lines of `etalon export`. */
 
 /** Verified blocks, from replicas or from a data folder. */
 export interface BlockSource {
@@ -111,73 +95,15 @@ export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: str
   }
 }
 
-export interface ExportSummary {
-  readonly valid: boolean
-  readonly from?: Height
-  readonly to?: Height
-  readonly transactions: number
-  /** Only of release 138621a: the state in the file, or `null` if it has none. */
-  readonly state?: { readonly height: Height; readonly keys: number } | null
-  /** The first problem. All blocks before it are valid. */
-  readonly problem?: string
-}
-
-/** @throws EtalonError `cli/unreadable`, `release/newer` */
-export async function verifyExport(path: string, light: LightClient): Promise<ExportSummary> {
-  const archive = isFormat2(light.genesis) ? new (await import('../format-2/index.js')).ArchiveCheck(light) : undefined
-  let range: { readonly from: Height; readonly to: Height } | undefined
-  let transactions = 0
-  let number = 0
-  const summary = (problem: string | undefined): ExportSummary => ({
-    valid: problem === undefined,
-    ...range,
-    transactions,
-    ...(archive === undefined ? {} : { state: archive.state ?? null }),
-    ...(problem === undefined ? {} : { problem }),
-  })
-  for await (const text of linesOf(path)) {
-    number += 1
-    if (text.trim() === '') continue
-    const line = parsed(text)
-    refuseNewer(newerFormat(line, `line ${number} of ${path}`))
-    const height = range === undefined ? Number((line as BlockLine | undefined)?.height) : range.to + 1
-    const problem = lineProblem(light, archive, line, height)
-    if (problem !== undefined) return summary(`line ${number}: ${problem}`)
-    if (line?.format !== 'etalon-block-1' && line?.format !== 'etalon-archived-block-1') continue
-    range = { from: range?.from ?? height, to: height }
-    transactions += line.transactions.length
-  }
-  return summary(range === undefined ? 'the file contains no block' : archive?.endOfStateProblem())
-}
-
-type Line = BlockLine | LinkLine | StateLine | UnprovenLine | undefined
-
-/** @param height of the next block */
-function lineProblem(
-  light: LightClient,
-  archive: ArchiveCheck | undefined,
-  line: Line,
-  height: Height,
-): string | undefined {
-  if (line?.format === 'etalon-unproven-1') return 'no quorum signed it, so nothing proves it'
-  if (archive !== undefined && line?.format === 'etalon-archived-state-1') return archive.stateProblem(line)
-  const before = archive?.endOfStateProblem()
-  if (before !== undefined) return before
-  if (line?.format === 'etalon-view-1') return linksProblem(light, [line.link])
-  return archive === undefined
-    ? blockProblem(light, nativeSuite.sha256, line, height)
-    : archive.blockProblem(line, height)
-}
-
 /** @throws EtalonError `cli/unreadable` */
-async function* linesOf(path: string): AsyncGenerator<string> {
+export async function* linesOf(path: string): AsyncGenerator<string> {
   let file: FileHandle | undefined
   try {
     file = await open(path)
-    if (!(await file.stat()).isFile()) throw new Error('not a file')
+    if (!(await file.stat()).isFile()) throw new Error('it is not a regular file')
   } catch (cause) {
     await file?.close()
-    throw new EtalonError('cli/unreadable', `cannot read ${path}`, { cause })
+    throw unreadable(path, cause)
   }
   const input = Readable.from(decoded(file.createReadStream()))
   try {
@@ -195,13 +121,4 @@ async function* decoded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<strin
     yield decoder.decode(chunk, { stream: true })
   }
   yield decoder?.decode() ?? ''
-}
-
-/** The cast is unchecked. `lineProblem` verifies the content. Each of several concatenated files may have a mark. */
-function parsed(text: string): Line {
-  try {
-    return (parseExactJson(withoutMark(text)) ?? undefined) as Line
-  } catch {
-    return undefined
-  }
 }

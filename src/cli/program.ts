@@ -85,8 +85,8 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/export.js')).exportBlocks,
   },
   verify: {
-    description: 'verify a receipt file offline',
-    load: async () => (await import('./commands/verify.js')).verify,
+    description: 'verify a file of evidence offline: receipt, proof, export, meter record or certificate',
+    load: async () => (await import('./commands/verify/index.js')).verify,
   },
   org: {
     description: 'organizations, their members, proposals and votes',

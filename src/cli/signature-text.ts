@@ -1,4 +1,22 @@
+import type { Certificate } from '../verify/dcc/certificate.js'
 import type { SignatureReport, TrustReport } from '../verify/dcc/report.js'
+
+/** The contents of a calibration certificate in words. */
+export function certificateRows({
+  hash,
+  items,
+  laboratory,
+  performed,
+}: Certificate): readonly (readonly [string, string])[] {
+  return [
+    ['file', `sha256 ${hash}`],
+    ['laboratory', laboratory],
+    ...items.map(({ name, identifications }) => {
+      return ['item', [name, ...identifications.map(({ value }) => value)].join(', ')] as const
+    }),
+    ['calibrated', performed.begin === performed.end ? performed.begin : `${performed.begin} to ${performed.end}`],
+  ]
+}
 
 /** The findings on a signature in words, one line each: signature, signer, trust, revocation and time. */
 export function signatureRows(report: SignatureReport): readonly (readonly [string, string])[] {

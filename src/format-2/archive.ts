@@ -4,6 +4,7 @@ import { timeText } from '../base/time-text.js'
 import type { LightClient } from '../client/index.js'
 import { decodeHeader } from '../codec/block.js'
 import { type ProvenBlock, type ProvenBlockDocument, provenBlockDocument } from '../codec/proven-block.js'
+import { isSameJson } from '../codec/same-json.js'
 import { certificateOf, readFinalityDocument } from '../codec/view-links.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { BlockHeader, Height } from '../types/index.js'
@@ -88,7 +89,6 @@ export const stateLine = (key: string, value: Uint8Array): StateLine => ({
   bytes: toBase64(value),
 })
 
-const isSame = (one: unknown, other: unknown): boolean => JSON.stringify(one) === JSON.stringify(other)
 const bytesOf = (text: string): Uint8Array => fromBase64(text) ?? new Uint8Array()
 
 /** Returns `undefined` unless the line is exactly what `blockLine` returns. Nothing is verified yet. */
@@ -103,7 +103,7 @@ function readBlockLine(
     if (sealed === undefined || finality === undefined) return undefined
     const block = { sealed, finality, receipts: proof.receipts.map(bytesOf) }
     const executed = proof.transactions.map((text) => decodeTransaction(sha256, networkId, bytesOf(text)))
-    return isSame(blockLine(networkId, block, executed), line) ? { ...block, executed } : undefined
+    return isSameJson(blockLine(networkId, block, executed), line) ? { ...block, executed } : undefined
   } catch {
     // The cast is unchecked. Any other content fails in one of these steps.
     return undefined
@@ -139,7 +139,7 @@ export class ArchiveCheck {
   stateProblem(line: StateLine): string | undefined {
     const { key, bytes } = line
     const value = typeof key === 'string' && typeof bytes === 'string' ? fromBase64(bytes) : undefined
-    if (value === undefined || !isSame(stateLine(key, value), line)) return 'it was changed after it was written'
+    if (value === undefined || !isSameJson(stateLine(key, value), line)) return 'it was changed after it was written'
     this.#rows ??= new StateRoot()
     return this.#rows.add(key, value) ? undefined : 'its key occurs twice'
   }

@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { dirname, join, resolve } from 'node:path'
 import { closestMatch } from 'leven'
 import Type, { type TSchema } from 'typebox'
@@ -11,6 +11,7 @@ import { newerFormat, refuseNewer, unknownFieldOptions } from '../base/formats.j
 import { isFormat2, refuseFormat2 } from '../codec/format-2.js'
 import { parseGenesis } from '../codec/genesis.js'
 import { type Genesis, REPLICA_CLIENT } from '../types/index.js'
+import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from './bounded-file.js'
 
 const Closed = { additionalProperties: false } as const
 
@@ -225,10 +226,10 @@ const NO_GENESIS = 'Copy the genesis file of the network there. Any other organi
 
 function readText(path: string, remedy?: string): string {
   try {
-    return fileText(readFileSync(path))
+    return fileText(readBounded(path, SETUP_FILE_BYTES_MAX))
   } catch (error) {
     const more = remedy === undefined ? {} : { remedy }
-    throw new EtalonError('config/unreadable', `cannot read ${path}`, { cause: error, ...more })
+    throw new EtalonError('config/unreadable', `cannot read ${path}: ${reasonOf(error)}`, { cause: error, ...more })
   }
 }
 

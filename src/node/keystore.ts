@@ -5,7 +5,6 @@ import {
   existsSync,
   fsyncSync,
   openSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -18,6 +17,7 @@ import { fromHex, toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { newerFormat, newerText, refuseNewer } from '../base/formats.js'
+import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from './bounded-file.js'
 import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
 import { readPassphrase } from './passphrase.js'
 
@@ -173,9 +173,9 @@ export function readSecretText(path: string): string {
     if ((statSync(path).mode & 0o077) !== 0) {
       throw new EtalonError('keys/too-open', `${path} can be read by others`, { remedy: `chmod 600 ${path}` })
     }
-    return fileText(readFileSync(path))
+    return fileText(readBounded(path, SETUP_FILE_BYTES_MAX))
   } catch (error) {
     if (error instanceof EtalonError) throw error
-    throw new EtalonError('keys/unreadable', `cannot read ${path}`, { cause: error })
+    throw new EtalonError('keys/unreadable', `cannot read ${path}: ${reasonOf(error)}`, { cause: error })
   }
 }

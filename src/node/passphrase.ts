@@ -1,7 +1,8 @@
 import { spawnSync } from 'node:child_process'
-import { closeSync, existsSync, openSync, readFileSync, readSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
+import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from './bounded-file.js'
 
 let known: string | undefined
 
@@ -20,7 +21,14 @@ function fromFile(): string | undefined {
   const { ETALON_PASSPHRASE_FILE: named, CREDENTIALS_DIRECTORY: credentials } = process.env
   const path = named ?? (credentials === undefined ? undefined : join(credentials, 'etalon-passphrase'))
   if (path === undefined || (named === undefined && !existsSync(path))) return undefined
-  return readFileSync(path, 'utf8').replace(/\r?\n$/, '')
+  try {
+    return readBounded(path, SETUP_FILE_BYTES_MAX)
+      .toString('utf8')
+      .replace(/\r?\n$/, '')
+  } catch (cause) {
+    if (!(cause instanceof TooLarge)) throw cause
+    throw new EtalonError('keys/unreadable', `cannot read ${path}: ${cause.message}`, { cause })
+  }
 }
 
 function fromTerminal(): string | undefined {

@@ -3,6 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { readBinaryFile } from '../../src/cli/files.js'
+import { readStoredConfig } from '../../src/node/config.js'
+import { readSecretText } from '../../src/node/keystore.js'
 import { testKey } from '../contracts/pki-support.js'
 import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
 
@@ -25,6 +27,19 @@ describe('a file on the command line', () => {
     const line = 'cat "$0" | "$1" "$2" meter verify /dev/stdin'
     const { stdout } = spawnSync('sh', ['-c', line, at('source'), process.execPath, BUILT], { encoding: 'utf8' })
     expect(stdout).toBe('the container has no records\n')
+  })
+
+  it('is refused if it is standard input that never ends', () => {
+    const line = '"$0" "$1" query logbook subjects - < /dev/zero'
+    const { stderr } = spawnSync('sh', ['-c', line, process.execPath, BUILT], { encoding: 'utf8' })
+    expect(stderr).toContain('cannot read standard input: it is longer than the limit')
+  })
+
+  it.each([readSecretText, readStoredConfig])('is refused by its size if it is a secret or a config (%#)', (read) => {
+    writeFileSync(at('secret'), '', { mode: 0o600 })
+    truncateSync(at('secret'), 2 ** 30)
+    expect(() => read(at('secret'))).toThrow('it has 1073741824 bytes')
+    expect(() => read(at('absent'))).toThrow('the file does not exist')
   })
 
   it('is refused if it never ends', async () => {

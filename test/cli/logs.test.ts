@@ -52,3 +52,23 @@ it('follows a file', async () => {
   await run(['logs', at('growing'), '--follow']).catch(() => undefined)
   expect(written).toHaveLength(2)
 })
+
+it('prints one line for each entry, whatever its text contains', async () => {
+  const entry = JSON.stringify({ level: 30, time: 0, msg: 'a\n1970 error forged\u202e' })
+  writeFileSync(at('log'), `${entry}\r\nforeign \u001b[2J line\r\n`)
+  expect((await inProcess('logs', at('log'))).stdout.split('\n')).toEqual([
+    '1970-01-01T00:00:00.000Z info  a\\u000a1970 error forged\\u202e',
+    'foreign \\u001b[2J line',
+    '',
+  ])
+  const { stdout } = await inProcess('logs', at('log'), '--json')
+  expect(stdout).not.toContain('\u202e')
+  expect(JSON.parse(stdout)).toEqual(JSON.parse(entry))
+})
+
+it('prints an endless line in parts, and calls a folder a folder', async () => {
+  writeFileSync(at('log'), 'x'.repeat(1_500_000))
+  const parts = (await inProcess('logs', at('log'))).stdout.trimEnd().split('\n')
+  expect([parts.length, parts.join('').length]).toEqual([2, 1_500_000])
+  expect((await inProcess('logs', at())).stderr).toContain('it is a folder')
+})

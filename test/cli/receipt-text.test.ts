@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { receiptText, summarize } from '../../src/cli/receipt-text.js'
+import { receiptText } from '../../src/cli/receipt-text.js'
 import type { ProvenReceipt } from '../../src/client/index.js'
 import type { ReplicaInfo } from '../../src/types/index.js'
+import { summarize } from '../../src/verify/receipt-summary.js'
 import { genesisOf } from '../contracts/support.js'
 
 const replica = (id: number, organization: string): ReplicaInfo => ({

@@ -35,6 +35,14 @@ describe.each(RELEASES)('the files of %s', (release) => {
     expect(await check(command, sorted(`files/${name}`))).toMatchObject({ exit: 0, json })
   })
 
+  it('verify with sorted keys: an export of blocks', async () => {
+    await etalon(at, 'export --data /network/nmi/data G --out /blocks.jsonl')
+    const { json } = await etalon(at, 'export verify /blocks.jsonl G')
+    const lines = textOf(at('blocks.jsonl')).trim().split('\n')
+    const text = lines.map((line) => canonicalText(JSON.parse(line))).join('\n')
+    expect(await check('verify', text)).toMatchObject({ exit: 0, json: { ...json, kind: 'block-export' } })
+  })
+
   it.each(['receipts/pki.json', 'files/meter.proof.json'])(
     'do not hide a change behind sorted keys: %s',
     async (path) => {

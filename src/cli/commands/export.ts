@@ -3,9 +3,10 @@ import { LightClient } from '../../client/index.js'
 import { refuseFormat2 } from '../../codec/format-2.js'
 import { nativeSuite } from '../../crypto/native.js'
 import type { Height } from '../../types/index.js'
+import { type ExportSummary, verifyExport } from '../../verify/block-export.js'
 import { BlockReader } from '../block-reader.js'
 import { checking, type NetworkOptions, reading } from '../command.js'
-import { type BlockSource, verifyExport, writeExport, writeUnproven } from '../export-file.js'
+import { type BlockSource, linesOf, writeExport, writeUnproven } from '../export-file.js'
 import { refuseExisting } from '../files.js'
 import { endpointsOf, genesisOf } from '../network.js'
 import { failUnless, printResult, readInteger, say, usage } from '../output.js'
@@ -15,18 +16,22 @@ const verify = checking('verify')
   .description('verify an exported file offline, against the genesis alone')
   .argument('<file>', 'file written by `etalon export`')
   .action(async (path, options) => {
-    const summary = await verifyExport(path, new LightClient(genesisOf(options), nativeSuite))
-    const { valid, from, to, transactions, state, problem } = summary
-    const stateText = state ? `${state.keys} keys at height ${state.height}` : 'none'
-    const rows = [
-      ['blocks', from === undefined ? 'none' : `${from} to ${to}`],
-      ['transactions', String(transactions)],
-      ...(state === undefined ? [] : [['state', stateText] as const]),
-      ...(problem === undefined ? [] : [['problem', problem] as const]),
-    ] as const
-    printResult(options.json, summary, card(valid ? 'valid' : 'NOT VALID', rows))
-    failUnless(valid)
+    const summary = await verifyExport(new LightClient(genesisOf(options), nativeSuite), linesOf(path), path)
+    printExport(options.json, summary)
   })
+
+export function printExport(json: boolean | undefined, summary: ExportSummary): void {
+  const { valid, from, to, transactions, state, problem } = summary
+  const stateText = state ? `${state.keys} keys at height ${state.height}` : 'none'
+  const rows = [
+    ['blocks', from === undefined ? 'none' : `${from} to ${to}`],
+    ['transactions', String(transactions)],
+    ...(state === undefined ? [] : [['state', stateText] as const]),
+    ...(problem === undefined ? [] : [['problem', problem] as const]),
+  ] as const
+  printResult(json, summary, card(valid ? 'valid' : 'NOT VALID', rows))
+  failUnless(valid)
+}
 
 /** Writes final blocks with their receipts as JSON lines. */
 export const exportBlocks = reading('export')

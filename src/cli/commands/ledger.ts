@@ -5,7 +5,7 @@ import { configuredRuntime, missingContractsError } from '../../node/configured-
 import { genesisBlock } from '../../node/genesis-block.js'
 import { LedgerAudit } from '../../verify/ledger-audit.js'
 import { checking, collect, group, MODULE } from '../command.js'
-import { type DataFolder, dataFolderOf } from '../data-folder.js'
+import { type DataFolder, type DataOptions, dataFolderOf } from '../data-folder.js'
 import { type DataProblem, lostBlocks, readWitness, witnessText } from '../ledger-log.js'
 import { failUnless, printResult, say } from '../output.js'
 import { card, escaped, indent } from '../table.js'
@@ -21,53 +21,64 @@ export const ledgerVerify = checking('verify')
   .option('--data <dir>', 'data folder of the replica, together with --genesis')
   .option('--replay', 'also execute all transactions again, and compare the receipts')
   .option(...MODULE, collect)
-  .action(async (options) => {
-    const folder = await dataFolderOf(options)
-    const { data, ledger: path, genesis, modules = [] } = folder
-    if (isFormat2(genesis)) return await verifyFormat2(folder, options)
-    const runtime = await configuredRuntime({
-      genesisDocument: genesis,
-      contracts: [...modules, ...(options.module ?? [])],
-    })
-    const { sealed } = genesisBlock(genesis, runtime)
-    const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
-    say(`checking ${path}`)
-    // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
-    const witness = await readWitness(data, genesis.parameters.window)
-    const copy = linkedCopy(path)
-    const verified = await verifyLedger(
-      { path: copy.path, copyOf: path },
-      {
-        suite: nativeSuite,
-        refuseOtherFormat: true,
-        onState: (state) => audit.useState(state),
-        checkRecoveries: (links) => audit.recoveriesProblem(links),
-        checkCertificate: (certificate) => audit.certificateProblem(certificate),
-        checkBody: (record, receipts) => audit.bodyProblem(record, receipts),
-        onProgress: progress(),
-      },
-    ).finally(copy.remove)
-    const lost = lostBlocks(verified.blocks, witness)
-    const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
-    const holds = report.problems.length === 0
-    if (holds && audit.lacksContracts) throw await missingContractsError({ data, genesisDocument: genesis }, runtime)
-    // Execution needs the state before the first block, which a pruned ledger lacks.
-    const replayed = options.replay === true && report.oldest === 1
-    if (options.replay === true && !replayed) say('blocks were pruned, so no transaction is executed again')
-    const result = {
-      holds,
-      network: genesis.network,
-      ...report,
-      certified: audit.certified,
-      replayed,
-      ...(witness.reached === undefined ? {} : { reached: witness.reached, accepted: witness.accepted }),
-    }
-    printResult(options.json, result, reportText(result, [['log', witnessText(witness)]]))
-    failUnless(holds)
+  .action((options) => printLedger(options))
+
+/** Returns further fields of the JSON result. */
+type More = (holds: boolean) => object
+
+/** Verifies a ledger, and prints the report. */
+export async function printLedger(options: DataOptions & VerifyFlags, more: More = () => ({})): Promise<void> {
+  const folder = await dataFolderOf(options)
+  const { data, ledger: path, genesis, modules = [] } = folder
+  if (isFormat2(genesis)) return await verifyFormat2(folder, options, more)
+  const runtime = await configuredRuntime({
+    genesisDocument: genesis,
+    contracts: [...modules, ...(options.module ?? [])],
   })
+  const { sealed } = genesisBlock(genesis, runtime)
+  const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
+  say(`checking ${path}`)
+  // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
+  const witness = await readWitness(data, genesis.parameters.window)
+  const copy = linkedCopy(path)
+  const verified = await verifyLedger(
+    { path: copy.path, copyOf: path },
+    {
+      suite: nativeSuite,
+      refuseOtherFormat: true,
+      onState: (state) => audit.useState(state),
+      checkRecoveries: (links) => audit.recoveriesProblem(links),
+      checkCertificate: (certificate) => audit.certificateProblem(certificate),
+      checkBody: (record, receipts) => audit.bodyProblem(record, receipts),
+      onProgress: progress(),
+    },
+  ).finally(copy.remove)
+  const lost = lostBlocks(verified.blocks, witness)
+  const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
+  const holds = report.problems.length === 0
+  if (holds && audit.lacksContracts) throw await missingContractsError({ data, genesisDocument: genesis }, runtime)
+  // Execution needs the state before the first block, which a pruned ledger lacks.
+  const replayed = options.replay === true && report.oldest === 1
+  if (options.replay === true && !replayed) say('blocks were pruned, so no transaction is executed again')
+  const result = {
+    holds,
+    ...more(holds),
+    network: genesis.network,
+    ...report,
+    certified: audit.certified,
+    replayed,
+    ...(witness.reached === undefined ? {} : { reached: witness.reached, accepted: witness.accepted }),
+  }
+  printResult(options.json, result, reportText(result, [['log', witnessText(witness)]]))
+  failUnless(holds)
+}
 
 /** This release lacks the contracts of release 138621a, so it verifies everything except their execution. */
-async function verifyFormat2({ ledger, genesis }: DataFolder, { json, replay }: VerifyFlags): Promise<void> {
+async function verifyFormat2(
+  { ledger, genesis }: DataFolder,
+  { json, replay }: VerifyFlags,
+  more: More,
+): Promise<void> {
   say(`checking ${ledger}`)
   const report = await (await import('../../format-2/index.js')).verifyLedger(ledger, genesis, progress())
   if (replay === true)
@@ -75,6 +86,7 @@ async function verifyFormat2({ ledger, genesis }: DataFolder, { json, replay }: 
   const { blocks, finalized, problems } = report
   const result = {
     holds: problems.length === 0,
+    ...more(problems.length === 0),
     network: genesis.network,
     release: '138621a',
     ...report,
@@ -92,6 +104,7 @@ async function verifyFormat2({ ledger, genesis }: DataFolder, { json, replay }: 
 interface VerifyFlags {
   readonly json?: true | undefined
   readonly replay?: true | undefined
+  readonly module?: readonly string[]
 }
 
 /** Reports the progress once per second. */

@@ -1,9 +1,10 @@
 import { open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
 import { timeText } from '../../base/time-text.js'
 import { command } from '../command.js'
+import { unreadable } from '../files.js'
 import { usage } from '../output.js'
+import { escaped } from '../table.js'
 import { fieldsText } from '../value-text.js'
 
 /** Levels of the log, as pino numbers them. */
@@ -12,6 +13,8 @@ const NAMES = new Map<unknown, string>(Object.entries(LEVELS).map(([name, level]
 
 const POLL_MS = 500
 const CHUNK_BYTES = 64 * 1024
+/** A line that has not ended after so many characters is printed in parts. */
+const LOG_LINE_LENGTH_MAX = 1024 * 1024
 
 /** Prints the log of a replica in a readable form. */
 export const logs = command('logs')
@@ -30,14 +33,14 @@ A replica writes its log to standard error, one JSON object per line. With --jso
     const chunks = file === undefined ? process.stdin.setEncoding('utf8') : chunksOf(file, options.follow === true)
     for await (const line of linesOf(chunks as AsyncIterable<string>)) {
       const shown = options.json === true ? sinceLevel(line, least) : lineText(line, least)
-      if (shown !== undefined) process.stdout.write(`${shown}\n`)
+      if (shown !== undefined) process.stdout.write(`${escaped(shown)}\n`)
     }
   })
 
 /** Reads a file from its beginning, and then what is appended to it. */
 async function* chunksOf(path: string, follow: boolean): AsyncGenerator<string> {
   const file = await open(path).catch((cause: unknown) => {
-    throw new EtalonError('cli/unreadable', `cannot read ${path}`, { cause })
+    throw unreadable(path, cause)
   })
   const decoder = new TextDecoder()
   const buffer = new Uint8Array(CHUNK_BYTES)
@@ -49,6 +52,8 @@ async function* chunksOf(path: string, follow: boolean): AsyncGenerator<string> 
       else if (follow) await pause(POLL_MS)
       else return
     }
+  } catch (cause) {
+    throw unreadable(path, cause)
   } finally {
     await file.close()
   }
@@ -57,9 +62,12 @@ async function* chunksOf(path: string, follow: boolean): AsyncGenerator<string> 
 async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string> {
   let rest = ''
   for await (const chunk of chunks) {
-    const lines = (rest + chunk).split('\n')
+    const lines = (rest + chunk).split(/\r?\n/)
     rest = lines.pop() ?? ''
     yield* lines
+    if (rest.length <= LOG_LINE_LENGTH_MAX) continue
+    yield rest
+    rest = ''
   }
   if (rest !== '') yield rest
 }
@@ -79,14 +87,16 @@ function entryOf(line: string): Entry | undefined {
 const sinceLevel = (line: string, least: number): string | undefined =>
   Number(entryOf(line)?.level ?? 0) >= least ? line : undefined
 
+const plain = (value: unknown): string => (typeof value === 'string' ? value : JSON.stringify(value))
+
 /** Formats a line. Lines that a replica did not write, such as a stack trace, stay as they are. */
 export function lineText(line: string, least: number = LEVELS.debug): string | undefined {
   const entry = entryOf(line)
   if (entry === undefined) return line
   const { level, time, msg = '', replica, ...fields } = entry
   if (Number(level) < least) return undefined
-  const from = replica === undefined ? '' : `replica ${String(replica)}: `
+  const from = replica === undefined ? '' : `replica ${plain(replica)}: `
   const more = fieldsText(fields)
   const name = NAMES.get(level) ?? String(level)
-  return `${timeText(Number(time))} ${name.padEnd(5)} ${from}${String(msg)}${more === '' ? '' : ` · ${more}`}`
+  return `${timeText(Number(time))} ${name.padEnd(5)} ${from}${plain(msg)}${more === '' ? '' : ` · ${more}`}`
 }

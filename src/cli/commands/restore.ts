@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
@@ -11,7 +11,7 @@ import { markerOf } from '../../node/starts.js'
 import { keyFileOf } from '../../node/writable-keys.js'
 import { BACKUP, copyFolder, describeFiles, type Manifest, refuseData, tipOfStopped } from '../backup-files.js'
 import { command } from '../command.js'
-import { readTextFile } from '../files.js'
+import { FILE_BYTES_MAX, readTextFile } from '../files.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'
 
@@ -83,9 +83,9 @@ function restoreKeys(folder: string, config: NodeConfig): boolean {
   const keys = keyFileOf(config)
   const marker = markerOf({ keys })
   mkdirSync(dirname(keys), { recursive: true, mode: 0o700 })
-  if (!existsSync(marker)) replaceFile(marker, readFileSync(join(folder, BACKUP.marker), 'utf8'))
+  if (!existsSync(marker)) replaceFile(marker, readTextFile(join(folder, BACKUP.marker), FILE_BYTES_MAX.record))
   const isKept = existsSync(keys)
-  if (!isKept) replaceFile(keys, readFileSync(join(folder, BACKUP.keys), 'utf8'))
+  if (!isKept) replaceFile(keys, readTextFile(join(folder, BACKUP.keys), FILE_BYTES_MAX.record))
   return isKept
 }
 

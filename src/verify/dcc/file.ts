@@ -3,6 +3,7 @@ import { type Certificate, certificateOf } from './certificate.js'
 import { openContainer } from './cms.js'
 import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED } from './report.js'
 import { checkXmlSignature } from './signature.js'
+import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.js'
 import { judgeTrust, oneLine, type TrustStore } from './trust.js'
 import { readXml } from './xml.js'
 
@@ -19,6 +20,7 @@ export interface CertificateFile {
  * @throws EtalonError as `readXml`, and `dcc/not-a-dcc`, `dcc/other-version`, `dcc/incomplete`, `dcc/bad-container`
  */
 export function readCertificateFile(bytes: Uint8Array): CertificateFile {
+  if (bytes.length > CERTIFICATE_BYTES_MAX) throw certificateTooLarge('the file')
   const hash = createHash('sha256').update(bytes).digest('hex')
   const container = openContainer(bytes)
   const xml = container?.content ?? bytes

@@ -1,7 +1,6 @@
 import type { X509Certificate } from 'node:crypto'
 
 /** What was checked about the signature of a certificate. Each statement stands alone; none implies another. */
-
 export type SignatureReport =
   | { readonly state: 'none' }
   | ValidSignature
@@ -19,6 +18,7 @@ export interface ValidSignature {
   readonly trust: TrustReport
 }
 
+/** Whether a chain leads from the signer to a trust anchor, and whether it is revoked. */
 export interface TrustReport {
   readonly state: 'trusted' | 'not-trusted' | 'not-checked'
   readonly why: string

@@ -12,11 +12,12 @@ import {
 import type { Certificate } from '../../../verify/dcc/certificate.js'
 import { readCertificateFile, reportSignature } from '../../../verify/dcc/file.js'
 import type { SignatureReport } from '../../../verify/dcc/report.js'
-import { readCertificates, readRevocationLists, type TrustStore } from '../../../verify/dcc/trust.js'
+import { trustStoreOf } from '../../../verify/dcc/verdict.js'
+import { readCertificateBytes, readTrustFiles } from '../../certificate-files.js'
 import { collect, group, reading, submitting } from '../../command.js'
-import { readBinaryFile } from '../../files.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
 import { failUnless, printResult, say } from '../../output.js'
-import { signatureRows } from '../../signature-text.js'
+import { certificateRows, signatureRows } from '../../signature-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
 
@@ -37,7 +38,7 @@ const register = submitting('register')
   .option('--supersedes <identifier>', 'certificate that it replaces (default: the one named in the file)')
   .option('--unverified', 'register a certificate whose signature does not hold; the record says so')
   .action(async (file, options) => {
-    const { certificate, signature } = readCertificateFile(readBinaryFile(file))
+    const { certificate, signature } = readCertificateFile(readCertificateBytes(file))
     const { replaces, foreignUnits, items, ...fields } = certificate
     if (signature.state === 'invalid' && options.unverified !== true) {
       throw new EtalonError('dcc/bad-signature', `${file}: ${signature.why}`)
@@ -85,9 +86,9 @@ const check = reading('check')
   .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
   .option('--schema <file>', 'XML schema that the file must match, followed by those that it imports', collect)
   .action(async (file, options) => {
-    const { certificate, signature: finding, xml } = readCertificateFile(readBinaryFile(file))
+    const { certificate, signature: finding, xml } = readCertificateFile(readCertificateBytes(file))
     const mismatch = await mismatchOf(xml, options.schema)
-    const store = trustStoreOf(options.trust, options.crl)
+    const store = trustStoreOf(readTrustFiles(options.trust), readTrustFiles(options.crl))
     const { client } = readerOf(options)
     const { status, record, height } = await findRecord(client, certificate, options.issuer)
     const provenMs = record?.hash === certificate.hash ? record.registered.timeMs : Date.now()
@@ -121,7 +122,7 @@ async function mismatchOf(xml: Uint8Array, schemas: readonly string[] | undefine
   const { schemaProblem } = await import('../../../verify/dcc/schema.js')
   const problem = await schemaProblem(
     xml,
-    schemas.map((path) => ({ name: basename(path), bytes: readBinaryFile(path) })),
+    schemas.map((path) => ({ name: basename(path), bytes: readBinaryFile(path, FILE_BYTES_MAX.record) })),
   )
   return problem === undefined ? {} : { problem, flaw: 'NOT VALID, because the file does not match the schema' }
 }
@@ -134,17 +135,6 @@ function flawOf(status: DccStatus, signature: SignatureReport, needsTrust: boole
     return signature.trust.state === 'not-trusted' ? 'NOT VALID, because its signer is not trusted' : undefined
   }
   return needsTrust ? 'NOT VALID, because no trusted signature was found' : undefined
-}
-
-function trustStoreOf(
-  trust: readonly string[] | undefined,
-  lists: readonly string[] | undefined,
-): TrustStore | undefined {
-  if (trust === undefined && lists === undefined) return undefined
-  return {
-    anchors: (trust ?? []).flatMap((path) => readCertificates(path, readBinaryFile(path))),
-    revocationLists: (lists ?? []).flatMap((path) => readRevocationLists(path, readBinaryFile(path))),
-  }
 }
 
 interface Found {
@@ -180,19 +170,14 @@ async function findRecord(
 }
 
 function reportText(
-  { identifier, hash, items, laboratory, performed }: Certificate,
+  certificate: Certificate,
   flaw: string | undefined,
   record: DccRecord | undefined,
   signature: SignatureReport,
 ): string {
   const time = ({ timeMs }: { readonly timeMs: number }): string => new Date(timeMs).toISOString()
-  return card(`certificate ${identifier}: ${flaw ?? 'valid'}`, [
-    ['file', `sha256 ${hash}`],
-    ['laboratory', laboratory],
-    ...items.map(({ name, identifications }) => {
-      return ['item', [name, ...identifications.map(({ value }) => value)].join(', ')] as const
-    }),
-    ['calibrated', performed.begin === performed.end ? performed.begin : `${performed.begin} to ${performed.end}`],
+  return card(`certificate ${certificate.identifier}: ${flaw ?? 'valid'}`, [
+    ...certificateRows(certificate),
     ...(record === undefined
       ? []
       : ([['registered', `by ${record.organization}, ${time(record.registered)}`]] as const)),
@@ -217,7 +202,7 @@ function noteUnits(units: readonly string[]): void {
 }
 
 export const dcc = group('dcc')
-  .description('digital calibration certificates (DCC 2.1 to 3.3)')
+  .description('digital calibration certificates (DCC 2.1 to 3.4)')
   .addCommand(register)
   .addCommand(revoke)
   .addCommand(check)

@@ -1,18 +1,18 @@
 import { createHash } from 'node:crypto'
-import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type ChainedEvent,
   exportLog,
   LightClient,
   type LogChain,
+  type LogExport,
   type LogFilter,
   listLog,
-  readLogExport,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import type { QuantityText } from '../../../formats/quantity.js'
 import { quantityText } from '../../../formats/quantity-text.js'
+import { verifyLogExport } from '../../../verify/log-export.js'
 import { readArguments } from '../../arguments.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'
 import { readBinaryFile, readTextFile, refuseExisting, writeNewFile } from '../../files.js'
@@ -140,15 +140,16 @@ export const verifyExport = checking('verify-export')
   .argument('<file>', 'export')
   .action((path, options) => {
     const light = new LightClient(genesisOf(options), nativeSuite)
-    const read = readLogExport(light, nativeSuite.sha256, readTextFile(path))
-    if ('problem' in read) {
-      throw new EtalonError('log/not-proven', read.problem)
-    }
-    const { chain, filter, entries, height } = read
-    printEntries(options.json, chain, entries, { period: periodOf(filter), height })
-    say(`valid: all ${entries.length} entries of the ${chain.by} ${chain.name} ${periodText(filter)}`)
-    say(`complete up to height ${height}; later entries are not in this file`)
+    printLogExport(options.json, verifyLogExport(light, readTextFile(path)))
   })
+
+/** @param more further fields of the JSON result */
+export function printLogExport(json: boolean | undefined, log: LogExport, more: object = {}): void {
+  const { chain, filter, entries, height } = log
+  printEntries(json, chain, entries, { period: periodOf(filter), height, ...more })
+  say(`valid: all ${entries.length} entries of the ${chain.by} ${chain.name} ${periodText(filter)}`)
+  say(`complete up to height ${height}; later entries are not in this file`)
+}
 
 const periodOf = ({ fromMs, toMs }: LogFilter) => ({
   from: fromMs === undefined ? null : timeText(fromMs),

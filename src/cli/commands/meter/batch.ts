@@ -19,7 +19,7 @@ import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
 import { type BatchStatement, batchStatement } from '../../../domain/pki/statements.js'
 import { isProblem } from '../../../formats/problem.js'
-import { checking, reading, submitting } from '../../command.js'
+import { checking, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
 import { readInstrumentSigner } from '../../instrument-key.js'
 import { readInstrumentProof } from '../../instrument-proof.js'
@@ -164,28 +164,33 @@ export const checkRecord = checking('check-record')
   .argument('<file>', 'file written by `etalon meter extract`')
   .option('--proof <file>', `newer ${PROOF}, to learn of later revocations`)
   .option('--page <file>', 'also write a web page that verifies the record offline, in any browser')
-  .action((path, options) => {
-    const genesis = genesisOf(options)
-    const light = new LightClient(genesis, nativeSuite)
-    const newer = options.proof === undefined ? undefined : readTextFile(options.proof)
-    const text = readTextFile(path)
-    const it = readBatchRecord(light, nativeSuite, text, newer)
-    const valid = outcomeOf(it) === 'valid'
-    const { index, anchored, ...facts } = it
-    const result = {
-      valid,
-      ...facts,
-      index: index + 1,
-      height: anchored.height,
-      anchored: timeText(anchored.timeMs),
-    }
-    if (options.page !== undefined) {
-      writeNewFile(options.page, verificationPage(JSON.stringify(genesis), text, newer))
-      say(`page written to ${options.page}`)
-    }
-    printResult(options.json, result, `${checkedText(it)}\n${messageText(it.record.message)}`)
-    failUnless(valid)
-  })
+  .action((path, options) => printBatchRecord(readTextFile(path), options))
+
+/** Verifies the file of a record, and prints the verdicts. @param more further fields of the JSON result */
+export function printBatchRecord(text: string, options: CheckOptions, more: object = {}): void {
+  const genesis = genesisOf(options)
+  const light = new LightClient(genesis, nativeSuite)
+  const newer = options.proof === undefined ? undefined : readTextFile(options.proof)
+  const it = readBatchRecord(light, nativeSuite, text, newer)
+  const valid = outcomeOf(it) === 'valid'
+  const { index, anchored, ...facts } = it
+  const result = {
+    ...more,
+    valid,
+    ...facts,
+    index: index + 1,
+    height: anchored.height,
+    anchored: timeText(anchored.timeMs),
+  }
+  if (options.page !== undefined) {
+    writeNewFile(options.page, verificationPage(JSON.stringify(genesis), text, newer))
+    say(`page written to ${options.page}`)
+  }
+  printResult(options.json, result, `${checkedText(it)}\n${messageText(it.record.message)}`)
+  failUnless(valid)
+}
+
+type CheckOptions = OptionsOf<ReturnType<typeof checking>> & { readonly proof?: string; readonly page?: string }
 
 /** Returns a message as one line. One that could pass for a row of the verdict is quoted. */
 const messageText = (message: string): string =>

@@ -38,7 +38,7 @@ export function printOffline(file: KeyFile | undefined, record: BareRecord, json
   failUnless(verdicts.length > 0 && verdicts.every(({ cryptographic }) => cryptographic.verdict === 'good'))
 }
 
-function textOf(it: OfflineVerdict, path: string | undefined): string {
+export function textOf(it: OfflineVerdict, path: string | undefined): string {
   const { format, cryptographic, quality, key, counter, serials, readings } = it
   const values = readings.map(({ reason = '-', value, obis = '', unit, ...time }) => {
     const at = readingTime(time)

@@ -1,0 +1,38 @@
+import { type CertificateVerdict, trustStoreOf, verifyCertificate } from '../../../verify/dcc/verdict.js'
+import { readTrustFiles } from '../../certificate-files.js'
+import { failUnless, printResult } from '../../output.js'
+import { certificateRows, signatureRows } from '../../signature-text.js'
+import { card } from '../../table.js'
+import type { VerifyOptions } from './index.js'
+
+/** Verifies the signature and the signer of a calibration certificate, and prints the verdict. */
+export function printCertificate(bytes: Uint8Array, { trust, crl, json }: VerifyOptions): void {
+  const verdict = verifyCertificate(bytes, trustStoreOf(readTrustFiles(trust), readTrustFiles(crl)))
+  const { certificate, signature, valid } = verdict
+  const text = card(`${titleOf(verdict)}: certificate ${certificate.identifier}`, [
+    ...signatureRows(signature),
+    ...certificateRows(certificate),
+    ['not checked', 'whether it is registered, superseded or revoked; see `etalon log dcc check`'],
+  ])
+  printResult(json, { kind: 'certificate', ...verdict }, text)
+  failUnless(valid)
+}
+
+function titleOf({ signature }: CertificateVerdict): string {
+  switch (signature.state) {
+    case 'none':
+      return 'NOT SIGNED'
+    case 'unsupported':
+      return 'NOT CHECKED'
+    case 'invalid':
+      return 'NOT VALID'
+    case 'valid':
+      return BY_TRUST[signature.trust.state]
+  }
+}
+
+const BY_TRUST = {
+  trusted: 'valid',
+  'not-trusted': 'NOT VALID, because its signer is not trusted',
+  'not-checked': 'signature valid, signer not checked',
+} as const

@@ -1,0 +1,76 @@
+import { EtalonError } from '../../../base/errors.js'
+import { KINDS } from '../../../verify/kind.js'
+import type { OptionsOf } from '../../command.js'
+import { checking, collect } from '../../command.js'
+import { CheckFailed, errorDocument, failUnless, printJson, say, sayError, usage } from '../../output.js'
+import { type Evidence, openEvidence } from './evidence-file.js'
+
+const declared = checking('verify')
+  .argument('<file>', 'receipt, proof, export, signed meter records, calibration certificate, or data folder')
+  .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
+  .option(
+    '--page <file>',
+    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given',
+  )
+  .option('--public-key <file>', 'public key of the meter, for signed records (default: the key that the file states)')
+  .option('--curve <name>', 'curve of a public key that is only a point')
+  .option(
+    '--trust <file>',
+    'trust anchors for the signer of a certificate, X.509 in PEM or DER, may be repeated',
+    collect,
+  )
+  .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
+
+export type VerifyOptions = OptionsOf<typeof declared>
+
+/** Finds out what a file is, and verifies it without a network. */
+export const verify = declared.action(async (path, options) => {
+  try {
+    const evidence = await openEvidence(path)
+    refuseOthers(path, evidence.kind, options)
+    const failed = await print(evidence, path, options).catch((error: unknown) => {
+      if (error instanceof CheckFailed) return error
+      throw error
+    })
+    if (options.json !== true) say(`${path} was read as ${ALL_KINDS[evidence.kind].name}`)
+    failUnless(failed === undefined)
+  } catch (error) {
+    if (!(error instanceof EtalonError && error.code.startsWith('receipt/'))) throw error
+    sayError(error)
+    if (options.json === true) printJson({ valid: false, error: errorDocument(error) })
+    throw new CheckFailed()
+  }
+})
+
+const ALL_KINDS = { ...KINDS, ledger: { name: 'the data folder of a replica', options: ['genesis'] } } as const
+
+/** Options that only the command has, and the option of the library that has the same kinds of files. */
+const APPLIES_LIKE: Readonly<Record<string, string>> = { up: 'genesis', page: 'proof' }
+
+/** Refuses an option that does not apply, because its user would believe in a check that was not made. */
+function refuseOthers(path: string, kind: Evidence['kind'], { json: _, ...options }: VerifyOptions): void {
+  const { name, options: allowed } = ALL_KINDS[kind]
+  const other = Object.keys(options).find((key) => !allowed.some((own) => own === (APPLIES_LIKE[key] ?? key)))
+  if (other === undefined) return
+  const flag = declared.options.find((option) => option.attributeName() === other)?.long
+  throw usage(
+    `${flag} does not apply to ${path}, which is ${name}`,
+    'Check that this is the right file, or omit the option.',
+  )
+}
+
+/** Loads only what the kind needs, which takes longer than most verifications. */
+async function print(evidence: Evidence, path: string, options: VerifyOptions): Promise<void> {
+  switch (evidence.kind) {
+    case 'certificate':
+      return (await import('./certificate.js')).printCertificate(evidence.bytes, options)
+    case 'records':
+      return (await import('./records.js')).printRecords(evidence.bytes, options)
+    case 'ledger': {
+      const { printLedger } = await import('../ledger.js')
+      return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))
+    }
+    default:
+      return await (await import('./proven.js')).printProven(evidence, path, options)
+  }
+}

@@ -1,0 +1,86 @@
+import { fileText } from '../../../base/file-text.js'
+import { LightClient, readStateFile } from '../../../client/index.js'
+import { nativeSuite } from '../../../crypto/native.js'
+import { verifyExport } from '../../../verify/block-export.js'
+import { verifyLogExport } from '../../../verify/log-export.js'
+import { verifyReceipt } from '../../../verify/receipt.js'
+import type { ReceiptSummary } from '../../../verify/receipt-summary.js'
+import { linesOf } from '../../export-file.js'
+import { readTextFile, writeNewFile } from '../../files.js'
+import { genesisOf } from '../../network.js'
+import { failUnless, printResult, say, usage } from '../../output.js'
+import { receiptText } from '../../receipt-text.js'
+import { columns, escaped, indent } from '../../table.js'
+import { valueText } from '../../value-text.js'
+import { verdictRows } from '../../verdict-text.js'
+import { verificationPage } from '../../verification-page.js'
+import type { Evidence } from './evidence-file.js'
+import type { VerifyOptions } from './index.js'
+
+/** Verifies a file that a network has signed against its genesis, and prints the verdict. */
+export async function printProven(
+  { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' }>,
+  path: string,
+  options: VerifyOptions,
+): Promise<void> {
+  const text = bytes === undefined ? '' : fileText(bytes)
+  if (kind === 'batch-record') return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind })
+  const light = new LightClient(genesisOf(options), nativeSuite)
+  switch (kind) {
+    case 'receipt':
+      return printReceipt(light, text, options)
+    case 'state':
+      return printState(light, text, options)
+    case 'log-export': {
+      const { printLogExport } = await import('../log/entries.js')
+      return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true })
+    }
+    case 'block-export': {
+      const lines = bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/)
+      const summary = { kind, ...(await verifyExport(light, lines, path)) }
+      return (await import('../export.js')).printExport(options.json, summary)
+    }
+  }
+}
+
+function printReceipt(light: LightClient, text: string, { proof: name, page, json }: VerifyOptions): void {
+  const proof = name === undefined ? undefined : { name, text: readTextFile(name) }
+  const verdict = verifyReceipt(light, text, proof)
+  const { valid, status, reformatted, verdicts } = verdict
+  if (proof !== undefined && verdicts === undefined) {
+    const remedy = 'Omit it. Of a batch, use `etalon meter check-record`.'
+    throw usage('--proof belongs to receipts of anchored records', remedy)
+  }
+  const title = !valid
+    ? 'NOT VALID: the key was not entitled to sign the record'
+    : status === 'done'
+      ? 'valid'
+      : 'valid receipt of a refused transaction'
+  const rows = verdicts === undefined ? unprovenRows(verdict) : verdictRows(verdicts)
+  const whole = [
+    `${title}${reformatted ? ' (reformatted, contents proven)' : ''}`,
+    receiptText(light.genesis, verdict),
+    ...(rows.length === 0 ? [] : [indent(columns(rows))]),
+  ]
+  if (page !== undefined) {
+    writeNewFile(page, verificationPage(JSON.stringify(light.genesis), text, proof?.text))
+    say(`page written to ${page}`)
+  }
+  printResult(json, verdict, whole.join('\n'))
+  failUnless(valid)
+}
+
+/** Says what the receipt of a batch does not prove. */
+function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, string])[] {
+  if (!events.some(({ name }) => name === 'pki/batch-anchored')) return []
+  return [['not checked', 'the signatures of the records in the batch; see `etalon meter check-record`']]
+}
+
+/** Prints a value of the state. @throws EtalonError if its proof is invalid */
+function printState(light: LightClient, text: string, { json }: VerifyOptions): void {
+  const { key, value, height } = readStateFile(light, nativeSuite.sha256, text)
+  const present = value !== undefined
+  const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
+  const shown = present ? `${title}\n${indent(valueText(value))}` : title
+  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height }, shown)
+}

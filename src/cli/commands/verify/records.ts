@@ -1,0 +1,23 @@
+import { KEY_CURVES } from '../../../formats/public-key.js'
+import { verifyRecords } from '../../../verify/record-file.js'
+import type { GivenKey } from '../../../verify/records.js'
+import { readInstrumentPublicKey } from '../../instrument-key.js'
+import { failUnless, printResult, usage } from '../../output.js'
+import { textOf } from '../meter/verify-offline.js'
+import type { VerifyOptions } from './index.js'
+
+/** Verifies a signed record or a container of them, and prints the verdicts. */
+export function printRecords(bytes: Uint8Array, options: VerifyOptions): void {
+  const verdict = verifyRecords(bytes, givenKey(options))
+  const text = verdict.records.map((record) => textOf(record, options.publicKey)).join('\n')
+  printResult(options.json, { kind: 'records', ...verdict }, text || 'the container has no records')
+  failUnless(verdict.valid)
+}
+
+function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {
+  const curve = KEY_CURVES.find((it) => it === name)
+  if (curve !== name) throw usage(`--curve cannot be ${name}`, `Use ${KEY_CURVES.join(', ')}.`)
+  if (publicKey !== undefined) return (pointCurve) => readInstrumentPublicKey(publicKey, curve, pointCurve)
+  if (curve === undefined) return undefined
+  throw usage('--curve needs --public-key', 'Pass the public key, or omit --curve.')
+}

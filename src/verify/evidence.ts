@@ -1,0 +1,131 @@
+import { EtalonError } from '../base/errors.js'
+import { fileText, withoutMark } from '../base/file-text.js'
+import { outcomeOf } from '../client/batch-record.js'
+import {
+  type BatchRecordVerdict,
+  LightClient,
+  type LogExport,
+  type ProvenState,
+  readBatchRecord,
+  readStateFile,
+} from '../client/index.js'
+import { nativeSuite } from '../crypto/native.js'
+import { isProblem } from '../formats/problem.js'
+import { type KeyCurve, parsePublicKey } from '../formats/public-key.js'
+import type { Genesis } from '../types/index.js'
+import { type ExportSummary, verifyExport } from './block-export.js'
+import type { CertificateVerdict, NamedBytes } from './dcc/verdict.js'
+import { type EvidenceKind, KINDS, kindOf } from './kind.js'
+import { verifyLogExport } from './log-export.js'
+import { type ReceiptVerdict, verifyReceipt } from './receipt.js'
+import { type RecordsVerdict, verifyRecords } from './record-file.js'
+import type { GivenKey } from './records.js'
+
+/** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
+export interface EvidenceOptions {
+  /** Genesis of the network. Receipts, proofs, records of batches and exports need it. */
+  readonly genesis?: Genesis | undefined
+  /** Text of a newer file of `etalon meter proof`, for an anchored record. It shows later revocations of the key. */
+  readonly proof?: string | undefined
+  /** Public key of the meter: PEM, hexadecimal or base64. Without it, the key that the file states is used. */
+  readonly publicKey?: string | undefined
+  /** Curve of a public key that is only a point. By default, that of the record. */
+  readonly curve?: KeyCurve | undefined
+  /** Files of trust anchors for the signer of a certificate, X.509 in PEM or DER. */
+  readonly trust?: readonly (Uint8Array | string)[] | undefined
+  /** Certificate revocation lists, in PEM or DER. */
+  readonly crl?: readonly (Uint8Array | string)[] | undefined
+}
+
+/** The kind of a file, whether it is valid, and what it contains. */
+export type EvidenceVerdict =
+  | ({ readonly kind: 'receipt' } & ReceiptVerdict)
+  | ({ readonly kind: 'state'; readonly valid: true } & ProvenState)
+  | ({ readonly kind: 'batch-record'; readonly valid: boolean } & BatchRecordVerdict)
+  | ({ readonly kind: 'log-export'; readonly valid: true } & LogExport)
+  | ({ readonly kind: 'block-export' } & ExportSummary)
+  | ({ readonly kind: 'records' } & RecordsVerdict)
+  | ({ readonly kind: 'certificate' } & CertificateVerdict)
+
+/**
+ * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
+ * cannot be read, or whose proof fails, has no content to report, and causes an error.
+ * @param file content of the file. Pass the bytes of a certificate, because its hash covers its encoding.
+ * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `verify/bad-option`, `release/newer`,
+ * `keys/invalid`, `log/not-proven`, and the codes of `receipt/`, `proof/` and `dcc/`
+ * @example
+ * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
+ * const verdict = await verifyEvidence(await readFile('receipt.json'), { genesis })
+ * if (verdict.kind === 'receipt' && verdict.valid) console.log(verdict.transaction, verdict.time)
+ * @example
+ * const verdict = await verifyEvidence(await readFile('certificate.xml'), { trust: [await readFile('anchors.pem')] })
+ * if (verdict.kind === 'certificate' && verdict.valid) console.log(verdict.certificate.identifier)
+ * @example
+ * const verdict = await verifyEvidence(await readFile('session.xml'), { publicKey: await readFile('meter.pem', 'utf8') })
+ * if (verdict.kind === 'records' && verdict.valid) console.log(verdict.records.flatMap(({ readings }) => readings))
+ */
+export async function verifyEvidence(
+  file: Uint8Array | string,
+  options: EvidenceOptions = {},
+): Promise<EvidenceVerdict> {
+  const bytes = bytesOf(file)
+  const kind = await kindOf(bytes, 'the file')
+  const { name, options: allowed } = KINDS[kind]
+  const [other] =
+    Object.entries(options).find(([key, it]) => it !== undefined && !allowed.some((own) => own === key)) ?? []
+  if (other !== undefined) throw badOption(`the option ${other} does not apply to ${name}`)
+  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options)) }
+  if (kind !== 'certificate') return await verifyProven(kind, fileText(bytes), options)
+  // Only certificates need the parsers of XML and ASN.1, which are large.
+  const { trustStoreOf, verifyCertificate } = await import('./dcc/verdict.js')
+  const store = trustStoreOf(named('trust', options.trust), named('crl', options.crl))
+  return { kind, ...verifyCertificate(bytes, store) }
+}
+
+/** Verifies a file that a network has signed. */
+async function verifyProven(
+  kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
+  text: string,
+  { genesis, proof }: EvidenceOptions,
+): Promise<EvidenceVerdict> {
+  if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
+  const light = new LightClient(genesis, nativeSuite)
+  switch (kind) {
+    case 'receipt': {
+      const verdict = verifyReceipt(light, text, proof === undefined ? undefined : { name: 'the proof', text: proof })
+      if (proof === undefined || verdict.verdicts !== undefined) return { kind, ...verdict }
+      throw badOption('the option proof applies only to the receipt of an anchored record')
+    }
+    case 'state':
+      return { kind, valid: true, ...readStateFile(light, nativeSuite.sha256, text) }
+    case 'batch-record': {
+      const verdict = readBatchRecord(light, nativeSuite, text, proof)
+      return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
+    }
+    case 'log-export':
+      return { kind, valid: true, ...verifyLogExport(light, text) }
+    case 'block-export':
+      return { kind, ...(await verifyExport(light, text.split(/\r\n?|\n/), 'the file')) }
+  }
+}
+
+function givenKey({ publicKey, curve }: EvidenceOptions): GivenKey | undefined {
+  if (publicKey === undefined) {
+    if (curve === undefined) return undefined
+    throw badOption('the option curve needs the option publicKey')
+  }
+  return (pointCurve) => {
+    const own = parsePublicKey(withoutMark(publicKey), curve)
+    const key = isProblem(own) && curve === undefined ? parsePublicKey(withoutMark(publicKey), pointCurve) : own
+    if (!isProblem(key)) return key
+    throw new EtalonError('keys/invalid', `the public key: ${key.problem}`, { remedy: 'Pass the key in PEM.' })
+  }
+}
+
+const bytesOf = (file: Uint8Array | string): Uint8Array =>
+  typeof file === 'string' ? new TextEncoder().encode(file) : file
+
+const named = (option: string, files: EvidenceOptions['trust']): readonly NamedBytes[] | undefined =>
+  files?.map((file, i) => ({ name: `${option}[${i}]`, bytes: bytesOf(file) }))
+
+const badOption = (message: string): EtalonError => new EtalonError('verify/bad-option', message)

@@ -1,0 +1,21 @@
+/**
+ * Verifies files of evidence without a network: receipts, proofs, exports, signed meter records and calibration
+ * certificates. It runs in Node, and takes the content of a file, so it opens no file either.
+ * @example
+ * import { verifyEvidence } from 'etalon/verify'
+ *
+ * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'))
+ * @module
+ */
+
+export { EtalonError } from '../base/errors.js'
+export { parseGenesis } from '../codec/genesis.js'
+export type { ExportSummary } from './block-export.js'
+export type { Certificate } from './dcc/certificate.js'
+export type { SignatureReport, TrustReport, ValidSignature } from './dcc/report.js'
+export type { CertificateVerdict } from './dcc/verdict.js'
+export { type EvidenceOptions, type EvidenceVerdict, verifyEvidence } from './evidence.js'
+export type { AnchoredVerdicts, ReceiptVerdict } from './receipt.js'
+export type { ReceiptSummary, RecoverySummary } from './receipt-summary.js'
+export type { RecordsVerdict } from './record-file.js'
+export type { OfflineKey, OfflineVerdict } from './records.js'
