@@ -10,6 +10,7 @@
 
 export { EtalonError } from '../base/errors.js'
 export { parseGenesis } from '../codec/genesis.js'
+export type { Reading } from '../formats/reading.js'
 export type { ExportSummary } from './block-export.js'
 export type { Certificate } from './dcc/certificate.js'
 export type { SignatureReport, TrustReport, ValidSignature } from './dcc/report.js'
@@ -18,4 +19,4 @@ export { type EvidenceOptions, type EvidenceVerdict, verifyEvidence } from './ev
 export type { AnchoredVerdicts, ReceiptVerdict } from './receipt.js'
 export type { ReceiptSummary, RecoverySummary } from './receipt-summary.js'
 export type { RecordsVerdict } from './record-file.js'
-export type { OfflineKey, OfflineVerdict } from './records.js'
+export type { OfflineVerdict } from './records.js'
