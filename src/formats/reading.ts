@@ -4,6 +4,7 @@
 export const CLOCK_STATES = ['unknown', 'informative', 'relative', 'synchronized'] as const
 export type ClockState = (typeof CLOCK_STATES)[number]
 
+/** One value in a signed record. */
 export interface Reading {
   /** `undefined`: the time cannot be read. Clocks that were never set state times around 1970. */
   readonly timeMs: number | undefined
