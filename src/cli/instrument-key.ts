@@ -1,11 +1,15 @@
+import { isAscii } from 'node:buffer'
 import { createPrivateKey, createPublicKey, type KeyObject, sign, X509Certificate } from 'node:crypto'
 import { toBase64 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { newerText, refuseNewer } from '../base/formats.js'
 import { ownScheme } from '../domain/pki/signed-record.js'
-import { isProblem } from '../formats/problem.js'
+import { recordFileText } from '../formats/containers/file-text.js'
+import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../formats/containers/key-text.js'
+import { isProblem, type Problem } from '../formats/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../formats/public-key.js'
 import { readSecretText } from '../node/keystore.js'
-import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from './files.js'
+import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
 
 /**
  * Private key of an instrument, from a PEM file. This is for tests and pilots. In the field, the key never leaves the
@@ -50,21 +54,26 @@ export function readInstrumentPublicKey(
   pointCurve?: KeyCurve | undefined,
 ): PublicKey {
   const bytes = readBinaryFile(path, FILE_BYTES_MAX.record)
-  const text = certifiedKey(bytes) ?? (isText(bytes) ? readTextFile(path) : bytes.toString('hex'))
-  const own = parsePublicKey(text, curve)
-  const point = isProblem(own) && curve === undefined ? parsePublicKey(text, pointCurve) : own
-  const key = isProblem(point) ? own : point
-  if (isProblem(key)) throw invalid(path, key.problem)
-  return key
+  const text = recordFileText(bytes)
+  refuseNewer(newerText(text, path))
+  const certified = certifiedKey(text.includes('BEGIN CERTIFICATE') ? text : bytes)
+  const read = (form: string): PublicKey | Problem => {
+    const own = parseKeyText(form, curve)
+    const point = isProblem(own) && curve === undefined ? parseKeyText(form, pointCurve) : own
+    return isProblem(point) ? own : point
+  }
+  const key = read(certified ?? text)
+  if (!isProblem(key)) return key
+  // The bytes of a bare point may look like text in an encoding of one byte.
+  const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
+  if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
+  return binary
 }
 
-const isText = (bytes: Buffer): boolean => bytes.every((byte) => byte >= 0x09 && byte <= 0x7e)
-
 /** Returns the SubjectPublicKeyInfo of a certificate. Its signature and its dates are not checked. */
-function certifiedKey(bytes: Buffer): string | undefined {
-  if (isText(bytes) && !bytes.includes('BEGIN CERTIFICATE')) return undefined
+function certifiedKey(certificate: Buffer | string): string | undefined {
   try {
-    return new X509Certificate(bytes).publicKey.export({ type: 'spki', format: 'der' }).toString('hex')
+    return new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'der' }).toString('hex')
   } catch {
     return undefined
   }

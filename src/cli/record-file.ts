@@ -1,7 +1,11 @@
 import { existsSync } from 'node:fs'
 import { fromUtf8, toHex } from '../base/bytes.js'
+import { readContainer } from '../formats/containers/container.js'
+import { recordFileText } from '../formats/containers/file-text.js'
+import { isProblem } from '../formats/problem.js'
 import { formatOf } from '../verify/records.js'
 import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
+import { say } from './output.js'
 
 /**
  * Reads a record: a file, or the record itself. Files may have an `@` before their name, as in other commands.
@@ -9,11 +13,11 @@ import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
  * @throws EtalonError `cli/unreadable`, also for a missing file whose name has an extension or a folder
  */
 export function recordText(text: string, hasSignature = false): string {
-  const bytesMax = hasSignature ? MESSAGE_BYTES_MAX : FILE_BYTES_MAX.record
-  if (text.startsWith('@')) return fileText(text.slice(1), bytesMax)
+  const read = hasSignature ? messageOfFile : recordsOfFile
+  if (text.startsWith('@')) return read(text.slice(1))
   if (text.length >= PATH_LENGTH_MAX) return text
   const isFile = existsSync(text) || (!hasSignature && isFileName(text))
-  return isFile ? fileText(text, bytesMax) : text
+  return isFile ? read(text) : text
 }
 
 const PATH_LENGTH_MAX = 4_096
@@ -23,9 +27,26 @@ const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)
 const isFileName = (text: string): boolean =>
   /\.[a-z]\w{0,7}$|^\.{0,2}\//i.test(text) && !/[|;{<\n]/.test(text) && formatOf(text) === undefined
 
-/** Returns the text of a file, in hexadecimal if the file is binary. */
-function fileText(path: string, bytesMax: number): string {
-  const bytes = new Uint8Array(readBinaryFile(path, bytesMax))
+function recordsOfFile(path: string): string {
+  const text = recordFileText(readBinaryFile(path, FILE_BYTES_MAX.record))
+  if (hasCarriageReturn(text)) {
+    say(`a signed payload in ${path} has CR LF line breaks; if an editor or a transfer made them, its signature is bad`)
+  }
+  return text
+}
+
+/** Returns whether the payload of a record in OCMF has a carriage return. Meters rarely write one. */
+function hasCarriageReturn(text: string): boolean {
+  const contained = text.includes('\r') ? (readContainer(text) ?? [{ text }]) : []
+  if (isProblem(contained)) return false
+  return contained.some(
+    ({ text: it }) => formatOf(it) === 'ocmf' && it.slice(it.indexOf('|'), it.lastIndexOf('|')).includes('\r'),
+  )
+}
+
+/** Returns a message in hexadecimal unless it is UTF-8. Its signature covers its bytes, so nothing is converted. */
+function messageOfFile(path: string): string {
+  const bytes = new Uint8Array(readBinaryFile(path, MESSAGE_BYTES_MAX))
   const text = fromUtf8(bytes)
   return text === undefined || text.includes('\0') ? toHex(bytes) : text.replace(/^\uFEFF/, '')
 }

@@ -10,8 +10,9 @@ import {
   type SignedRecord,
 } from '../domain/pki/signed-record.js'
 import { type ContainedRecord, readContainer } from '../formats/containers/container.js'
+import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/problem.js'
-import { type KeyCurve, type PublicKey, parsePublicKey } from '../formats/public-key.js'
+import type { KeyCurve, PublicKey } from '../formats/public-key.js'
 import { meterFormatOf } from '../formats/records/formats.js'
 
 /** The verdict on a record by a public key alone, without a network. */
@@ -140,8 +141,8 @@ function curveOf({ seals }: SignedRecord): KeyCurve | undefined {
 
 /** Reads a key that may be only a point. */
 function parseKey(text: string, curve: KeyCurve | undefined): PublicKey | undefined {
-  const own = parsePublicKey(text)
-  const key = isProblem(own) ? parsePublicKey(text, curve) : own
+  const own = parseKeyText(text)
+  const key = isProblem(own) ? parseKeyText(text, curve) : own
   return isProblem(key) ? undefined : key
 }
 

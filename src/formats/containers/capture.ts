@@ -1,4 +1,4 @@
-import type { ContainedRecord } from './container.js'
+import type { ContainedRecord } from './found.js'
 
 const START = '1b1b1b1b01010101'
 const END = '1b1b1b1b1a'

@@ -1,61 +1,112 @@
-import { fromUtf8 } from '../../base/bytes.js'
-import { fromBase32, fromBinaryText } from '../binary-text.js'
 import { isProblem, type Problem } from '../problem.js'
-import { meterFormatOf } from '../records/formats.js'
+import { meterFormatOf, readMeterRecord } from '../records/formats.js'
 import { captureRecords } from './capture.js'
-import { messageRecords } from './messages.js'
+import { encodedContents } from './encoded.js'
+import { wrapperOf } from './file-text.js'
+import { type ContainedRecord, type Content, type Found, unnamed } from './found.js'
+import { jsonSpan } from './json-span.js'
+import { textRecords } from './text.js'
 import { xmlRecords } from './xml.js'
 
 /**
  * Containers in which charging stations and their operators hand out signed records. A container proves nothing by
- * itself.
+ * itself. Containers often name another format or encoding than they use, so the content decides.
  */
 
-export interface ContainedRecord {
-  /** Name of the format in the container. The content decides. */
-  readonly format: string
-  readonly text: string
-  /** Key that the container states, in a form that `parsePublicKey` reads. Anyone can have written it. */
-  readonly publicKey: string | undefined
-}
+export type { ContainedRecord }
 
 /** Maximum length of a container, characters. */
 export const CONTAINER_LENGTH_MAX = 4_194_304
 /** Maximum number of records in a container. */
 export const CONTAINER_RECORDS_MAX = 1_000
+/** Maximum number of containers and encodings around a record. Base64 in XML in base64 in OCPP 1.6 has five. */
+export const CONTAINER_DEPTH_MAX = 8
 
-/** Returns the records of a container in their order, or `undefined` if the text is none. */
-export function readContainer(text: string): readonly ContainedRecord[] | Problem | undefined {
-  if (text.length > CONTAINER_LENGTH_MAX)
+type Contents = readonly Content[] | Problem
+
+const TOO_MANY = { problem: `the container has more than ${CONTAINER_RECORDS_MAX} records` }
+const XML = /^<[?!A-Za-z_]/
+
+/** Returns the records of a container in their order, or `undefined` if the text is none. Never throws. */
+export function readContainer(container: string): readonly ContainedRecord[] | Problem | undefined {
+  if (container.length > CONTAINER_LENGTH_MAX) {
     return { problem: `the text has more than ${CONTAINER_LENGTH_MAX} characters` }
-  const records = containedRecords(text.trim())
-  if (records === undefined || isProblem(records)) return records
-  if (records.length > CONTAINER_RECORDS_MAX) {
-    return { problem: `the container has more than ${CONTAINER_RECORDS_MAX} records` }
   }
-  return records.map(({ format, text: content, publicKey }) => ({ format, text: decoded(content), publicKey }))
+  const text = container.trim()
+  const wrapper = wrapperOf(text)
+  if (wrapper !== undefined) return { problem: `the file is ${wrapper}` }
+  const records = recordsIn(text, 0)
+  if (isProblem(records)) return records
+  if (records.length === 0) return withoutRecords(text)
+  if (isWhole(text, records)) return undefined
+  return records.map(({ format, text: content, publicKey }) => ({ format, text: content, publicKey }))
 }
 
-function containedRecords(text: string): readonly ContainedRecord[] | Problem | undefined {
-  if (text.startsWith('<')) return xmlRecords(text)
-  if (text.startsWith('{') || text.startsWith('[')) return messageRecords(text)
-  return lineRecords(text) ?? captureRecords(text)
+/** Tells an empty container and a broken one from a text that is none. */
+function withoutRecords(text: string): readonly [] | Problem | undefined {
+  if (/^[[{]\s*(?:["[{]|\d+\s*,)/.test(text) && !jsonSpan(text, 0).isClosed) {
+    return { problem: 'the message is not JSON' }
+  }
+  if (!XML.test(text)) return undefined
+  const found = xmlRecords(text)
+  if (isProblem(found)) return found
+  return /<(?:\w{1,32}:)?(?:values|Billing|signedMeterValues)[\s/>]/.test(text) ? [] : undefined
 }
 
-/** Records of one line each, as some operators print them. */
-function lineRecords(text: string): readonly ContainedRecord[] | undefined {
-  const lines = text.split('\n').filter((line) => line.trim() !== '')
-  if (lines.length < 2 || !lines.every((line) => /^\s*(?:AP;|OCMF\|)/.test(line))) return undefined
-  return lines.map((line) => ({ format: '', text: line.trim(), publicKey: undefined }))
+/** Returns the records in a text, which may be a single record. */
+function recordsIn(text: string, depth: number): Contents {
+  const capture = captureRecords(text)
+  if (capture !== undefined) return collect(capture, text, CONTAINER_DEPTH_MAX)
+  const decoded = collect(encodedContents(text), text, depth)
+  if (isProblem(decoded) || decoded.length > 0) return decoded
+  const document = XML.test(text) ? xmlRecords(text) : undefined
+  if (document !== undefined && !isProblem(document)) return collect(document, text, depth)
+  // Several documents, or a document with text after it, are searched like any text. So is a log.
+  const isBroken = document !== undefined && /^<[?!]/.test(text) && !/root/.test(document.problem)
+  return isBroken && depth === 0 ? document : collect(textRecords(text), text, depth)
 }
 
-/**
- * Returns the record in a text that may be encoded in base64, base32 or hexadecimal. Containers often name another
- * encoding than they use, so the content decides.
- */
-function decoded(content: string): string {
-  if (meterFormatOf(content) !== undefined) return content
-  const bytes = fromBinaryText(content) ?? fromBase32(content.trim())
-  const text = bytes && fromUtf8(bytes)
-  return text !== undefined && meterFormatOf(text) !== undefined ? text : content
+/** Opens each content of a container. */
+function collect(found: Found, container: string, depth: number): Contents {
+  const records: Content[] = []
+  for (const content of found) {
+    if (isProblem(content)) return content
+    const isLast = depth >= CONTAINER_DEPTH_MAX || content.text === container
+    const opened = isLast ? itself(content) : open(content, depth + 1)
+    if (isProblem(opened)) return opened
+    if (records.push(...opened) > CONTAINER_RECORDS_MAX) {
+      return records.some(isCertain) ? TOO_MANY : []
+    }
+  }
+  return records.some(isCertain) ? records : []
+}
+
+const isCertain = ({ doubt, text }: Content): boolean => doubt === undefined || meterFormatOf(text) !== undefined
+
+/** Returns the records within a content, or else the content. */
+function open(content: Content, depth: number): Contents {
+  const text = content.text.trim()
+  const inner = recordsIn(text, depth)
+  if (isProblem(inner)) return content.doubt === undefined && inner !== TOO_MANY ? [content] : inner
+  if (inner.length === 0 || isWhole(text, inner)) return itself(content)
+  return inner.map((it) => ({
+    ...it,
+    format: it.format || content.format,
+    publicKey: it.publicKey ?? content.publicKey,
+  }))
+}
+
+const itself = (content: Content): readonly Content[] =>
+  content.doubt === 'guess' && meterFormatOf(content.text) === undefined ? [] : [content]
+
+/** Returns whether a text is the one record that was found in it, with what its format allows around it. */
+function isWhole(text: string, [record = unnamed(''), ...others]: readonly Content[]): boolean {
+  if (others.length > 0) return false
+  if (record.text === text) return true
+  return meterFormatOf(text) !== undefined && (isReadable(text) || !isReadable(record.text))
+}
+
+function isReadable(text: string): boolean {
+  const format = meterFormatOf(text)
+  return format !== undefined && !isProblem(readMeterRecord(format, text))
 }

@@ -1,11 +1,12 @@
 import { fromBase64, fromUtf8 } from '../../base/bytes.js'
-import type { Problem } from '../problem.js'
-import type { ContainedRecord } from './container.js'
+import { chargeItRecord } from './charge-it.js'
+import { type Content, type Found, guess, unnamed } from './found.js'
 
 /**
  * Messages of charging stations and operators in JSON, with signed records anywhere in them: `signedMeterData` of OCPP
  * 2.0.1 and 2.1, samples with the format `SignedData` of OCPP 1.6, which contain a record or a text of the former, and
- * `signed_data` of OCPI 2.2.1 (Open Charge Alliance, "Signed Meter Values in OCPP"; OCPI, "SignedData class").
+ * `signed_data` of OCPI 2.2.1 (Open Charge Alliance, "Signed Meter Values in OCPP"; OCPI, "SignedData class"). In other
+ * JSON, any string may be a record.
  */
 
 /** Levels of a message that are searched. A record lies in the seventh at most. */
@@ -13,57 +14,52 @@ export const MESSAGE_DEPTH_MAX = 16
 
 type Members = Readonly<Record<string, unknown>>
 
-/** Returns `undefined` if a message has no records. */
-export function messageRecords(text: string): readonly ContainedRecord[] | Problem | undefined {
-  const message = parse(text)
-  if (message === undefined) return { problem: 'the message is not JSON' }
-  const records = [...recordsIn(message, 0)]
-  return records.length === 0 ? undefined : records
-}
+export const messageRecords = (message: unknown): Found => recordsIn(message, 0, undefined)
 
-/** The signatures of the records protect their content, so it does not matter which of two equal names counts. */
-function parse(text: string): unknown {
-  try {
-    return JSON.parse(text)
-  } catch {
-    return undefined
-  }
-}
-
-function* recordsIn(value: unknown, depth: number): Generator<ContainedRecord> {
+/** @param outerKey key that the nearest enclosing object states */
+function* recordsIn(value: unknown, depth: number, outerKey: string | undefined): Found {
+  if (typeof value === 'string') yield* guess(value, outerKey)
   if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
-  const records = recordsOf(value as Members)
+  const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
+  const records = recordsOf(value as Members, key)
   if (records !== undefined) yield* records
-  else for (const member of Object.values(value)) yield* recordsIn(member, depth + 1)
+  else for (const member of Object.values(value)) yield* recordsIn(member, depth + 1, key)
 }
 
-/** Returns the records of an object that contains some, or `undefined`. */
-function recordsOf(members: Members): readonly ContainedRecord[] | undefined {
-  const { signedMeterData, encodingMethod, publicKey, format, value } = members
-  const { signed_values: values, encoding_method: encoding, public_key: key } = members
-  if (typeof signedMeterData === 'string') {
-    return [{ format: nameOf(encodingMethod), text: signedMeterData, publicKey: keyOf(publicKey) }]
+/** Returns the records of an object that names them as such, or `undefined`. */
+function recordsOf(members: Members, publicKey: string | undefined): Found | undefined {
+  const { signedMeterData, encodingMethod, format, value, instrument, message } = members
+  const { signed_values: values, encoding_method: encoding } = members
+  if (typeof signedMeterData === 'string') return [{ format: nameOf(encodingMethod), text: signedMeterData, publicKey }]
+  if (format === 'SignedData' && typeof value === 'string') return [unnamed(value, publicKey)]
+  // A line that `etalon meter sign` prints.
+  if (typeof instrument === 'string' && typeof format === 'string' && typeof message === 'string') {
+    return [{ format: nameOf(format), text: message, publicKey }]
   }
-  if (format === 'SignedData' && typeof value === 'string') return sampleRecords(value)
-  if (!Array.isArray(values)) return undefined
-  return values.map((item: Members | null) => {
+  if (!Array.isArray(values)) return chargeItRecord(members)
+  return values.map((item: Members | null): Content => {
     const signed = item?.signed_data
-    return { format: nameOf(encoding), text: typeof signed === 'string' ? signed : '', publicKey: keyOf(key) }
+    return { format: nameOf(encoding), text: typeof signed === 'string' ? signed : '', publicKey }
   })
-}
-
-/** A sample of OCPP 1.6 contains the record, or the object of later versions as text. */
-function sampleRecords(sample: string): readonly ContainedRecord[] {
-  const inner = sample.startsWith('{') ? parse(sample) : undefined
-  const isObject = typeof inner === 'object' && inner !== null && 'signedMeterData' in inner
-  return (isObject ? recordsOf(inner as Members) : undefined) ?? [{ format: '', text: sample, publicKey: undefined }]
 }
 
 const nameOf = (format: unknown): string => (typeof format === 'string' ? format.toLowerCase() : '')
 
+const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
+/** Length of the shortest key, a compressed point of 25 bytes in base64. */
+const KEY_LENGTH_MIN = 34
+
+function statedKey(members: Members): string | undefined {
+  const isKey = (value: unknown): value is string => typeof value === 'string' && value.length >= KEY_LENGTH_MIN
+  const named = Object.keys(members).filter((name) => KEY_NAME.test(name))
+  // A member that is only called `key` may be any identifier.
+  const names = [...named.filter((name) => /pub/i.test(name)), ...named]
+  const key = names.map((name) => members[name]).find(isKey)
+  return key === undefined ? undefined : unwrapped(key)
+}
+
 /** OCPP encodes the text of the key in base64 once more. */
-function keyOf(key: unknown): string | undefined {
-  if (typeof key !== 'string' || key === '') return undefined
+function unwrapped(key: string): string {
   const bytes = fromBase64(key)
   const text = bytes && fromUtf8(bytes)
   return text !== undefined && /^oca:|^-----/.test(text) ? text : key

@@ -1,29 +1,52 @@
 import { isProblem, type Problem } from '../problem.js'
-import { childOf, elementsNamed, parseXmlText } from '../xml-text.js'
-import type { ContainedRecord } from './container.js'
+import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../xml-text.js'
+import { type Content, type Found, guess } from './found.js'
 
 /**
  * Containers in XML: `values` of the S.A.F.E. transparency software (XML_Format.md in
- * github.com/SAFE-eV/transparenzsoftware), and a `Billing` of Mennekes with its charging processes.
+ * github.com/SAFE-eV/transparenzsoftware), a `Billing` of Mennekes with its charging processes, and any other document
+ * with records in its elements, such as OCPP in SOAP.
  */
-export function xmlRecords(text: string): readonly ContainedRecord[] | Problem | undefined {
+
+/** Formats whose records are an element, by its name. */
+const RECORD_ELEMENTS: ReadonlyMap<string, string> = new Map([
+  ['ChargingProcess', 'mennekes'],
+  ['signedMeterValue', 'signed-meter-value'],
+])
+
+export function xmlRecords(xml: string): Found | Problem {
+  const text = withLineFeeds(xml)
   const document = parseXmlText(text)
   if (isProblem(document)) return { problem: `the XML cannot be read: ${document.problem}` }
   const { root } = document
-  if (root.name === 'Billing') {
-    return elementsNamed(root, 'ChargingProcess').map(({ span }) => ({
-      format: 'mennekes',
-      text: text.slice(...span),
-      publicKey: undefined,
-    }))
+  if (root.name === 'values') return elementsNamed(root, 'value').flatMap(valueRecords)
+  return recordsIn(root, text)
+}
+
+/**
+ * XML reads every line break as a line feed, also within a signed payload. A document that has CR LF only in its
+ * payloads was not converted, so they stay as they are.
+ */
+const withLineFeeds = (xml: string): string => (/>\r/.test(xml) ? xml.replaceAll(/\r\n?/g, '\n') : xml)
+
+function valueRecords(value: XmlElement): readonly Content[] {
+  const publicKey = childOf(value, 'publicKey')?.text || undefined
+  const signed = value.children.filter(({ name }) => name === 'signedData')
+  if (signed.length === 0) return [{ format: childOf(value, 'encodedData') ? 'encrypted' : '', text: '', publicKey }]
+  return signed.map(({ attributes, text }) => ({
+    format: attributes.get('format')?.toLowerCase() ?? '',
+    text,
+    publicKey,
+  }))
+}
+
+function* recordsIn(element: XmlElement, text: string, outerKey?: string): Found {
+  const format = element.children.length === 0 ? undefined : RECORD_ELEMENTS.get(element.name)
+  if (format !== undefined && childOf(element, 'signedMeterData') === undefined) {
+    yield { format, text: text.slice(...element.span), publicKey: undefined }
+    return
   }
-  if (root.name !== 'values') return undefined
-  return elementsNamed(root, 'value').map((value) => {
-    const [signed, encrypted] = [childOf(value, 'signedData'), childOf(value, 'encodedData')]
-    return {
-      format: encrypted === undefined ? (signed?.attributes.get('format')?.toLowerCase() ?? '') : 'encrypted',
-      text: signed?.text ?? '',
-      publicKey: childOf(value, 'publicKey')?.text || undefined,
-    }
-  })
+  const key = element.children.find(({ name }) => /^public_?key$/i.test(name))?.text || outerKey
+  for (const content of [element.text, ...element.attributes.values()]) yield* guess(content, key)
+  for (const child of element.children) yield* recordsIn(child, text, key)
 }

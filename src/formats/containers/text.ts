@@ -1,0 +1,123 @@
+import { isProblem, type Problem } from '../problem.js'
+import { RECORD_LENGTH_MAX } from '../records/record.js'
+import { CONTENT_LENGTH_MIN, type Found, guess, likely, unnamed } from './found.js'
+import { jsonSpan, parseJson } from './json-span.js'
+import { messageRecords } from './messages.js'
+import { xmlRecords } from './xml.js'
+
+/**
+ * Records and messages within any text: one after another, in a log, in a table or in a letter. Text between them is
+ * skipped. A record that is cut off or damaged is reported, so that the good ones do not hide it.
+ */
+
+/** The beginnings of OCMF, Alfen, PCDF, XML, JSON, and a run of base64 or hexadecimal. */
+const BEGIN =
+  /(OCMF\|)|(\bAP;\w*;\w*;)|(128\.8\.0\()|<((?:\w{1,32}:)?(?:values|Billing|ChargingProcess|signedMeterValues?))[\s>]|([[{])|(?<![\w+/.-])[\w+/.-]{64}[\w+/.-]*=*/gi
+
+interface Piece {
+  readonly end: number
+  readonly found: Found
+}
+
+export function* textRecords(text: string): Found {
+  const begin = new RegExp(BEGIN)
+  for (let match = begin.exec(text); match !== null; match = begin.exec(text)) {
+    const { end, found } = pieceAt(text, match)
+    yield* found
+    begin.lastIndex = Math.max(end, begin.lastIndex)
+  }
+}
+
+function pieceAt(text: string, match: RegExpExecArray): Piece {
+  const [run, ocmf, alfen, pcdf, tag, json] = match
+  const start = match.index
+  if (ocmf !== undefined) return quotedOcmf(text, start) ?? ocmfAt(text, start)
+  if (alfen !== undefined) return recordAt(text, start, ALFEN)
+  if (pcdf !== undefined) return recordAt(text, start, PCDF)
+  if (tag !== undefined) return xmlAt(text, start, tag)
+  if (json !== undefined) return jsonAt(text, start)
+  const end = start + run.length
+  // A JWS within a line is rather an access token.
+  if (!isLine(text, start, end)) return { end, found: guess(run) }
+  return { end, found: JWS.test(run) ? [unnamed(run)] : likely(run) }
+}
+
+const ALFEN = /(?:[\w=]*;){5}[\w=]*;*|\S*/y
+const PCDF = /128\.8\.0(?:\((?!SG:)[^()]*\)){0,64}(?:\(SG:[^()]*\)|.*)/y
+
+function recordAt(text: string, start: number, form: RegExp): Piece {
+  form.lastIndex = start
+  const record = form.exec(text)?.[0] ?? ''
+  return { end: start + record.length, found: [unnamed(record)] }
+}
+
+const JWS = /^ey[\w-]*\.[\w-]*\.[\w-]*$/
+
+const isLine = (text: string, start: number, end: number): boolean =>
+  /^[\r\n]*$/.test(text.charAt(start - 1) + text.charAt(end))
+
+/** Some operators append the public key as a fourth section. */
+const KEY_SECTION = /^\|([\w+/=]{64,})/
+
+function ocmfAt(text: string, start: number): Piece {
+  // One character beyond the limit lets the reader of the record report it.
+  const rest = text.slice(start, start + RECORD_LENGTH_MAX + 1)
+  const payloadEnd = sectionEnd(rest, 'OCMF'.length)
+  const length = (payloadEnd && sectionEnd(rest, payloadEnd)) ?? damagedLength(rest)
+  const [section = '', key] = KEY_SECTION.exec(rest.slice(length)) ?? []
+  return { end: start + length + section.length, found: [unnamed(rest.slice(0, length).trimEnd(), key)] }
+}
+
+/** Returns the end of the bar at a position and of the JSON object after it. */
+function sectionEnd(record: string, at: number): number | undefined {
+  const bar = /^\s*\|\s*(?=\{)/.exec(record.slice(at))
+  const span = bar === null ? undefined : jsonSpan(record, at + bar[0].length)
+  return span?.isClosed ? span.end : undefined
+}
+
+/** A record whose payload is not JSON ends with its signature, or else before the next record. */
+function damagedLength(rest: string): number {
+  const next = rest.indexOf('OCMF|', 1)
+  const record = next === -1 ? rest : rest.slice(0, next)
+  const seal = /\|\s*\{[^{}|]*"SD"[^{}|]*\}/.exec(record)
+  return seal === null ? record.length : seal.index + seal[0].length
+}
+
+/** Reads a record whose quotes are escaped, as in a string of JSON or a cell of CSV. */
+function quotedOcmf(text: string, start: number): Piece | undefined {
+  if (text[start - 1] !== '"') return undefined
+  const rest = text.slice(start - 1, start + 2 * RECORD_LENGTH_MAX)
+  const cell = /^"OCMF\|\s*\{\s*""(?:[^"]|"")*"/.exec(rest)?.[0]
+  const quoted = cell ?? rest.slice(0, jsonSpan(rest, 0).end)
+  const record = cell?.slice(1, -1).replaceAll('""', '"') ?? (quoted.includes('\\"') ? parseJson(quoted) : undefined)
+  return typeof record === 'string' ? { end: start - 1 + quoted.length, found: [unnamed(record)] } : undefined
+}
+
+function xmlAt(text: string, start: number, tag: string): Piece {
+  const close = text.indexOf(`</${tag}`, start)
+  const end = (close === -1 ? 0 : text.indexOf('>', close) + 1) || text.length
+  const found = xmlRecords(text.slice(start, end))
+  return { end, found: isProblem(found) ? [found] : found }
+}
+
+/** Signs of a record in JSON. `T0NNRn` is `OCMF|` in base64, and `QVA7` is `AP;`. */
+const SIGNED = /signed_?(?:meter_?)?(?:data|values)|OCMF\||"(?:T0NNRn|QVA7|AP;|128\.8\.0\()/i
+
+function jsonAt(text: string, start: number): Piece {
+  const { end, isClosed } = jsonSpan(text, start)
+  const json = text.slice(start, end)
+  if (text[start - 1] === '|' && json.includes('"SD"')) {
+    return { end, found: [problemAt(text, start, 'has the signature of a record that does not begin with OCMF|')] }
+  }
+  // Logs have many brackets with little in them, and a failed parse is slow.
+  if (json.length < CONTENT_LENGTH_MIN && !SIGNED.test(json)) return { end, found: [] }
+  const message = isClosed ? parseJson(json) : undefined
+  if (message !== undefined) return { end, found: messageRecords(message) }
+  if (!SIGNED.test(json)) return { end, found: [] }
+  if (start === 0 && !text.includes('\n')) return { end, found: [{ problem: 'the message is not JSON' }] }
+  return { end, found: [problemAt(text, start, 'begins a message with signed data that is cut off or not JSON')] }
+}
+
+function problemAt(text: string, at: number, fault: string): Problem {
+  return { problem: `line ${text.slice(0, at).split('\n').length} ${fault}` }
+}
