@@ -15,6 +15,16 @@ export const contractNames = () =>
     .filter((name) => existsSync(join(folder, name, 'contract.ts')) && name !== 'engine')
     .sort()
 
+/**
+ * Returns the files that define the versions of a contract, oldest first. The first export of a later one is its changes.
+ * @param {string} name
+ * @returns {string[]}
+ */
+const versionFiles = (name) =>
+  ['.', ...readdirSync(join(folder, name)).filter((it) => /^v\d/.test(it))].map((it) =>
+    join(folder, name, it, 'contract.ts'),
+  )
+
 /** Aliases without a meaning for readers. Their structure is written instead. */
 const STRUCTURAL = new Set(['Flat', 'ObjectOf', 'Static'])
 
@@ -81,10 +91,12 @@ class Writer {
   }
 
   /** Writes one interface with a signature for each method or query. */
-  calls(name, about, definitions) {
-    const signatures = definitions.getProperties().map((symbol) => {
+  calls(name, about, versions) {
+    const symbols = versions.flatMap((definitions) => definitions.getProperties())
+    const signatures = [...new Map(symbols.map((it) => [it.name, it])).values()].map((symbol) => {
       const [args, result] = this.#checker.getTypeArguments(this.#checker.getTypeOfSymbol(symbol))
-      return `  /** ${summaryIn(this.#definitionOf(symbol))} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
+      const summaries = symbols.filter((it) => it.name === symbol.name).map((it) => summaryIn(this.#definitionOf(it)))
+      return `  /** ${summaries.findLast(Boolean)} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
     })
     return `/** ${about} */\nexport interface ${name} {\n${signatures.join('\n')}}\n`
   }
@@ -98,16 +110,19 @@ function summaryIn(node) {
 
 /** The text of src/contracts/generated/calls.ts. */
 export function contractCalls(names) {
-  const files = names.map((name) => join(folder, name, 'contract.ts'))
+  const files = names.map(versionFiles)
   const { config } = ts.readConfigFile(join(root, 'tsconfig.json'), ts.sys.readFile)
   const { options } = ts.parseJsonConfigFileContent(config, ts.sys, root)
-  const program = ts.createProgram(files, { ...options, noEmit: true, incremental: false, types: [] })
+  const program = ts.createProgram(files.flat(), { ...options, noEmit: true, incremental: false, types: [] })
   const checker = program.getTypeChecker()
   const writer = new Writer(checker)
   const titles = names.map((name) => name[0].toUpperCase() + name.slice(1))
-  const interfaces = files.flatMap((file, i) => {
-    const contract = checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))[0]
-    const member = (name) => checker.getTypeOfSymbol(checker.getTypeOfSymbol(contract).getProperty(name))
+  const firstExport = (file) => checker.getExportsOfModule(checker.getSymbolAtLocation(program.getSourceFile(file)))[0]
+  const interfaces = files.flatMap((versions, i) => {
+    const member = (name) =>
+      versions
+        .flatMap((file) => checker.getTypeOfSymbol(firstExport(file)).getProperty(name) ?? [])
+        .map((it) => checker.getTypeOfSymbol(it))
     return [
       writer.calls(`${titles[i]}Methods`, `Methods of the contract \`${names[i]}\`.`, member('methods')),
       writer.calls(`${titles[i]}Queries`, `Queries of the contract \`${names[i]}\`.`, member('queries')),

@@ -1,6 +1,7 @@
 // Generates docs/reference/errors.md from the error catalogue and the refusals of the contracts.
 import { ERROR_GROUPS } from '../dist/src/base/error-catalogue.js'
 import { RUNTIME_REFUSALS } from '../dist/src/contracts/engine/describe.js'
+import { newestVersions } from '../dist/src/contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
 
 const HEADER = `# Errors
@@ -42,7 +43,7 @@ export function errorsPage(page) {
     'The transaction changed nothing. A refusal that was ordered has a receipt with a proof.',
     table(rowsOf(RUNTIME_REFUSALS)),
   ].join('\n\n')
-  const contracts = BUILT_IN_CONTRACTS.map(({ name, refusals }) => {
+  const contracts = newestVersions(BUILT_IN_CONTRACTS).map(({ name, refusals }) => {
     const own = Object.entries(refusals).filter(([code]) => !(code in RUNTIME_REFUSALS))
     return [`## Refusals of the contract ${name}`, table(rowsOf(Object.fromEntries(own)))].join('\n\n')
   })

@@ -1,5 +1,6 @@
 import { timeText } from '../base/time-text.js'
-import { type BatchLegalVerdict, RECORD_FINDINGS, type RecordFinding } from '../domain/pki/batch-verdict.js'
+import type { BatchLegalVerdict } from '../domain/pki/batch-verdict.js'
+import { RECORD_FINDINGS, type RecordFinding } from '../domain/pki/findings/findings.js'
 
 /** The three verdicts on a record in words, and what the evidence cannot show. */
 

@@ -5,12 +5,8 @@ import { withoutMark } from '../base/file-text.js'
 import { newerFormat, refuseNewer } from '../base/formats.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import { isBareRecord, readAnyRecord } from '../domain/pki/any-record.js'
-import {
-  type BatchLegalVerdict,
-  judgeInBatch,
-  type RecordFinding,
-  recordFindingsOf,
-} from '../domain/pki/batch-verdict.js'
+import { type BatchLegalVerdict, judgeInAllZones } from '../domain/pki/batch-verdict.js'
+import { assess, type RecordFinding } from '../domain/pki/findings/findings.js'
 import type { InstrumentRecord } from '../domain/pki/key-status.js'
 import { judgeRecord } from '../domain/pki/record-verdict.js'
 import type { BareRecord, CryptographicVerdict } from '../domain/pki/signed-record.js'
@@ -163,9 +159,9 @@ function judge(
     return { cryptographic, legal: null, knownAtHeight, quality: { findings: [] } }
   }
   const { signed, cryptographic, key } = judged
-  const legal = { ...judgeInBatch(keys, judged, anchoredMs), knownAtHeight }
+  const legal = { ...judgeInAllZones(keys, judged, anchoredMs), knownAtHeight }
   const latestMs = anchoredMs + light.genesis.parameters.clockDriftMsMax
-  const findings = recordFindingsOf(signed, { curve: key.curve, serial, last: undefined, latestMs })
+  const { findings } = assess(signed, { curve: key.curve, serial, last: undefined, latestMs })
   const { counter } = signed
   if (counter === undefined || counter < firstCounter || counter > lastCounter) {
     throw notProven(`the counter of the record is not within ${firstCounter} to ${lastCounter}`)

@@ -15,13 +15,23 @@ import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
 import { measuring } from './measuring/contract.js'
 import { pki } from './pki/contract.js'
+import { pki21 } from './pki/v2-1/contract.js'
 import { privacy } from './privacy/contract.js'
 
 /**
  * The contracts that every node has, with all their versions, oldest first. The first seven entries are those of release
  * 0.1.0. Networks that it founded have hashed them in this order, so later versions and contracts go at the end.
  */
-export const BUILT_IN_CONTRACTS: readonly Contract[] = [fuel, governance, identity, logbook, measuring, pki, privacy]
+export const BUILT_IN_CONTRACTS: readonly Contract[] = [
+  fuel,
+  governance,
+  identity,
+  logbook,
+  measuring,
+  pki,
+  privacy,
+  pki21,
+]
 
 const SYSTEM: SystemContracts = {
   identity: { contract: identity.name, organizations, keys: memberKeys },

@@ -23,8 +23,11 @@ const CLOCKS: Readonly<Record<string, ClockState>> = {
   S: 'synchronized',
 }
 
-/** Units of the format (table 20) in D-SI notation. */
-const UNITS: Readonly<Record<string, string>> = {
+/** Units in D-SI notation, by their names in records. */
+export type UnitNames = Readonly<Record<string, string>>
+
+/** Units of the format (table 20). */
+export const OCMF_UNITS: UnitNames = {
   kWh: '\\kilo\\watt\\hour',
   Wh: '\\watt\\hour',
   mOhm: '\\milli\\ohm',
@@ -40,7 +43,7 @@ export interface ReadReadings {
   readonly notes: readonly string[]
 }
 
-export function parseReadings(list: JsonText | undefined): ReadReadings {
+export function parseReadings(list: JsonText | undefined, units: UnitNames = OCMF_UNITS): ReadReadings {
   if (!Array.isArray(list) || list.length === 0) return { readings: [], notes: ['the record has no readings RD'] }
   const notes: string[] = []
   const readings: Reading[] = []
@@ -51,7 +54,7 @@ export function parseReadings(list: JsonText | undefined): ReadReadings {
     }
     if (isJsonObject(item)) {
       inherit(inherited, item)
-      readings.push(parseReading(inherited, item.get('RV'), note))
+      readings.push(parseReading(inherited, item.get('RV'), units, note))
     } else note('it is not an object')
   }
   if (list.length > OCMF_READINGS_MAX) notes.push(`the readings after number ${OCMF_READINGS_MAX} are not read`)
@@ -69,7 +72,7 @@ function inherit(inherited: Map<string, JsonText>, item: JsonObject): void {
 type Note = (text: string) => void
 
 /** @param value the field RV, which is never inherited */
-function parseReading(members: JsonObject, value: JsonText | undefined, note: Note): Reading {
+function parseReading(members: JsonObject, value: JsonText | undefined, units: UnitNames, note: Note): Reading {
   const reason = textOf(members, 'TX')
   if (reason !== '' && !REASONS.test(reason)) note(`the reason TX ${shown(reason)} is unknown`)
   const meter = textOf(members, 'ST')
@@ -81,7 +84,7 @@ function parseReading(members: JsonObject, value: JsonText | undefined, note: No
     reason: reason === '' ? undefined : reason,
     meter,
     errors,
-    ...(value === undefined ? NOTHING_MEASURED : parseMeasured(members, value, note)),
+    ...(value === undefined ? NOTHING_MEASURED : parseMeasured(members, value, units, note)),
   }
 }
 
@@ -99,13 +102,13 @@ type Measured = Pick<Reading, 'value' | 'obis' | 'accumulating' | 'unit'>
 
 const NOTHING_MEASURED: Measured = { value: undefined, obis: undefined, accumulating: false, unit: undefined }
 
-function parseMeasured(members: JsonObject, raw: JsonText, note: Note): Measured {
+function parseMeasured(members: JsonObject, raw: JsonText, units: UnitNames, note: Note): Measured {
   // Some manufacturers write the number as a text padded with spaces.
   const text = isJsonNumber(raw) ? raw.number : typeof raw === 'string' ? raw.trim() : ''
   const value = parseDecimal(text) === undefined ? undefined : text
   if (value === undefined) note('the value RV is not a decimal number')
   const unitName = members.get('RU')
-  const unit = typeof unitName === 'string' && Object.hasOwn(UNITS, unitName) ? UNITS[unitName] : undefined
+  const unit = typeof unitName === 'string' && Object.hasOwn(units, unitName) ? units[unitName] : undefined
   const code = members.get('RI')
   if (code === undefined) return { value, obis: undefined, accumulating: false, unit }
   const obis = typeof code === 'string' ? parseObis(code) : { problem: '' }

@@ -1,8 +1,6 @@
 import { nativeSuite } from '../crypto/native.js'
 import { readAnyRecord } from '../domain/pki/any-record.js'
-import { type RecordFinding, recordFindingsOf } from '../domain/pki/batch-verdict.js'
-import { type LastKnown, timesAfter } from '../domain/pki/record-quality.js'
-import { NOTHING_BEFORE, sessionAfter } from '../domain/pki/session-quality.js'
+import type { RecordFinding } from '../domain/pki/findings/findings.js'
 import {
   type BareRecord,
   type CryptographicVerdict,
@@ -14,6 +12,7 @@ import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/problem.js'
 import type { KeyCurve, PublicKey } from '../formats/public-key.js'
 import { meterFormatOf } from '../formats/records/formats.js'
+import { type CheckedRecord, qualitiesOf } from './series.js'
 
 /** The verdict on a record by a public key alone, without a network. */
 export interface OfflineVerdict {
@@ -61,34 +60,40 @@ export const isContainer = (text: string): boolean => readContainer(text) !== un
 export function verifyContainer(text: string, given: GivenKey | undefined): readonly OfflineVerdict[] | undefined {
   const records = readContainer(text)
   if (records === undefined) return undefined
-  if (isProblem(records)) return [unread('container', 'malformed', records.problem)]
-  // The record of an end may follow that of its begin.
-  const last = new Map<string, LastKnown>()
-  return records.map((record) => verifyContained(record, given, last))
+  if (isProblem(records)) return [unread('container', 'malformed', records.problem).verdict]
+  return withQuality(records.map((record) => checkContained(record, given)))
 }
 
-function verifyContained(
-  { format: name, text, publicKey }: ContainedRecord,
-  given: GivenKey | undefined,
-  last: Map<string, LastKnown>,
-): OfflineVerdict {
+/** Verifies a record with the given key, or else with the one that the record states. */
+export const verifyOffline = (record: BareRecord, given: GivenKey | undefined): OfflineVerdict =>
+  withQuality([check(record, given, undefined)])[0] as OfflineVerdict
+
+/** A verdict that still lacks its findings, and the record if it can be read. */
+interface Checked {
+  readonly verdict: OfflineVerdict
+  readonly record?: CheckedRecord
+}
+
+function withQuality(checked: readonly Checked[]): readonly OfflineVerdict[] {
+  const records = checked.flatMap(({ record }) => record ?? [])
+  const qualities = qualitiesOf(records, Date.now())
+  return checked.map(({ verdict, record }) => {
+    const { findings = [], notes = [] } = (record && qualities.get(record)) ?? {}
+    return { ...verdict, quality: { ...verdict.quality, findings, notes: [...verdict.quality.notes, ...notes] } }
+  })
+}
+
+function checkContained({ format: name, text, publicKey }: ContainedRecord, given: GivenKey | undefined): Checked {
   const format = formatOf(text)
   if (format === undefined) {
     const stated = name === '' ? '' : `; the container names the format ${name.slice(0, 32)}`
     return unread(name, 'not-checked', `the content is in no supported format${stated}`)
   }
-  return verifyOffline({ format, message: text }, given, { publicKey, last })
+  return check({ format, message: text }, given, publicKey)
 }
 
-interface Container {
-  /** Key that it states for the record. */
-  readonly publicKey: string | undefined
-  /** State after its earlier records, by instrument and counter. */
-  readonly last: Map<string, LastKnown>
-}
-
-/** Verifies a record with the given key, or else with the one that the record or its container states. */
-export function verifyOffline(record: BareRecord, given: GivenKey | undefined, container?: Container): OfflineVerdict {
+/** @param contained key that the container states for the record */
+function check(record: BareRecord, given: GivenKey | undefined, contained: string | undefined): Checked {
   const { format } = record
   if (isPlain(format) && record.signature === undefined) {
     return unread('unknown', 'malformed', 'it is in no known format, and no signature is given for it')
@@ -97,7 +102,7 @@ export function verifyOffline(record: BareRecord, given: GivenKey | undefined, c
   const first = readAnyRecord('p256', input)
   if (isProblem(first)) return unread(format, 'malformed', first.problem)
   const curve = isPlain(format) ? undefined : curveOf(first)
-  const statedText = container?.publicKey ?? first.publicKey
+  const statedText = contained ?? first.publicKey
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
   const key = first.unchecked === undefined ? (given?.(curve) ?? stated) : undefined
   // Formats without an own signature scheme use that of the key.
@@ -106,14 +111,15 @@ export function verifyOffline(record: BareRecord, given: GivenKey | undefined, c
   const source = given === undefined ? 'stated' : 'given'
   const isOther = given !== undefined && statedText !== undefined && stated?.key !== key?.key
   const { clock = 'not-stated', timeMs = null, counter = null, serials = [], readings } = signed
-  return {
+  const cryptographic = cryptographicVerdict(signed, key)
+  const verdict: OfflineVerdict = {
     format,
-    cryptographic: cryptographicVerdict(signed, key),
+    cryptographic,
     legal: UNKNOWN,
     quality: {
       clock,
       timeMs,
-      findings: offlineFindings(signed, key?.curve ?? curve ?? '', container?.last ?? new Map()),
+      findings: [],
       notes: isOther ? [...signed.notes, 'the record or its container states another public key'] : signed.notes,
     },
     key: key === undefined ? null : { curve: key.curve, key: key.key, source },
@@ -121,6 +127,8 @@ export function verifyOffline(record: BareRecord, given: GivenKey | undefined, c
     serials,
     readings,
   }
+  const signer = cryptographic.verdict === 'good' ? key?.key : undefined
+  return { verdict, record: { signed, curve: key?.curve ?? curve ?? '', signer } }
 }
 
 /** Returns whether records of a format have a separate signature. */
@@ -146,36 +154,19 @@ function parseKey(text: string, curve: KeyCurve | undefined): PublicKey | undefi
   return isProblem(key) ? undefined : key
 }
 
-/** Returns the findings of a record, compared with earlier ones of the same container. Remembers the record. */
-function offlineFindings(
-  signed: SignedRecord,
-  curve: string,
-  earlier: Map<string, LastKnown>,
-): readonly RecordFinding[] {
-  const series = `${signed.stream} ${signed.serials?.join()}`
-  const last = earlier.get(series)
-  const latestMs = Date.now()
-  earlier.set(series, {
-    ...sessionAfter(signed.readings, last ?? NOTHING_BEFORE),
-    ...timesAfter(signed, last, latestMs),
-    counter: 0,
-  })
-  // Findings on counters concern anchored records, which are unknown here.
-  const before = last === undefined ? undefined : { ...last, counter: (signed.counter ?? 0) - 1 }
-  return recordFindingsOf(signed, { curve, serial: null, last: before, latestMs })
-}
-
 const UNKNOWN = { verdict: 'not-checked' } as const
 
-function unread(format: string, verdict: 'malformed' | 'not-checked', problem: string): OfflineVerdict {
+function unread(format: string, verdict: 'malformed' | 'not-checked', problem: string): Checked {
   return {
-    format,
-    cryptographic: { verdict, problem },
-    legal: UNKNOWN,
-    quality: { clock: 'not-stated', timeMs: null, findings: [], notes: [] },
-    key: null,
-    counter: null,
-    serials: [],
-    readings: [],
+    verdict: {
+      format,
+      cryptographic: { verdict, problem },
+      legal: UNKNOWN,
+      quality: { clock: 'not-stated', timeMs: null, findings: [], notes: [] },
+      key: null,
+      counter: null,
+      serials: [],
+      readings: [],
+    },
   }
 }

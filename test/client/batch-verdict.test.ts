@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { nobleSuite } from '../../src/crypto/index.js'
 import { readAnyRecord } from '../../src/domain/pki/any-record.js'
-import { judgeInBatch, recordFindingsOf } from '../../src/domain/pki/batch-verdict.js'
+import { judgeInAllZones } from '../../src/domain/pki/batch-verdict.js'
+import { assess } from '../../src/domain/pki/findings/findings.js'
 import type { HistoryEntry, InstrumentRecord, PkiEvent } from '../../src/domain/pki/key-status.js'
 import { judgeRecord } from '../../src/domain/pki/record-verdict.js'
 import { testKey } from '../contracts/pki-support.js'
@@ -35,8 +36,8 @@ function judge(instrument: InstrumentRecord, message: string, atMs = anchoredMs)
   const judged = judgeRecord(nobleSuite, instrument, input, { number: 1, anchoredMs: atMs }, readAnyRecord)
   if ('problem' in judged) throw new Error(judged.problem)
   const context = { curve: key.curve, serial: null, last: undefined, latestMs: undefined }
-  const findings = recordFindingsOf(judged.signed, context)
-  return { cryptographic: judged.cryptographic, findings, legal: judgeInBatch(instrument, judged, atMs) }
+  const { findings } = assess(judged.signed, context)
+  return { cryptographic: judged.cryptographic, findings, legal: judgeInAllZones(instrument, judged, atMs) }
 }
 
 describe('a record whose time zone is not signed', () => {

@@ -1,49 +1,11 @@
 import { describe, expect, it } from 'vitest'
-import { MeterChain, ocmfOf, testKey } from './pki-support.js'
+import { BEGIN, END, type Given, START_MS, StationChain } from './pki-station.js'
 
-/** Findings on records of charging stations. None of them makes a record invalid. */
+/** Findings on records of charging stations that all versions report. None of them makes a record invalid. */
 
-const key = testKey('p256', 901)
-const START_MS = Date.UTC(2026, 2, 1)
+const VERSIONS = ['2.0.0', '2.1.0']
 
-interface Given {
-  /** Seconds after the start. */
-  readonly at: number
-  readonly value?: string | number
-  readonly reason?: string
-  readonly clock?: string
-  readonly more?: object
-}
-
-function reading({ at, value, reason = 'B', clock = 'S', more = {} }: Given): object {
-  const time = new Date(START_MS + at * 1_000).toISOString().replace('.', ',').replace('Z', '+0000')
-  const measured = value === undefined ? {} : { RV: value, RI: '1-0:1.8.0*255', RU: 'kWh' }
-  return { TM: `${time} ${clock}`, TX: reason, ST: 'G', ...measured, ...more }
-}
-
-/** A chain with one active instrument, whose serial number is M-1. */
-class StationChain extends MeterChain {
-  constructor() {
-    super()
-    this.timeMs = START_MS
-    this.enliven('station', key, { serial: 'M-1' })
-    this.timeMs = START_MS + 3_600_000
-  }
-
-  /** Anchors a record and returns its findings. */
-  findings(page: string, readings: readonly Given[], more: object = {}): readonly string[] {
-    const payload = { FV: '1.0', PG: page, MS: 'M-1', RD: readings.map(reading), ...more }
-    const message = ocmfOf(key, 'ECDSA-secp256r1-SHA256', payload)
-    const { code, value } = this.record({ instrument: 'station', format: 'ocmf', message })
-    expect(code).toBe('')
-    return (value as { quality: { findings: readonly string[] } }).quality.findings
-  }
-}
-
-const BEGIN: Given = { at: 60, value: '100.0' }
-const END: Given = { at: 120, value: '101.0', reason: 'E' }
-
-describe('within a record', () => {
+describe.each(VERSIONS)('within a record, pki %s', (version) => {
   it.each<[string, readonly Given[], object, readonly string[]]>([
     ['nothing about a regular transaction', [BEGIN, END], {}, []],
     ['an end before the begin', [{ ...BEGIN, at: 180 }, END], {}, ['time-backwards']],
@@ -80,13 +42,13 @@ describe('within a record', () => {
     ['unknown error flags', [{ ...BEGIN, more: { EF: 'Z' } }], {}, ['meter-not-good', 'partly-unreadable']],
     ['a clock that was never set', [{ at: -START_MS / 1_000 - 600, clock: 'U' }], {}, ['clock-not-synchronized']],
   ])('reports %s', (_, readings, more, findings) => {
-    expect(new StationChain().findings('T1', readings, more)).toEqual(findings)
+    expect(new StationChain(version).findings('T1', readings, more)).toEqual(findings)
   })
 })
 
-describe('between records', () => {
+describe.each(VERSIONS)('between records, pki %s', (version) => {
   it('reports a value below that of the begin in another record, and of the last transaction', () => {
-    const chain = new StationChain()
+    const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     expect(chain.findings('T2', [{ ...END, value: '90.0' }])).toEqual(['value-decreasing'])
     expect(chain.findings('T3', [{ at: 180, value: '89.9' }])).toEqual(['value-decreasing'])
@@ -94,21 +56,21 @@ describe('between records', () => {
   })
 
   it('lets the registers of a transaction begin at zero', () => {
-    const chain = new StationChain()
+    const chain = new StationChain(version)
     const register = (it: Given): Given => ({ ...it, more: { RI: '1-0:B2.8.0'.replace('B2', '178') } })
     expect(chain.findings('T1', [{ ...BEGIN, value: '0.0' }, END].map(register))).toEqual([])
     expect(chain.findings('T2', [{ at: 180, value: '0.0' }].map(register))).toEqual([])
   })
 
   it('does not compare with values that the meter declared as wrong', () => {
-    const chain = new StationChain()
+    const chain = new StationChain(version)
     const wrong = { ...BEGIN, value: '999', more: { EF: 'E' } }
     expect(chain.findings('T1', [wrong])).toEqual(['meter-not-good'])
     expect(chain.findings('T2', [END])).toEqual([])
   })
 
   it('compares times with the latest trusted one, so a wrong clock neither hides nor causes a finding', () => {
-    const chain = new StationChain()
+    const chain = new StationChain(version)
     const event = (at: number, clock = 'S'): Given => ({ at, clock, reason: 'C' })
     expect(chain.findings('T1', [event(600)])).toEqual([])
     expect(chain.findings('T2', [event(-START_MS / 1_000 + 109, 'U')])).toEqual(['clock-not-synchronized'])
@@ -120,7 +82,7 @@ describe('between records', () => {
   })
 
   it('remembers times and registers over an anchored batch', () => {
-    const chain = new StationChain()
+    const chain = new StationChain(version)
     expect(chain.findings('T1', [BEGIN])).toEqual([])
     const { instrument: _, ...batch } = chain.batchOf('station', 2, 5)
     const args = { instrument: 'station', ...batch, stream: 'ocmf-T' }

@@ -233,7 +233,13 @@ export function isaSml(key: TestKey, end = 25_000): string {
 }
 
 /** XML of a Mennekes station with the readings of a begin and an end. */
-export function mennekesXml(key: TestKey, end = 330_000): string {
+export function mennekesXml(
+  key: TestKey,
+  end = 330_000,
+  [first, last] = [33, 34],
+  begin = 327_500,
+  minute = 0,
+): string {
   const measurement = (name: string, minute: number, value: number, pagination: number): string => {
     const data = edl40Data({ value, pagination, seconds: LOCAL_2026 + 60 * minute })
     return `<${name}>
@@ -248,8 +254,8 @@ export function mennekesXml(key: TestKey, end = 330_000): string {
     <PublicKey>${key.key.slice(2).toUpperCase()}</PublicKey>
     <CustomerIdent>CAFE</CustomerIdent>
     <TimestampCustomerIdent>2026-03-01T09:59:00+01:00</TimestampCustomerIdent>
-    ${measurement('MeasurementStart', 0, 327_500, 33)}
-    ${measurement('MeasurementEnd', 30, end, 34)}
+    ${measurement('MeasurementStart', minute, begin, first)}
+    ${measurement('MeasurementEnd', minute + 30, end, last)}
   </ChargingProcess>`
 }
 

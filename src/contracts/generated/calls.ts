@@ -963,7 +963,17 @@ export interface PkiMethods {
     readonly possession?: string
     /** A record that the instrument signed with the new key, if it cannot sign other texts. */
     readonly record?: {
-      readonly format: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
+      readonly format:
+        | 'alfen'
+        | 'etalon-1'
+        | 'etalon-2'
+        | 'fabpki'
+        | 'jws'
+        | 'mennekes'
+        | 'ocmf'
+        | 'pcdf'
+        | 'signed-meter-value'
+        | 'sml'
       readonly message: string
       readonly signature?: string
       readonly counter?: number
@@ -999,7 +1009,17 @@ export interface PkiMethods {
     readonly possession?: string
     /** A record that the instrument signed with the new key, if it cannot sign other texts. */
     readonly record?: {
-      readonly format: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
+      readonly format:
+        | 'alfen'
+        | 'etalon-1'
+        | 'etalon-2'
+        | 'fabpki'
+        | 'jws'
+        | 'mennekes'
+        | 'ocmf'
+        | 'pcdf'
+        | 'signed-meter-value'
+        | 'sml'
       readonly message: string
       readonly signature?: string
       readonly counter?: number
@@ -1068,7 +1088,17 @@ export interface PkiMethods {
     readonly possession?: string
     /** A record that the instrument signed with the new key, if it cannot sign other texts. */
     readonly record?: {
-      readonly format: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
+      readonly format:
+        | 'alfen'
+        | 'etalon-1'
+        | 'etalon-2'
+        | 'fabpki'
+        | 'jws'
+        | 'mennekes'
+        | 'ocmf'
+        | 'pcdf'
+        | 'signed-meter-value'
+        | 'sml'
       readonly message: string
       readonly signature?: string
       readonly counter?: number
@@ -1107,7 +1137,17 @@ export interface PkiMethods {
     readonly possession?: string
     /** A record that the instrument signed with the new key, if it cannot sign other texts. */
     readonly record?: {
-      readonly format: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
+      readonly format:
+        | 'alfen'
+        | 'etalon-1'
+        | 'etalon-2'
+        | 'fabpki'
+        | 'jws'
+        | 'mennekes'
+        | 'ocmf'
+        | 'pcdf'
+        | 'signed-meter-value'
+        | 'sml'
       readonly message: string
       readonly signature?: string
       readonly counter?: number
@@ -1159,21 +1199,31 @@ export interface PkiMethods {
 
   /** Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused. */
   anchor(args: {
-    readonly instrument: string
-    readonly format: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
+    readonly format:
+      | 'alfen'
+      | 'etalon-1'
+      | 'etalon-2'
+      | 'fabpki'
+      | 'jws'
+      | 'mennekes'
+      | 'ocmf'
+      | 'pcdf'
+      | 'signed-meter-value'
+      | 'sml'
     readonly message: string
-    readonly key?: number
+    readonly instrument: string
     readonly signature?: string
     readonly counter?: number
     readonly timeMs?: number
     readonly clock?: 'informative' | 'relative' | 'synchronized' | 'unknown'
+    readonly key?: number
   }): {
     readonly previous: number | null
     readonly cryptographic: {
       readonly verdict: 'good'
     }
     readonly legal: {
-      readonly verdict: 'entitled'
+      readonly verdict: 'entitled' | 'undecided'
       readonly status: 'active'
       readonly timeMs: number
       readonly knownAtHeight: number
@@ -1188,6 +1238,7 @@ export interface PkiMethods {
         | 'counter-gap'
         | 'counter-not-new'
         | 'counter-not-signed'
+        | 'end-missing'
         | 'meter-not-good'
         | 'partly-unreadable'
         | 'quantity-unreadable'
@@ -1202,6 +1253,7 @@ export interface PkiMethods {
         | 'value-decreasing'
         | 'version-unknown'
         | 'weak-curve'
+        | 'zone-not-signed'
       )[]
     }
     readonly quantity: Json
@@ -1354,15 +1406,25 @@ export interface PkiQueries {
 
   /** Verifies a signed record. Returns separate cryptographic, legal and quality verdicts. */
   verify(args: {
-    readonly instrument: string
     readonly message: string
-    readonly key?: number
+    readonly instrument: string
+    readonly format?:
+      | 'alfen'
+      | 'etalon-1'
+      | 'etalon-2'
+      | 'fabpki'
+      | 'jws'
+      | 'mennekes'
+      | 'ocmf'
+      | 'pcdf'
+      | 'signed-meter-value'
+      | 'sml'
+    readonly knownAtHeight?: number
     readonly signature?: string
-    readonly format?: 'etalon-1' | 'etalon-2' | 'fabpki' | 'jws' | 'ocmf'
     readonly counter?: number
     readonly timeMs?: number
     readonly clock?: 'informative' | 'relative' | 'synchronized' | 'unknown'
-    readonly knownAtHeight?: number
+    readonly key?: number
   }): {
     readonly instrument: string
     readonly key: number
@@ -1370,14 +1432,14 @@ export interface PkiQueries {
       readonly verdict: CryptographicVerdict
     }
     readonly legal: {
-      readonly verdict: 'entitled' | 'not-entitled'
-      readonly status: KeyStatus
-      readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
+      readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
       /** Time at which the key is judged. `null`: judged by the current status. */
       readonly timeMs: number | null
+      readonly status: KeyStatus
+      readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
+      readonly invalidSinceMs: number | null
       /** `null`: according to current knowledge. */
       readonly knownAtHeight: number | null
-      readonly invalidSinceMs: number | null
     }
     readonly quality: {
       readonly time: 'not-stated' | 'signed' | 'stated-not-signed'
@@ -1393,6 +1455,7 @@ export interface PkiQueries {
         | 'counter-gap'
         | 'counter-not-new'
         | 'counter-not-signed'
+        | 'end-missing'
         | 'meter-not-good'
         | 'partly-unreadable'
         | 'quantity-unreadable'
@@ -1407,6 +1470,7 @@ export interface PkiQueries {
         | 'value-decreasing'
         | 'version-unknown'
         | 'weak-curve'
+        | 'zone-not-signed'
       )[]
     }
     readonly quantity: Json

@@ -1,4 +1,5 @@
 import { fromHex } from '../../base/bytes.js'
+import { readAnyRecord } from '../../domain/pki/any-record.js'
 import {
   defaultKey,
   type HistoryEntry,
@@ -13,7 +14,7 @@ import {
   standingOf,
   statusAt,
 } from '../../domain/pki/key-status.js'
-import { type BareRecord, checkRecord, checkText, readRecord } from '../../domain/pki/signed-record.js'
+import { type BareRecord, checkRecord, checkText } from '../../domain/pki/signed-record.js'
 import { possessionStatement } from '../../domain/pki/statements.js'
 import { isProblem } from '../../formats/problem.js'
 import { type CurveKey, type KeyCurve, parsePublicKey, publicKeyOf } from '../../formats/public-key.js'
@@ -178,7 +179,8 @@ function possessionOf(
     return ctx.refuse('pki/bad-possession', `the signature over the possession text is ${verdict}`)
   }
   if (record === undefined) return 'none'
-  const signed = readRecord(key.curve, { ...record, instrument })
+  // The arguments of each version limit the formats.
+  const signed = readAnyRecord(key.curve, { ...record, instrument })
   if (isProblem(signed)) return ctx.refuse('pki/bad-possession', `the record is malformed: ${signed.problem}`)
   const verdict = checkRecord(ctx.crypto, key, signed)
   if (verdict !== 'good') return ctx.refuse('pki/bad-possession', `the signature of the record is ${verdict}`)

@@ -20,7 +20,7 @@ import { qualityOf, quantityOf, readingsOf } from './verdicts.js'
 
 type Refusing = Pick<QueryContext<'pki/unknown-key'>, 'refuse'>
 
-function pick(ctx: Refusing, record: InstrumentRecord, number = defaultKey(record)): InstrumentKey {
+export function pick(ctx: Refusing, record: InstrumentRecord, number = defaultKey(record)): InstrumentKey {
   const key = record.keys[number - 1]
   return key ?? ctx.refuse('pki/unknown-key', `${record.instrument} has ${record.keys.length} keys`)
 }
@@ -37,7 +37,7 @@ function keysOf(ctx: Pick<QueryContext, 'state'>, record: InstrumentRecord) {
   }))
 }
 
-function counterQuality(counter: number | undefined, last: number | undefined): string {
+export function counterQuality(counter: number | undefined, last: number | undefined): string {
   if (counter === undefined) return 'not-stated'
   if (last === undefined || counter === last + 1) return 'next'
   return counter > last ? 'gap' : 'not-new'

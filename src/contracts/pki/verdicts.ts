@@ -1,4 +1,3 @@
-import type { QualityFinding } from '../../domain/pki/record-quality.js'
 import type { SignedRecord } from '../../domain/pki/signed-record.js'
 import { isProblem } from '../../formats/problem.js'
 import type { Reading } from '../../formats/reading.js'
@@ -6,7 +5,7 @@ import type { Json } from '../engine/contract.js'
 
 /** Common output of verdicts and readings for the method and the query. */
 
-export function qualityOf({ clock, timeMs }: SignedRecord, findings: readonly QualityFinding[]) {
+export function qualityOf<F extends string>({ clock, timeMs }: SignedRecord, findings: readonly F[]) {
   return { clock: clock ?? 'not-stated', timeMs: timeMs ?? null, findings }
 }
 

@@ -10,7 +10,7 @@ import {
   withReadings,
 } from './signed-record.js'
 
-/** Formats of records in batches, and of records that are verified offline. */
+/** All formats of records. Replicas read them from pki 2.1.0 on. */
 export const RECORD_FORMATS: readonly RecordFormat[] = [...new Set([...CONTRACT_FORMATS, ...METER_FORMAT_NAMES])]
 
 /** Reads a record in any format. */

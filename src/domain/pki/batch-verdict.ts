@@ -1,15 +1,11 @@
 import type { TimeMs } from '../../types/index.js'
+import { ZONES } from './findings/times.js'
 import type { InstrumentRecord } from './key-status.js'
-import { findingsOf, QUALITY_FINDINGS, type QualityContext } from './record-quality.js'
 import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verdict.js'
-import type { SignedRecord } from './signed-record.js'
 
-/**
- * Verdicts on records in formats that only clients read. Some of these formats sign the local time without its zone.
- * The contract does not need this code, so a change of it changes no contract.
- */
+/** The legal verdict on a record that may sign the local time without its zone. */
 
-/** The legal verdict on a record of a batch. */
+/** A legal verdict that can be undecided. */
 export interface BatchLegalVerdict extends Omit<LegalVerdict, 'verdict'> {
   readonly verdict: LegalVerdict['verdict'] | 'undecided'
   /**
@@ -21,39 +17,24 @@ export interface BatchLegalVerdict extends Omit<LegalVerdict, 'verdict'> {
   readonly possibleMs?: readonly [TimeMs, TimeMs]
 }
 
-/** All findings, with those on formats that only clients read. */
-export const RECORD_FINDINGS = {
-  ...QUALITY_FINDINGS,
-  'zone-not-signed': 'The signature covers the local time, but not its time zone.',
-} as const
-export type RecordFinding = keyof typeof RECORD_FINDINGS
-
-export const recordFindingsOf = (record: SignedRecord, context: QualityContext): readonly RecordFinding[] => [
-  ...findingsOf(record, context),
-  ...(record.readings.some(({ localMs }) => localMs !== undefined) ? (['zone-not-signed'] as const) : []),
-]
-
-/** Differences of local times to UTC, from the westernmost zone to the easternmost one, ms. */
-const ZONES = { west: -12 * 3_600_000, east: 14 * 3_600_000 } as const
-
 /**
  * Judges the key of a record at the time of the record. If the zone is not signed, anyone can have changed it to move the
  * record out of a suspension. The key must then have been entitled at every possible time.
- * @param anchoredMs time of the block of the batch. The record cannot be newer.
+ * @param anchoredMs time of the block that contains the record, which cannot be newer
  */
-export function judgeInBatch(
+export function judgeInAllZones(
   keys: InstrumentRecord,
-  { key, signed, legal }: RecordJudgement,
-  anchoredMs: TimeMs,
+  { key, signed, legal }: Omit<RecordJudgement, 'cryptographic'>,
+  anchoredMs: TimeMs | undefined,
 ): BatchLegalVerdict {
   const localMs = signed.readings.at(-1)?.localMs
   if (localMs === undefined) return legal
   const firstMs = localMs - ZONES.east
-  const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs))
+  const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs ?? Number.POSITIVE_INFINITY))
   // The status changes only at these times.
   const changes = [...keys.history.map(({ sinceMs }) => sinceMs), key.validUntilMs ?? firstMs]
   const verdicts = [firstMs, ...changes.filter((timeMs) => timeMs > firstMs && timeMs <= lastMs)].map((timeMs) =>
-    judgeKey(keys, key, { timeMs, anchoredMs }),
+    judgeKey(keys, key, { timeMs, anchoredMs, knownAtHeight: legal.knownAtHeight ?? undefined }),
   )
   const possible = { timeMs: null, possibleMs: [firstMs, lastMs] } as const
   const against = verdicts.find(({ verdict }) => verdict !== 'entitled')

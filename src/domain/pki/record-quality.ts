@@ -62,32 +62,40 @@ export interface QualityContext {
   readonly latestMs: number | undefined
 }
 
-/** Returns the findings in the order of QUALITY_FINDINGS. */
-export function findingsOf(record: SignedRecord, context: QualityContext): readonly QualityFinding[] {
-  const { last, latestMs, serial } = context
-  const { counter, timeMs, clock, readings, serials } = record
-  const before = last ?? NOTHING_BEFORE
-  const applies: Readonly<Record<QualityFinding, boolean>> = {
-    'counter-gap': counter !== undefined && last !== undefined && counter > last.counter + 1,
-    'counter-not-new': counter !== undefined && last !== undefined && counter <= last.counter,
+/** Returns which findings apply to a record by itself. They are the same in all versions of the contract. */
+export function ownFindings(record: SignedRecord, { serial, curve }: QualityContext) {
+  const { timeMs, clock, readings, serials } = record
+  return {
     'counter-not-signed': !record.counterSigned,
     'time-not-signed': timeMs === undefined,
     'clock-not-synchronized': clock === 'unknown' || clock === 'informative',
-    'time-in-future': timeMs !== undefined && latestMs !== undefined && timeMs > latestMs,
-    'time-backwards': isTimeDecreasing(readings) || isBeforeLast(record, last),
-    'clock-changed': isClockChanged(readings),
     'serial-differs': serial !== null && serials !== undefined && serials.length > 0 && !serials.includes(serial),
     'serial-missing': serial !== null && serials?.length === 0,
     'meter-not-good': readings.some((reading) => reportsError(reading) || reading.reason === 'X'),
-    'value-decreasing': isDecreasing(readings, before),
-    'register-changed': isRegisterChanged(readings),
-    'begin-missing': isBeginMissing(readings, before),
     'unit-unknown': readings.some(({ value, unit }) => value !== undefined && unit === undefined),
     'quantity-unreadable': record.quantity !== undefined && isProblem(record.quantity),
     'partly-unreadable': record.notes.length > 0,
     'version-unknown': !record.isVersionKnown,
     'signature-not-der': !record.isStrict,
-    'weak-curve': context.curve.startsWith('secp192'),
+    'weak-curve': curve.startsWith('secp192'),
+  } as const
+}
+
+/** Returns the findings of pki 2.0.0, in the order of QUALITY_FINDINGS. */
+export function findingsOf(record: SignedRecord, context: QualityContext): readonly QualityFinding[] {
+  const { last, latestMs } = context
+  const { counter, timeMs, readings } = record
+  const before = last ?? NOTHING_BEFORE
+  const applies: Readonly<Record<QualityFinding, boolean>> = {
+    ...ownFindings(record, context),
+    'counter-gap': counter !== undefined && last !== undefined && counter > last.counter + 1,
+    'counter-not-new': counter !== undefined && last !== undefined && counter <= last.counter,
+    'time-in-future': timeMs !== undefined && latestMs !== undefined && timeMs > latestMs,
+    'time-backwards': isTimeDecreasing(readings) || isBeforeLast(record, last),
+    'clock-changed': isClockChanged(readings),
+    'value-decreasing': isDecreasing(readings, before),
+    'register-changed': isRegisterChanged(readings),
+    'begin-missing': isBeginMissing(readings, before),
   }
   return (Object.keys(QUALITY_FINDINGS) as QualityFinding[]).filter((finding) => applies[finding])
 }

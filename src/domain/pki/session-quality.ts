@@ -3,7 +3,7 @@ import { isTransactionRegister, parseObis } from '../../formats/obis.js'
 import { isProblem } from '../../formats/problem.js'
 import { type Reading, reportsError } from '../../formats/reading.js'
 
-/** Rules for the readings of one record, and for those of a record and the one before it. */
+/** Rules of pki 2.0.0 for the readings of a record and the one before it. findings/ has those of later versions. */
 
 /** Value of a register, for the comparison with later records. */
 export type RegisterValue = {
@@ -30,12 +30,15 @@ const ENDS = /^[ELRAP]$/
 /** Powers of ten of energy units. Values in different units of energy are comparable. */
 const ENERGY: Readonly<Record<string, number>> = { '\\watt\\hour': 0, '\\kilo\\watt\\hour': 3 }
 
+export const isEnergy = (unit: string | null | undefined): boolean => unit != null && Object.hasOwn(ENERGY, unit)
+
 interface Comparable {
   readonly register: string
   readonly value: Decimal
 }
 
-function comparable({
+/** Returns a value in the unit in which it is compared, and its register. */
+export function comparable({
   obis,
   value,
   unit,

@@ -4,10 +4,11 @@ import { compactSignature, type EcdsaScheme } from '../../crypto/ecdsa.js'
 import { type RsaScheme, verifyRsa } from '../../crypto/rsa.js'
 import type { CryptoSuite } from '../../crypto/suite.js'
 import { parseJws } from '../../formats/jws.js'
+import { OCMF_UNITS } from '../../formats/ocmf-readings.js'
 import { isProblem, type Problem } from '../../formats/problem.js'
 import type { PublicKey } from '../../formats/public-key.js'
 import { CLOCK_STATES, type ClockState, type Reading } from '../../formats/reading.js'
-import { OCMF } from '../../formats/records/ocmf.js'
+import { readOcmf } from '../../formats/records/ocmf.js'
 import { type MeterRecord, PLAIN_RECORD } from '../../formats/records/record.js'
 import { quantityOf, type StatedQuantity } from './record-quantity.js'
 import { recordStatement, timedRecordStatement } from './statements.js'
@@ -17,11 +18,11 @@ import { recordStatement, timedRecordStatement } from './statements.js'
  * statements.ts. `fabpki` signs the message alone, as in the published prototypes. All others contain their signature.
  */
 
-/** Formats that the contract reads. any-record.ts reads the others, so that a change of them changes no contract. */
+/** Formats that pki 2.0.0 reads. any-record.ts reads all. */
 export const CONTRACT_FORMATS = ['etalon-1', 'etalon-2', 'fabpki', 'ocmf', 'jws'] as const
 export type ContractFormat = (typeof CONTRACT_FORMATS)[number]
 
-/** Format of a signed record. Replicas read the first five. */
+/** Format of a signed record. */
 export type RecordFormat =
   | 'etalon-1'
   | 'etalon-2'
@@ -80,11 +81,11 @@ export function ownScheme(curve: SigningCurve): EcdsaScheme | RsaScheme | undefi
 /** Reads a record that was signed with a key of the given curve. Never throws. */
 export type RecordReader = (curve: SigningCurve, input: RecordInput) => SignedRecord | Problem
 
-/** Reads a record in a format of the contract. */
+/** Reads a record as pki 2.0.0 does. */
 export const readRecord: RecordReader = (curve, input) => {
   switch (input.format) {
     case 'ocmf':
-      return withReadings(input, OCMF.read(input.message))
+      return withReadings(input, readOcmf(input.message, OCMF_UNITS))
     case 'jws':
       return readJws(input)
     case 'etalon-1':

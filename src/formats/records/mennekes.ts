@@ -31,6 +31,7 @@ function read(text: string): MeterRecord | Problem {
     seals: [begin.seal, end.seal],
     publicKey: compact(childOf(charging, 'PublicKey')) || undefined,
     counter: end.pagination,
+    firstCounter: begin.pagination,
     serials: end.serials,
     readings: [begin.reading, end.reading],
   }

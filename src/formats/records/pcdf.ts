@@ -38,6 +38,7 @@ function read(text: string): MeterRecord | Problem {
     seals: [{ bytes: utf8(record.slice(0, record.indexOf(SEAL))), signature, scheme }],
     publicKey: fields.get('PK'),
     counter,
+    countsTransactions: true,
     serials: [fields.get('HW') ?? ''].filter((serial) => serial !== ''),
     readings: readingsOf(fields, notes),
     notes,

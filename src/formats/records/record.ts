@@ -37,6 +37,10 @@ export interface MeterRecord {
   readonly publicKey: string | undefined
   readonly stream: CounterStream
   readonly counter: number | undefined
+  /** Counter of the first reading, if each reading has its own. `counter` is that of the last one. */
+  readonly firstCounter?: number
+  /** Whether the counter counts transactions. A record then holds a whole one, or its state so far. */
+  readonly countsTransactions?: boolean
   /** Serial numbers in the record. `undefined`: the format has none. */
   readonly serials: readonly string[] | undefined
   readonly readings: readonly Reading[]

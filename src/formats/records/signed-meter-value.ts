@@ -32,6 +32,5 @@ function read(text: string): MeterRecord | Problem {
     counter: pagination,
     serials,
     readings: [reading],
-    notes: ['the record does not state the zone of its local time'],
   }
 }

@@ -3,12 +3,14 @@ import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { possessionStatement, rotationStatement } from '../../../domain/pki/statements.js'
 import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/public-key.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
-import { readBinaryFile, readTextFile } from '../../files.js'
+import { readBinaryFile } from '../../files.js'
 import { readInstrumentPublicKey, readInstrumentSigner } from '../../instrument-key.js'
 import { printResult, say, usage } from '../../output.js'
+import { recordText } from '../../record-file.js'
 import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 import { optionalTime, readTime } from '../../times.js'
+import { explainingFormat, fieldRecords } from './field-records.js'
 import { defined, INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
 
 /** Commands for the life cycle of instruments and their keys. */
@@ -28,7 +30,7 @@ const withNewKey = (name: string) =>
     .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
     .option('--possession <base64>', 'signature over the text of `etalon meter statement possession`')
     .option('--record <file>', 'record that the instrument signed with the key, if it can sign nothing else')
-    .option('--format <format>', 'format of this record: ocmf or jws', 'ocmf')
+    .option('--format <format>', 'format of this record, if its content does not show it', 'ocmf')
     .option('--valid-until <time>', 'end of the validity of the key')
 
 interface NewKeyOptions extends OptionsOf<ReturnType<typeof withNewKey>> {
@@ -55,9 +57,20 @@ function newKeyOf(instrument: string, options: NewKeyOptions) {
   if (path === undefined) throw usage('no key given', CHOICE)
   if (possession !== undefined && record !== undefined) throw usage('--possession excludes --record', CHOICE)
   const key = registrable(readInstrumentPublicKey(path, curve as KeyCurve | undefined))
-  const proof = record === undefined ? defined({ possession }) : { record: { format, message: readTextFile(record) } }
+  const proof = record === undefined ? defined({ possession }) : { record: firstRecord(record, format) }
   return { publicKey: key.key, curve: key.curve, ...proof, ...more }
 }
+
+function firstRecord(path: string, format: string): { readonly format: string; readonly message: string } {
+  const message = recordText(`@${path}`)
+  return fieldRecords(message)?.[0] ?? { format, message }
+}
+
+/** Submits a call with a new key. */
+const submitKey = (method: string, args: object, options: SubmitOptions): Promise<void> =>
+  explainingFormat((args as { record?: { format: string } }).record?.format, () =>
+    submitCall('pki', method, args, options),
+  )
 
 /** @throws EtalonError `cli/usage` for an RSA key */
 function registrable(key: PublicKey): CurveKey {
@@ -92,7 +105,7 @@ export const propose = withNewKey('propose')
       ...defined({ operator, approval, serial, seals }),
     }
     noteUnproven(args)
-    await submitCall('pki', 'propose', args, options)
+    await submitKey('propose', args, options)
   })
 
 export const addKey = withNewKey('add-key')
@@ -101,7 +114,7 @@ export const addKey = withNewKey('add-key')
   .action(async (instrument, options) => {
     const args = { instrument, ...newKeyOf(instrument, options) }
     noteUnproven(args)
-    await submitCall('pki', 'addKey', args, options)
+    await submitKey('addKey', args, options)
   })
 
 function noteUnproven(args: object): void {
@@ -176,7 +189,7 @@ export const rotate = withNewKey('rotate')
   .action(async (instrument, options) => {
     const fresh = newKeyOf(instrument, options)
     const args = { instrument, ...fresh, coSignature: coSignatureOf(instrument, fresh.publicKey, options) }
-    await submitCall('pki', 'rotate', { ...args, ...defined({ key: keyNumber(options.number) }) }, options)
+    await submitKey('rotate', { ...args, ...defined({ key: keyNumber(options.number) }) }, options)
   })
 
 function coSignatureOf(
@@ -201,7 +214,7 @@ export const emergencyRotate = withNewKey('emergency-rotate')
     const { since, reason, number, attest: attested } = options
     const more = defined({ key: keyNumber(number), attested })
     const given = { reason, invalidSinceMs: readTime('--since', since), ...more }
-    await submitCall('pki', 'emergencyRotate', { instrument, ...newKeyOf(instrument, options), ...given }, options)
+    await submitKey('emergencyRotate', { instrument, ...newKeyOf(instrument, options), ...given }, options)
   })
 
 export const renewSeal = submitting('renew-seal')

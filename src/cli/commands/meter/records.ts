@@ -1,12 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { RECORD_FORMATS } from '../../../domain/pki/any-record.js'
-import {
-  type BareRecord,
-  CONTRACT_FORMATS,
-  type ContractFormat,
-  type RecordFormat,
-  type RecordInput,
-} from '../../../domain/pki/signed-record.js'
+import type { BareRecord, RecordFormat, RecordInput } from '../../../domain/pki/signed-record.js'
 import { recordStatement, timedRecordStatement } from '../../../domain/pki/statements.js'
 import { KEY_CURVES, type KeyCurve } from '../../../formats/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../formats/reading.js'
@@ -14,11 +8,12 @@ import { formatOf, isContainer } from '../../../verify/records.js'
 import { command, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile } from '../../files.js'
 import { readInstrumentSigner } from '../../instrument-key.js'
-import { failUnless, printJson, printResult, say, usage } from '../../output.js'
+import { CheckFailed, failUnless, printJson, printResult, say, usage } from '../../output.js'
 import { READABLE_MESSAGE } from '../../receipt-text.js'
 import { recordText } from '../../record-file.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { optionalTime } from '../../times.js'
+import { explainingFormat, fieldRecords } from './field-records.js'
 import { type Defined, defined, INSTRUMENT, keyNumber, NUMBER, wholeNumber } from './options.js'
 import { printOffline } from './verify-offline.js'
 
@@ -26,7 +21,11 @@ import { printOffline } from './verify-offline.js'
 
 type Given = Pick<RecordInput, 'format' | 'message'> & Partial<Defined<Omit<BareRecord, 'format' | 'message'>>>
 
-const FORMAT = ['--format <format>', `format: ${RECORD_FORMATS.join(', ')}`, 'etalon-2'] as const
+const FORMAT = [
+  '--format <format>',
+  `format: ${RECORD_FORMATS.join(', ')}; a record that contains its signature shows its own`,
+  'etalon-2',
+] as const
 const COUNTER = ['--counter <n>', 'counter, if the record does not contain it'] as const
 const TIME = ['--time <time>', 'time of the record, signed by etalon-2'] as const
 const CLOCK = ['--clock <state>', `state of the clock: ${CLOCK_STATES.join(', ')}`] as const
@@ -37,7 +36,10 @@ const SIGNING_KEY = ['--instrument-key <file>', 'private key of the instrument (
 const withRecord = <Options extends OptionValues>(command: Command<[], Options>) =>
   command
     .argument(...INSTRUMENT)
-    .argument('<message>', 'message, or @FILE; the whole record, if it contains its signature')
+    .argument(
+      '<message>',
+      'message, or @FILE; the whole record or a container of records, if they contain their signatures',
+    )
     .option(...FORMAT)
     .option(...COUNTER)
     .option(...TIME)
@@ -47,9 +49,19 @@ const withRecord = <Options extends OptionValues>(command: Command<[], Options>)
 
 type RecordOptions = OptionsOf<ReturnType<typeof withRecord<Record<never, never>>>>
 
-/** Reads a record from the command line: its message, or `@FILE`. */
-const recordOf = (instrument: string, message: string, options: RecordOptions): Given =>
-  recordWith(instrument, message.startsWith('@') ? readTextFile(message.slice(1)) : message, options)
+/** Reads the records that an argument holds or names. Only a container has several. */
+function recordsOf(instrument: string, message: string, options: RecordOptions): readonly [Given, ...Given[]] {
+  if (hasSignature(options)) {
+    return [recordWith(instrument, message.startsWith('@') ? readTextFile(message.slice(1)) : message, options)]
+  }
+  const text = recordText(message)
+  const [first, ...rest] = fieldRecords(text) ?? [{ format: options.format, message: text }]
+  const given = ({ format, message }: typeof first): Given => recordWith(instrument, message, { ...options, format })
+  return [given(first), ...rest.map(given)]
+}
+
+const hasSignature = ({ signature, instrumentKey }: RecordOptions): boolean =>
+  signature !== undefined || instrumentKey !== undefined
 
 /** Returns the record with a message, and signs it if the private key is given. */
 function recordWith(instrument: string, text: string, options: RecordOptions): Given {
@@ -76,16 +88,8 @@ function signatureOf(instrument: string, record: BareRecord, path: string | unde
   return signText(timedRecordStatement(instrument, counter, timeMs, clock, message))
 }
 
-/** Returns a record in a format that the contract verifies. Replicas need not read the others. */
-function contractRecord(record: Given): Given & { readonly format: ContractFormat } {
-  const format = CONTRACT_FORMATS.find((known) => known === record.format)
-  if (format !== undefined) return { ...record, format }
-  const remedy = 'Verify it with `etalon meter verify --public-key`, and anchor it with `etalon meter anchor-batch`.'
-  throw usage(`replicas do not read records of the format ${record.format}`, remedy)
-}
-
 export const anchor = withRecord(submitting('anchor'))
-  .description('anchor a signed record')
+  .description('anchor a signed record, or those of a container in the order of their counters')
   .option(...NUMBER)
   .addHelpText(
     'after',
@@ -94,31 +98,39 @@ An anchored record stays for ever. Programs can read the quantity of a message s
   ${READABLE_MESSAGE}
 The unit is one of the D-SI. Any other text is anchored as well, but only as text.`,
   )
-  .action((instrument, message, options) =>
-    submitCall(
-      'pki',
-      'anchor',
-      {
-        instrument,
-        ...defined({ key: keyNumber(options.number) }),
-        ...contractRecord(recordOf(instrument, message, options)),
-      },
-      options,
-    ),
-  )
+  .action(async (instrument, message, options) => {
+    const records = recordsOf(instrument, message, options)
+    if (records.length > 1 && options.out !== undefined) {
+      const remedy = 'Omit --out, and fetch each receipt with `etalon tx ID --out FILE`.'
+      throw usage(`--out takes one receipt, and the file has ${records.length} records`, remedy)
+    }
+    const named = { instrument, ...defined({ key: keyNumber(options.number) }) }
+    let refused = 0
+    for (const record of records) {
+      // A refused record, such as one that was anchored before, does not hold back the others.
+      await explainingFormat(record.format, () => submitCall('pki', 'anchor', { ...named, ...record }, options)).catch(
+        (error: unknown) => {
+          if (!(error instanceof CheckFailed)) throw error
+          refused += 1
+        },
+      )
+    }
+    if (records.length > 1) say(`${records.length - refused} of ${records.length} records anchored`)
+    failUnless(refused === 0)
+  })
 
 /** Signs a record and prints it as one line of a file of records. */
 export const signRecord = withRecord(command('sign'))
   .description('sign a record, and print it as a line for a file of records')
   .action((instrument, message, options) => {
-    printJson(recordOf(instrument, message, options))
+    for (const record of recordsOf(instrument, message, options)) printJson(record)
   })
 
 /** Reads a record to be verified offline. Its content shows the format, unless its signature is given separately. */
 function offlineRecord(record: string, options: RecordOptions & { readonly publicKey?: string | undefined }): Given {
-  const hasSignature = options.signature !== undefined || options.instrumentKey !== undefined
-  const text = recordText(record, hasSignature)
-  const format = hasSignature ? undefined : formatOf(text)
+  const isSigned = hasSignature(options)
+  const text = recordText(record, isSigned)
+  const format = isSigned ? undefined : formatOf(text)
   if (format === undefined && !isContainer(text)) {
     if (options.publicKey === undefined) {
       const problem =
@@ -127,7 +139,7 @@ function offlineRecord(record: string, options: RecordOptions & { readonly publi
           : `${record} is in no known format of signed records`
       throw usage(problem, 'Pass an instrument and a message, or a signed record, or --public-key.')
     }
-    if (text === record && !hasSignature) say('no file of this name exists, so the argument is read as a record')
+    if (text === record && !isSigned) say('no file of this name exists, so the argument is read as a record')
   }
   return recordWith('', text, { ...options, format: format ?? options.format })
 }
@@ -160,13 +172,13 @@ export const verifyRecord = reading('verify')
     if (publicKey !== undefined) throw usage('--public-key excludes an instrument', 'Pass the record only.')
     const { client } = readerOf(options)
     const known = defined({ knownAtHeight: wholeNumber('--known-at', options.knownAt) })
-    const args = {
-      instrument,
-      ...defined({ key: keyNumber(options.number) }),
-      ...known,
-      ...contractRecord(recordOf(instrument, message, options)),
+    const [record, ...others] = recordsOf(instrument, message, options)
+    if (others.length > 0) {
+      const remedy = 'Verify them offline: `etalon meter verify FILE --public-key KEY`.'
+      throw usage(`a replica verifies one record, and the file has ${others.length + 1}`, remedy)
     }
-    const verdicts = await client.query('pki', 'verify', args)
+    const args = { instrument, ...defined({ key: keyNumber(options.number) }), ...known, ...record }
+    const verdicts = await explainingFormat(record.format, () => client.query('pki', 'verify', args))
     printResult(options.json, verdicts, JSON.stringify(verdicts, undefined, 2))
     const { cryptographic, legal } = verdicts
     say('answer of one replica, without proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')

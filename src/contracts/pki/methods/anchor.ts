@@ -103,7 +103,7 @@ type Entitled = MethodContext<'pki/wrong-usage' | 'pki/not-operator' | (typeof N
  * Requires a key that was active at the judged time and has not been revoked since. The owner of a stolen key can state
  * any time.
  */
-function demandEntitled(
+export function demandEntitled(
   ctx: Entitled,
   record: InstrumentRecord,
   key: InstrumentKey,
@@ -122,7 +122,7 @@ function demandEntitled(
 }
 
 /** Appends this transaction to the chain of an instrument's records. Returns its number and the previous transaction. */
-function nextRecord(
+export function nextRecord(
   { state, transaction }: MethodContext,
   instrument: string,
 ): { readonly counter: number; readonly previous: string | null } {

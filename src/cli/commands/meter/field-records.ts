@@ -1,0 +1,58 @@
+import { EtalonError } from '../../../base/errors.js'
+import { readAnyRecord } from '../../../domain/pki/any-record.js'
+import { CONTRACT_FORMATS, type RecordFormat } from '../../../domain/pki/signed-record.js'
+import { readContainer } from '../../../formats/containers/container.js'
+import { isProblem } from '../../../formats/problem.js'
+import { formatOf } from '../../../verify/records.js'
+import { say } from '../../output.js'
+
+/** Records that contain their signature, as the commands that use a network take them. */
+
+export interface FieldRecord {
+  readonly format: RecordFormat
+  readonly message: string
+}
+
+/**
+ * Returns the records in a text in the order of their counters, each one once.
+ * @returns `undefined` if the text is neither a record nor a container
+ * @throws EtalonError `records/invalid` if a container is empty, or has a record that cannot be read
+ */
+export function fieldRecords(text: string): readonly [FieldRecord, ...FieldRecord[]] | undefined {
+  const contained = readContainer(text)
+  if (contained === undefined) {
+    const format = formatOf(text)
+    return format && [{ format, message: text }]
+  }
+  if (isProblem(contained)) throw invalid(contained.problem)
+  const counted = contained.map(({ text: message }, index) => {
+    const format = formatOf(message)
+    if (format === undefined) throw invalid(`record ${index + 1} is in no supported format`)
+    const read = readAnyRecord('p256', { instrument: '', format, message })
+    if (isProblem(read)) throw invalid(`record ${index + 1}: ${read.problem}`)
+    return { format, message, counter: read.counter ?? 0, timeMs: read.timeMs ?? 0 }
+  })
+  const [first, ...rest] = [...new Map(counted.map((it) => [it.message.trim(), it])).values()]
+    .toSorted((a, b) => a.counter - b.counter || a.timeMs - b.timeMs)
+    .map(({ format, message }) => ({ format, message }))
+  if (first === undefined) throw invalid('the container has no records')
+  return [first, ...rest]
+}
+
+const invalid = (problem: string): EtalonError =>
+  new EtalonError('records/invalid', problem, { remedy: 'See what the file holds with `etalon meter verify FILE`.' })
+
+/** Runs a call with a record, and explains the refusal by a network that does not read its format yet. */
+export async function explainingFormat<T>(format: string | undefined, call: () => Promise<T>): Promise<T> {
+  try {
+    return await call()
+  } catch (error) {
+    const isNewer = format !== undefined && !CONTRACT_FORMATS.some((it) => it === format)
+    if (isNewer && error instanceof EtalonError && error.code === 'runtime/invalid-arguments') {
+      say(
+        `records in the format ${format} need pki 2.1.0; \`etalon contracts\` shows the version that the network runs`,
+      )
+    }
+    throw error
+  }
+}

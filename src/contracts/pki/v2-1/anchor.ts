@@ -1,0 +1,96 @@
+import { readAnyRecord } from '../../../domain/pki/any-record.js'
+import { judgeInAllZones } from '../../../domain/pki/batch-verdict.js'
+import { assess, isNew } from '../../../domain/pki/findings/findings.js'
+import { ZONES } from '../../../domain/pki/findings/times.js'
+import { judgedTime, judgeKey } from '../../../domain/pki/record-verdict.js'
+import { checkRecord, type SignedRecord } from '../../../domain/pki/signed-record.js'
+import { isProblem } from '../../../formats/problem.js'
+import type { TimeMs } from '../../../types/index.js'
+import { defineMethod } from '../../engine/contract.js'
+import { hashText } from '../../engine/text.js'
+import { object, Type } from '../../engine/type.js'
+import { Instrument, KeyNumber } from '../arguments.js'
+import { loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.js'
+import { SIGNATURE_COST } from '../measuring-key.js'
+import { demandEntitled, nextRecord } from '../methods/anchor.js'
+import { lastCounters } from '../records.js'
+import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
+import { RECORD } from './arguments.js'
+
+export const anchor = defineMethod({
+  summary:
+    'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
+  args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
+  roles: 'any',
+  cost: SIGNATURE_COST,
+  events: ['pki/anchored'],
+  refusals: [
+    'pki/unknown-instrument',
+    'pki/unknown-key',
+    'pki/bad-record',
+    'pki/counter-missing',
+    'pki/wrong-usage',
+    ...NOT_ACTIVE,
+    'pki/not-operator',
+    'pki/counter-replayed',
+    'pki/bad-signature',
+  ],
+  handler(ctx, { key: wanted, ...input }) {
+    const { instrument, format } = input
+    const record = loadInstrument(ctx, instrument)
+    const key = loadKey(ctx, record, wanted)
+    const signed = readAnyRecord(key.curve, input)
+    if (isProblem(signed)) return ctx.refuse('pki/bad-record', signed.problem)
+    if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
+    const { counter, counterSigned, stream } = signed
+    if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
+    const judgedMs = statedTime(signed, ctx.timeMs)
+    demandEntitled(ctx, record, key, judgedMs, counterSigned)
+    const counters = lastCounters.get(ctx.state, [instrument, key.number]) ?? {}
+    const last = counters[stream]
+    if (!isNew(signed, last)) {
+      return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
+    }
+    const cryptographic = checkRecord(ctx.crypto, key, signed)
+    if (cryptographic !== 'good') {
+      return ctx.refuse(
+        'pki/bad-signature',
+        `the signature by key ${key.number} of ${instrument} in the format ${format} is ${cryptographic}`,
+      )
+    }
+    const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
+    const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
+    const now = { ...state, height: ctx.height, timeMs: ctx.timeMs }
+    lastCounters.set(ctx.state, [instrument, key.number], { ...counters, [stream]: now })
+    const facts = { counter, counterSigned, gap, key: key.number }
+    const messageHash = hashText(ctx.crypto, input.message)
+    const { organization } = ctx.caller
+    const inInstrument = nextRecord(ctx, instrument)
+    ctx.emit('pki/anchored', { ...facts, format, instrument, messageHash, organization, findings, inInstrument })
+    const legal = judgeKey(record, key, { timeMs: judgedMs })
+    const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
+    return {
+      entry: ctx.transaction,
+      ...facts,
+      previous: last?.counter ?? null,
+      cryptographic: { verdict: cryptographic },
+      legal: {
+        verdict: isCertain ? 'entitled' : 'undecided',
+        status: 'active',
+        timeMs: judgedMs,
+        knownAtHeight: ctx.height,
+      },
+      quality: qualityOf(signed, findings),
+      quantity: quantityOf(signed),
+      readings: readingsOf(signed),
+    }
+  },
+})
+
+/** Returns the time at which the key must have been entitled. A zone that is not signed counts only as far as it is possible. */
+function statedTime(signed: SignedRecord, blockMs: TimeMs): TimeMs {
+  const timeMs = judgedTime(signed) ?? blockMs
+  const localMs = signed.readings.at(-1)?.localMs
+  if (localMs === undefined) return timeMs
+  return Math.max(localMs - ZONES.east, Math.min(timeMs, localMs - ZONES.west, blockMs))
+}

@@ -1,0 +1,37 @@
+import { Time } from '../../engine/argument-types.js'
+import type { Json, Method } from '../../engine/contract.js'
+import { object, type Static, Type } from '../../engine/type.js'
+import { Clock, Counter, Message, Signature } from '../arguments.js'
+
+export const Format = Type.Union([
+  Type.Literal('etalon-1'),
+  Type.Literal('etalon-2'),
+  Type.Literal('fabpki'),
+  Type.Literal('ocmf'),
+  Type.Literal('jws'),
+  Type.Literal('alfen'),
+  Type.Literal('pcdf'),
+  Type.Literal('sml'),
+  Type.Literal('mennekes'),
+  Type.Literal('signed-meter-value'),
+])
+
+/** The parts of a signed record. */
+export const RECORD = {
+  format: Format,
+  message: Message,
+  signature: Type.Optional(Signature),
+  counter: Type.Optional(Counter),
+  timeMs: Type.Optional(Time),
+  clock: Type.Optional(Clock),
+} as const
+
+const AnyRecord = object(RECORD)
+
+/** Returns a method that takes a record of any format as the proof of possession of a new key. */
+export function withAnyRecord<A extends { readonly record?: unknown }, J extends Json>(
+  method: Method<A, J>,
+): Method<{ [K in keyof A]: K extends 'record' ? Static<typeof AnyRecord> : A[K] }, J> {
+  const properties = { ...method.args.properties, record: Type.Optional(AnyRecord) }
+  return { ...method, args: object(properties) as never }
+}

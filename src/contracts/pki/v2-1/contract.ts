@@ -1,0 +1,23 @@
+import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
+import { pki } from '../contract.js'
+import { addKey, propose } from '../methods/proposal.js'
+import { emergencyRotate, rotate } from '../methods/rotation.js'
+import { anchor } from './anchor.js'
+import { withAnyRecord } from './arguments.js'
+import { verify } from './verify.js'
+
+/** @internal The types of calls are generated from this export. */
+export const changes = {
+  version: '2.1.0',
+  methods: {
+    propose: withAnyRecord(propose),
+    addKey: withAnyRecord(addKey),
+    rotate: withAnyRecord(rotate),
+    emergencyRotate: withAnyRecord(emergencyRotate),
+    anchor,
+  },
+  queries: { verify },
+} satisfies ContractChanges
+
+/** Reads the records of all formats, and judges each register by itself. */
+export const pki21 = nextVersion(pki, changes)

@@ -1,0 +1,95 @@
+import { type LastKnown, ownFindings, QUALITY_FINDINGS, type QualityContext } from '../record-quality.js'
+import type { SignedRecord } from '../signed-record.js'
+import { byRegister, judgeRegisters, type KnownRegister, type Link } from './registers.js'
+import { goesBack, isClockSet, isLocal, judgeTime } from './times.js'
+import { beginFirst, endsEarlier, isBegin, isRegisterReplaced, leavesOpen, signedMs } from './transaction.js'
+
+/** Findings on a record, as pki 2.1.0 and all offline checks report them. */
+
+export const RECORD_FINDINGS = {
+  ...QUALITY_FINDINGS,
+  'counter-gap': 'Records with counters before this one are missing.',
+  'counter-not-new': 'The counter is not greater than that of the record before.',
+  'time-backwards': 'A time is before an earlier one, within the record or in the records before it.',
+  'clock-changed': 'The clock was set while it measured a duration, so the times cannot be compared.',
+  'end-missing': 'A transaction began whose end is not known.',
+  'zone-not-signed': 'The signature covers the local time, but not its time zone.',
+} as const
+export type RecordFinding = keyof typeof RECORD_FINDINGS
+
+/** Returns the findings that apply, in the order of RECORD_FINDINGS. */
+export const findingsIn = (applies: (finding: RecordFinding) => boolean): readonly RecordFinding[] =>
+  (Object.keys(RECORD_FINDINGS) as RecordFinding[]).filter(applies)
+
+/** What is kept of the good records with one counter. State of pki 2.0.0 lacks the optional fields. */
+export interface SeriesState extends LastKnown {
+  readonly registers: readonly KnownRegister[]
+  /** Signed time at which the open transaction began. */
+  readonly beginMs?: number
+  /** Counter of the record that the other fields describe. A batch advances only `counter`. */
+  readonly readCounter?: number
+}
+
+export interface Assessment {
+  readonly findings: readonly RecordFinding[]
+  /** Number of counters between the record and the one before it. */
+  readonly gap: number
+  /** Whether the record begins a transaction although the one before it has not ended. */
+  readonly interrupts: boolean
+  readonly state: SeriesState
+}
+
+const NO_RECORD = { registers: [], isOpen: false, recordTimeMs: null, trustedTimeMs: null } as const
+
+/** Returns whether a record comes after the last one. It has the same counter if it ends a transaction that is counted. */
+export function isNew({ counter, countsTransactions, readings }: SignedRecord, last: SeriesState | undefined): boolean {
+  if (counter === undefined || last === undefined || counter > last.counter) return true
+  const isOpen = last.isOpen && last.readCounter === counter && last.counter === counter
+  return countsTransactions === true && isOpen && leavesOpen(readings) === false
+}
+
+/** Judges a record by itself and against the last good one with the same counter. */
+export function assess(
+  record: SignedRecord,
+  context: QualityContext & { readonly last: SeriesState | undefined },
+): Assessment {
+  const { last } = context
+  const before: Omit<SeriesState, 'counter'> = last ?? NO_RECORD
+  const { counter = last?.counter ?? 0, firstCounter = counter } = record
+  const readings = beginFirst(record.readings)
+  const gap = last === undefined ? 0 : Math.max(0, firstCounter - last.counter - 1)
+  const link = linkOf(readings, last, firstCounter)
+  const lists = byRegister(readings)
+  const { isDecreasing, registers } = judgeRegisters(lists, before.registers, link)
+  const { isInFuture, isBeforeLast, times } = judgeTime(record, before, context.latestMs)
+  const isOpen = leavesOpen(readings) ?? before.isOpen
+  const begin = readings.findLast(isBegin)
+  const interrupts = before.isOpen && begin !== undefined && link !== 'repeats' && !endsEarlier(readings)
+  const applies: Readonly<Record<RecordFinding, boolean>> = {
+    ...ownFindings(record, context),
+    'counter-gap': gap > 0 || counter > firstCounter + 1,
+    'counter-not-new':
+      !isNew(record, last) ||
+      (firstCounter !== counter && firstCounter <= (last?.counter ?? -1)) ||
+      firstCounter > counter,
+    'time-in-future': isInFuture,
+    'time-backwards': isBeforeLast || goesBack(readings, lists.values()),
+    'clock-changed': isClockSet(lists.values()),
+    'value-decreasing': isDecreasing,
+    'register-changed': isRegisterReplaced(readings),
+    'begin-missing': !before.isOpen && endsEarlier(readings),
+    'end-missing': (interrupts && link === 'continues') || (record.countsTransactions === true && isOpen),
+    'zone-not-signed': isLocal(readings),
+  }
+  const beginMs = begin === undefined ? before.beginMs : signedMs(begin)
+  const open = isOpen && beginMs !== undefined ? { beginMs } : {}
+  const state = { counter, readCounter: counter, ...times, registers, isOpen, ...open }
+  return { findings: findingsIn((it) => applies[it]), gap, interrupts, state }
+}
+
+function linkOf(readings: SignedRecord['readings'], last: SeriesState | undefined, firstCounter: number): Link {
+  if (last?.isOpen !== true) return 'apart'
+  const begin = readings.find(isBegin)
+  if (begin !== undefined && (last.beginMs === undefined || last.beginMs === signedMs(begin))) return 'repeats'
+  return firstCounter <= (last.readCounter ?? last.counter) + 1 ? 'continues' : 'apart'
+}

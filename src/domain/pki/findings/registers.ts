@@ -1,0 +1,96 @@
+import { compareDecimals, parseDecimal } from '../../../formats/decimal.js'
+import { isTransactionRegister, parseObis } from '../../../formats/obis.js'
+import { isProblem } from '../../../formats/problem.js'
+import { type Reading, reportsError } from '../../../formats/reading.js'
+import { comparable, isEnergy, REGISTERS_MAX, type RegisterValue } from '../session-quality.js'
+import { isBegin } from './transaction.js'
+
+/** Judges each register by itself. */
+
+/** The last good value of a register. `obis` is empty if the meter does not name it. */
+export type KnownRegister = RegisterValue & {
+  /** Whether its last transaction began at zero. Absent if no begin is known. */
+  readonly fromZero?: boolean
+}
+
+/**
+ * How a record follows the one before it. `continues`: directly, in the same transaction. `repeats`: it lists the open
+ * transaction again from its begin. `apart`: anything else.
+ */
+export type Link = 'continues' | 'repeats' | 'apart'
+
+type Measured = Pick<Reading, 'obis' | 'value'> & { readonly unit?: string | null | undefined }
+
+const keyOf = ({ obis = '', unit = null }: Measured): string => (isEnergy(unit) ? obis : `${obis} ${unit}`)
+
+/** Returns the readings of each register in their order. Readings without a value form a list of their own. */
+export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, readonly Reading[]> {
+  const lists = new Map<string, Reading[]>()
+  for (const reading of readings) {
+    const key = reading.value === undefined ? 'events' : keyOf(reading)
+    const list = lists.get(key) ?? []
+    list.push(reading)
+    lists.set(key, list)
+  }
+  // Two values for one moment belong to several registers, which cannot be told apart without their names.
+  const isMixed = (list: readonly Reading[]): boolean =>
+    list[0]?.obis === undefined && new Set(list.map(({ timeMs, reason }) => `${timeMs} ${reason}`)).size < list.length
+  return new Map([...lists].filter(([, list]) => !isMixed(list)))
+}
+
+/** Energy without the name of a register is the reading of the meter (OCMF, table 7). */
+const countsUp = ({ accumulating, obis, unit, value }: Reading): boolean =>
+  value !== undefined && (accumulating || (obis === undefined && isEnergy(unit)))
+
+/** Returns whether a register that only counts up has decreased, and the values to remember. */
+export function judgeRegisters(
+  lists: ReadonlyMap<string, readonly Reading[]>,
+  before: readonly KnownRegister[],
+  link: Link,
+): { readonly isDecreasing: boolean; readonly registers: readonly KnownRegister[] } {
+  const known = new Map(before.map((it) => [keyOf(it), it]))
+  let isDecreasing = false
+  for (const [key, list] of lists) {
+    const newest = list.at(-1)
+    if (newest === undefined || !countsUp(newest)) continue
+    const earlier = known.get(key)
+    if (link === 'repeats' && !isBegin(newest) && isBelow(newest, earlier)) isDecreasing = true
+    let last = link === 'repeats' ? undefined : earlier
+    for (const reading of list) {
+      const mayHaveRestarted = last === earlier && link === 'apart'
+      if (isBelow(reading, last) && !isRestart(reading, last, mayHaveRestarted)) isDecreasing = true
+      if (!reportsError(reading)) last = knownAfter(reading, last)
+    }
+    if (last === undefined) continue
+    known.delete(key)
+    known.set(key, last)
+  }
+  return { isDecreasing, registers: [...known.values()].slice(-REGISTERS_MAX) }
+}
+
+function isBelow(reading: Reading, last: KnownRegister | undefined): boolean {
+  const [now, before] = [comparable({ ...reading, obis: '' }), last && comparable(last)]
+  return now !== undefined && before !== undefined && compareDecimals(now.value, before.value) < 0
+}
+
+const isZero = ({ value = '' }: Reading): boolean => parseDecimal(value)?.unscaled === 0n
+
+/**
+ * Returns whether a lower value is explained by a register that starts again with each transaction. Stations use any code
+ * for such a register, so it shows by its begin at zero. One that began above zero last time is a total.
+ * @param isBeginUnseen whether a begin can lie between the two readings
+ */
+function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUnseen: boolean): boolean {
+  if (reading.reason === undefined || (!isBegin(reading) && !isBeginUnseen)) return false
+  const code = parseObis(reading.obis ?? '')
+  if (!isProblem(code) && isTransactionRegister(code)) return true
+  if (isBegin(reading)) return isZero(reading) && last?.fromZero !== false
+  // IEC 62056-6-1 leaves the values from 128 on to manufacturers.
+  return last?.fromZero ?? (!isProblem(code) && (code.c >= 128 || (code.f >= 128 && code.f < 255)))
+}
+
+function knownAfter(reading: Reading, last: KnownRegister | undefined): KnownRegister {
+  const { obis = '', value = '', unit = null } = reading
+  const fromZero = isBegin(reading) ? isZero(reading) : last?.fromZero
+  return { obis, value, unit, ...(fromZero === undefined ? {} : { fromZero }) }
+}

@@ -1,0 +1,67 @@
+import type { Reading } from '../../../formats/reading.js'
+import type { LastKnown } from '../record-quality.js'
+import type { SignedRecord } from '../signed-record.js'
+import { isBegin, isEnd, signedMs } from './transaction.js'
+
+/** Judges the times of a record. Only signed times count, so a changed zone causes no finding. */
+
+const HOUR_MS = 3_600_000
+
+/** Differences of local times to UTC, from the westernmost zone to the easternmost one, ms. */
+export const ZONES = { west: -12 * HOUR_MS, east: 14 * HOUR_MS } as const
+
+export type KnownTimes = Pick<LastKnown, 'recordTimeMs' | 'trustedTimeMs'>
+
+/** Returns whether the signature covers local times without their zone. */
+export const isLocal = (readings: readonly Reading[]): boolean => readings.some(({ localMs }) => localMs !== undefined)
+
+/** A local time goes back by an hour when daylight saving time ends. */
+const slackMs = (readings: readonly Reading[]): number => (isLocal(readings) ? HOUR_MS : 0)
+
+const setTimes = (readings: readonly Reading[]): readonly number[] =>
+  readings.flatMap((it) => (it.clock === 'unknown' ? [] : (signedMs(it) ?? [])))
+
+/** Returns whether a time goes back within a register, or an end lies before its begin. */
+export function goesBack(readings: readonly Reading[], lists: Iterable<readonly Reading[]>): boolean {
+  const begin = readings.findIndex(isBegin)
+  const transaction = begin < 0 ? [] : readings.slice(begin, begin + 1).concat(readings.slice(begin).find(isEnd) ?? [])
+  const slack = slackMs(readings)
+  return [...lists, transaction]
+    .map(setTimes)
+    .some((times) => times.some((timeMs, index) => timeMs + slack < (times[index - 1] ?? timeMs)))
+}
+
+/**
+ * Returns whether a clock was set while it measured a duration. The opposite order is regular: a transaction begins with
+ * any clock, and ends with a time relative to that begin (OCMF, table 19).
+ */
+export const isClockSet = (lists: Iterable<readonly Reading[]>): boolean =>
+  [...lists].some((list) =>
+    list.some((it, i) => !isBegin(it) && it.clock !== 'relative' && list[i - 1]?.clock === 'relative'),
+  )
+
+/** Compares the latest time of a record with the network and with earlier records. */
+export function judgeTime(
+  record: SignedRecord,
+  { recordTimeMs, trustedTimeMs }: KnownTimes,
+  latestMs = Number.POSITIVE_INFINITY,
+): { readonly isInFuture: boolean; readonly isBeforeLast: boolean; readonly times: KnownTimes } {
+  const { readings, clock } = record
+  const signed = readings.length === 0 ? [record.timeMs] : readings.map(signedMs)
+  const timeMs = Math.max(...signed.filter((it) => it !== undefined))
+  const isInFuture = timeMs - (isLocal(readings) ? ZONES.east : 0) > latestMs
+  // A wrong clock must not cast doubt on later records.
+  if (!Number.isFinite(timeMs) || clock === 'unknown' || isInFuture) {
+    return { isInFuture, isBeforeLast: false, times: { recordTimeMs, trustedTimeMs } }
+  }
+  const isTrusted = clock === 'synchronized'
+  const earlier = [trustedTimeMs, isTrusted ? null : recordTimeMs]
+  return {
+    isInFuture,
+    isBeforeLast: earlier.some((it) => it !== null && timeMs + slackMs(readings) < it),
+    times: {
+      recordTimeMs: timeMs,
+      trustedTimeMs: isTrusted ? Math.max(timeMs, trustedTimeMs ?? timeMs) : trustedTimeMs,
+    },
+  }
+}

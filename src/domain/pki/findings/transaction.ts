@@ -1,0 +1,46 @@
+import type { Reading } from '../../../formats/reading.js'
+
+/** What the readings of one record say about a transaction: a charging process from its begin to its end. */
+
+export const isBegin = ({ reason }: Reading): boolean => reason === 'B'
+
+/** A transaction ends regularly, locally, remotely, aborted, or by power failure (OCMF, table 7). */
+export const isEnd = ({ reason = '' }: Reading): boolean => reason.length === 1 && 'ELRAP'.includes(reason)
+
+/** Returns the time that the signature covers. It is a local time if the zone is not signed. */
+export const signedMs = ({ localMs, timeMs }: Reading): number | undefined => localMs ?? timeMs
+
+function isEarlier(a: Reading, b: Reading): boolean {
+  const [first, second] = [signedMs(a), signedMs(b)]
+  return first !== undefined && second !== undefined && first < second
+}
+
+/** Moves a begin to the front if the record lists it after its end. */
+export function beginFirst(readings: readonly Reading[]): readonly Reading[] {
+  const first = readings.find((it) => isBegin(it) || isEnd(it))
+  if (first === undefined || isBegin(first)) return readings
+  const isLate = (it: Reading): boolean => isBegin(it) && isEarlier(it, first)
+  return [...readings.filter(isLate), ...readings.filter((it) => !isLate(it))]
+}
+
+/** Returns whether the readings end a transaction that they do not begin. */
+export function endsEarlier(readings: readonly Reading[]): boolean {
+  const first = readings.find((it) => isBegin(it) || isEnd(it))
+  return first !== undefined && isEnd(first)
+}
+
+/** Returns whether a transaction is open after the readings, or `undefined` if they neither begin nor end one. */
+export function leavesOpen(readings: readonly Reading[]): boolean | undefined {
+  const [begin, end] = [readings.findLast(isBegin), readings.findLast(isEnd)]
+  if (end === undefined) return begin === undefined ? undefined : true
+  // A record that lists register by register can name a begin after the end of the same transaction.
+  return begin !== undefined && readings.indexOf(begin) > readings.indexOf(end) && isEarlier(end, begin)
+}
+
+/** Returns whether a register of the begin was replaced by another one, or by another unit. Further registers are fine. */
+export function isRegisterReplaced(readings: readonly Reading[]): boolean {
+  const measured = (isWanted: (it: Reading) => boolean): ReadonlySet<string> =>
+    new Set(readings.filter((it) => it.value !== undefined && isWanted(it)).map(({ obis, unit }) => `${obis} ${unit}`))
+  const [begin, end] = [measured(isBegin), measured(isEnd)]
+  return [...begin].some((it) => !end.has(it)) && [...end].some((it) => !begin.has(it))
+}
