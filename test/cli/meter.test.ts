@@ -9,8 +9,9 @@ import { batchOf } from '../../src/client/index.js'
 import { nobleSuite } from '../../src/crypto/index.js'
 import type { BareRecord } from '../../src/domain/pki/signed-record.js'
 import { possessionStatement } from '../../src/domain/pki/statements.js'
+import { BEGIN, END, key as stationKey, stationRecord } from '../contracts/pki-station.js'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
-import { edl40Sml } from '../support/meter-records.js'
+import { edl40Sml, mennekesXml } from '../support/meter-records.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** Runs `etalon meter` against a replica in a network of four organizations. */
@@ -519,5 +520,45 @@ describe('records', () => {
       0,
       expect.stringMatching(/^valid \(reformatted, contents proven\)\n/),
     ])
+  })
+})
+
+describe('meters in the field', () => {
+  const since = ['--since', '2026-01-01T00:00:00Z']
+
+  it('registers a charger by its record, and anchors the record without being told the format', async () => {
+    const key = testKey('secp192r1', 71)
+    writeFileSync(at('mennekes.xml'), mennekesXml(key))
+    writeFileSync(at('mennekes.pub'), key.key)
+    const proof = ['--public-key', at('mennekes.pub'), '--curve', 'secp192r1', '--record', at('mennekes.xml')]
+    await done('maker', 'propose', 'amtron', '--type', 'charger', ...proof)
+    await done('notified', 'endorse', 'amtron', ...since)
+    expect(lastJson(await meter('verify', 'amtron', at('mennekes.xml'), '--json'))).toMatchObject({
+      cryptographic: { verdict: 'good' },
+    })
+    const { result } = await done('utility', 'anchor', 'amtron', `@${at('mennekes.xml')}`)
+    expect(result).toMatchObject({
+      counter: 34,
+      legal: { verdict: 'entitled' },
+      readings: { last: { value: '33000.0' } },
+    })
+  })
+
+  it('anchors the records of a container in the order of their counters, and goes on after one that it has', async () => {
+    const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
+    const values = [end, begin, end].map((it) => `<value><signedData>${it}</signedData></value>`)
+    writeFileSync(at('bill.xml'), `<values>${values.join('')}</values>`)
+    writeFileSync(at('station.pub'), stationKey.key)
+    const proof = ['--public-key', at('station.pub'), '--curve', 'p256', '--record', at('bill.xml')]
+    await done('maker', 'propose', 'station', '--type', 'charger', ...proof)
+    await done('notified', 'endorse', 'station', ...since)
+    await done('utility', 'anchor', 'station', begin)
+    const withOut = await by('utility', 'anchor', 'station', at('bill.xml'), '--out', at('one.json'))
+    expect([withOut.exit, withOut.stderr]).toEqual([2, expect.stringContaining('the file has 2 records')])
+    const outcome = await by('utility', 'anchor', 'station', at('bill.xml'))
+    expect([outcome.exit, outcome.stderr]).toEqual([1, expect.stringContaining('1 of 2 records anchored')])
+    expect(lastJson(outcome)).toMatchObject({ result: { counter: 2, quality: { findings: [] } } })
+    const lines = (await meter('sign', 'station', at('bill.xml'))).stdout.trim().split('\n')
+    expect(lines.map((it) => JSON.parse(it))).toEqual([begin, end].map((message) => ({ format: 'ocmf', message })))
   })
 })

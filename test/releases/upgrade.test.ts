@@ -8,6 +8,8 @@ import type * as Client from '../../src/client/index.js'
 import type * as Node from '../../src/index.js'
 import type { Releases } from '../../src/replica/status/releases.js'
 import { lastJson, spawned } from '../cli/support.js'
+import { testKey } from '../contracts/pki-support.js'
+import { pcdfRecord } from '../support/meter-records.js'
 import { eventually, Processes, type StatusDocument } from '../support/processes.js'
 import { importReleased, releaseFolder } from './builds.js'
 import { AllContractsLoad } from './upgrade-load.js'
@@ -162,6 +164,21 @@ async function switchVersion(proposal: string): Promise<number> {
   return approved?.from ?? 0
 }
 
+/** Switches to the next built-in version, while the client of 1e5742b goes on anchoring records. */
+async function switchPki(): Promise<void> {
+  const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
+  const verify = async () =>
+    (await spawned(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
+  expect(await verify()).toContain('records in the format pcdf need pki 2.1.0')
+  const proposed = await org(1, 'propose', 'contract', 'pki', '2.1.0', '--from', '0')
+  const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
+  for (const id of FOUNDERS) await org(id, 'vote', proposal, '--approve')
+  const inForce = async () => (await status(1)).contractVersions?.find((it) => it.name === 'pki' && it.inForce)
+  await until(async () => (await inForce())?.version === '2.1.0', 'pki 2.1.0')
+  await settle()
+  expect(await verify()).toContain('pki/unknown-instrument')
+}
+
 async function expectNothingLost(): Promise<void> {
   const ids = [...FOUNDERS, JOINER]
   const height = await processes.height()
@@ -195,6 +212,7 @@ test('upgrades a running network of 1e5742b one replica at a time, and then swit
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
   const from = await switchVersion(proposal)
+  await switchPki()
   await load.finish()
   expect(load.failure).toBeUndefined()
 
