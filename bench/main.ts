@@ -209,6 +209,19 @@ program
   })
 
 program
+  .command('certificate')
+  .description('time of `etalon verify` for a signed calibration certificate, against xmlsec1')
+  .option('--megabytes <n>', 'size of the largest certificate', number(0.01, 8), 4)
+  .addOption(new Option('--rounds <n>', 'runs of each program').argParser(number(1, 100)).default(9))
+  .option('--json', 'the result as one line of JSON')
+  .action(async (flags: Pick<SeriesFlags, 'rounds' | 'json'> & { readonly megabytes: number }) => {
+    const { benchCertificate } = await import('./certificate.js')
+    const result = benchCertificate(flags.megabytes, flags.rounds)
+    if (flags.json === true) printJson(result)
+    else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+  })
+
+program
   .command('micro')
   .description('CPU time of the building blocks')
   .option('--quick', 'one short round: shows that everything runs, not how fast')
