@@ -20,10 +20,16 @@ import { Certificate, Time } from '@peculiar/asn1-x509'
 import type { Signer } from './signed-dcc.js'
 
 const DATA = '1.2.840.113549.1.7.1'
+const ECDSA_PLAIN = '0.4.0.127.0.7.1.1.4.1.3'
 const SHA256 = '2.16.840.1.101.3.4.2.1'
 
 /** Puts a file into a signed container (CMS) with the signed attributes that RFC 5652 requires, and the signing time. */
-export function signedContainer({ certificate, privateKey }: Signer, content: string, signingMs: number): Buffer {
+export function signedContainer(
+  { certificate, privateKey }: Signer,
+  content: string,
+  signingMs: number,
+  isPlain = false,
+): Buffer {
   const own = AsnConvert.parse(new X509Certificate(certificate.toString('pem')).raw, Certificate)
   const octets = (bytes: Uint8Array) => AsnConvert.serialize(new OctetString(bytes))
   // A content type as an OBJECT IDENTIFIER, in DER.
@@ -42,14 +48,17 @@ export function signedContainer({ certificate, privateKey }: Signer, content: st
   const encoded = attributes.map((it) => Buffer.from(AsnConvert.serialize(it))).sort(Buffer.compare)
   const body = Buffer.concat(encoded)
   // The attributes have fewer than 128 bytes.
-  const signature = sign('sha256', Buffer.concat([Buffer.of(0x31, body.length), body]), privateKey)
+  const signature = sign('sha256', Buffer.concat([Buffer.of(0x31, body.length), body]), {
+    key: privateKey,
+    dsaEncoding: isPlain ? 'ieee-p1363' : 'der',
+  })
   const { issuer, serialNumber } = own.tbsCertificate
   const signer = new SignerInfo({
     version: 1,
     sid: new SignerIdentifier({ issuerAndSerialNumber: new IssuerAndSerialNumber({ issuer, serialNumber }) }),
     digestAlgorithm: new DigestAlgorithmIdentifier({ algorithm: SHA256 }),
     signedAttrs: attributes,
-    signatureAlgorithm: new SignatureAlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' }),
+    signatureAlgorithm: new SignatureAlgorithmIdentifier({ algorithm: isPlain ? ECDSA_PLAIN : '1.2.840.10045.4.3.2' }),
     signature: new OctetString(signature),
   })
   const data = new SignedData({

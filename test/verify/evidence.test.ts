@@ -147,29 +147,33 @@ describe('signed records', () => {
 })
 
 describe('a calibration certificate', () => {
-  let files: Readonly<Record<'xml' | 'trust' | 'other' | 'crl', string> & { cms: Buffer }>
+  let files: Readonly<Record<'xml' | 'trust' | 'other' | 'crl', string> & Record<'cms' | 'plain', Buffer>>
   beforeAll(async () => {
     const [authority, other] = [await newSigner('Authority'), await newSigner('Other')]
     const signer = await newSigner('Laboratory', { issuer: authority })
     files = {
       xml: signedDcc(signer),
       cms: signedContainer(signer, unsignedDcc(), FROM_MS + 1_000),
+      plain: signedContainer(signer, unsignedDcc(), FROM_MS + 1_000, true),
       trust: authority.certificate.toString('pem'),
       other: other.certificate.toString('pem'),
       crl: await revocationList(authority, [signer], FROM_MS + 2_000),
     }
   })
 
-  it.each(['xml', 'cms'] as const)('is valid only if its signer is trusted and not revoked: %s', async (form) => {
-    const { [form]: file, trust, other, crl } = files
-    expect(await verdictOf(file, { trust })).toBe('valid certificate')
-    expect(await verdictOf(file, { trust: other })).toBe('invalid certificate')
-    expect(await verdictOf(file, { trust, crl })).toBe('invalid certificate')
-    expect(await verdictOf(file, { crl })).toBe('invalid certificate')
-    const changed = Buffer.from(Buffer.from(file).toString('latin1').replace('20.05', '00.05'), 'latin1')
-    expect(await verdictOf(changed, { trust })).toBe('invalid certificate')
-    expect(await verdictOf(file, NETWORK)).toBe('verify/bad-option')
-  })
+  it.each(['xml', 'cms', 'plain'] as const)(
+    'is valid only if its signer is trusted and not revoked: %s',
+    async (form) => {
+      const { [form]: file, trust, other, crl } = files
+      expect(await verdictOf(file, { trust })).toBe('valid certificate')
+      expect(await verdictOf(file, { trust: other })).toBe('invalid certificate')
+      expect(await verdictOf(file, { trust, crl })).toBe('invalid certificate')
+      expect(await verdictOf(file, { crl })).toBe('invalid certificate')
+      const changed = Buffer.from(Buffer.from(file).toString('latin1').replace('20.05', '00.05'), 'latin1')
+      expect(await verdictOf(changed, { trust })).toBe('invalid certificate')
+      expect(await verdictOf(file, NETWORK)).toBe('verify/bad-option')
+    },
+  )
 
   it('is found in PEM, in UTF-16, and after a long comment', async () => {
     const wide = files.xml.replace('UTF-8', 'UTF-16')

@@ -11,6 +11,8 @@ export interface SignatureScheme {
 }
 
 const PSS = { padding: constants.RSA_PKCS1_PSS_PADDING, saltLength: constants.RSA_PSS_SALTLEN_AUTO }
+/** ECDSA with r || s instead of DER, as German signature cards write it (BSI TR-03111, section 5.2.1). */
+const PLAIN = { dsaEncoding: 'ieee-p1363' } as const
 
 export const DIGESTS: Readonly<Record<string, string>> = {
   '2.16.840.1.101.3.4.2.1': 'sha256',
@@ -25,6 +27,9 @@ const SIGNATURES: Readonly<Record<string, SignatureScheme>> = {
   '1.2.840.10045.4.3.2': { hash: 'sha256', options: {} },
   '1.2.840.10045.4.3.3': { hash: 'sha384', options: {} },
   '1.2.840.10045.4.3.4': { hash: 'sha512', options: {} },
+  '0.4.0.127.0.7.1.1.4.1.3': { hash: 'sha256', options: PLAIN },
+  '0.4.0.127.0.7.1.1.4.1.4': { hash: 'sha384', options: PLAIN },
+  '0.4.0.127.0.7.1.1.4.1.5': { hash: 'sha512', options: PLAIN },
   '1.3.101.112': { hash: null, options: {} },
   '1.3.101.113': { hash: null, options: {} },
   '1.2.840.113549.1.1.14': { hash: 'sha224', options: {} },

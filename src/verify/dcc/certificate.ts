@@ -34,7 +34,8 @@ const FOREIGN_UNITS_MAX = 16
 export function certificateOf(document: XmlDocument, hash: string): Certificate {
   const root = document.root
   if (root.name !== 'digitalCalibrationCertificate' || root.namespaceUri !== DCC_NAMESPACE) {
-    const message = `the root element is ${root.name}, not digitalCalibrationCertificate of ${DCC_NAMESPACE}`
+    const namespace = root.namespaceUri.slice(0, 96) || 'no namespace'
+    const message = `the root element is ${root.name.slice(0, 96)} of ${namespace}, not digitalCalibrationCertificate of ${DCC_NAMESPACE}`
     throw new EtalonError('dcc/not-a-dcc', message)
   }
   const schemaVersion = attributeOf(root, 'schemaVersion') ?? ''

@@ -25,9 +25,18 @@ export function readCertificateFile(bytes: Uint8Array): CertificateFile {
   const container = openContainer(bytes)
   const xml = container?.content ?? bytes
   return readXml(xml, (document) => {
-    const signature = container?.signature ?? checkXmlSignature(document)
+    const signature = withReadableDates(container?.signature ?? checkXmlSignature(document))
     return { certificate: certificateOf(document, hash), signature, xml }
   })
+}
+
+/** Nothing signs the certificate in a signature, and OpenSSL reads one whose dates are damaged. */
+function withReadableDates(finding: SignatureFinding): SignatureFinding {
+  if (finding.state !== 'valid') return finding
+  const { signer, signingMs = 0 } = finding
+  if ([Date.parse(signer.validFrom), Date.parse(signer.validTo)].some(Number.isNaN))
+    return { state: 'unsupported', why: 'the certificate of the signer has a damaged date' }
+  return Number.isNaN(signingMs) ? { ...finding, signingMs: undefined } : finding
 }
 
 /**
