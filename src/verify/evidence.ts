@@ -10,8 +10,9 @@ import {
   readStateFile,
 } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
+import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/problem.js'
-import { type KeyCurve, parsePublicKey } from '../formats/public-key.js'
+import type { KeyCurve } from '../formats/public-key.js'
 import type { Genesis } from '../types/index.js'
 import { type ExportSummary, verifyExport } from './block-export.js'
 import type { CertificateVerdict, NamedBytes } from './dcc/verdict.js'
@@ -115,8 +116,8 @@ function givenKey({ publicKey, curve }: EvidenceOptions): GivenKey | undefined {
     throw badOption('the option curve needs the option publicKey')
   }
   return (pointCurve) => {
-    const own = parsePublicKey(withoutMark(publicKey), curve)
-    const key = isProblem(own) && curve === undefined ? parsePublicKey(withoutMark(publicKey), pointCurve) : own
+    const own = parseKeyText(withoutMark(publicKey), curve)
+    const key = isProblem(own) && curve === undefined ? parseKeyText(withoutMark(publicKey), pointCurve) : own
     if (!isProblem(key)) return key
     throw new EtalonError('keys/invalid', `the public key: ${key.problem}`, { remedy: 'Pass the key in PEM.' })
   }

@@ -1,5 +1,5 @@
-import { fromUtf8, toHex } from '../base/bytes.js'
 import { readContainer } from '../formats/containers/container.js'
+import { recordFileText } from '../formats/containers/file-text.js'
 import { isProblem } from '../formats/problem.js'
 import { formatOf, type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from './records.js'
 
@@ -10,14 +10,9 @@ export interface RecordsVerdict {
   readonly records: readonly OfflineVerdict[]
 }
 
-function textOf(bytes: Uint8Array): string {
-  const text = fromUtf8(bytes)
-  return text === undefined || text.includes('\0') ? toHex(bytes) : text.replace(/^\uFEFF/, '')
-}
-
 /** Returns why a file is not one of signed records. */
 export function recordsProblem(bytes: Uint8Array): string | undefined {
-  const text = textOf(bytes)
+  const text = recordFileText(bytes)
   const contained = readContainer(text)
   if (contained !== undefined && !isProblem(contained)) return undefined
   if (formatOf(text) !== undefined) return undefined
@@ -26,7 +21,7 @@ export function recordsProblem(bytes: Uint8Array): string | undefined {
 
 /** Verifies the records of a file with the given key, or else with the keys that the file states. */
 export function verifyRecords(bytes: Uint8Array, given: GivenKey | undefined): RecordsVerdict {
-  const message = textOf(bytes)
+  const message = recordFileText(bytes)
   const format = formatOf(message)
   const records =
     verifyContainer(message, given) ?? (format === undefined ? [] : [verifyOffline({ format, message }, given)])

@@ -119,6 +119,8 @@ describe('signed records', () => {
 
   it.each([
     ['a record', record, 'valid'],
+    ['a record in UTF-16', utf16(record), 'valid'],
+    ['a record in base64', Buffer.from(record).toString('base64'), 'valid'],
     ['a changed record', changed, 'invalid'],
     ['a container', container(record, record), 'valid'],
     ['a container with one changed record', container(record, changed), 'invalid'],
