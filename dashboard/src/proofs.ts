@@ -4,6 +4,9 @@ import type { VerifiedReceipt } from '../../src/client/verified-receipt.js'
 import { parseGenesis } from '../../src/codec/genesis.js'
 import { get } from './replica.js'
 
+/** Returns the text of the genesis document of this replica. */
+export const genesisText = async (): Promise<string> => `${JSON.stringify(await get('genesis'), null, 2)}\n`
+
 let client: Promise<EtalonClient> | undefined
 
 /**
@@ -11,8 +14,8 @@ let client: Promise<EtalonClient> | undefined
  * pages show the id of the network for comparison.
  */
 export function verifyingClient(): Promise<EtalonClient> {
-  client ??= get('genesis').then(
-    (genesis) => new EtalonClient({ genesis: parseGenesis(JSON.stringify(genesis)), urls: [location.origin] }),
+  client ??= genesisText().then(
+    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [location.origin] }),
   )
   client.catch(() => {
     client = undefined

@@ -149,18 +149,27 @@ const ENTRIES_PAGE = 100
 /** More entries do not fit into a readable list. */
 const ENTRIES_MAX = 2_000
 
-/** Lists the entries of the state whose keys have a prefix. They are not proven; `#/state/KEY` proves one. */
-export async function entries<T>(prefix: string, max = ENTRIES_MAX): Promise<readonly Entry<T>[]> {
-  const found: Entry<T>[] = []
-  while (found.length < max) {
-    const last = found.at(-1)
-    const after = last === undefined ? '' : `&after=${encodeURIComponent(last.key)}`
-    const limit = Math.min(ENTRIES_PAGE, max - found.length)
+/** Iterates over the entries of the state whose keys have a prefix. They are not proven; `#/state/KEY` proves one. */
+export async function* allEntries<T>(prefix: string, limit = ENTRIES_PAGE): AsyncGenerator<Entry<T>> {
+  for (let after = ''; ; ) {
     const path = `entries?prefix=${encodeURIComponent(prefix)}&limit=${limit}${after}`
     const page = (await get<{ readonly entries: readonly Entry<T>[] }>(path)).entries
-    found.push(...page)
-    if (page.length < limit) break
+    yield* page
+    const last = page[limit - 1]
+    if (last === undefined) return
+    after = `&after=${encodeURIComponent(last.key)}`
   }
+}
+
+/** Iterates over the values of `allEntries` that pass a filter. */
+export async function* allValues<T>(prefix: string, isWanted = (_: T) => true): AsyncGenerator<T> {
+  for await (const { value } of allEntries<T>(prefix)) if (isWanted(value)) yield value
+}
+
+/** Lists the first entries of `allEntries`. */
+export async function entries<T>(prefix: string, max = ENTRIES_MAX): Promise<readonly Entry<T>[]> {
+  const found: Entry<T>[] = []
+  for await (const entry of allEntries<T>(prefix, Math.min(ENTRIES_PAGE, max))) if (found.push(entry) === max) break
   return found
 }
 

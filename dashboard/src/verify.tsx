@@ -43,11 +43,11 @@ function embedded(id: string): string | undefined {
 }
 
 /** @throws Error with the reason if the receipt is not proven */
-function check(light: LightClient, text: string): CheckedReceipt {
+function check(light: LightClient, genesis: string, text: string): CheckedReceipt {
   const read = light.readReceipt(text)
   if ('problem' in read) throw new Error(read.problem)
   const receipt = verifiedReceipt(light.networkId, read.proven)
-  return { receipt, networkId: toHex(light.networkId), signers: signersOf(light, receipt), isAlone: true }
+  return { receipt, networkId: toHex(light.networkId), signers: signersOf(light, receipt), genesis, isAlone: true }
 }
 
 const KINDS = {
@@ -134,7 +134,7 @@ function Result({ genesis, receipt, record, state, problem }: Files) {
     const light = new LightClient(parseGenesis(genesis))
     if (record !== undefined) return <BatchRecord {...readBatchRecord(light, nobleSuite, record, state)} />
     if (receipt === undefined) return <StateAlone light={light} state={state ?? ''} />
-    const checked = check(light, receipt)
+    const checked = check(light, genesis, receipt)
     return state === undefined ? <Checked {...checked} /> : <Judged light={light} checked={checked} state={state} />
   } catch (error) {
     return (
@@ -165,7 +165,7 @@ function Judged({ light, checked, state }: Proof & { readonly checked: CheckedRe
   try {
     const proven = readStateFile(light, nobleSuite.sha256, state)
     const current = { legal: judgeAnchored(proven, checked.receipt), knownAtHeight: proven.height }
-    return <Checked {...checked} current={current} />
+    return <Checked {...checked} current={current} state={state} />
   } catch (error) {
     return <UnusedProof error={error} />
   }

@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { csvText } from '../../dashboard/src/csv.js'
+import { CSV_LENGTH_MAX, CSV_ROWS_MAX, collectRows, csvRows, csvText } from '../../dashboard/src/csv.js'
+import { completed } from '../../dashboard/src/fuel/region.js'
+import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.js'
 
 describe('a CSV download', () => {
   it('quotes its cells as RFC 4180 says', () => {
@@ -21,5 +23,45 @@ describe('a CSV download', () => {
 
   it.each(['-5', '-0.25', '-1.234,5', '-1e-7', '+0.12 %', 'meter-7', 'a=b', '2026-03-01'])('keeps %j', (cell) => {
     expect(csvText([[cell]])).toBe(`"${cell}"`)
+  })
+})
+
+describe('the rows of a download', () => {
+  async function* numbers(count: number, text = '') {
+    for (let i = 0; i < count; i += 1) yield [{ i, text }]
+  }
+  const collected = async (source: Parameters<typeof collectRows>[0], onRow = (_: number) => true) => {
+    const { rows, shortfall } = await collectRows(source, onRow)
+    return [rows.length, shortfall]
+  }
+
+  it('keep the fields of a column together if only some rows have them', () => {
+    const rows = [
+      [{}, { id: 'a' }],
+      [{ value: -1.5, unit: 'K' }, { id: 'b' }],
+    ]
+    expect(csvRows(rows).map(String)).toEqual(['value,unit,id', ',,a', '-1.5,K,b'])
+  })
+
+  it('are complete up to the limits, and marked beyond them', async () => {
+    expect(await collected(numbers(CSV_ROWS_MAX))).toEqual([CSV_ROWS_MAX, undefined])
+    expect(await collected(numbers(CSV_ROWS_MAX + 1))).toEqual([CSV_ROWS_MAX, 'limit'])
+    expect(await collected(numbers(20, 'x'.repeat(CSV_LENGTH_MAX / 10)))).toEqual([9, 'limit'])
+  })
+
+  it('are no longer loaded after a cancellation', async () => {
+    expect(await collected(numbers(Number.POSITIVE_INFINITY), (count) => count < 3)).toEqual([3, undefined])
+  })
+
+  it('include the dispensers that the query of the ranking leaves out', () => {
+    const findings = Array.from({ length: 103 }, (_, i) => ({
+      ...emptyFinding(`pump-${i}`, 0),
+      conformingPpm: i,
+    }))
+    const first = findings.slice(0, 100).map((finding, i) => ({ ...finding, rank: i + 1 }))
+    const last = completed(first, findings.toReversed()).slice(99)
+    expect(last.map(({ rank, dispenser }) => `${rank} ${dispenser}`)).toEqual(
+      [99, 100, 101, 102].map((i) => `${i + 1} pump-${i}`),
+    )
   })
 })

@@ -1,8 +1,9 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import type { Browser, Page } from 'playwright-core'
+import { parse } from 'csv-parse/sync'
+import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { toBase64 } from '../../dist/src/base/bytes.js'
 import { makeMeter, proposal, signText } from '../../dist/src/cli/demo/meter.js'
@@ -12,6 +13,7 @@ import { batchOf, EtalonClient, instrumentStateKey, recordStatement } from '../.
 import { nativeSuite } from '../../dist/src/crypto/native.js'
 import type { BareRecord } from '../../dist/src/domain/pki/signed-record.js'
 import { batchStatement } from '../../dist/src/domain/pki/statements.js'
+import { inProcess } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { Processes } from '../support/processes.js'
 
@@ -31,6 +33,9 @@ let page: Page
 /** Files of a reading whose key was revoked later, as of an earlier time. */
 const files = { genesis: '', note: '', refused: '', reading: '', old: '', newer: '', record: '' }
 let reading = ''
+let ofBatch = ''
+/** Transactions of the entries about a probe, which fill more than two pages of their table. */
+let entries: readonly string[] = []
 
 const path = (name: string) => join(folder, `${name}.json`)
 
@@ -66,6 +71,7 @@ beforeAll(async () => {
   const batch = batchOf(nativeSuite.sha256, METER, records)
   const batchSignature = signText(meter, batchStatement(batch.statement))
   const inBatch = await maker.submit('pki', 'anchorBatch', { ...batch.statement, signature: batchSignature })
+  ofBatch = inBatch.transaction
   const [proofs, instrument] = [batch.path(1).map(toBase64), await state()]
   const extracted = { record: records[1], index: 1, path: proofs, receipt: inBatch.file, instrument }
   files.record = JSON.stringify({ format: 'etalon-batch-record-1', ...extracted })
@@ -73,6 +79,19 @@ beforeAll(async () => {
   files.newer = await state()
   files.reading = anchored.file
   files.note = (await maker.submit('logbook', 'append', NOTE)).file
+  const quantities = [
+    {
+      name: '=1+1',
+      value: '-0.250',
+      unit: '\\degreecelsius',
+      uncertainty: '0.010',
+      coverageFactor: '2',
+      coverageProbability: '0.95',
+    },
+  ]
+  const entry = (i: number) => ({ category: 'check', subject: 'probe', payload: `${i}`, quantities })
+  const appended = await Promise.all(Array.from({ length: 23 }, (_, i) => maker.submit('logbook', 'record', entry(i))))
+  entries = appended.map(({ transaction }) => transaction)
   files.genesis = JSON.stringify(cluster.genesis)
   for (const [name, text] of Object.entries(files)) writeFileSync(path(name), text)
 })
@@ -261,4 +280,73 @@ test.skipIf(!isInstalled)('the camera says what other codes contain, until the r
     const refused = await openCamera(seeing, ALONE, [])
     await refused.getByText('The browser does not allow this page to use the camera.').waitFor()
   })
+})
+
+/** Clicks on something, saves the download under the name that the browser proposes, and returns its path. */
+async function download(button: Locator, into = folder): Promise<string> {
+  const [file] = await Promise.all([page.waitForEvent('download'), button.click()])
+  await file.saveAs(join(into, file.suggestedFilename()))
+  return join(into, file.suggestedFilename())
+}
+
+/** Saves every file that the page offers into an empty folder, and runs each command that it shows. */
+async function verdictsOfCommands(): Promise<readonly string[]> {
+  const into = mkdtempSync(join(folder, 'downloads-'))
+  await page.getByRole('link', { name: 'Save with its proof' }).waitFor()
+  for (const link of await page.locator('a[download]').all()) await download(link, into)
+  const verdicts: string[] = []
+  for (const command of await page.locator('code', { hasText: /^etalon / }).allTextContents()) {
+    const words = command.split(' ').map((word) => (word.endsWith('.json') ? join(into, word) : word))
+    const { exit, stdout, stderr } = await inProcess(...words.slice(1))
+    verdicts.push(`${exit} ${(stdout || stderr).split(/[:\n]/)[0]}`)
+  }
+  return verdicts
+}
+
+async function show(address: string): Promise<void> {
+  await page.goto('about:blank')
+  await page.goto(`${processes.url(0)}/#/${address}`)
+}
+
+test.skipIf(!isInstalled)('each command that a page shows works on the files that it saves', async () => {
+  for (const [open, verdicts] of [
+    [() => show(`transaction/${reading}`), ['0 valid', '1 NOT VALID']],
+    [() => show(`transaction/${ofBatch}`), ['0 valid']],
+    [() => show('state/logbook%2Fsubjects%2Fprobe'), ['0 valid']],
+    [() => openAlone(files.refused), ['0 valid receipt of a refused transaction']],
+    [() => openAlone(files.reading, files.newer), ['0 valid', '1 NOT VALID']],
+  ] as const) {
+    await open()
+    expect(await verdictsOfCommands(), page.url()).toEqual(verdicts)
+  }
+})
+
+const csvButton = (table: string) => page.getByRole('region', { name: table }).getByRole('button', { name: 'CSV' })
+const rowsOf = (file: string) => parse<Record<string, string>>(readFileSync(file), { bom: true, columns: true })
+
+test.skipIf(!isInstalled)('a CSV file has all rows, with ISO times, separate units and transaction ids', async () => {
+  await show('logbook?name=probe')
+  const rows = rowsOf(await download(csvButton('Entries of probe')))
+  expect(await page.getByRole('region', { name: 'Entries of probe' }).getByRole('row').count()).toBe(11)
+  expect(rows.map((row) => row.Transaction).sort()).toEqual(entries.toSorted())
+  expect(rows[0]).toMatchObject({ 'Quantity 1': "'=1+1", 'Value 1': '-0.250', 'Unit 1': '°C' })
+  expect(rows[0]?.Time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z$/)
+  await page.getByText('Saved all rows: 23').waitFor()
+})
+
+test.skipIf(!isInstalled)('a CSV file that lacks rows is saved only on request, and its name says so', async () => {
+  await show('logbook?name=probe')
+  const rows = rowsOf(await download(csvButton('Entries of probe')))
+  await page.route(`**/v1/transactions/${rows[15]?.Transaction}*`, async (route) => {
+    const response = await route.fetch()
+    await route.fulfill({ response, body: (await response.text()).replace('"done"', '"refused"') })
+  })
+  await csvButton('Entries of probe').click()
+  await page.getByRole('alert').getByText('Not saved').waitFor()
+  const file = await download(page.getByRole('button', { name: 'Save the first 15 rows' }))
+  expect([file, rowsOf(file)]).toEqual([
+    join(folder, 'Entries of probe (incomplete, first 15 rows).csv'),
+    rows.slice(0, 15),
+  ])
+  await page.unrouteAll()
 })

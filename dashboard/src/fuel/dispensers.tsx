@@ -1,5 +1,6 @@
-import { formatPpm, formatTime } from '../format.js'
-import { Moment, StateProof } from '../parts/links.js'
+import { formatPpm } from '../format.js'
+import { percentField, stateColumn, Time } from '../parts/cells.js'
+import { Moment } from '../parts/links.js'
 import { Mark } from '../parts/mark.js'
 import { type Column, Table } from '../parts/table.js'
 import { t } from '../texts.js'
@@ -12,12 +13,20 @@ const COLUMNS: readonly Column<Dispenser>[] = [
   { title: t('status'), cell: ({ status }) => <Mark isGood={status === 'in-service'}>{t(status)}</Mark> },
   { title: t('lastInspection'), cell: ({ inspection }) => (inspection === null ? '–' : <Moment at={inspection.at} />) },
   { title: t('by'), cell: ({ inspection }) => inspection?.organization ?? '–' },
-  { title: t('errorFound'), cell: errorText },
+  {
+    title: t('errorFound'),
+    cell: errorText,
+    csv: ({ inspection }) => ({
+      ...percentField(t('errorFound'), inspection?.errorPpm),
+      ...percentField(t('measurementUncertainty'), inspection?.uncertaintyPpm),
+      [t('verdict')]: inspection && t(inspection.passed ? 'passed' : 'failed'),
+    }),
+  },
   {
     title: t('validUntil'),
-    cell: ({ inspection }) => (inspection === null ? '–' : <time>{formatTime(inspection.untilMs)}</time>),
+    cell: ({ inspection }) => (inspection === null ? '–' : <Time ms={inspection.untilMs} />),
   },
-  { title: t('proof'), cell: ({ dispenser }) => <StateProof of={`fuel/dispensers/${dispenser}`} /> },
+  stateColumn(({ dispenser }) => `fuel/dispensers/${dispenser}`),
 ]
 
 function errorText({ inspection }: Dispenser): string {

@@ -1,8 +1,8 @@
 import { type DispenserFinding, type DispenserVerdict, findingGroups } from '../../../src/contracts/fuel/records.js'
 import { useAddress } from '../address.js'
 import { formatOdds, formatPpm } from '../format.js'
+import { percentField, stateColumn } from '../parts/cells.js'
 import { Choice, contains, TextFilter } from '../parts/filters.js'
-import { StateProof } from '../parts/links.js'
 import { Mark } from '../parts/mark.js'
 import { type Column, Table } from '../parts/table.js'
 import { type TextKey, t } from '../texts.js'
@@ -25,12 +25,39 @@ export function Ranking({ data }: { readonly data: RegionData }) {
     { title: t('rank'), cell: ({ rank }) => rank },
     { title: t('dispenser'), cell: ({ dispenser }) => dispenser },
     { title: t('station'), cell: stationOf },
-    { title: t('verdict'), cell: (row) => <Verdict verdict={row.verdict} finding={findings.get(row.dispenser)} /> },
-    { title: t('error'), cell: errorText },
-    { title: t('conformity'), cell: ({ conformingPpm }) => formatPpm(conformingPpm) },
-    { title: t('evidenceOdds'), cell: ({ eValueMilli }) => formatOdds(Math.exp(eValueMilli / 1_000)) },
-    { title: t('readings'), cell: breadthText },
-    { title: t('proof'), cell: (row) => <StateProof of={keyOf(row)} /> },
+    {
+      title: t('verdict'),
+      cell: (row) => <Verdict verdict={row.verdict} finding={findings.get(row.dispenser)} />,
+      csv: (row) => ({ [t('verdict')]: t(row.verdict), [t('reason')]: reasonsOf(findings.get(row.dispenser)) }),
+    },
+    {
+      title: t('error'),
+      cell: errorText,
+      csv: (row) => ({
+        ...percentField(t('error'), row.errorPpm),
+        ...percentField(t('uncertainty'), row.deviationPpm),
+      }),
+    },
+    {
+      title: t('conformity'),
+      cell: ({ conformingPpm }) => formatPpm(conformingPpm),
+      csv: ({ conformingPpm }) => percentField(t('conformity'), conformingPpm),
+    },
+    {
+      title: t('evidenceOdds'),
+      cell: ({ eValueMilli }) => formatOdds(Math.exp(eValueMilli / 1_000)),
+      csv: ({ eValueMilli }) => ({ [`${t('evidenceOdds')} (ln)`]: eValueMilli / 1_000 }),
+    },
+    {
+      title: t('readings'),
+      cell: breadthText,
+      csv: (row) => ({
+        [t('readings')]: row.readings,
+        [t('vehicles')]: row.vehicles,
+        [t('organizations')]: row.organizations,
+      }),
+    },
+    stateColumn(keyOf),
   ]
   return (
     <>
@@ -49,6 +76,9 @@ export const errorText = ({ errorPpm, deviationPpm }: Pick<DispenserFinding, 'er
 const breadthText = ({ readings, vehicles, organizations }: RankedDispenser): string =>
   t('readingsBy', { readings, vehicles, organizations })
 
+const reasonsOf = (finding: DispenserFinding | undefined): string =>
+  [...(finding?.bases ?? []), ...(finding?.reasons ?? [])].map((reason) => t(reason)).join(', ')
+
 /** The verdict with the methods or reasons behind it. */
 export function Verdict(properties: {
   readonly verdict: DispenserVerdict
@@ -56,11 +86,11 @@ export function Verdict(properties: {
 }) {
   const { verdict, finding } = properties
   const isGood = verdict === 'inconclusive' ? undefined : verdict === 'conforming'
-  const why = [...(finding?.bases ?? []), ...(finding?.reasons ?? [])]
+  const why = reasonsOf(finding)
   return (
     <>
       <Mark isGood={isGood}>{t(verdict)}</Mark>
-      {why.length === 0 ? null : <small class="note">{why.map((reason) => t(reason)).join(', ')}</small>}
+      {why === '' ? null : <small class="note">{why}</small>}
     </>
   )
 }

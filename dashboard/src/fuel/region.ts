@@ -6,7 +6,7 @@ import type {
   FindingsRecord,
   RegionRecord,
 } from '../../../src/contracts/fuel/records.js'
-import { entries, query } from '../replica.js'
+import { allValues, entries, query } from '../replica.js'
 
 export interface RegionRow {
   readonly region: RegionRecord
@@ -41,6 +41,13 @@ export async function loadRegions(): Promise<readonly RegionRow[]> {
   return regions.map(({ value: region }) => ({ region, analysis: byRegion.get(region.region) }))
 }
 
+export async function* allRegions(): AsyncGenerator<RegionRow> {
+  const analyses = new Map<string, AnalysisRecord>()
+  for await (const analysis of allValues<AnalysisRecord>('fuel/analyses/')) analyses.set(analysis.region, analysis)
+  for await (const region of allValues<RegionRecord>('fuel/regions/'))
+    yield { region, analysis: analyses.get(region.region) }
+}
+
 export async function loadRegion({ region, analysis }: RegionRow): Promise<RegionData> {
   const { region: id } = region
   const [rosters, groups, settings, ranking] = await Promise.all([
@@ -61,8 +68,26 @@ export async function loadRegion({ region, analysis }: RegionRow): Promise<Regio
     region,
     analysis,
     dispensers,
-    ranking: ranking?.value.dispensers ?? [],
+    ranking: completed(ranking?.value.dispensers ?? [], findings),
     findings: new Map(findings.map((finding) => [finding.dispenser, finding])),
     settings: settings.value,
   }
 }
+
+/** The query returns only the first dispensers of a large region. Adds the others, in the order of the contract. */
+export function completed(
+  first: readonly RankedDispenser[],
+  findings: readonly DispenserFinding[],
+): readonly RankedDispenser[] {
+  if (first.length < RANKED_MAX) return first
+  const ranked = new Set(first.map(({ dispenser }) => dispenser))
+  const others = findings.filter(({ dispenser }) => !ranked.has(dispenser)).sort(byUrgency)
+  return [...first, ...others.map((finding, i) => ({ ...finding, rank: first.length + i + 1 }))]
+}
+
+const byUrgency = (a: DispenserFinding, b: DispenserFinding): number =>
+  Number(b.verdict === 'suspect') - Number(a.verdict === 'suspect') ||
+  a.conformingPpm - b.conformingPpm ||
+  b.eValueMilli - a.eValueMilli ||
+  (a.errorPpm ?? 0) - (b.errorPpm ?? 0) ||
+  (a.dispenser < b.dispenser ? -1 : 1)

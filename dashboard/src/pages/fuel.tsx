@@ -6,10 +6,11 @@ import { Funnel } from '../fuel/funnel.js'
 import { OutlookOf } from '../fuel/outlook-card.js'
 import { Ranking } from '../fuel/ranking.js'
 import { loadReadings } from '../fuel/readings.js'
-import { loadRegion, loadRegions, type RegionData, type RegionRow } from '../fuel/region.js'
+import { allRegions, loadRegion, loadRegions, type RegionData, type RegionRow } from '../fuel/region.js'
 import { useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
-import { Moment, StateProof } from '../parts/links.js'
+import { Count, stateColumn } from '../parts/cells.js'
+import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { type Column, Table } from '../parts/table.js'
 import { t } from '../texts.js'
@@ -47,18 +48,15 @@ function Regions(properties: { readonly rows: readonly RegionRow[]; readonly cho
       ),
     },
     { title: t('country'), cell: ({ region }) => region.country.toUpperCase() },
-    { title: t('dispensers'), cell: ({ region }) => formatNumber(region.dispensers) },
+    { title: t('dispensers'), cell: ({ region }) => <Count of={region.dispensers} /> },
     { title: t('suspects'), cell: ({ analysis }) => analysis?.suspects ?? '–' },
-    { title: t('readings'), cell: ({ analysis }) => (analysis === undefined ? '–' : formatNumber(analysis.readings)) },
+    { title: t('readings'), cell: ({ analysis }) => (analysis === undefined ? '–' : <Count of={analysis.readings} />) },
     { title: t('lastAnalysis'), cell: ({ analysis }) => (analysis === undefined ? '–' : <Moment at={analysis.at} />) },
-    {
-      title: t('proof'),
-      cell: ({ region, analysis }) => (
-        <StateProof of={`fuel/${analysis === undefined ? 'regions' : 'analyses'}/${region.region}`} />
-      ),
-    },
+    stateColumn(({ region, analysis }) => `fuel/${analysis === undefined ? 'regions' : 'analyses'}/${region.region}`),
   ]
-  return <Table label={t('regions')} rows={rows} keyOf={({ region }) => region.region} columns={columns} />
+  return (
+    <Table label={t('regions')} rows={rows} keyOf={({ region }) => region.region} columns={columns} all={allRegions} />
+  )
 }
 
 function Region({ row }: { readonly row: RegionRow }) {

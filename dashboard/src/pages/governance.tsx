@@ -11,9 +11,10 @@ import {
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
 import type { Genesis } from '../../../src/types/genesis.js'
 import { useAddress } from '../address.js'
-import { formatTime, short } from '../format.js'
+import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
+import { stateColumn, Time } from '../parts/cells.js'
 import { Choice } from '../parts/filters.js'
 import { Moment, StateProof } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
@@ -21,7 +22,7 @@ import { Mark } from '../parts/mark.js'
 import { MissingVersions } from '../parts/missing-versions.js'
 import { type Column, Table } from '../parts/table.js'
 import { Value } from '../parts/value.js'
-import { entries, get, query } from '../replica.js'
+import { allValues, entries, get, query } from '../replica.js'
 import { t } from '../texts.js'
 
 const STATUSES = ['open', 'approved', 'rejected', 'withdrawn', 'void'] as const satisfies readonly ProposalStatus[]
@@ -107,13 +108,29 @@ async function loadProposals(): Promise<readonly Voted[]> {
 
 const PROPOSALS: readonly Column<Voted>[] = [
   { title: t('number'), cell: ({ proposal }) => proposal.id },
-  { title: t('proposal'), cell: ({ proposal }) => <Proposal {...proposal} /> },
+  {
+    title: t('proposal'),
+    cell: ({ proposal }) => <Proposal {...proposal} />,
+    csv: ({ proposal: { title, organization, changes } }) => ({
+      [t('proposal')]: title,
+      [t('by')]: organization,
+      [t('proposedChanges')]: JSON.stringify(changes),
+    }),
+  },
   { title: t('status'), cell: ({ proposal }) => <Status of={proposal.status} /> },
-  { title: t('votesFor'), cell: ({ proposal, votes }) => <Votes of={proposal.approvals} votes={votes} /> },
-  { title: t('votesAgainst'), cell: ({ proposal, votes }) => <Votes of={proposal.rejections} votes={votes} /> },
+  {
+    title: t('votesFor'),
+    cell: ({ proposal, votes }) => <Votes of={proposal.approvals} votes={votes} />,
+    csv: ({ proposal }) => ({ [t('votesFor')]: proposal.approvals.join(', ') }),
+  },
+  {
+    title: t('votesAgainst'),
+    cell: ({ proposal, votes }) => <Votes of={proposal.rejections} votes={votes} />,
+    csv: ({ proposal }) => ({ [t('votesAgainst')]: proposal.rejections.join(', ') }),
+  },
   { title: t('proposed'), cell: ({ proposal }) => <Moment at={proposal.proposed} /> },
-  { title: t('expires'), cell: ({ proposal }) => formatTime(proposal.expiresMs) },
-  { title: t('proof'), cell: ({ proposal }) => <StateProof of={governanceKeys.proposal(proposal.id)} /> },
+  { title: t('expires'), cell: ({ proposal }) => <Time ms={proposal.expiresMs} /> },
+  stateColumn(({ proposal }) => governanceKeys.proposal(proposal.id)),
 ]
 
 const Proposal = ({ title, organization, changes }: ProposalRecord) => (
@@ -148,6 +165,10 @@ function Votes({ of, votes }: { readonly of: readonly string[]; readonly votes: 
 function Proposals() {
   const { filters } = useAddress()
   const proposals = useCurrent(loadProposals, '')
+  const isShown = ({ status }: ProposalRecord): boolean => (filters.status ?? status) === status
+  async function* allProposals(): AsyncGenerator<Voted> {
+    for await (const proposal of allValues('governance/proposals/', isShown)) yield { proposal, votes: new Map() }
+  }
   return (
     <Card title={t('proposals')} note={t('proposalsNote')}>
       <div class="query">
@@ -161,9 +182,10 @@ function Proposals() {
         {(all) => (
           <Table
             label={t('proposals')}
-            rows={all.filter(({ proposal }) => (filters.status ?? proposal.status) === proposal.status)}
+            rows={all.filter(({ proposal }) => isShown(proposal))}
             keyOf={({ proposal }) => proposal.id}
             columns={PROPOSALS}
+            all={allProposals}
           />
         )}
       </Loaded>

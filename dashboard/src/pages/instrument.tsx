@@ -1,9 +1,9 @@
 import { useState } from 'preact/hooks'
 import { entitlementOf, instrumentStateKey } from '../../../src/client/pki.js'
 import { type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/domain/pki/key-status.js'
-import { formatTime } from '../format.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
+import { Time } from '../parts/cells.js'
 import { Fields } from '../parts/fields.js'
 import { Loaded } from '../parts/loaded.js'
 import { Readings } from '../parts/readings.js'
@@ -106,7 +106,7 @@ const Keys = ({ record }: { readonly record: InstrumentRecord }) => (
         { title: t('usages'), cell: ({ usages }) => usages.join(', ') },
         {
           title: t('validUntil'),
-          cell: ({ validUntilMs }) => (validUntilMs === null ? t('unlimited') : formatTime(validUntilMs)),
+          cell: ({ validUntilMs }) => (validUntilMs === null ? t('unlimited') : <Time ms={validUntilMs} />),
         },
       ]}
     />
@@ -117,7 +117,7 @@ const HISTORY: readonly Column<InstrumentRecord['history'][number]>[] = [
   { title: t('eventName'), cell: ({ event }) => event },
   { title: t('key'), cell: ({ key }) => key ?? t('all') },
   { title: t('by'), cell: ({ by }) => by },
-  { title: t('since'), cell: ({ sinceMs }) => formatTime(sinceMs) },
+  { title: t('since'), cell: ({ sinceMs }) => <Time ms={sinceMs} /> },
   { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
   { title: t('reason'), cell: ({ reason }) => reason },
 ]

@@ -25,8 +25,14 @@ const COLUMNS: readonly Column<InstrumentRow>[] = [
 export const InstrumentsPage = () => (
   <Card title={t('instruments')}>
     <Pages<InstrumentRow> contract="pki" name="instruments" cursorOf={({ instrument }) => instrument}>
-      {(rows) => (
-        <Table label={t('instruments')} rows={rows} keyOf={({ instrument }) => instrument} columns={COLUMNS} />
+      {(rows, all) => (
+        <Table
+          label={t('instruments')}
+          rows={rows}
+          keyOf={({ instrument }) => instrument}
+          columns={COLUMNS}
+          all={all}
+        />
       )}
     </Pages>
   </Card>

@@ -4,17 +4,19 @@ import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/re
 import type { QuantityText } from '../../../src/formats/quantity.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { filtered, useAddress } from '../address.js'
-import { formatNumber, formatTime, short } from '../format.js'
+import type { CsvFields } from '../csv.js'
+import { short } from '../format.js'
 import { Card } from '../parts/card.js'
+import { Count, quantityFields, stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
 import { contains, TextFilter } from '../parts/filters.js'
-import { Moment, StateProof, TransactionProof } from '../parts/links.js'
+import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
-import { NameFilter, Rest, useNamed } from '../parts/named.js'
+import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
 import { Pages } from '../parts/pages.js'
 import { type Column, Table } from '../parts/table.js'
-import type { Entry } from '../replica.js'
+import { allEntries, type Entry } from '../replica.js'
 import { t } from '../texts.js'
 
 const CHAINS = { subject: 'subjects', category: 'categories' } as const
@@ -81,6 +83,7 @@ function ChainTable(properties: {
   readonly name: string | undefined
 }) {
   const { by, prefix, chains, name } = properties
+  const named = useNamedPrefix(prefix)
   const columns: readonly Column<Entry<ChainRecord>>[] = [
     {
       title: t(by),
@@ -93,19 +96,38 @@ function ChainTable(properties: {
         )
       },
     },
-    { title: t('entries'), cell: ({ value }) => formatNumber(value.counter) },
+    { title: t('entries'), cell: ({ value }) => <Count of={value.counter} /> },
     { title: t('lastEntry'), cell: ({ value }) => <Moment at={value} /> },
-    { title: t('proof'), cell: ({ key }) => <StateProof of={key} /> },
+    stateColumn(({ key }) => key),
   ]
-  return <Table label={t(CHAINS[by])} rows={chains} keyOf={({ key }) => key} columns={columns} />
+  return (
+    <Table
+      label={t(CHAINS[by])}
+      rows={chains}
+      keyOf={({ key }) => key}
+      columns={columns}
+      all={() => allEntries<ChainRecord>(named)}
+    />
+  )
 }
 
 type Quantity = QuantityText & { readonly name: string }
 
-const quantitiesOf = (data: Readonly<Record<string, unknown>>): string =>
-  ((data.quantities as readonly Quantity[] | undefined) ?? [])
+type Data = Readonly<Record<string, unknown>>
+
+const listOf = (data: Data): readonly Quantity[] => (data.quantities as readonly Quantity[] | undefined) ?? []
+
+const quantitiesOf = (data: Data): string =>
+  listOf(data)
     .map((quantity) => `${quantity.name}: ${quantityText(quantity)}`)
     .join(', ')
+
+/** An entry may have several quantities, so their fields are numbered. */
+const numberedFields = (data: Data): CsvFields =>
+  Object.assign(
+    {},
+    ...listOf(data).map((it, at) => ({ [`${t('quantity')} ${at + 1}`]: it.name, ...quantityFields(it, ` ${at + 1}`) })),
+  )
 
 /** The entries of one subject or category, newest first. */
 function Entries({ by, name }: { readonly by: By; readonly name: string }) {
@@ -124,15 +146,19 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
         }
         columns={[
           { title: t('number'), cell: ({ counter }) => counter },
-          { title: t('time'), cell: ({ receipt }) => formatTime(receipt.timeMs) },
+          { title: t('time'), cell: ({ receipt }) => <Time ms={receipt.timeMs} /> },
           {
             title: t(other),
             cell: ({ data }) => <a href={filtered({ by: other, name: String(data[other]) })}>{String(data[other])}</a>,
           },
           { title: t('by'), cell: ({ data }) => `${data.organization}/${data.member}` },
-          { title: t('quantities'), cell: ({ data }) => quantitiesOf(data) || '–' },
+          {
+            title: t('quantities'),
+            cell: ({ data }) => quantitiesOf(data) || '–',
+            csv: ({ data }) => numberedFields(data),
+          },
           { title: t('payloadHash'), cell: ({ data }) => <Hash value={data.payloadHash} /> },
-          { title: t('proof'), cell: ({ receipt }) => <TransactionProof id={receipt.transaction} /> },
+          transactionColumn(t('proof')),
         ]}
       />
     </Card>
@@ -151,10 +177,7 @@ const CERTIFICATES: readonly Column<Certificate>[] = [
   { title: t('items'), cell: ({ items }) => items.map(({ name }) => name).join(', ') },
   { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
   { title: t('fileHash'), cell: ({ hash }) => <Hash value={hash} /> },
-  {
-    title: t('proof'),
-    cell: ({ organization, identifier }) => <StateProof of={logbookKeys.dcc(organization, identifier)} />,
-  },
+  stateColumn(({ organization, identifier }) => logbookKeys.dcc(organization, identifier)),
 ]
 
 const Certificates = () => (
@@ -164,12 +187,13 @@ const Certificates = () => (
       name="dccs"
       cursorOf={({ organization, identifier }) => `${organization}/${identifier}`}
     >
-      {(rows) => (
+      {(rows, all) => (
         <Table
           label={t('certificates')}
           rows={rows}
           keyOf={({ organization, identifier }) => `${organization}/${identifier}`}
           columns={CERTIFICATES}
+          all={all}
         />
       )}
     </Pages>

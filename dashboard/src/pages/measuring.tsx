@@ -2,18 +2,19 @@ import { eventsOfChain } from '../../../src/client/event-chain.js'
 import { measuringLog } from '../../../src/client/measuring.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
 import { filtered, useAddress } from '../address.js'
-import { formatTime, short } from '../format.js'
+import { short } from '../format.js'
 import { useCurrent } from '../live.js'
 import { Card } from '../parts/card.js'
+import { stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
 import { contains, TextFilter } from '../parts/filters.js'
-import { Moment, StateProof, TransactionProof } from '../parts/links.js'
+import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
-import { NameFilter, Rest, useNamed } from '../parts/named.js'
+import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
 import { Reevaluation } from '../parts/reevaluation.js'
 import { type Column, Table } from '../parts/table.js'
-import { entries } from '../replica.js'
+import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
 
 /** Approved software of measuring systems, their results, and how to compute a result again. */
@@ -52,10 +53,7 @@ const SOFTWARE: readonly Column<SoftwareRecord>[] = [
   { title: t('parametersHash'), cell: ({ parametersHash: hash }) => <code title={hash}>{short(hash)}</code> },
   { title: t('certificate'), cell: ({ certificate }) => certificate },
   { title: t('approvedBy'), cell: ({ approvals }) => approvals.map(({ organization }) => organization).join(', ') },
-  {
-    title: t('proof'),
-    cell: ({ software, version }) => <StateProof of={measuringKeys.software(software, version)} />,
-  },
+  stateColumn(({ software, version }) => measuringKeys.software(software, version)),
 ]
 
 function statusOf({ withdrawn, approved, supersededBy }: SoftwareRecord) {
@@ -68,6 +66,8 @@ function statusOf({ withdrawn, approved, supersededBy }: SoftwareRecord) {
 function Software() {
   const { filters } = useAddress()
   const versions = useCurrent(() => entries<SoftwareRecord>('measuring/software/'), '')
+  const isShown = (it: SoftwareRecord) =>
+    contains(filters.software, it.software, it.version, it.codeHash, it.certificate)
   return (
     <Card title={t('softwareRegistry')} note={t('softwareRegistryNote')}>
       <div class="query">
@@ -77,11 +77,10 @@ function Software() {
         {(found) => (
           <Table
             label={t('softwareRegistry')}
-            rows={found
-              .map(({ value }) => value)
-              .filter((it) => contains(filters.software, it.software, it.version, it.codeHash, it.certificate))}
+            rows={found.map(({ value }) => value).filter(isShown)}
             keyOf={({ software, version }) => `${software} ${version}`}
             columns={SOFTWARE}
+            all={() => allValues('measuring/software/', isShown)}
           />
         )}
       </Loaded>
@@ -91,6 +90,7 @@ function Software() {
 
 function Systems(properties: { readonly records: readonly SystemRecord[]; readonly chosen: string | undefined }) {
   const { records, chosen } = properties
+  const named = useNamedPrefix('measuring/systems/')
   const columns: readonly Column<SystemRecord>[] = [
     {
       title: t('system'),
@@ -103,9 +103,17 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
     { title: t('software'), cell: ({ software }) => software },
     { title: t('operator'), cell: ({ operator }) => operator },
     { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
-    { title: t('proof'), cell: ({ system }) => <StateProof of={`measuring/systems/${system}`} /> },
+    stateColumn(({ system }) => `measuring/systems/${system}`),
   ]
-  return <Table label={t('systems')} rows={records} keyOf={({ system }) => system} columns={columns} />
+  return (
+    <Table
+      label={t('systems')}
+      rows={records}
+      keyOf={({ system }) => system}
+      columns={columns}
+      all={() => allValues<SystemRecord>(named)}
+    />
+  )
 }
 
 /** The event log of a system. */
@@ -117,13 +125,14 @@ function Results({ system }: { readonly system: string }) {
         source={(client) => eventsOfChain(client, measuringLog(system))}
         columns={[
           { title: t('number'), cell: ({ counter }) => counter },
-          { title: t('time'), cell: ({ receipt }) => formatTime(receipt.timeMs) },
+          { title: t('time'), cell: ({ receipt }) => <Time ms={receipt.timeMs} /> },
           { title: t('eventName'), cell: ({ name }) => name.replace('measuring/', '') },
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
           { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
-          { title: t('proof'), cell: ({ receipt }) => <TransactionProof id={receipt.transaction} /> },
+          transactionColumn(t('proof')),
           {
             title: t('reevaluation'),
+            csv: () => ({}),
             cell: ({ name, receipt }) =>
               name === 'measuring/measured' ? (
                 <a href={filtered({ result: receipt.transaction })}>{t('evaluateAgain')}</a>

@@ -1,4 +1,5 @@
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
+import { isoTime } from '../csv.js'
 import { formatTime } from '../format.js'
 import { Card } from '../parts/card.js'
 import { Pages } from '../parts/pages.js'
@@ -13,13 +14,19 @@ const COLUMNS: readonly Column<OrganizationRecord>[] = [
   {
     title: t('state'),
     cell: ({ ended }) => (ended === undefined ? t('admitted') : t('expelled', { time: formatTime(ended.timeMs) })),
+    csv: ({ ended }) => ({
+      [t('state')]: ended === undefined ? t('admitted') : t('expelled').trim(),
+      [t('since')]: ended && isoTime(ended.timeMs),
+    }),
   },
 ]
 
 export const OrganizationsPage = () => (
   <Card title={t('organizations')}>
     <Pages<OrganizationRecord> contract="identity" name="organizations" cursorOf={({ id }) => id}>
-      {(rows) => <Table label={t('organizations')} rows={rows} keyOf={({ id }) => id} columns={COLUMNS} />}
+      {(rows, all) => (
+        <Table label={t('organizations')} rows={rows} keyOf={({ id }) => id} columns={COLUMNS} all={all} />
+      )}
     </Pages>
   </Card>
 )

@@ -1,6 +1,8 @@
+import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'
 import { Card } from '../parts/card.js'
+import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
 import { Figures } from '../parts/figures.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
@@ -98,10 +100,10 @@ const REASONS: Readonly<Record<string, TextKey>> = {
   'other-network': 'otherNetwork',
 }
 
-function silenceText({ peers }: Status, { replica, why, until }: SilentMember): string {
+function silenceText({ peers }: Status, { replica, why, until }: SilentMember, timeText = formatTime): string {
   if (why === 'away') {
     const silentForMs = peers.find((peer) => peer.replica === replica)?.silentForMs
-    return silentForMs === undefined ? t('neverHeard') : t('away', { time: formatTime(Date.now() - silentForMs) })
+    return silentForMs === undefined ? t('neverHeard') : t('away', { time: timeText(Date.now() - silentForMs) })
   }
   const reason = t(REASONS[why] ?? 'abstains')
   return until === undefined ? reason : `${reason} ${t('untilHeight', { height: until })}`
@@ -111,9 +113,17 @@ function Replicas({ status, members }: { readonly status: Status; readonly membe
   const peerOf = ({ replica }: Member) => status.peers.find((peer) => peer.replica === replica)
   const columns: readonly Column<Member>[] = [
     { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
-    { title: t('state'), cell: (member) => <Voting status={status} member={member} /> },
-    { title: t('height'), cell: (member) => formatNumber((peerOf(member) ?? status).finalized ?? 0) },
-    { title: t('roundTrip'), cell: (member) => roundTripText(peerOf(member)) },
+    {
+      title: t('state'),
+      cell: (member) => <Voting status={status} member={member} />,
+      csv: (member) => ({ [t('state')]: savedState(status, member) }),
+    },
+    { title: t('height'), cell: (member) => <Count of={(peerOf(member) ?? status).finalized ?? 0} /> },
+    {
+      title: t('roundTrip'),
+      cell: (member) => roundTripText(peerOf(member)),
+      csv: (member) => ({ [`${t('roundTrip')} (ms)`]: peerOf(member)?.roundTripMs }),
+    },
     { title: t('release'), cell: (member) => (peerOf(member) ?? status).release ?? '–' },
   ]
   return <Table label={t('replicas')} rows={members} keyOf={({ replica }) => replica} columns={columns} />
@@ -122,6 +132,11 @@ function Replicas({ status, members }: { readonly status: Status; readonly membe
 function Voting({ status, member }: { readonly status: Status; readonly member: Member }) {
   const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
   return <Mark isGood={silent === undefined}>{silent === undefined ? t('votes') : silenceText(status, silent)}</Mark>
+}
+
+function savedState(status: Status, member: Member): string {
+  const silent = status.silentMembers.find(({ replica }) => replica === member.replica)
+  return silent === undefined ? t('votes') : silenceText(status, silent, isoTime)
 }
 
 function roundTripText(peer: Peer | undefined): string {

@@ -6,20 +6,22 @@ import { filtered, useAddress } from '../address.js'
 import { formatNumber, short } from '../format.js'
 import { useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
-import { Moment, StateProof } from '../parts/links.js'
+import { stateColumn, unitSymbol } from '../parts/cells.js'
+import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
-import { NameFilter, Rest, useNamed } from '../parts/named.js'
+import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
 import { type Column, Table } from '../parts/table.js'
 import { Verdict } from '../parts/verdict.js'
 import { verifyingClient } from '../proofs.js'
-import { entries } from '../replica.js'
+import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
 
 /** Cohorts of meters whose sum is published and whose single readings are not. */
 export function PrivacyPage() {
   const { filters } = useAddress()
   const cohorts = useNamed<CohortRecord>('privacy/cohorts/')
+  const named = useNamedPrefix('privacy/cohorts/')
   const keys = useCurrent(() => entries<PaillierKeyRecord>('privacy/keys/'), '')
   return (
     <>
@@ -36,6 +38,7 @@ export function PrivacyPage() {
                 rows={found.map(({ value }) => value)}
                 keyOf={({ cohort }) => cohort}
                 columns={COHORTS}
+                all={() => allValues<CohortRecord>(named)}
               />
               <Rest after={found} />
             </>
@@ -50,6 +53,7 @@ export function PrivacyPage() {
               rows={found.map(({ value }) => value)}
               keyOf={({ key }) => key}
               columns={KEYS}
+              all={() => allValues<PaillierKeyRecord>('privacy/keys/')}
             />
           )}
         </Loaded>
@@ -65,23 +69,29 @@ const COHORTS: readonly Column<CohortRecord>[] = [
     title: t('contributions'),
     cell: ({ contributions, minimum }) =>
       t('ofMinimum', { contributions: formatNumber(contributions), minimum: formatNumber(minimum) }),
+    csv: ({ contributions, minimum }) => ({ [t('contributions')]: contributions, [t('minimum')]: minimum }),
   },
-  { title: t('sum'), cell: (record) => <strong>{sumText(record)}</strong> },
+  {
+    title: t('sum'),
+    cell: (record) => <strong>{sumText(record)}</strong>,
+    csv: ({ opened, unit }) => ({ [t('sum')]: opened?.sum, [t('unit')]: unitSymbol(unit) }),
+  },
   { title: t('keyOwner'), cell: ({ organization }) => organization },
   { title: t('created'), cell: ({ created }) => <Moment at={created} /> },
   {
     title: t('sumCheck'),
+    csv: () => ({}),
     cell: ({ cohort, opened }) => (opened === null ? '–' : <a href={filtered({ cohort })}>{t('checkSum')}</a>),
   },
-  { title: t('proof'), cell: ({ cohort }) => <StateProof of={privacyKeys.cohort(cohort)} /> },
+  stateColumn(({ cohort }) => privacyKeys.cohort(cohort)),
 ]
 
 const KEYS: readonly Column<PaillierKeyRecord>[] = [
   { title: t('key'), cell: ({ key }) => key },
   { title: t('keyOwner'), cell: ({ organization }) => organization },
-  { title: 'N', cell: ({ n }) => <code>{short(n)}</code> },
+  { title: 'N', cell: ({ n }) => <code>{short(n)}</code>, csv: ({ n }) => ({ N: n }) },
   { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
-  { title: t('proof'), cell: ({ key }) => <StateProof of={privacyKeys.key(key)} /> },
+  stateColumn(({ key }) => privacyKeys.key(key)),
 ]
 
 const sumText = ({ opened, unit }: CohortRecord): string =>

@@ -5,13 +5,13 @@ import { Card } from '../parts/card.js'
 import { Saved } from '../parts/saved.js'
 import { Value } from '../parts/value.js'
 import { Verdict } from '../parts/verdict.js'
-import { verifyingClient } from '../proofs.js'
+import { genesisText, verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
 
 async function provenEntry(stateKey: string) {
   const client = await verifyingClient()
   const file = await client.stateFile(stateKey)
-  return { ...readStateFile(client.light, nobleSuite.sha256, file), file }
+  return { ...readStateFile(client.light, nobleSuite.sha256, file), file, genesis: await genesisText() }
 }
 
 /** An entry of the state, which the browser verifies. */
@@ -19,13 +19,13 @@ export function StatePage({ stateKey }: { readonly stateKey: string }) {
   const { data, error } = useData(() => provenEntry(stateKey), stateKey)
   if (error !== undefined) return <Verdict isGood={false} text={t('entryNotProven', { problem: error })} />
   if (data === undefined) return <Verdict text={t('loading')} />
-  const { height, value, file } = data
+  const { height, value, file, genesis } = data
   return (
     <>
       <Verdict isGood text={t(value === undefined ? 'provenAbsent' : 'provenState', { height })} />
       <Card title={stateKey}>
         <Value value={value} />
-        <Saved name="evidence.json" file={file} />
+        <Saved kind="evidence" file={file} genesis={genesis} />
       </Card>
     </>
   )

@@ -1,10 +1,15 @@
 import { toHex } from '../../../src/base/bytes.js'
-import { currentVerdict } from '../../../src/client/anchored-key.js'
+import { currentVerdict, judgeAnchored } from '../../../src/client/anchored-key.js'
+import type { EtalonClient } from '../../../src/client/client.js'
+import { instrumentStateKey } from '../../../src/client/pki.js'
+import { readStateFile } from '../../../src/client/state-file.js'
+import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
+import { nobleSuite } from '../../../src/crypto/noble.js'
 import { useData } from '../live.js'
 import { type CheckedReceipt, Receipt } from '../parts/receipt.js'
 import { ReceiptVerdict } from '../parts/receipt-verdict.js'
 import { Verdict } from '../parts/verdict.js'
-import { signersOf, verifyingClient } from '../proofs.js'
+import { genesisText, signersOf, verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
 
 /** Loads a receipt and verifies it in the browser. */
@@ -12,13 +17,29 @@ async function check(id: string): Promise<CheckedReceipt> {
   const client = await verifyingClient()
   const receipt = await client.receipt(id)
   const { light } = client
-  const current = await currentVerdict(client, receipt)
   return {
     receipt,
     networkId: toHex(light.networkId),
     signers: signersOf(light, receipt),
-    ...(current === undefined ? {} : { current }),
+    genesis: await genesisText(),
+    ...(await judged(client, receipt)),
   }
+}
+
+/** Judges the key of a reading by a state file, so that the reader can save what the verdict is based on. */
+async function judged(
+  client: EtalonClient,
+  receipt: VerifiedReceipt,
+): Promise<Pick<CheckedReceipt, 'current' | 'state'>> {
+  const anchored = receipt.events.find(({ name }) => name === 'pki/anchored')
+  if (anchored === undefined) {
+    const current = await currentVerdict(client, receipt)
+    return current === undefined ? {} : { current }
+  }
+  const { instrument } = anchored.data as { readonly instrument: string }
+  const state = await client.stateFile(instrumentStateKey(instrument), { minHeight: receipt.height })
+  const proven = readStateFile(client.light, nobleSuite.sha256, state)
+  return { state, current: { legal: judgeAnchored(proven, receipt), knownAtHeight: proven.height } }
 }
 
 export function TransactionPage({ id }: { readonly id: string }) {

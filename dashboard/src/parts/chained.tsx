@@ -35,6 +35,9 @@ export function Chained<Event extends ChainedEvent>(properties: {
       setState({ error: String((error as Error).message) })
     }
   }
+  async function* all(): AsyncGenerator<Event> {
+    for await (const event of source(await verifyingClient())) if (isShown(event)) yield event
+  }
   useEffect(() => void load(), [])
   return (
     <Loaded of={state}>
@@ -45,6 +48,7 @@ export function Chained<Event extends ChainedEvent>(properties: {
             rows={loaded.filter(isShown)}
             keyOf={({ receipt }) => receipt.transaction}
             columns={columns}
+            all={all}
           />
           {hasMore ? (
             <button type="button" onClick={() => void load()}>

@@ -1,7 +1,7 @@
-import { formatTime } from '../format.js'
 import type { LeaderChange, Member } from '../replica.js'
 import { type TextKey, t } from '../texts.js'
 import { Card } from './card.js'
+import { Time } from './cells.js'
 import { Table } from './table.js'
 
 const CAUSES: Readonly<Record<string, TextKey>> = {
@@ -32,7 +32,7 @@ export function LeaderChanges(properties: {
         rows={changes}
         keyOf={({ regency }) => regency}
         columns={[
-          { title: t('time'), cell: ({ timeMs }) => formatTime(timeMs) },
+          { title: t('time'), cell: ({ timeMs }) => <Time ms={timeMs} /> },
           { title: t('regency'), cell: ({ regency }) => regency },
           { title: t('newLeader'), cell: ({ leader }) => nameOf(leader) },
           { title: t('reason'), cell: ({ cause = '' }) => t(CAUSES[cause] ?? 'causeOthers') },

@@ -1,4 +1,5 @@
 import { stateAddress } from '../address.js'
+import { isoTime } from '../csv.js'
 import { formatTime } from '../format.js'
 import { t } from '../texts.js'
 
@@ -6,7 +7,7 @@ import { t } from '../texts.js'
 export function Moment({ at }: { readonly at: { readonly height: number; readonly timeMs: number } }) {
   return (
     <a href={`#/block/${at.height}`}>
-      <time>{formatTime(at.timeMs)}</time>
+      <time dateTime={isoTime(at.timeMs)}>{formatTime(at.timeMs)}</time>
     </a>
   )
 }
@@ -14,8 +15,4 @@ export function Moment({ at }: { readonly at: { readonly height: number; readonl
 /** A link to the page on which the browser verifies an entry of the state. */
 export function StateProof({ of }: { readonly of: string }) {
   return <a href={stateAddress(of)}>{t('proof')}</a>
-}
-
-export function TransactionProof({ id }: { readonly id: string }) {
-  return <a href={`#/transaction/${id}`}>{t('proof')}</a>
 }

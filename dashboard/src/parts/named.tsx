@@ -12,6 +12,9 @@ export function useNamed<T>(prefix: string): { readonly data?: readonly Entry<T>
   return useCurrent(() => entries<T>(prefix + start, LISTED_MAX), start)
 }
 
+/** Returns the prefix of all entries of which `useNamed` lists the first. */
+export const useNamedPrefix = (prefix: string): string => prefix + (useAddress().filters.start ?? '')
+
 export const NameFilter = () => <TextFilter name="start" label={t('startOfName')} />
 
 /** Tells that a list may have further entries. */

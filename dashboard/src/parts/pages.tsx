@@ -12,17 +12,23 @@ export function Pages<T>(properties: {
   readonly name: string
   /** Returns where the next page begins. */
   readonly cursorOf: (row: T) => string | number
-  readonly children: (rows: readonly T[]) => ComponentChildren
+  /** Receives the loaded rows, and a function that loads all of them. */
+  readonly children: (rows: readonly T[], all: () => AsyncIterable<T>) => ComponentChildren
 }) {
   const { contract, name, cursorOf, children } = properties
   const [state, setState] = useState<{ readonly data?: readonly T[]; readonly error?: string }>({})
   const [hasMore, setHasMore] = useState(false)
+  const pageAfter = async (last: T | undefined): Promise<readonly T[]> => {
+    const args = { limit: PAGE, ...(last === undefined ? {} : { after: cursorOf(last) }) }
+    return (await query<readonly T[]>(contract, name, args)).value
+  }
+  async function* all(): AsyncGenerator<T> {
+    for (let page = await pageAfter(undefined); page.length > 0; page = await pageAfter(page.at(-1))) yield* page
+  }
   const load = async (): Promise<void> => {
     const known = state.data ?? []
-    const last = known.at(-1)
     try {
-      const args = { limit: PAGE, ...(last === undefined ? {} : { after: cursorOf(last) }) }
-      const { value } = await query<readonly T[]>(contract, name, args)
+      const value = await pageAfter(known.at(-1))
       setState({ data: [...known, ...value] })
       setHasMore(value.length === PAGE)
     } catch (error) {
@@ -34,7 +40,7 @@ export function Pages<T>(properties: {
     <Loaded of={state}>
       {(rows) => (
         <>
-          {rows.length === 0 ? <p class="note">{t('nothing')}</p> : children(rows)}
+          {rows.length === 0 ? <p class="note">{t('nothing')}</p> : children(rows, all)}
           {hasMore ? (
             <button type="button" onClick={() => void load()}>
               {t('more')}

@@ -23,6 +23,10 @@ export interface CheckedReceipt {
   readonly signers: readonly string[]
   /** Verdict on the key of a reading by a newer state of its instrument. */
   readonly current?: CurrentVerdict
+  /** Text of the genesis document. */
+  readonly genesis: string
+  /** State file on which `current` is based. */
+  readonly state?: string
   /** Whether the page is a single file, which has no pages to link to. */
   readonly isAlone?: boolean
 }
@@ -31,6 +35,8 @@ export interface CheckedReceipt {
 export function Receipt(checked: CheckedReceipt) {
   const { receipt, networkId, signers } = checked
   const { height, timeMs, status, code, detail, events, result, file } = receipt
+  // `etalon verify` takes the state of an instrument only with the receipt of a single record.
+  const isReading = events.some(({ name }) => name === 'pki/anchored')
   return (
     <>
       <Reading {...checked} />
@@ -48,7 +54,7 @@ export function Receipt(checked: CheckedReceipt) {
           ]}
         />
         <p class="note">{t('genesisNote')}</p>
-        <Saved name="receipt.json" file={file} isJudged={checked.current !== undefined}>
+        <Saved kind="receipt" file={file} genesis={checked.genesis} state={isReading ? checked.state : undefined}>
           <ProofCode receipt={receipt} networkId={networkId} />
         </Saved>
       </Card>

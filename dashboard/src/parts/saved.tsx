@@ -1,24 +1,31 @@
 import type { ComponentChildren } from 'preact'
+import { useMemo } from 'preact/hooks'
+import { toHex, utf8 } from '../../../src/base/bytes.js'
+import { nobleSuite } from '../../../src/crypto/noble.js'
 import { t } from '../texts.js'
 import { AddressCode } from './codes.js'
 
 /**
  * Saves a file with its proof and prints the page, with a code that leads back to it. Names the command that verifies
- * the file.
+ * the file, and offers every other file that the command needs.
  */
 export function Saved(properties: {
-  readonly name: string
+  /** Start of the name of the file. */
+  readonly kind: string
   readonly file: string
-  /** Whether the verdict also depends on the proof of an instrument, which its own page saves. */
-  readonly isJudged?: boolean
+  readonly genesis: string
+  /** State file of an instrument, if the verdict of the page also depends on it. */
+  readonly state?: string | undefined
   /** Further codes for the printed page. */
   readonly children?: ComponentChildren
 }) {
-  const { name, file, isJudged = false, children } = properties
+  const { kind, file, genesis, state, children } = properties
+  const name = useMemo(() => nameOf(kind, file), [kind, file])
+  const command = `etalon verify ${name} --genesis genesis.json`
   return (
     <>
       <p>
-        <a class="button" download={name} href={`data:application/json,${encodeURIComponent(file)}`}>
+        <a class="button" download={name} href={addressOf(file)}>
           {t('saveWithProof')}
         </a>{' '}
         <button type="button" onClick={() => print()}>
@@ -26,9 +33,15 @@ export function Saved(properties: {
         </button>
       </p>
       <p class="note">
-        {t('repeat')}{' '}
-        <code>{`etalon verify ${name} --genesis genesis.json${isJudged ? ' --proof evidence.json' : ''}`}</code>
+        {t('repeat')} <code>{command}</code>
       </p>
+      <p class="note unprinted">
+        {t('genesisFile')}{' '}
+        <a download="genesis.json" href={addressOf(genesis)}>
+          {t('saveGenesis')}
+        </a>
+      </p>
+      {state === undefined ? null : <InstrumentState command={command} state={state} />}
       <div class="codes">
         <AddressCode />
         {children}
@@ -36,3 +49,22 @@ export function Saved(properties: {
     </>
   )
 }
+
+function InstrumentState({ command, state }: { readonly command: string; readonly state: string }) {
+  const name = useMemo(() => nameOf('instrument', state), [state])
+  return (
+    <p class="note">
+      {t('laterRevocations')}{' '}
+      <a download={name} href={addressOf(state)}>
+        {t('saveInstrument')}
+      </a>
+      : <code>{`${command} --proof ${name}`}</code>
+    </p>
+  )
+}
+
+/** A browser renames a file whose name is taken. With a fixed name, the command would then check an earlier file. */
+const nameOf = (kind: string, file: string): string =>
+  `${kind}-${toHex(nobleSuite.sha256(utf8(file))).slice(0, 8)}.json`
+
+const addressOf = (file: string): string => `data:application/json,${encodeURIComponent(file)}`

@@ -1,11 +1,14 @@
-import type { ComponentChildren } from 'preact'
-import { csvText } from '../csv.js'
+import { type ComponentChildren, render } from 'preact'
+import type { CsvFields } from '../csv.js'
 import { t } from '../texts.js'
+import { Download } from './download.js'
 import { Scroll } from './scroll.js'
 
 export interface Column<T> {
   readonly title: string
   readonly cell: (row: T) => ComponentChildren
+  /** Fields of the column in a CSV file. Without it, the file has the text of the cell. */
+  readonly csv?: (row: T) => CsvFields
 }
 
 interface Content<T> {
@@ -15,13 +18,23 @@ interface Content<T> {
 }
 
 /** A table that scrolls sideways and can be saved, or a note if it has no rows. */
-export function Table<T>({ label, ...content }: Content<T> & { readonly label: string }) {
+export function Table<T>(
+  properties: Content<T> & {
+    readonly label: string
+    /** Loads all rows for the CSV file, if `rows` may be only some of them. */
+    readonly all?: () => AsyncIterable<T>
+  },
+) {
+  const { label, all, ...content } = properties
   if (content.rows.length === 0) return <p class="note">{t('nothing')}</p>
+  async function* source() {
+    for await (const row of all?.() ?? content.rows) {
+      yield content.columns.map(({ title, cell, csv }) => csv?.(row) ?? { [title]: textOf(cell(row)) })
+    }
+  }
   return (
     <Scroll label={label}>
-      <button class="csv" type="button" onClick={({ currentTarget }) => saveAsCsv(currentTarget.parentElement, label)}>
-        CSV
-      </button>
+      <Download name={label} source={source} />
       <PlainTable {...content} />
     </Scroll>
   )
@@ -53,15 +66,11 @@ export const PlainTable = <T,>({ rows, keyOf, columns }: Content<T>) => (
   </table>
 )
 
-/** Saves the rows of a table as they are shown. */
-function saveAsCsv(place: HTMLElement | null, name: string): void {
-  const rows = place?.querySelectorAll('tr') ?? []
-  const text = csvText(Array.from(rows, ({ cells }) => Array.from(cells, textOf)))
-  const link = document.createElement('a')
-  link.download = `${name}.csv`
-  link.href = `data:text/csv;charset=utf-8,${encodeURIComponent(text)}`
-  link.click()
+/** Returns the value that a cell shows: a time in ISO 8601, a plain number, a whole hash, or its text. */
+function textOf(content: ComponentChildren): string {
+  if (typeof content !== 'object') return content === '–' ? '' : String(content ?? '')
+  const cell = document.createElement('td')
+  render(content, cell)
+  const exact = cell.querySelector('time')?.dateTime || cell.querySelector('data')?.value
+  return textOf(exact || cell.querySelector('code')?.title || cell.textContent)
 }
-
-/** Hashes are shown shortened, with their full text as title. */
-const textOf = (cell: HTMLTableCellElement): string => cell.querySelector('code')?.title || (cell.textContent ?? '')
