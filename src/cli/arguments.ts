@@ -11,6 +11,11 @@ export function readArguments(text: string): Readonly<Record<string, unknown>> {
       : text.startsWith('@')
         ? readTextFile(source, FILE_BYTES_MAX.record)
         : text
+  return parseArguments(json, source)
+}
+
+/** @throws EtalonError `cli/bad-arguments` */
+export function parseArguments(json: string, source: string): Readonly<Record<string, unknown>> {
   let value: unknown
   try {
     value = parseExactJson(json)

@@ -69,7 +69,13 @@ describe('a log of tank levels', () => {
     ['line 2: the row is longer', logOf('Time,Fuel level (%)', (it, i) => `${i},${comma(it)}`), ROWS],
     ['the header says litres', logOf('Time,Fuel level (L)', (it, i) => `${i},${it / 2}`), ROWS],
     ['80.5 L is above the tank of 50 L', logOf('Time,Fuel level (L)', (it, i) => `${i},${it}`), {}],
-    ['has the unit "gal"', logOf('Time,Fuel level (gal)', (it, i) => `${i},${it / 8}`), ROWS],
+    ['has the unit "ml"', logOf('Time,Fuel level (ml)', (it, i) => `${i},${it}`), ROWS],
+    ['--gallon us or --gallon imperial', logOf('Time,Fuel level (gal)', (it, i) => `${i},${it / 8}`), {}],
+    ['both US gal and imp gal', logOf('Time,Fuel level (US gal)', (it, i) => `${i},${it / 8}`), { gallon: 'imperial' }],
+    ['is not in gallons', plain(), { gallon: 'us' }],
+    ['spans the refuel between rows 6 and 7', plain(), { rows: '1-7,8-12' }],
+    ['spans the refuel between rows 6 and 7', plain(), { rows: '1-4,5-12' }],
+    ['spans the refuel between rows 7 and 6', plain(LEVELS.toReversed()), { rows: '5-12,1-4' }],
     ['line 8: the level 161 is above 100 %', logOf('Time,PID 2F', (it, i) => `${i},${it * 2}`), ROWS],
     ['fractions of the tank', logOf('Time,Fuel level', (it, i) => `${i},${it / 100}`), ROWS],
     ['names no unit', logOf('Time,Fuel level', (it, i) => `${i},${it}`), {}],
@@ -97,6 +103,17 @@ describe('a log of tank levels', () => {
       }
     }
     expect(refusal()).toContain(cause)
+  })
+
+  it.each([
+    ['Fuel level (US gal)', undefined, 28_390_600],
+    ['Fuel level [imperial gallons]', undefined, 34_095_700],
+    ['fuel_level_gal_uk', undefined, 34_095_700],
+    ['Fuel level (gal)', 'us', 28_390_600],
+  ])('converts %s', (title, gallon, volume) => {
+    const text = logOf(`Time,${title}`, (it, i) => `${i},${it / 8}`)
+    expect(committed(text, { gallon })).toBeCloseTo(volume, -3)
+    expect(reportOf(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
   })
 
   it('takes the column that is named, or the last one if rows are given', () => {

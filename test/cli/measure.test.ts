@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
 import { LocalCluster } from '../../dist/src/node/local-cluster.js'
-import { BRAKE_PARAMETERS, CAR, codeHash } from '../contracts/measuring-support.js'
+import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../contracts/measuring-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** test/docs runs docs/explanation/contracts/measuring.md against four replicas. These tests cover errors. */
@@ -105,6 +105,27 @@ describe('etalon measure', () => {
     writeFileSync(file, '{}')
     const other = await measure('reevaluate', file, INPUTS)
     expect([other.exit, other.stderr]).toEqual([1, expect.stringContaining('error receipt/not-proven')])
+  })
+
+  it('bills a table, and computes the result again from the table and from its JSON', async () => {
+    const parameters = JSON.stringify({ energy: ENERGY_PARAMETERS })
+    await measure('propose', 'bill', '1.0.0', parameters, '--algorithm', 'energy-1', '--certificate', 'X', '--key', key)
+    await measure('approve', 'bill', '1.0.0', '--key', cluster.adminKeyFile('notified'))
+    const system = '{"system":"e-1","software":"bill"}'
+    await inProcess('tx', 'submit', 'measuring', 'register', system, '--key', key, '--up', up)
+    const [table, receipt, json] = [at('load.csv'), at('bill.json'), at('load.json')]
+    writeFileSync(table, 'Beginn;Verbrauch (kWh)\n02.03.2026 05:45;0,25\n02.03.2026 06:00;1,5\n')
+    const unsent = await measure('run', 'e-1', '1.0.0', `@${table}`, '--key', key)
+    expect([unsent.exit, unsent.stderr]).toEqual([2, expect.stringMatching(/line 2: .* no time zone.*--zone/s)])
+    const zone = ['--zone', 'Europe/Berlin']
+    const billed = await measure('run', 'e-1', '1.0.0', `@${table}`, ...zone, '--key', key, '--out', receipt)
+    expect(billed.stderr).toContain('2 of 15 minutes, from 2026-03-02T04:45:00Z')
+    expect(billed.stdout).toMatch(/energy-low +0.250 .*energy-high +1.500 /s)
+    await inProcess('measure', 'read', table, ...zone, '--out', json)
+    for (const inputs of [[table, ...zone], [`@${json}`]]) {
+      expect((await measure('reevaluate', receipt, ...inputs)).stderr).toContain('identical to the receipt')
+    }
+    expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('need a table')
   })
 
   it('lists no events for an empty log', async () => {

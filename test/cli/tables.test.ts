@@ -61,7 +61,7 @@ describe('the table reader', () => {
   it('refuses a file by its size', () => {
     writeFileSync(at('large.csv'), '')
     truncateSync(at('large.csv'), TABLE_BYTES_MAX + 1)
-    expect(() => readTableText(at('large.csv'))).toThrow(`more than ${TABLE_BYTES_MAX} bytes`)
+    expect(() => readTableText(at('large.csv'))).toThrow(`more than the limit of ${TABLE_BYTES_MAX} bytes`)
   })
 
   it('returns every value that a number can mean', () => {

@@ -18,7 +18,7 @@ const MONTHS = 'jan fe[bv] m(?:ar|är|rz) a[pb]r ma[yi] jun jul a(?:ug|go) se[pt
   .map((start) => new RegExp(`^${start}`, 'i'))
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
-const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d):?(\d\d)|Z|GMT|UTC)/
+const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d)(?::?(\d\d))?|Z|GMT|UTC)/
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i
 const DATES = [
   /^(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)$/,
@@ -38,7 +38,7 @@ export function readDate(cell: string, order: DateOrder): Moment | undefined {
   const day = dayOf(clock === null ? text : text.slice(0, clock.index) + rest.slice(offset?.[0].length ?? 0), order)
   if (day === undefined) return undefined
   if (clock === null) return { iso: day, ms: Date.parse(day) }
-  const zone = offset === null ? '' : offset[1] === undefined ? 'Z' : `${offset[1]}:${offset[2]}`
+  const zone = offset === null ? '' : offset[1] === undefined ? 'Z' : `${offset[1]}:${offset[2] ?? '00'}`
   const local = `${day}T${timeOf(clock)}`
   const ms = Date.parse(`${local}${zone || 'Z'}`)
   return Number.isNaN(ms) ? undefined : { iso: `${local}${zone}`, ms }

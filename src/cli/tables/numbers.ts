@@ -15,9 +15,21 @@ const FORMS = {
   ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,
 } as const
 
-function withMark(cell: string, mark: DecimalMark): number | undefined {
+/** Returns a number in the notation of programs, with all its digits. */
+function exactWith(cell: string, mark: DecimalMark): string | undefined {
   if (cell.length > VALUE_LENGTH_MAX || !FORMS[mark].test(cell)) return undefined
-  const value = Number(cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.'))
+  const plain = cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.')
+  return plain.replace(/(?<!\d)\./, '0.').replace(/\.(?!\d)/, '')
+}
+
+/** Returns the numbers that a cell can mean as exact texts such as `1234.50`. With a mark, there is at most one. */
+export function exactReadings(cell: string, mark?: DecimalMark): string[] {
+  const marks = mark === undefined ? (['.', ','] as const) : [mark]
+  return [...new Set(marks.flatMap((it) => exactWith(cell, it) ?? []))]
+}
+
+function withMark(cell: string, mark: DecimalMark): number | undefined {
+  const value = Number(exactWith(cell, mark))
   return Number.isFinite(value) ? value : undefined
 }
 

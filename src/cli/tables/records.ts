@@ -1,8 +1,8 @@
-import { statSync } from 'node:fs'
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf, fileText } from '../../base/file-text.js'
-import { readBinaryFile } from '../files.js'
+import { readBounded } from '../../node/bounded-file.js'
+import { unreadable } from '../files.js'
 import { readingsOf } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
@@ -29,10 +29,17 @@ export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 
 
 const SPLIT = 'Split the file, or export fewer columns.'
 
-/** Reads a file in UTF-8, UTF-16 or Windows-1252. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
-export function readTableText(path: string): string {
-  if (sizeOf(path) > TABLE_BYTES_MAX) throw badTable(`the file has more than ${TABLE_BYTES_MAX} bytes`, SPLIT)
-  const bytes = readBinaryFile(path)
+/** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable` */
+export function readTableText(path: string | 0): string {
+  try {
+    return tableText(readBounded(path, TABLE_BYTES_MAX))
+  } catch (error) {
+    throw unreadable(path === 0 ? 'standard input' : path, error)
+  }
+}
+
+/** Decodes UTF-8, UTF-16 or Windows-1252. */
+export function tableText(bytes: Uint8Array): string {
   if (encodingOf(bytes) !== 'utf-8') return fileText(bytes)
   if (bytes[1] === 0 && bytes[3] === 0) return new TextDecoder('utf-16le').decode(bytes)
   if (bytes[0] === 0 && bytes[2] === 0) return new TextDecoder('utf-16be').decode(bytes)
@@ -40,15 +47,6 @@ export function readTableText(path: string): string {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
   } catch {
     return new TextDecoder('windows-1252').decode(bytes)
-  }
-}
-
-function sizeOf(path: string): number {
-  try {
-    return statSync(path).size
-  } catch {
-    // Reading the file reports the cause.
-    return 0
   }
 }
 
@@ -87,12 +85,16 @@ export function rowsOf(text: string): Row[] {
 /** The comma comes last, because it is also a decimal mark. */
 const SEPARATORS = ['\t', ';', '|', ','] as const
 
+const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
+
 /** Returns the separator that most lines and a header have. */
 function separatorOf(lines: readonly string[]): string {
   const head = lines
     .filter((line) => line.trim() !== '')
     .slice(0, HEAD_LINES_MAX)
-    .map((line) => line.replace(/"[^"]*"/g, (cell) => cell.slice(1, -1).replace(/[\t;|,]/g, '.')))
+    .join('\n')
+    .replace(QUOTED_CELL, (cell) => cell.slice(1, -1).replace(/[\t;|,\n]/g, '.'))
+    .split('\n')
   const declared = /^sep=([\t;|,])$/i.exec(head[0] ?? '')?.[1]
   if (declared !== undefined) return declared
   const tail = head.slice(head.length >> 1)
@@ -104,4 +106,14 @@ function separatorOf(lines: readonly string[]): string {
   // A title above lines such as `25,1` is one column with decimal commas.
   const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => readingsOf(line.trim()).length > 0)
   return isOneColumn ? ';' : (common[0] ?? ';')
+}
+
+/** Runs a reader, and puts the path before the messages about the file's content. */
+export function naming<Result>(path: string, read: () => Result): Result {
+  try {
+    return read()
+  } catch (error) {
+    if (!(error instanceof EtalonError) || !error.code.startsWith('cli/bad-')) throw error
+    throw new EtalonError(error.code, `${path}: ${error.message}`, error.remedy, { cause: error })
+  }
 }

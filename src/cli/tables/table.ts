@@ -1,6 +1,7 @@
+import { usage } from '../output.js'
 import { readDate } from './dates.js'
 import { readingsOf } from './numbers.js'
-import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from './records.js'
+import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
 
 /** Tables as people, spreadsheets and loggers save them. Cells stay text; numbers.ts and dates.ts read them. */
 
@@ -18,6 +19,8 @@ export interface Table {
 export interface Dropped {
   readonly line: number
   readonly reason: string
+  /** Cells of an incomplete row. */
+  readonly cells?: readonly string[]
 }
 
 const SUMMARY = /^(?:totals?|sum|summe|gesamt|soma|average|mean|mittelwert|durchschnitt|média):?$/i
@@ -42,7 +45,7 @@ export function parseTable(text: string, isExpected: (title: string) => boolean)
   refuseOtherWidths(rows, header.length)
   // Loggers cut rows short. The cells of such a row may be cut or shifted, unless only remarks are missing.
   const needed = rows.reduce(numberWidth, 0)
-  for (const { line, cells } of rows) if (cells.length < needed) dropped.push({ line, reason: 'incomplete row' })
+  for (const { line, cells } of rows) if (cells.length < needed) dropped.push({ line, reason: 'incomplete row', cells })
   return {
     header: top === undefined ? header.map((_, i) => `column ${i + 1}`) : header,
     headerLine: top?.line ?? 0,
@@ -60,6 +63,23 @@ export function plainTitle(title: string): string {
     .toLowerCase()
     .replace(/[\s_.-]+/g, ' ')
     .trim()
+}
+
+/** Returns some titles for a message. */
+export const titleList = (titles: readonly string[]): string => titles.slice(0, 40).map(quoted).join(', ')
+
+/** Returns the index of the column with a title, or with a number from 1. @throws EtalonError `cli/usage` */
+export function columnNamed(titles: readonly string[], name: string): number {
+  const indexes = (isSame: (title: string) => boolean) => titles.flatMap((title, i) => (isSame(title) ? [i] : []))
+  const exact = indexes((title) => title === name)
+  const named = exact.length > 0 ? exact : indexes((title) => plainTitle(title) === plainTitle(name))
+  if (named.length > 1) {
+    const numbers = named.map((i) => i + 1).join(' or ')
+    throw usage(`the table has several columns ${name}`, `Use the number of the column: ${numbers}.`)
+  }
+  const index = named[0] ?? Number(name) - 1
+  if (titles[index] === undefined) throw usage(`the table has no column ${name}`, `Use one of: ${titleList(titles)}.`)
+  return index
 }
 
 const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) => cell !== '') + 1

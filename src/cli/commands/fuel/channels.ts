@@ -1,6 +1,6 @@
 import { usage } from '../../output.js'
 import { badTable, quoted, type Row } from '../../tables/records.js'
-import { plainTitle, type Table } from '../../tables/table.js'
+import { columnNamed, plainTitle, type Table, titleList } from '../../tables/table.js'
 
 /** The quantities of a log. In the wide layout each has a column. In the long one, each row names its quantity. */
 
@@ -36,7 +36,44 @@ const UNITS = {
   L: /^(?:l|lt|ltr|lit(?:er|re|ro)s?)$/,
 } as const
 
-export type LevelUnit = keyof typeof UNITS
+export type LevelUnit = keyof typeof UNITS | 'US gal' | 'imp gal'
+
+/** Returns whether levels are volumes, and not shares of the tank. */
+export const isVolume = (unit: LevelUnit): boolean => unit !== '%' && unit !== 'ppm'
+
+const GALLON = /\b(us|uk|imp)?gal(?:s|lons?|lonen?|ao|oes)?(us|uk|imp)?\b/
+const GALLONS = { us: 'US gal', imperial: 'imp gal' } as const
+
+/**
+ * Returns the gallon of a channel that is in gallons. The two differ by a fifth, so neither is assumed.
+ * @param option `us` or `imperial`
+ * @throws EtalonError `cli/bad-table`, `cli/usage`
+ */
+export function gallonOf({ name, unit }: Channel, option: string | undefined): LevelUnit | undefined {
+  if (option !== undefined && option !== 'us' && option !== 'imperial') {
+    throw usage(`--gallon cannot be ${option}`, 'Use us or imperial.')
+  }
+  const given = option && GALLONS[option]
+  const words = plainTitle(`${name} ${unit}`)
+  const [match, prefix = '', suffix = ''] = (levelUnitOf(unit) === undefined && GALLON.exec(words)) || []
+  if (match === undefined) {
+    if (given === undefined || unit === '') return given
+    throw badTable(`the column ${quoted(name)} is not in gallons, but --gallon is given`, 'Leave out --gallon.')
+  }
+  const all = `${words} ${prefix} ${suffix}`
+  const stated = [
+    ...(/\b(?:u ?s(?: ?a)?|eua|american\w*)\b/.test(all) ? [GALLONS.us] : []),
+    ...(/\b(?:u ?k|imp|imperia\w+|british)\b/.test(all) ? [GALLONS.imperial] : []),
+  ]
+  const [only, other] = new Set([...stated, ...(given === undefined ? [] : [given])])
+  if (only !== undefined && other === undefined) return only
+  if (only !== undefined)
+    throw badTable(`the levels cannot be in both ${only} and ${other}`, 'Check the title and --gallon.')
+  throw badTable(
+    `the column ${quoted(name)} does not say which gallon it means`,
+    'Use --gallon us or --gallon imperial.',
+  )
+}
 
 export const levelUnitOf = (unit: string): LevelUnit | undefined =>
   (['%', 'ppm', 'L'] as const).find((it) => UNITS[it].test(unit.toLowerCase()))
@@ -75,23 +112,12 @@ export function channelsOf({ header, rows }: Table): Channel[] {
   }))
 }
 
-const listOf = (channels: readonly Channel[]): string =>
-  channels
-    .slice(0, 40)
-    .map(({ name }) => quoted(name))
-    .join(', ')
+const listOf = (channels: readonly Channel[]): string => titleList(channels.map(({ name }) => name))
 
 /** Returns the channel with a name, or with a number from 1. @throws EtalonError `cli/usage` */
 export function namedChannel(channels: readonly Channel[], name: string): Channel {
-  const exact = channels.filter((it) => it.name === name)
-  const named = exact.length > 0 ? exact : channels.filter((it) => plainTitle(it.name) === plainTitle(name))
-  if (named.length > 1) {
-    const numbers = named.map((it) => channels.indexOf(it) + 1).join(' or ')
-    throw usage(`the table has several columns ${name}`, `Use the number of the column: ${numbers}.`)
-  }
-  const found = named[0] ?? channels[Number(name) - 1]
-  if (found === undefined) throw usage(`the table has no column ${name}`, `Use one of: ${listOf(channels)}.`)
-  return found
+  const names = channels.map((it) => it.name)
+  return channels[columnNamed(names, name)] as Channel
 }
 
 /** Returns the channel whose title says that it is the level. @throws EtalonError `cli/bad-table` if several do */

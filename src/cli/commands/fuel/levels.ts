@@ -1,11 +1,12 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
 import { say, usage } from '../../output.js'
-import { badTable, readTableText } from '../../tables/records.js'
-import type { Refuel } from './find-refuels.js'
+import { badTable, naming, readTableText } from '../../tables/records.js'
+import { isVolume } from './channels.js'
+import { findRefuels, type Refuel } from './find-refuels.js'
 import { FULL_PPM, LEVEL_PPM_MIN, type Log, parseLog } from './log.js'
 import { stuckCheck } from './stuck-sensor.js'
-import { levelsOf, naming, originOf, type SurveyOptions, surveyLog } from './survey.js'
+import { fullLevel, levelsOf, originOf, type SurveyOptions, surveyLog } from './survey.js'
 
 /** The tank levels of one refuel from a file: lists in JSON, or a table. */
 
@@ -29,7 +30,7 @@ export function readLevels(path: string, options: LevelOptions): FileLevels {
     const { unit, notes, refuel } =
       options.rows === undefined ? onlyRefuel(text, options) : refuelInRows(text, options.rows, options)
     for (const note of notes) say(note)
-    return { ...levelsOf(refuel), ...(unit === 'L' ? { inMicrolitres: true } : {}) }
+    return { ...levelsOf(refuel), ...(isVolume(unit) ? { inMicrolitres: true } : {}) }
   })
 }
 
@@ -80,6 +81,16 @@ function refuelInRows(text: string, rows: string, options: LevelOptions): Chosen
   if (Math.max(last, end) > bottom) throw bad(`: row ${Math.max(last, end) - origin} is beyond the end`, within)
   const [before = [], after = []] = [isBefore, isAfter].map((isIn) => log.samples.filter(({ line }) => isIn(line)))
   if (before.length === 0 || after.length === 0) throw bad(': a range has no level', within)
+  const { refuels } = findRefuels(first < next ? log.samples : log.samples.toReversed(), fullLevel(log, undefined))
+  for (const refuel of refuels) {
+    const edges = [refuel.before.at(-1)?.line ?? 0, refuel.after[0]?.line ?? 0]
+    if (!edges.every(isBefore) && !edges.every(isAfter)) continue
+    const between = edges.map((line) => line - origin).join(' and ')
+    throw bad(
+      `: a range spans the refuel between rows ${between}`,
+      'End one range before the refuel, and begin the other after it.',
+    )
+  }
   const stuck = stuckCheck(log, options.distance, origin)({ before, after })
   if (stuck !== undefined) throw stuck
   return { ...log, refuel: { before, after } }

@@ -4,7 +4,9 @@ import { type Dropped, parseTable, type Table } from '../../tables/table.js'
 import {
   type Channel,
   channelsOf,
+  gallonOf,
   isLogTitle,
+  isVolume,
   type LevelUnit,
   lastChannel,
   levelChannel,
@@ -27,10 +29,12 @@ export interface LogOptions {
   readonly percent?: true | undefined
   /** Title or number of the column with the level. */
   readonly column?: string | undefined
+  /** `us` or `imperial`. */
+  readonly gallon?: string | undefined
 }
 
 export interface Sample extends Row {
-  /** Positive level in ppm of the tank, or in microlitres if the unit of the log is `L`. */
+  /** Positive level in ppm of the tank, or in microlitres if the unit of the log is a volume. */
   readonly level: number
   /** The number as it is written. */
   readonly text: string
@@ -47,8 +51,9 @@ export interface Log {
   readonly notes: readonly string[]
 }
 
-const SCALE = { '%': 10_000, ppm: 1, L: 1_000_000 } as const
-const HIGHEST = { '%': 100, ppm: FULL_PPM, L: TANK_LITRES_MAX } as const
+const SCALE = { '%': 10_000, ppm: 1, L: 1_000_000, 'US gal': 3_785_411.784, 'imp gal': 4_546_090 } as const
+const highest = (unit: LevelUnit): number =>
+  Math.floor((isVolume(unit) ? TANK_LITRES_MAX * SCALE.L : FULL_PPM) / SCALE[unit])
 
 /**
  * Reads the levels of a log.
@@ -104,20 +109,26 @@ function splitUnit(cell: string): Omit<Cell, 'line'> {
 
 function problemOf(text: string, value: number | undefined, unit: LevelUnit): [string, string] | undefined {
   if (value === undefined) return [`the level ${quoted(text)} is not a number`, OTHER_COLUMN]
-  if (value > HIGHEST[unit]) {
+  if (value > highest(unit)) {
     const remedy = 'Check column and unit. A raw byte of the OBD parameter 2F must be multiplied by 100/255.'
-    return [`the level ${text} is above ${HIGHEST[unit]} ${unit}`, remedy]
+    return [`the level ${text} is above ${highest(unit)} ${unit}`, remedy]
   }
   if (unit !== 'ppm' || Number.isInteger(value)) return undefined
   return [`the level ${text} is not a whole number of ppm`, 'Use --percent if the levels are in per cent.']
 }
 
-const UNIT_NAMES = { '%': 'per cent', ppm: 'ppm', L: 'litres' } as const
+const UNIT_NAMES = {
+  '%': 'per cent',
+  ppm: 'ppm',
+  L: 'litres',
+  'US gal': 'US gallons',
+  'imp gal': 'imperial gallons',
+} as const
 const STATE_UNIT = 'Use --percent if they are in per cent, or end the title with (%), (L) or (ppm).'
 
 /** Returns the unit on which header, cells and `--percent` agree. */
-function unitOf(channel: Channel, cells: readonly Cell[], { percent }: LogOptions, notes: string[]): LevelUnit {
-  const titled = levelUnitOf(channel.unit)
+function unitOf(channel: Channel, cells: readonly Cell[], { percent, gallon }: LogOptions, notes: string[]): LevelUnit {
+  const titled = gallonOf(channel, gallon) ?? levelUnitOf(channel.unit)
   if (titled === undefined && !/^(?:|obd|ecu|can|(?:pid ?|0x|01 ?)?2f)$/.test(channel.unit)) {
     const why = `the column ${quoted(channel.name)} has the unit ${quoted(channel.unit)}`
     throw badTable(why, 'Export the level in per cent or litres, or choose another column with --column.')

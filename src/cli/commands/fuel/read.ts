@@ -2,16 +2,13 @@ import { measuredVolume, type TankLevels } from '../../../client/index.js'
 import { command } from '../../command.js'
 import { printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
+import { byReason, type DroppedLines, droppedFields } from '../../tables/dropped.js'
 import { readingsOf } from '../../tables/numbers.js'
-import { quoted, readTableText } from '../../tables/records.js'
-import type { Dropped } from '../../tables/table.js'
-import type { LevelUnit } from './channels.js'
+import { naming, quoted, readTableText } from '../../tables/records.js'
+import { isVolume, type LevelUnit } from './channels.js'
 import { isJson, parseLists } from './levels.js'
 import { FULL_PPM, TANK_LITRES_MAX } from './log.js'
-import { levelsOf, naming, type SurveyOptions, surveyLog } from './survey.js'
-
-/** Lines that are listed for each reason to drop them. */
-const LISTED_LINES_MAX = 10
+import { levelsOf, type SurveyOptions, surveyLog } from './survey.js'
 
 interface RefuelReport {
   /** Time of the first sample after the refuel in ISO 8601, and as it is written. */
@@ -29,7 +26,7 @@ export interface LogReport {
   readonly unit: LevelUnit
   readonly samples: number
   readonly refuels: readonly RefuelReport[]
-  readonly dropped: readonly { readonly reason: string; readonly count: number; readonly lines: readonly number[] }[]
+  readonly dropped: readonly DroppedLines[]
   readonly notes: readonly string[]
 }
 
@@ -39,6 +36,7 @@ export const read = command('read')
   .option('--tank-litres <litres>', 'capacity of the tank, to compute volumes from per cent')
   .option('--column <column>', 'title or number of the column with the level (default: found by its title)')
   .option('--percent', 'levels are in per cent of the tank, if the header names no unit')
+  .option('--gallon <kind>', 'us or imperial: the gallon of the levels, if the header does not say which')
   .option('--distance <column>', 'column of the table with the distance in km, to notice a stuck sensor')
   .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .action((path, options) => {
@@ -78,7 +76,7 @@ function amountOf(
 ): Pick<RefuelReport, 'samples' | 'risePpm' | 'volumeMicrolitre'> {
   // In a tank of one million microlitres, the volume equals the rise in the unit of the levels.
   const { samples = 0, volumeMicrolitre: rise = 0 } = measuredVolume(levels, FULL_PPM) ?? {}
-  if (unit === 'L') {
+  if (isVolume(unit)) {
     return {
       samples,
       risePpm: tank === undefined ? null : Math.round((rise * FULL_PPM) / tank),
@@ -87,13 +85,6 @@ function amountOf(
   }
   const volume = tank === undefined ? undefined : measuredVolume(levels, tank)
   return { samples, risePpm: rise, volumeMicrolitre: volume?.volumeMicrolitre ?? null }
-}
-
-function byReason(dropped: readonly Dropped[]): LogReport['dropped'] {
-  return [...new Set(dropped.map(({ reason }) => reason))].map((reason) => {
-    const lines = dropped.filter((it) => it.reason === reason).map(({ line }) => line)
-    return { reason, count: lines.length, lines: lines.slice(0, LISTED_LINES_MAX) }
-  })
 }
 
 function fieldsOf({ column, unit, samples, refuels, dropped, notes }: LogReport): [string, string][] {
@@ -111,9 +102,5 @@ function fieldsOf({ column, unit, samples, refuels, dropped, notes }: LogReport)
     const when = timeText === null ? '' : ` at ${time ?? quoted(timeText)}`
     fields.push(['refuel', `${amount}${when}, by medians of ${count} samples${rows === null ? '' : `, rows ${rows}`}`])
   }
-  for (const { reason, count, lines } of dropped) {
-    const more = count > lines.length ? ` and ${count - lines.length} more` : ''
-    fields.push(['dropped', `${reason}: ${count === 1 ? 'line' : 'lines'} ${lines.join(', ')}${more}`])
-  }
-  return [...fields, ...notes.map((note): [string, string] => ['note', note])]
+  return [...fields, ...droppedFields(dropped), ...notes.map((note): [string, string] => ['note', note])]
 }

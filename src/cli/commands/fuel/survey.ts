@@ -1,8 +1,8 @@
-import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
 import { usage } from '../../output.js'
 import { badTable } from '../../tables/records.js'
 import type { Dropped } from '../../tables/table.js'
+import { isVolume } from './channels.js'
 import { findRefuels, type Refuel } from './find-refuels.js'
 import { FULL_PPM, type Log, type LogOptions, parseLog } from './log.js'
 import { stuckCheck } from './stuck-sensor.js'
@@ -62,25 +62,19 @@ export function originOf(text: string): number {
 }
 
 /** Returns the level of a full tank. For litres in a tank of unknown size, this is the highest level. */
-function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): number {
-  if (unit !== 'L') return FULL_PPM
+export function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): number {
+  if (!isVolume(unit)) return FULL_PPM
   const full = tankMicrolitre ?? samples.reduce((highest, { level }) => Math.max(highest, level), 0)
   const over = samples.find(({ level }) => level > full)
   if (over === undefined) return full
-  throw badTable(`the level ${over.text} L is above the tank of ${full / 1e6} L`, 'Check --tank-litres.', over.line)
+  throw badTable(
+    `the level ${over.text} ${unit} is above the tank of ${full / 1e6} L`,
+    'Check --tank-litres.',
+    over.line,
+  )
 }
 
 export const levelsOf = ({ before, after }: Refuel): TankLevels => ({
   before: before.map(({ level }) => level),
   after: after.map(({ level }) => level),
 })
-
-/** Runs a reader, and puts the path before the messages about the file's content. */
-export function naming<Result>(path: string, read: () => Result): Result {
-  try {
-    return read()
-  } catch (error) {
-    if (!(error instanceof EtalonError) || !error.code.startsWith('cli/bad-')) throw error
-    throw new EtalonError(error.code, `${path}: ${error.message}`, error.remedy, { cause: error })
-  }
-}

@@ -5,26 +5,26 @@ import { measuringKeys, type SoftwareRecord } from '../../../contracts/index.js'
 import { evaluate, type Finding, findingHash, inputHash, isShipped } from '../../../contracts/measuring/evaluation.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import type { Genesis } from '../../../types/index.js'
-import { readArguments } from '../../arguments.js'
 import { reading } from '../../command.js'
 import { readTextFile } from '../../files.js'
 import { failUnless, printResult, say } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
+import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 import { findingText } from './software.js'
 
 /**
  * Computes a disputed result again without trusting anyone. The receipt is verified against the genesis, the version is
  * read with proof, and the approved algorithm runs on this machine.
  */
-export const reevaluate = reading('reevaluate')
+export const reevaluate = withTableOptions(reading('reevaluate'))
   .description('compute the result of a receipt again from its raw data on this machine')
   .argument('<receipt>', 'receipt file of the result')
-  .argument('<inputs>', 'raw data as JSON; @FILE reads a file, - standard input')
+  .argument('<inputs>', RAW_DATA)
   .action(async (receiptFile, inputsText, options) => {
     const { client, genesis } = readerOf(options)
     const { finding, findingHash: recorded } = measuredOf(genesis, receiptFile)
     const { software, version } = finding
-    const inputs = readArguments(inputsText)
+    const inputs = readRawData(inputsText, options)
     const hash = inputHash(nativeSuite, inputs)
     if (hash !== finding.inputHash) {
       const message = `the raw data have hash ${hash}, the receipt has ${finding.inputHash}`

@@ -10,6 +10,7 @@ import { readBinaryFile } from '../../files.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
+import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 
 export const propose = submitting('propose')
   .description('propose a version of measuring software: an algorithm and its parameters')
@@ -69,13 +70,13 @@ export const approve = submitting('approve')
     await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)
   })
 
-export const run = submitting('run')
+export const run = withTableOptions(submitting('run'))
   .description('compute a result from raw data with a version of the software of a system')
   .argument('<system>', 'name of the measuring system')
   .argument('<version>', 'version of its software')
-  .argument('<inputs>', 'raw data as JSON; @FILE reads a file, - standard input')
+  .argument('<inputs>', RAW_DATA)
   .action(async (system, version, inputs, options) => {
-    const args = { system, version, inputs: readArguments(inputs) }
+    const args = { system, version, inputs: readRawData(inputs, options) }
     await submitCall('measuring', 'measure', args, options, resultText)
   })
 

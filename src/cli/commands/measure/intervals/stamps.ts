@@ -1,0 +1,190 @@
+import { type DateOrder, dateOrdersOf, readClock, readDate } from '../../../tables/dates.js'
+import { badTable, quoted, type Row } from '../../../tables/records.js'
+import { columnNamed, plainTitle, type Table } from '../../../tables/table.js'
+import { DAY_MS, offsetIn } from '../../../tables/zones.js'
+
+/** The times of interval data as they are written: in one column, as a date and a time of day, or as a pair. */
+
+export type Edge = 'start' | 'end'
+
+export interface Stamp {
+  readonly text: string
+  /** Local time, ms. */
+  readonly local: number
+  /** Offset from UTC in ms, if the cell or its title states one. */
+  readonly offset: number | undefined
+}
+
+export interface TimedRow extends Row {
+  readonly time: Stamp
+  /** End of the interval, if the table has both edges. */
+  readonly end: Stamp | undefined
+}
+
+export interface Stamps {
+  readonly rows: readonly TimedRow[]
+  /** Indexes of the columns that were read. */
+  readonly columns: readonly number[]
+  /** Edge that `time` marks, if the table says so. */
+  readonly edge: Edge | undefined
+}
+
+/** Rows by which the kind of a column is judged. */
+const SAMPLE_ROWS = 8
+
+const START = /start|begin|anfang|\b(?:from|von|ab|inicio|inicial|desde)\b|^de$/
+const END = /ende\b|^endz|^endd|\b(?:end|ending|to|until|bis|fim|final|ate|termino)\b/
+const RANGE = /^(.*\d:\d\d(?: ?[ap]m)?)( ?[-–] ?| (?:bis|to|às|a) )(.*\d:\d\d.*)$/i
+
+interface Column {
+  readonly index: number
+  readonly kind: 'moment' | 'date' | 'clock'
+  readonly edge: Edge | undefined
+  /** Whether its cells name both edges, as `00:00 - 00:15` does. */
+  readonly isRange: boolean
+  readonly varies: boolean
+  readonly offset: number | undefined
+}
+
+const anyDate = (cell: string) => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
+
+/** Returns whether a cell begins with a date or a time of day. */
+export const isTime = (cell: string): boolean => kindOf(partOf(cell, 1)) !== undefined
+
+function kindOf(cell: string): Column['kind'] | undefined {
+  const date = anyDate(cell)
+  if (date !== undefined) return date.iso.includes('T') ? 'moment' : 'date'
+  return cell.includes(':') && readClock(cell) !== undefined ? 'clock' : undefined
+}
+
+const rangeOf = (cell: string) => (cell.length > 128 ? null : RANGE.exec(cell))
+const partOf = (cell: string, part: 1 | 3): string => rangeOf(cell)?.[part] ?? cell
+
+/** In `00:00-00:15` the second part is an end. In `00:00-03:00` it is an offset from UTC. */
+function isRange(cell: string): boolean {
+  const [, from = '', dash, to = ''] = rangeOf(cell) ?? []
+  if (dash !== '-') return dash !== undefined
+  const [start, end] = [from, to].map((it) => anyDate(it)?.ms ?? readClock(it))
+  const length = ((((end ?? 0) - (start ?? 0)) % DAY_MS) + DAY_MS) % DAY_MS
+  return !/\dT\d/.test(from) && length > 0 && length <= 3_600_000
+}
+
+function columnsOf({ header, rows }: Table): Column[] {
+  const sample = rows.slice(0, SAMPLE_ROWS)
+  const found = header.flatMap((title, index) => {
+    const cells = sample.map((row) => row.cells[index] ?? '')
+    const hasRanges = cells.filter(isRange).length * 2 > cells.length
+    const starts = hasRanges ? cells.map((cell) => partOf(cell, 1)) : cells
+    const kinds = starts.map(kindOf)
+    const kind = (['moment', 'date', 'clock'] as const).find((it) => kinds.includes(it))
+    if (kind === undefined) return []
+    const plain = plainTitle(title)
+    const edge = hasRanges || START.test(plain) ? 'start' : END.test(plain) ? 'end' : undefined
+    const offset = offsetIn(/(?<![a-z])(?:UTC|GMT)(?: ?[+-][\d:]+)?(?![a-z])/i.exec(title.replace('−', '-'))?.[0] ?? '')
+    const isMidnight = starts.every(
+      (cell) => anyDate(cell)?.ms === anyDate(starts[0] ?? '')?.ms && /\b0?0:00(?::00)?$/.test(cell),
+    )
+    return [{ index, kind, edge, isRange: hasRanges, varies: new Set(cells).size > 1, offset, isMidnight } as const]
+  })
+  // Spreadsheets add 00:00 to a date, although the time of day has its own column.
+  const hasClock = found.some(({ kind }) => kind === 'clock')
+  return found.map((it) => (hasClock && it.kind === 'moment' && it.isMidnight ? { ...it, kind: 'date' } : it))
+}
+
+/** Returns the column with the time, and the one with the end if the first has the start. */
+function choose(table: Table, all: readonly Column[], named: string | undefined): [Column, Column | undefined] {
+  const timed = all.filter(({ kind }) => kind !== 'date')
+  if (named !== undefined) {
+    const index = columnNamed(table.header, named)
+    const column = timed.find((it) => it.index === index)
+    if (column === undefined) throw badTable(`the column ${quoted(named)} has no times`, OTHER_COLUMN)
+    return [column, column.isRange ? column : undefined]
+  }
+  const usable = prefer(timed, ({ varies }) => varies)
+  const only = (edges: readonly (Edge | undefined)[]): Column | undefined => {
+    const fitting = usable.filter(({ edge }) => edges.includes(edge))
+    const best = prefer(
+      prefer(fitting, ({ edge }) => edge !== undefined),
+      ({ offset }) => offset !== undefined,
+    )
+    if (best.length <= 1) return best[0]
+    const titles = best.map(({ index }) => quoted(table.header[index] ?? '')).slice(0, 10)
+    throw badTable(`several columns may be the time: ${titles.join(', ')}`, OTHER_COLUMN, table.headerLine || undefined)
+  }
+  const [start, end] = [only(['start', undefined]), only(['end'])]
+  if (start !== undefined) return [start, start.isRange ? start : end]
+  if (end !== undefined) return [end, undefined]
+  const remedy = 'Export intervals of 15, 30 or 60 minutes with times such as 2026-03-01 00:15.'
+  throw badTable('no column has a time of day', remedy, table.rows[0]?.line)
+}
+
+const OTHER_COLUMN = 'Choose the column with --time-column.'
+
+/** Returns the items that pass a test, or all if none does. */
+export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): readonly T[] {
+  return items.some(isBetter) ? items.filter(isBetter) : items
+}
+
+/** @throws EtalonError `cli/bad-table`, `cli/usage` */
+export function stampsOf(table: Table, order: DateOrder | undefined, named: string | undefined): Stamps {
+  const all = columnsOf(table)
+  const [main, end] = choose(table, all, named)
+  const dates = all.filter(({ kind }) => kind === 'date')
+  const date = main.kind === 'clock' ? dateColumn(table, dates, main) : undefined
+  const endDate = end?.kind === 'clock' ? dates.find(({ edge }) => edge === 'end') : undefined
+  const textOf = ({ cells }: Row, column: Column, part: 1 | 3, day: Column | undefined): string => {
+    const cell = cells[column.index] ?? ''
+    const own = column.isRange ? partOf(cell, part) : cell
+    return day === undefined ? own : `${(cells[day.index] ?? '').replace(/[T ]0?0:00(?::00)?$/, '')} ${own}`
+  }
+  const texts = table.rows.map((row) => textOf(row, main, 1, date))
+  const settled = order ?? orderOf(table.rows, texts)
+  const rows = table.rows.map((row, i) => {
+    const time = stampOf(texts[i] ?? '', settled, main.offset ?? date?.offset, row.line)
+    if (end === undefined) return { line: row.line, cells: row.cells, time, end }
+    const text = textOf(row, end, 3, endDate)
+    return {
+      line: row.line,
+      cells: row.cells,
+      time,
+      end: clockAfter(time, text) ?? stampOf(text, settled, end.offset ?? time.offset, row.line),
+    }
+  })
+  const columns = [...new Set([date, main, endDate, end])].flatMap((it) => it?.index ?? [])
+  return { rows, columns, edge: end === undefined ? main.edge : 'start' }
+}
+
+function dateColumn(table: Table, dates: readonly Column[], clock: Column): Column {
+  const fitting = prefer(dates, ({ edge }) => edge === clock.edge)
+  const date = fitting.findLast(({ index }) => index < clock.index) ?? fitting[0]
+  if (date !== undefined) return date
+  throw badTable('no column has a date', 'Give each row a date such as 2026-03-01.', table.rows[0]?.line)
+}
+
+function orderOf(rows: readonly Row[], texts: readonly string[]): DateOrder {
+  const [order, other] = dateOrdersOf(texts)
+  if (order !== undefined && other === undefined) return order
+  const at = texts.findIndex((text) => readDate(text, 'dmy')?.ms !== readDate(text, 'mdy')?.ms)
+  const why =
+    order === undefined
+      ? 'some dates have the day first, and others the month'
+      : `${quoted(texts[at] ?? '')} can be read with the day or the month first`
+  throw badTable(why, 'Use --dates dmy or --dates mdy.', rows[at]?.line)
+}
+
+function stampOf(text: string, order: DateOrder, titled: number | undefined, line: number): Stamp {
+  const moment = readDate(text, order)
+  if (moment === undefined) {
+    const remedy = 'Correct the row, or check --dates. Name a time zone with --zone, and not by an abbreviation.'
+    throw badTable(`${quoted(text)} is not a date with a time`, remedy, line)
+  }
+  const stated = offsetIn(/T.*?(Z|[+-]\d\d:\d\d)$/.exec(moment.iso)?.[1] ?? '')
+  return { text, local: moment.ms + (stated ?? 0), offset: stated ?? titled }
+}
+
+/** Reads an end that has no date. It lies on the day that brings it closest to the start. */
+function clockAfter(start: Stamp, text: string): Stamp | undefined {
+  if (kindOf(text) !== 'clock') return undefined
+  const { local, offset } = stampOf(`1970-01-01 ${text}`, 'dmy', start.offset, 0)
+  return { text, local: local + Math.round((start.local - local) / DAY_MS) * DAY_MS, offset }
+}
