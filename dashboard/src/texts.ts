@@ -214,6 +214,11 @@ const TEXTS = {
     'NICHT GÜLTIG: Der Schlüssel durfte diesen Messwert nicht unterschreiben ({status}).',
     'NÃO VÁLIDO: a chave não podia assinar esta leitura ({status}).',
   ],
+  undecidedReading: [
+    'NOT DECIDED: the time zone of this reading is not signed, and the key was entitled only at some of the possible times.',
+    'NICHT ENTSCHIEDEN: Die Zeitzone dieses Messwerts ist nicht unterschrieben, und der Schlüssel war nur zu einigen der möglichen Zeiten berechtigt.',
+    'NÃO DECIDIDO: o fuso horário desta leitura não está assinado, e a chave só estava autorizada em alguns dos momentos possíveis.',
+  ],
   validRefusal: [
     'The network REFUSED this transaction, so it had no effect. The receipt is genuine.',
     'Das Netz hat diese Transaktion ABGELEHNT; sie blieb ohne Wirkung. Der Beleg ist echt.',

@@ -29,18 +29,27 @@ const isFileName = (text: string): boolean =>
 
 function recordsOfFile(path: string): string {
   const text = recordFileText(readBinaryFile(path, FILE_BYTES_MAX.record))
-  if (hasCarriageReturn(text)) {
-    say(`a signed payload in ${path} has CR LF line breaks; if an editor or a transfer made them, its signature is bad`)
+  if (text.trim() === '') say(`${path} is empty`)
+  for (const [name, mark] of EDITS) {
+    if (!mark.test(text) || !payloadsOf(text).some((it) => mark.test(it))) continue
+    say(`a signed payload in ${path} has ${name}; if an editor or a transfer made them, its signature is bad`)
   }
   return text
 }
 
-/** Returns whether the payload of a record in OCMF has a carriage return. Meters rarely write one. */
-function hasCarriageReturn(text: string): boolean {
-  const contained = text.includes('\r') ? (readContainer(text) ?? [{ text }]) : []
-  if (isProblem(contained)) return false
-  return contained.some(
-    ({ text: it }) => formatOf(it) === 'ocmf' && it.slice(it.indexOf('|'), it.lastIndexOf('|')).includes('\r'),
+/** Traces that editors leave in a payload, and that meters rarely write. */
+const EDITS = [
+  ['CR LF line breaks', /\r/],
+  ['blanks at the ends of lines', /[ \t]\r?\n/],
+  ['no-break spaces', /\u00a0/],
+] as const
+
+/** Returns the payloads of the records in OCMF. */
+function payloadsOf(text: string): readonly string[] {
+  const contained = readContainer(text) ?? [{ text }]
+  if (isProblem(contained)) return []
+  return contained.flatMap(({ text: it }) =>
+    formatOf(it) === 'ocmf' ? it.slice(it.indexOf('|'), it.lastIndexOf('|')) : [],
   )
 }
 

@@ -46,6 +46,8 @@ function legalText(legal: BatchLegalVerdict): string {
   const at = timesText(legal)
   if (undecided !== undefined)
     return `NOT DECIDED: ${status} at some of the possible times${at}; the zone is not signed`
+  if (verdict === 'undecided')
+    return `NOT DECIDED: entitled${at}, but not at all possible times; the zone is not signed`
   const since = invalidSinceMs === null ? '' : `; revoked as of ${timeText(invalidSinceMs)}`
   if (verdict === 'entitled') return `entitled to sign${at}${since}`
   const why = status === 'active' ? `it may only sign for ${usages.join(', ')}` : status

@@ -1,4 +1,5 @@
 import { EtalonError } from '../base/errors.js'
+import { judgeLocalTime } from '../domain/pki/batch-verdict.js'
 import { type InstrumentRecord, keyOf, statusAt } from '../domain/pki/key-status.js'
 import { judgeKey, type LegalVerdict } from '../domain/pki/record-verdict.js'
 import type { Height } from '../types/index.js'
@@ -49,9 +50,10 @@ export function judgeAnchored(state: ProvenState, receipt: AnchoringReceipt): Le
   if (record === undefined || key === undefined) {
     throw new EtalonError('proof/not-proven', `${state.key} does not contain key ${number} of ${instrument}`)
   }
-  const { legal } = (receipt.result ?? {}) as { readonly legal?: LegalVerdict }
+  const { legal } = (receipt.result ?? {}) as { readonly legal?: LegalVerdict & { readonly localMs?: number } }
   if (legal === undefined && statusAt(record, number, anchoredMs) !== 'revoked') return null
-  return judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs })
+  const stated = judgeKey(record, key, { timeMs: legal?.timeMs ?? anchoredMs, anchoredMs })
+  return judgeLocalTime(record, { key, legal: stated }, legal?.localMs, anchoredMs)
 }
 
 /** The verdict on the key of a record, as known at a height. */

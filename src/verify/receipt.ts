@@ -8,7 +8,7 @@ import { type ReceiptSummary, summarize } from './receipt-summary.js'
 
 /** The verdict on a proven receipt. */
 export interface ReceiptVerdict extends ReceiptSummary {
-  /** `false`: the transaction anchored a record, and the key was not entitled to sign it. */
+  /** `false`: the transaction anchored a record, and it is not proven that the key was entitled to sign it. */
   readonly valid: boolean
   /** White space or the order of keys differs from what a replica writes. */
   readonly reformatted: boolean

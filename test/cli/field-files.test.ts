@@ -30,9 +30,17 @@ describe('files from other programs', () => {
     expect([exit, stdout, stderr]).toEqual([0, expect.stringMatching(/^signature good/), ''])
   })
 
-  it('are told apart from forgeries if their line breaks were converted', async () => {
-    const { exit, stdout, stderr } = await verify('converted', record.replaceAll('\n', '\r\n'))
+  it.each([
+    ['CR LF line breaks', '\r\n'],
+    ['blanks at the ends of lines', ' \n'],
+    ['no-break spaces', '\n\u00a0'],
+  ])('are told apart from forgeries if an editor gave them %s', async (trace, lineBreak) => {
+    const { exit, stdout, stderr } = await verify(trace, record.replace('\n', lineBreak))
     expect([exit, stdout]).toEqual([1, expect.stringMatching(/^signature bad/)])
-    expect(stderr).toContain('has CR LF line breaks')
+    expect(stderr).toContain(`has ${trace}`)
+  })
+
+  it('are called empty if they are', async () => {
+    expect(await verify('empty', '')).toMatchObject({ exit: 1, stderr: expect.stringContaining('is empty') })
   })
 })

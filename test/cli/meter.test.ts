@@ -544,6 +544,20 @@ describe('meters in the field', () => {
     })
   })
 
+  it('calls a reading undecided if its key was not entitled in every time zone', async () => {
+    const key = testKey('secp192r1', 72)
+    writeFileSync(at('edl.pub'), key.key)
+    await done('maker', 'propose', 'edl', '--type', 'charger', '--public-key', at('edl.pub'), '--curve', 'secp192r1')
+    await done('notified', 'endorse', 'edl', '--attest', 'register', '--since', '2026-03-01T08:00:00Z')
+    await done('utility', 'anchor', 'edl', edl40Sml(key), '--out', at('edl.receipt.json'))
+    expect((await meter('proof', 'edl', '--out', at('edl.proof.json'))).exit).toBe(0)
+    for (const proof of [[], ['--proof', at('edl.proof.json')]]) {
+      const { exit, stdout } = await inProcess('verify', at('edl.receipt.json'), ...proof)
+      expect([exit, stdout]).toEqual([1, expect.stringMatching(/^NOT DECIDED.*\n {2}key +NOT DECIDED/s)])
+    }
+    expect((await meter('readings', 'edl')).stdout).toContain('NOT DECIDED')
+  })
+
   it('anchors the records of a container in the order of their counters, and goes on after one that it has', async () => {
     const [begin, end] = [stationRecord('T1', [BEGIN]), stationRecord('T2', [END])]
     const values = [end, begin, end].map((it) => `<value><signedData>${it}</signedData></value>`)

@@ -7,9 +7,13 @@ import type { identity } from '../../src/contracts/identity/contract.js'
 import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
 import type { pki } from '../../src/contracts/pki/contract.js'
+import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { privacy } from '../../src/contracts/privacy/contract.js'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
+
+type Calls = Record<'methods' | 'queries', object>
+type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K], keyof N[K]> & N[K] }
 
 interface Contracts {
   readonly fuel: typeof fuel
@@ -17,7 +21,7 @@ interface Contracts {
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: typeof measuring
-  readonly pki: typeof pki
+  readonly pki: Changed<typeof pki, typeof pki21>
   readonly privacy: typeof privacy
 }
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { instrumentStateKey, judgeAnchored } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import {
   alfenRecord,
@@ -74,14 +75,14 @@ describe('findings between records', () => {
   }
 
   it.each(['1-0:1.8.0', '1-0:1.8.0*198', '01-00:98.08.00.FF', undefined])('lets the register %s restart', (code) => {
-    const [begin, end] = of(code, ...session(300, '0.000', '3'))
+    const second = of(code, ...session(300, '0.000', '3'))
     const records = [
       ['T1', of(code, ...session(60, '0', '12.5'))],
-      ['T2', [begin]],
-      ['T3', [end]],
+      ['T2', second.slice(0, 1)],
+      ['T3', second.slice(1)],
       ['T5', of(code, { at: 500, value: '1', reason: 'E' })],
     ] as const
-    expect(findingsOf(...(records as never))).toEqual(['', '', '', 'counter-gap,begin-missing'])
+    expect(findingsOf(...records)).toEqual(['', '', '', 'counter-gap,begin-missing'])
   })
 
   it('reports a decrease within the transaction of a register that restarts', () => {
@@ -242,4 +243,18 @@ describe('meters in the field', () => {
       expect([(value.legal as { verdict: string } | undefined)?.verdict, refusal]).toEqual([verdict, code])
     },
   )
+
+  it('lets a client judge such a record again, by a suspension that was recorded later', () => {
+    const chain = chainWith(weak)
+    const { value: result, events } = anchor(chain, 'sml', edl40Sml(weak))
+    const receipt = { result, events, height: chain.height, timeMs: chain.timeMs }
+    const key = instrumentStateKey('meter')
+    const verdict = () => {
+      const value = JSON.parse(new TextDecoder().decode(chain.state.get(key)))
+      return judgeAnchored({ key, value, height: chain.height } as never, receipt as never)?.verdict
+    }
+    expect(verdict()).toBe('entitled')
+    chain.suspend('meter', { sinceMs: LOCAL_2026 * 1_000 + 5 * HOUR_MS })
+    expect(verdict()).toBe('undecided')
+  })
 })

@@ -13,6 +13,8 @@ export function ReceiptVerdict({ receipt, signers, current }: CheckedReceipt) {
     return <Verdict isGood={false} text={t('invalidReading', { status: statusText(legal) })} note={checked} />
   }
   if (!isReading) return <Verdict isGood text={t('validReceipt')} note={checked} />
+  const { verdict } = legal ?? (receipt.result as { readonly legal: { readonly verdict: string } }).legal
+  if (verdict === 'undecided') return <Verdict text={t('undecidedReading')} note={checked} />
   const known = t(current === undefined ? 'knownByReceipt' : 'knownByState', {
     height: current?.knownAtHeight ?? receipt.height,
   })

@@ -1223,10 +1223,11 @@ export interface PkiMethods {
       readonly verdict: 'good'
     }
     readonly legal: {
+      readonly knownAtHeight: number
+      readonly localMs?: number
+      readonly timeMs: number
       readonly verdict: 'entitled' | 'undecided'
       readonly status: 'active'
-      readonly timeMs: number
-      readonly knownAtHeight: number
     }
     readonly quality: {
       readonly clock: string
@@ -1432,14 +1433,15 @@ export interface PkiQueries {
       readonly verdict: CryptographicVerdict
     }
     readonly legal: {
+      /** `undecided`: the evidence shows neither, such as for a local time whose zone is not signed. */
       readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
-      /** Time at which the key is judged. `null`: judged by the current status. */
-      readonly timeMs: number | null
       readonly status: KeyStatus
       readonly usages: readonly ('config' | 'measure' | 'software' | 'tls')[]
-      readonly invalidSinceMs: number | null
+      /** Time at which the key is judged. `null`: judged by the current status. */
+      readonly timeMs: number | null
       /** `null`: according to current knowledge. */
       readonly knownAtHeight: number | null
+      readonly invalidSinceMs: number | null
     }
     readonly quality: {
       readonly time: 'not-stated' | 'signed' | 'stated-not-signed'

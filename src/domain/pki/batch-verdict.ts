@@ -5,9 +5,8 @@ import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verd
 
 /** The legal verdict on a record that may sign the local time without its zone. */
 
-/** A legal verdict that can be undecided. */
-export interface BatchLegalVerdict extends Omit<LegalVerdict, 'verdict'> {
-  readonly verdict: LegalVerdict['verdict'] | 'undecided'
+/** A legal verdict with the reason why it is undecided. */
+export interface BatchLegalVerdict extends LegalVerdict {
   /**
    * Why it is undecided. `proof-too-old`: the state of the instrument was read before the batch was anchored.
    * `zone-not-signed`: the key was entitled only at some of the possible times.
@@ -22,12 +21,19 @@ export interface BatchLegalVerdict extends Omit<LegalVerdict, 'verdict'> {
  * record out of a suspension. The key must then have been entitled at every possible time.
  * @param anchoredMs time of the block that contains the record, which cannot be newer
  */
-export function judgeInAllZones(
+export const judgeInAllZones = (
   keys: InstrumentRecord,
-  { key, signed, legal }: Omit<RecordJudgement, 'cryptographic'>,
+  judged: Omit<RecordJudgement, 'cryptographic'>,
+  anchoredMs: TimeMs | undefined,
+): BatchLegalVerdict => judgeLocalTime(keys, judged, judged.signed.readings.at(-1)?.localMs, anchoredMs)
+
+/** Judges as `judgeInAllZones`. @param localMs the signed local time; `undefined` if the zone is signed */
+export function judgeLocalTime(
+  keys: InstrumentRecord,
+  { key, legal }: Pick<RecordJudgement, 'key' | 'legal'>,
+  localMs: number | undefined,
   anchoredMs: TimeMs | undefined,
 ): BatchLegalVerdict {
-  const localMs = signed.readings.at(-1)?.localMs
   if (localMs === undefined) return legal
   const firstMs = localMs - ZONES.east
   const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs ?? Number.POSITIVE_INFINITY))

@@ -28,7 +28,8 @@ import {
  */
 
 export interface LegalVerdict {
-  readonly verdict: 'entitled' | 'not-entitled'
+  /** `undecided`: the evidence shows neither, such as for a local time whose zone is not signed. */
+  readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
   readonly status: KeyStatus
   readonly usages: readonly KeyUsage[]
   /** Time at which the key is judged. `null`: judged by the current status. */

@@ -60,6 +60,7 @@ export const readings = reading('readings')
 /** Batches have no common verdict. */
 function keyText(legal: LegalVerdict | null): string {
   if (legal === null) return 'see check-record'
+  if (legal.verdict === 'undecided') return 'NOT DECIDED: zone not signed'
   return legal.verdict === 'entitled' ? 'key entitled' : `NOT VALID: key ${legal.status}`
 }
 

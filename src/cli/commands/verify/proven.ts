@@ -52,7 +52,9 @@ function printReceipt(light: LightClient, text: string, { proof: name, page, jso
     throw usage('--proof belongs to receipts of anchored records', remedy)
   }
   const title = !valid
-    ? 'NOT VALID: the key was not entitled to sign the record'
+    ? verdicts?.legal.verdict === 'undecided'
+      ? 'NOT DECIDED: the time zone of the record is not signed'
+      : 'NOT VALID: the key was not entitled to sign the record'
     : status === 'done'
       ? 'valid'
       : 'valid receipt of a refused transaction'

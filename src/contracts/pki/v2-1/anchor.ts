@@ -69,6 +69,9 @@ export const anchor = defineMethod({
     ctx.emit('pki/anchored', { ...facts, format, instrument, messageHash, organization, findings, inInstrument })
     const legal = judgeKey(record, key, { timeMs: judgedMs })
     const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
+    // Clients need the local time to judge the key again by later events.
+    const localMs = signed.readings.at(-1)?.localMs
+    const times = { timeMs: judgedMs, ...(localMs === undefined ? {} : { localMs }), knownAtHeight: ctx.height }
     return {
       entry: ctx.transaction,
       ...facts,
@@ -77,8 +80,7 @@ export const anchor = defineMethod({
       legal: {
         verdict: isCertain ? 'entitled' : 'undecided',
         status: 'active',
-        timeMs: judgedMs,
-        knownAtHeight: ctx.height,
+        ...times,
       },
       quality: qualityOf(signed, findings),
       quantity: quantityOf(signed),
