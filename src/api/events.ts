@@ -63,7 +63,16 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
       if (streams.size >= EVENT_STREAMS_MAX) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
       reply.hijack()
       const { raw } = reply
-      raw.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', connection: 'keep-alive' })
+      // Hooks have set headers on the reply, such as those of CORS.
+      for (const [name, value] of Object.entries(reply.getHeaders()))
+        if (value !== undefined) raw.setHeader(name, value)
+      raw.writeHead(200, {
+        'content-type': 'text/event-stream',
+        'cache-control': 'no-store',
+        connection: 'keep-alive',
+        // Otherwise nginx holds the events back until its buffer is full.
+        'x-accel-buffering': 'no',
+      })
       // Sends the headers at once, so that the listener knows it is connected before the first event.
       raw.flushHeaders()
       streams.add(raw)

@@ -1,7 +1,7 @@
 import { Counter, Gauge, Histogram, Registry } from 'prom-client'
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
-import { certificateExpiry, type TlsFiles } from './http-server.js'
 import type { ApiModules } from './modules.js'
+import type { TlsCertificate } from './tls-certificate.js'
 
 type Peer = ReturnType<ApiModules['replica']['peers']>[number]
 
@@ -16,7 +16,7 @@ export interface Metrics {
 }
 
 /** Creates the metrics of the replica itself. Gauges and counters read their values when a monitor collects them. */
-export function metricsOf(modules: ApiModules, tls?: TlsFiles): Metrics {
+export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   const registry = new Registry()
   const submissions = new Histogram({
     name: 'etalon_submission_seconds',
@@ -54,14 +54,14 @@ function phaseHistogram(registry: Registry, { onWritten }: ApiModules): void {
 }
 
 /** Tells monitors when the certificate of the API must be renewed. */
-function certificateGauge(registry: Registry, files: TlsFiles | undefined): void {
+function certificateGauge(registry: Registry, tls: TlsCertificate | undefined): void {
   new Gauge({
     name: 'etalon_certificate_expiry_seconds',
     help: 'Time at which the TLS certificate of the API expires, in seconds since 1970; absent without TLS',
     labelNames: ['certificate'],
     registers: [registry],
     collect() {
-      if (files !== undefined) this.set({ certificate: 'api' }, certificateExpiry(files))
+      if (tls !== undefined) this.set({ certificate: 'api' }, tls.expirySeconds)
     },
   })
 }

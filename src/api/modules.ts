@@ -4,9 +4,9 @@ import type { Ledger, Logger } from '../ports.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import { REPLICA_CLIENT } from '../types/index.js'
 import type { HeightGate } from './height-gate.js'
-import type { TlsFiles } from './http-server.js'
 import type { Metrics } from './metrics.js'
 import { ProblemError } from './problems.js'
+import type { TlsFiles } from './tls-certificate.js'
 
 /** The parts of a node that the API exposes. */
 export interface ApiModules {
@@ -50,6 +50,8 @@ export interface ApiOptions {
   readonly origins?: readonly string[] | undefined
   /** Requests per second of a client without a quota of its own. */
   readonly requestsPerSecond?: number | undefined
+  /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
+  readonly trustedProxies?: readonly string[] | undefined
   /** Time in which a whole request must arrive, ms; 30 s by default. */
   readonly requestMs?: number | undefined
 }

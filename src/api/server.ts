@@ -1,7 +1,7 @@
 import fastify, { type FastifyError, type FastifyReply } from 'fastify'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { registerAccess } from './access.js'
+import { registerAccess, trustedProxies } from './access.js'
 import { boundBodies, boundConnections } from './bounds.js'
 import { channelServer } from './channel.js'
 import { answerClientError } from './client-errors.js'
@@ -12,6 +12,7 @@ import type { ApiModules, ApiOptions } from './modules.js'
 import { answerUnknownRoutes } from './not-found.js'
 import { type Problem, ProblemError, problem } from './problems.js'
 import { registerRoutes } from './routes.js'
+import { TlsCertificate } from './tls-certificate.js'
 
 export interface Api {
   /** `http://host:port` with the actual port. */
@@ -25,13 +26,15 @@ const CONNECTIONS_MAX = 1_024
 
 /**
  * Serves the API of one replica: HTTP with OpenAPI, server-sent events, and the streaming channel.
- * @throws EtalonError `api/port-in-use`
+ * @throws EtalonError `api/port-in-use`, `api/bad-certificate`, `config/invalid`
  */
 export async function createApi(options: ApiOptions, modules: ApiModules): Promise<Api> {
+  const onProblem = (why: string): void => modules.logger.warn({ problem: why }, 'the old certificate stays in use')
+  const certificate = options.tls && new TlsCertificate(options.tls, onProblem)
   const app = fastify({
     bodyLimit: REQUEST_BYTES_MAX,
-    serverFactory: (handler) =>
-      httpServer(handler, options, (why) => modules.logger.warn({ problem: why }, 'the old certificate stays in use')),
+    serverFactory: (handler) => httpServer(handler, certificate, options.requestMs),
+    trustProxy: trustedProxies(options),
     clientErrorHandler: answerClientError,
     forceCloseConnections: true,
     // A wrong type is an error of the caller and is not coerced.
@@ -53,7 +56,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
   await registerAccess(app, options, modules)
-  const metrics = metricsOf(modules, options.tls)
+  const metrics = metricsOf(modules, certificate)
   const serving = { ...modules, replica: measured(modules.replica, metrics) }
   await registerRoutes(app, { ...serving, gate, metrics })
   const channel = channelServer(app.server, serving)

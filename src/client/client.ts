@@ -75,7 +75,8 @@ export class EtalonClient {
   /** Height of the newest receipt of this client's own transactions. */
   #ownHeight: Height = 0
 
-  constructor(options: ClientOptions) {
+  constructor(given: ClientOptions) {
+    const options = { ...given, urls: given.urls.map((url) => url.replace(/\/+$/, '')) }
     this.#options = options
     this.#suite = options.suite ?? nobleSuite
     this.light = new LightClient(options.genesis, this.#suite, options.genesisHash)

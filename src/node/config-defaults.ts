@@ -34,6 +34,6 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
     retainBlocks: null,
     tracing: null,
     ...config,
-    api: { tls: null, origins: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
+    api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
   }
 }

@@ -55,6 +55,8 @@ export interface NodeConfigFile {
     readonly origins?: readonly string[]
     /** Limit for each address without a token. */
     readonly requestsPerSecond?: number
+    /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. None by default. */
+    readonly trustedProxies?: readonly string[]
   }
   /** Clients of the organization for which this replica vouches, with the SHA-256 of their bearer tokens. */
   readonly clients?: readonly {
@@ -107,6 +109,7 @@ const ConfigSchema = Type.Object(
         ),
         origins: Type.Optional(Type.Array(Type.String({ pattern: '^https?://[^/\\s]+$' }), { maxItems: 64 })),
         requestsPerSecond: Type.Optional(RequestsPerSecond),
+        trustedProxies: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
       },
       Closed,
     ),

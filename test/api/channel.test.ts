@@ -40,6 +40,17 @@ function open(path = '/v1/channel', headers: Record<string, string> = {}): Promi
 
 const closeCode = (socket: WebSocket): Promise<number> => new Promise((resolve) => socket.once('close', resolve))
 
+it('an address may end with a slash', async () => {
+  const slashed = new EtalonClient({
+    genesis: network.genesis,
+    urls: [`${url}/`],
+    identity: network.identity(0),
+    timeoutMs: 200_000,
+  })
+  expect((await slashed.submit('logbook', 'append', entry('slash'))).status).toBe('done')
+  ;(await slashed.channel()).close()
+})
+
 describe('the channel', () => {
   it('accepts 1,000 transactions at once and proves that each is final', async () => {
     const channel = await client.channel()

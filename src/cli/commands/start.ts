@@ -1,4 +1,5 @@
 import '../../base/polyfill.js'
+import { constants } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
@@ -28,6 +29,7 @@ export const start = command('start')
       const remedy = 'Copy the 64 hexadecimal digits from `advice` in the status of this replica.'
       throw usage(`--abandon-header ${abandonHeader} is not the hash of a header`, remedy)
     }
+    const whenStopped = handleSignals()
     const config = readConfig(path)
     const organization =
       config.genesisDocument.replicas.find(({ id }) => id === config.replica)?.organization ?? config.organization
@@ -48,23 +50,39 @@ export const start = command('start')
       onHalt,
       ...(abandonHeader === undefined ? {} : { abandonedHeader: abandonHeader }),
     })
+    const stopped = whenStopped()
     const url = node.node?.url
     const finalized = node.node?.replica.status().finalized
     const started = { kind: 'started', replica: config.replica, organization, url, finalized, pid: process.pid }
     process.send?.(started)
     if (options.json === true) printJson(started)
     else say(`replica ${config.replica} of ${organization} at ${url}, finalized height ${finalized}`)
-    await stopSignal()
+    await stopped
     await node.stop()
     // Log and ledger are closed. Timers and sockets that libraries leave behind must not keep the process alive.
     process.exit(halted ? EXIT.failed : 0)
   })
 
-/** Resolves when the process is asked to stop, or when its parent process has ended. */
-function stopSignal(): Promise<void> {
-  return new Promise((resolve) => {
-    process.once('SIGINT', () => resolve())
-    process.once('SIGTERM', () => resolve())
-    process.once('disconnect', () => resolve())
-  })
+/**
+ * Handles signals from now on, because PID 1 of a container has no default actions. SIGINT and SIGTERM end the process at
+ * once during the start, and when they are repeated.
+ * @returns a function to call after the start. It resolves when the replica is to stop, or its parent process has ended.
+ */
+function handleSignals(): () => Promise<void> {
+  let stopInOrder: (() => void) | undefined
+  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
+    let isRepeated = false
+    process.on(signal, () => {
+      if (stopInOrder === undefined || isRepeated) process.exit(128 + constants.signals[signal])
+      isRepeated = true
+      stopInOrder()
+    })
+  }
+  // Rotations of logs send these. Without a listener, Node opens its debugger, which gives access to the keys.
+  for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => undefined)
+  return () =>
+    new Promise((resolve) => {
+      stopInOrder = resolve
+      process.once('disconnect', () => resolve())
+    })
 }
