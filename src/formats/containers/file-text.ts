@@ -23,7 +23,7 @@ const SAMPLE_BYTES = 256
 function unmarkedEncoding(bytes: Uint8Array): FileEncoding | undefined {
   const sample = bytes.subarray(0, SAMPLE_BYTES)
   const isMostlyZero = (parity: number): boolean =>
-    sample.filter((byte, at) => byte === 0 && at % 2 === parity).length > sample.length * 0.4
+    sample.filter((byte, at) => byte === 0 && at % 2 === parity).length * 5 > sample.length * 2
   if (bytes.length % 2 !== 0) return undefined
   if (isMostlyZero(1)) return 'utf-16le'
   return isMostlyZero(0) ? 'utf-16be' : undefined
