@@ -297,9 +297,14 @@ describe('T3: a recovery by statement', () => {
     await network.changeView([{ kind: 'add', ...testReplica(4) }], [0, 1, 2])
     await until(() => [0, 1, 2, 3].every((id) => status(id).view === 1), 'the view of five')
     await network.stop(3)
-    const stop = await tell(3, 0, link)
-    await until(() => network.get(0).counters.get('rejected.void-recovery') > 0, 'it is refused')
-    await stop()
+    const member = await ByzantineMember.join(network, 3)
+    // A replica drops a link while it still changes its view, so peers repeat it.
+    await until(() => {
+      if (!member.connected().includes(0)) return false
+      member.send(encodeFrame({ kind: 'recovery', link: encodeViewLinks([link]) }), 0, 'transfer')
+      return network.get(0).counters.get('rejected.void-recovery') > 0
+    }, 'it is refused')
+    await member.leave()
     await network.start(3)
     await append(0, 1)
   })
