@@ -15,11 +15,18 @@ export class AddressQuota {
     return this.#total
   }
 
-  /** Returns whether the amount is available. Every amount that was taken must be returned. */
-  take(address: string, amount: number): boolean {
-    const used = (this.#used.get(address) ?? 0) + amount
-    if (used > this.#max / 2 || this.#total + amount > this.#max) return false
-    this.#used.set(address, used)
+  /** Returns whether the amount would keep the address within its half. */
+  hasShareLeft(address: string, amount: number): boolean {
+    return (this.#used.get(address) ?? 0) + amount <= this.#max / 2
+  }
+
+  /**
+   * Returns whether the amount is available. Every amount that was taken must be returned.
+   * @param isShared the address stands for many clients, so it may use more than half
+   */
+  take(address: string, amount: number, isShared = false): boolean {
+    if (!(isShared || this.hasShareLeft(address, amount)) || this.#total + amount > this.#max) return false
+    this.#used.set(address, (this.#used.get(address) ?? 0) + amount)
     this.#total += amount
     return true
   }

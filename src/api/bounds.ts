@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import type { FastifyInstance } from 'fastify'
 import { AddressQuota } from './address-quota.js'
 import { ProblemError } from './problems.js'
+import type { TrustedProxies } from './proxies.js'
 
 /** Bytes of request bodies that are received or answered at one time. */
 export const BODIES_BYTES_MAX = 64 * 1024 * 1024
@@ -12,17 +13,27 @@ export const REQUEST_MS_MAX = 30_000
 const BUSY_RETRY_MS = 1_000
 
 /** Closes connections above the bound, so that the ledger and the peers always have file descriptors left. */
-export function boundConnections(server: Server, connectionsMax: number): void {
+export function boundConnections(server: Server, connectionsMax: number, proxies: TrustedProxies): void {
   const quota = new AddressQuota(connectionsMax)
   server.on('connection', (socket: Socket) => {
     const address = socket.remoteAddress ?? ''
-    if (!quota.take(address, 1)) {
+    if (!quota.take(address, 1, proxies.includes(address))) {
       socket.destroy()
       // Clients that keep a connection for later requests make room for new ones.
       server.closeIdleConnections()
       return
     }
     socket.once('close', () => quota.release(address, 1))
+  })
+}
+
+/** Each open request occupies a connection of its proxy. A client gets as many of them as it would get without a proxy. */
+export function boundForwarded(app: FastifyInstance, connectionsMax: number): void {
+  const quota = new AddressQuota(connectionsMax)
+  app.addHook('onRequest', async ({ ip, socket }, reply) => {
+    if (ip === socket.remoteAddress) return
+    if (!quota.take(ip, 1)) throw new ProblemError('replica/busy', 'too many requests at one time', BUSY_RETRY_MS)
+    reply.raw.once('close', () => quota.release(ip, 1))
   })
 }
 

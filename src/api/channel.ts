@@ -1,5 +1,5 @@
 import type { IncomingMessage, Server } from 'node:http'
-import type { Duplex } from 'node:stream'
+import type { Socket } from 'node:net'
 import { type WebSocket, WebSocketServer } from 'ws'
 import {
   CHANNEL_MESSAGE_BYTES_MAX,
@@ -11,41 +11,53 @@ import {
 } from '../codec/channel.js'
 import { type FinalBlock, type Outcome, viewLinks } from '../replica/index.js'
 import type { ViewId, ViewLink } from '../types/index.js'
+import { AddressQuota } from './address-quota.js'
 import { type ApiModules, clientOf } from './modules.js'
 import { ProblemError } from './problems.js'
+import type { TrustedProxies } from './proxies.js'
 
 /** Maximum number of transactions that one channel may have in flight. */
 export const CHANNEL_PENDING_MAX = 16_384
 /** Unread bytes of answers after which the server stops reading from a client. */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024
-const CHANNELS_MAX = 256
+/** Channels of one address. All addresses together have twice as many. */
+export const CHANNELS_MAX = 256
+export const CHANNEL_PING_MS = 10_000
+/** Pings in a row that a client may leave unanswered. */
+export const MISSED_PINGS_MAX = 2
 const RESUME_CHECK_MS = 20
 const RETRY_AFTER_MS = 250
 
 /** The streaming channel: many transactions in flight on one connection, with answers grouped by block. */
-export function channelServer(server: Server, modules: ApiModules): { close(): void } {
+export function channelServer(server: Server, modules: ApiModules, proxies: TrustedProxies): { close(): void } {
+  const quota = new AddressQuota(2 * CHANNELS_MAX)
   const sockets = new WebSocketServer({
     noServer: true,
     maxPayload: CHANNEL_MESSAGE_BYTES_MAX,
     perMessageDeflate: false,
   })
-  const upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+  const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
     const refuse = (status: string): void => {
       // After the upgrade nothing else listens for errors, and a lost client must not cause an uncaught one.
       socket.on('error', () => socket.destroy())
-      socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`)
+      socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy())
     }
     if (request.url !== '/v1/channel') {
       refuse('404 Not Found')
       return
     }
-    if (sockets.clients.size >= CHANNELS_MAX) {
+    const address = proxies.clientOf(request)
+    if (!quota.take(address, 1)) {
       refuse('503 Service Unavailable')
       return
     }
+    socket.once('close', () => quota.release(address, 1))
     try {
       const submitter = clientOf(modules, request.headers.authorization)
-      sockets.handleUpgrade(request, socket, head, (webSocket) => new ServerChannel(webSocket, modules, submitter))
+      sockets.handleUpgrade(request, socket, head, (webSocket) => {
+        dropWhenSilent(webSocket, socket)
+        new ServerChannel(webSocket, modules, submitter)
+      })
     } catch (error) {
       refuse(error instanceof ProblemError ? '401 Unauthorized' : '500 Internal Server Error')
     }
@@ -58,6 +70,23 @@ export function channelServer(server: Server, modules: ApiModules): { close(): v
       sockets.close()
     },
   }
+}
+
+/** Pings a client, and ends its channel if it has vanished. The pings also keep proxies and firewalls from closing it. */
+function dropWhenSilent(webSocket: WebSocket, socket: Socket): void {
+  let received = socket.bytesRead
+  let unread = 0
+  let missed = 0
+  const timer = setInterval(() => {
+    // On a slow link, a ping or its answer waits behind large messages. Progress in either direction counts as well.
+    if (socket.bytesRead > received || webSocket.bufferedAmount < unread) missed = 0
+    if (missed >= MISSED_PINGS_MAX) return webSocket.terminate()
+    received = socket.bytesRead
+    unread = webSocket.bufferedAmount
+    missed += 1
+    webSocket.ping()
+  }, CHANNEL_PING_MS)
+  webSocket.once('close', () => clearInterval(timer))
 }
 
 class ServerChannel {
@@ -83,6 +112,11 @@ class ServerChannel {
     const submissions = data && decodeChannelRequest(data)
     if (submissions === undefined) {
       this.#socket.close(1007, 'not a request of this channel')
+      return
+    }
+    // Browsers cannot send pings, so a client checks the connection with an empty request.
+    if (submissions.length === 0) {
+      this.#flushSoon()
       return
     }
     const room = CHANNEL_PENDING_MAX - this.#pending

@@ -7,8 +7,9 @@ import { type FinalBlock, loadFinalBlock } from '../replica/index.js'
 import type { Height } from '../types/index.js'
 import type { ApiModules } from './modules.js'
 import { ProblemError } from './problems.js'
+import { StreamPlaces } from './stream-places.js'
 
-/** Maximum number of concurrent listeners. */
+/** Concurrent listeners of one address. All addresses together have twice as many. */
 export const EVENT_STREAMS_MAX = 256
 /**
  * Unread bytes per listener. A listener that then reads nothing for a while is disconnected and can resume with its
@@ -20,6 +21,8 @@ export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded blocks that are kept for other listeners. */
 const RECENT_MESSAGES_MAX = 16
 export const HEARTBEAT_MS = 15_000
+/** Heartbeats after which a new listener may take the place of a stream, if no other place is free. */
+export const PROTECTED_HEARTBEATS_MAX = 2
 /** A final block may not be in the ledger yet. Delay before the next look-up, ms. */
 const RECHECK_MS = 10
 /** Time for which a replay reads blocks before it lets the replica work, ms. */
@@ -36,7 +39,7 @@ interface Filter {
  * which a listener notes without an event. So it does not read blocks again that did not match.
  */
 export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
-  const streams = new Set<ServerResponse>()
+  const places = new StreamPlaces(2 * EVENT_STREAMS_MAX)
   const messages = new Messages(modules)
   app.get<{ Querystring: Filter }>(
     '/v1/events',
@@ -60,9 +63,9 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
       },
     },
     (request, reply) => {
-      if (streams.size >= EVENT_STREAMS_MAX) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
-      reply.hijack()
       const { raw } = reply
+      if (!places.take(raw, request.ip)) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
+      reply.hijack()
       // Hooks have set headers on the reply, such as those of CORS.
       for (const [name, value] of Object.entries(reply.getHeaders()))
         if (value !== undefined) raw.setHeader(name, value)
@@ -75,24 +78,25 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
       })
       // Sends the headers at once, so that the listener knows it is connected before the first event.
       raw.flushHeaders()
-      streams.add(raw)
       const { contract, from } = request.query
       const start = messages.startOf(request.headers['last-event-id'], from)
       const following = follow(modules, start, raw, (height, block) => {
         const message = messages.at(height, contract, block)
         if (message === undefined) return false
         if (message.length > 0) raw.write(message)
-        if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(streams)
+        if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(places.streams())
         return true
       })
       let stalled = false
+      let heartbeats = 0
       const heartbeat = setInterval(() => {
         if (stalled && following.isPaused()) raw.destroy()
         else raw.write(`${messages.idOf(following.position())}\n`)
         stalled = following.isPaused()
+        heartbeats += 1
+        if (heartbeats === PROTECTED_HEARTBEATS_MAX) places.allowReplacing(raw)
       }, HEARTBEAT_MS)
       raw.on('close', () => {
-        streams.delete(raw)
         clearInterval(heartbeat)
         following.stop()
       })
@@ -101,7 +105,7 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
 }
 
 /** Bounds the memory that listeners hold together. */
-function closeSlowest(streams: ReadonlySet<ServerResponse>): void {
+function closeSlowest(streams: Iterable<ServerResponse>): void {
   let unread = 0
   let slowest: ServerResponse | undefined
   for (const stream of streams) {

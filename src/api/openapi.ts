@@ -191,7 +191,19 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     id: 'getHealth',
     tag: 'Operation',
     schema: object({ healthy: flag, health: text, voting: count, votesNeeded: count, quorum: text }, { problem: text }),
-    also: { 503: 'The replica does not work, or too few replicas vote' },
+    also: { 503: 'The replica does not work, is far behind, or too few replicas vote' },
+  },
+  'get /v1/live': {
+    id: 'getLive',
+    tag: 'Operation',
+    schema: object({ live: flag }, { reason: text }),
+    also: { 503: 'The replica has halted' },
+  },
+  'get /v1/ready': {
+    id: 'getReady',
+    tag: 'Operation',
+    schema: object({ ready: flag }, { reason: text }),
+    also: { 503: 'The replica cannot serve clients now' },
   },
   'get /metrics': { id: 'getMetrics', tag: 'Operation', schema: text, type: 'text/plain' },
 }

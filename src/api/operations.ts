@@ -1,8 +1,9 @@
 import type { FastifyInstance } from 'fastify'
 import { collectDefaultMetrics } from 'prom-client'
+import { blocksBehind } from './health.js'
 import type { RouteModules } from './modules.js'
 
-/** Status, health and metrics for operators. */
+/** Status and metrics for operators. */
 export function operationRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { replica, context } = modules
 
@@ -17,6 +18,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
       voting,
       votesNeeded: needed,
       silentMembers,
+      behind: blocksBehind(replica),
       ...more,
     }
   })
@@ -27,33 +29,6 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
     async () => {
       const { replica: id, organization } = replica.status()
       return { replica: id, organization, snapshots: await replica.snapshots() }
-    },
-  )
-
-  app.get(
-    '/v1/health',
-    {
-      schema: {
-        summary:
-          'Returns 200 while the replica works and sees enough voting replicas to finalize blocks, otherwise 503',
-      },
-    },
-    async (_request, reply) => {
-      const { health, problem, connected } = replica.status()
-      const { voting, needed, silent, ...more } = replica.network()
-      const works = health === 'running' && problem === undefined
-      const healthy = works && more.quorum === 'present' && more.advice === undefined
-      return reply.code(healthy ? 200 : 503).send({
-        healthy,
-        health,
-        ...(problem === undefined ? {} : { problem }),
-        connected: connected.length,
-        needed: needed - 1,
-        voting,
-        votesNeeded: needed,
-        silent,
-        ...more,
-      })
     },
   )
 

@@ -3,6 +3,7 @@ import type { FastifyInstance } from 'fastify'
 import { callRoutes } from './calls.js'
 import { dashboardRoutes } from './dashboard.js'
 import { eventRoutes } from './events.js'
+import { healthRoutes } from './health.js'
 import type { RouteModules } from './modules.js'
 import { completed, type Document } from './openapi.js'
 import { operationRoutes } from './operations.js'
@@ -29,6 +30,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   readRoutes(app, modules)
   eventRoutes(app, modules)
   operationRoutes(app, modules)
+  healthRoutes(app, modules)
   dashboardRoutes(app)
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
 }

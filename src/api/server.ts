@@ -1,8 +1,8 @@
 import fastify, { type FastifyError, type FastifyReply } from 'fastify'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { registerAccess, trustedProxies } from './access.js'
-import { boundBodies, boundConnections } from './bounds.js'
+import { registerAccess } from './access.js'
+import { boundBodies, boundConnections, boundForwarded } from './bounds.js'
 import { channelServer } from './channel.js'
 import { answerClientError } from './client-errors.js'
 import { HeightGate } from './height-gate.js'
@@ -11,6 +11,7 @@ import { measured, metricsOf } from './metrics.js'
 import type { ApiModules, ApiOptions } from './modules.js'
 import { answerUnknownRoutes } from './not-found.js'
 import { type Problem, ProblemError, problem } from './problems.js'
+import { TrustedProxies } from './proxies.js'
 import { registerRoutes } from './routes.js'
 import { TlsCertificate } from './tls-certificate.js'
 
@@ -31,17 +32,20 @@ const CONNECTIONS_MAX = 1_024
 export async function createApi(options: ApiOptions, modules: ApiModules): Promise<Api> {
   const onProblem = (why: string): void => modules.logger.warn({ problem: why }, 'the old certificate stays in use')
   const certificate = options.tls && new TlsCertificate(options.tls, onProblem)
+  const proxies = new TrustedProxies(options.trustedProxies)
   const app = fastify({
     bodyLimit: REQUEST_BYTES_MAX,
     serverFactory: (handler) => httpServer(handler, certificate, options.requestMs),
-    trustProxy: trustedProxies(options),
+    trustProxy: !proxies.isEmpty && proxies.includes,
     clientErrorHandler: answerClientError,
     forceCloseConnections: true,
     // A wrong type is an error of the caller and is not coerced.
     ajv: { customOptions: { coerceTypes: false, removeAdditional: false } },
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })
-  boundConnections(app.server, options.connectionsMax ?? CONNECTIONS_MAX)
+  const { connectionsMax = CONNECTIONS_MAX } = options
+  boundConnections(app.server, connectionsMax, proxies)
+  if (!proxies.isEmpty) boundForwarded(app, connectionsMax)
   boundBodies(app)
   // Rejects numbers that a double would round, and repeated names.
   app.removeContentTypeParser('application/json')
@@ -59,7 +63,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   const metrics = metricsOf(modules, certificate)
   const serving = { ...modules, replica: measured(modules.replica, metrics) }
   await registerRoutes(app, { ...serving, gate, metrics })
-  const channel = channelServer(app.server, serving)
+  const channel = channelServer(app.server, serving, proxies)
   try {
     const { host, port } = options
     const url = (await app.listen({ host, port })).replace(/^https?/, options.tls === undefined ? 'http' : 'https')

@@ -26,6 +26,7 @@ export { highestAccept, neededHeight, reachedHeight } from './ordering/rolled-ba
 export { leftBehindError, type ViewInForce, ViewSchedule } from './ordering/view-schedule.js'
 export { type RecoveredViewRecord, recoveryChanges } from './recovery/recovery-changes.js'
 export { Replica } from './replica.js'
+export { STATUS_MS_MAX } from './status/peer-statuses.js'
 export { installReplies, snapshotReplies } from './transfer/carried-snapshot.js'
 export type { SnapshotSummary } from './transfer/snapshot-server.js'
 export { snapshotFirstHeight } from './transfer/snapshot-window.js'

@@ -38,6 +38,8 @@ const ROUTES = [
   'GET /v1/evidence',
   'GET /v1/genesis',
   'GET /v1/health',
+  'GET /v1/live',
+  'GET /v1/ready',
   'GET /v1/snapshots',
   'GET /v1/state/{key}',
   'GET /v1/status',
