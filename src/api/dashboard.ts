@@ -24,20 +24,22 @@ const POLICY = [
 /** The verification page is one file, which also works without a server. It contacts nobody. */
 const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
 
-/** Serves the dashboard under `/`. */
-export function dashboardRoutes(app: FastifyInstance): void {
+/** Serves the dashboard under `/`, and returns its routes. Its addresses are relative, so a proxy may add a prefix. */
+export function dashboardRoutes(app: FastifyInstance): readonly string[] {
   // Some tests run this module from the sources, where nothing is built.
-  if (!existsSync(ASSETS)) return
+  if (!existsSync(ASSETS)) return []
   const hidden = { schema: { hide: true } }
-  const serve = (url: string, path: string) =>
-    app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
-  app.get('/docs', hidden, (_, reply) => reply.redirect('/#/api'))
-  serve('/', 'index.html')
-  // One route for each file, so that no path of a request reaches the file system.
+  app.get('/docs', hidden, (_, reply) => reply.redirect('./#/api'))
+  const files = new Map([['/', 'index.html']])
   for (const entry of readdirSync(FOLDER, { recursive: true, withFileTypes: true })) {
     const path = relative(FOLDER, join(entry.parentPath, entry.name))
-    if (entry.isFile()) serve(`/${path}`, path)
+    if (entry.isFile()) files.set(`/${path}`, path)
   }
+  // One route for each file, so that no path of a request reaches the file system.
+  for (const [url, path] of files) {
+    app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
+  }
+  return ['/docs', ...files.keys()]
 }
 
 async function sendFile(path: string, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {

@@ -5,8 +5,9 @@ import { fromUtf8, toHex } from '../base/bytes.js'
 import { decodeReceipt } from '../codec/block.js'
 import { type FinalBlock, loadFinalBlock } from '../replica/index.js'
 import type { Height } from '../types/index.js'
-import type { ApiModules } from './modules.js'
+import type { ApiModules, RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
+import { isStillReader } from './readers.js'
 import { StreamPlaces } from './stream-places.js'
 
 /** Concurrent listeners of one address. All addresses together have twice as many. */
@@ -38,7 +39,7 @@ interface Filter {
  * height with the network, so a listener that reconnects resumes where it stopped. A heartbeat is an id without data,
  * which a listener notes without an event. So it does not read blocks again that did not match.
  */
-export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
+export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
   const places = new StreamPlaces(2 * EVENT_STREAMS_MAX)
   const messages = new Messages(modules)
   app.get<{ Querystring: Filter }>(
@@ -64,6 +65,8 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
     },
     (request, reply) => {
       const { raw } = reply
+      // The listener may have left while it was identified. Then no event `close` would free its place.
+      if (request.socket.destroyed) return void reply.hijack()
       if (!places.take(raw, request.ip)) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
       reply.hijack()
       // Hooks have set headers on the reply, such as those of CORS.
@@ -90,7 +93,8 @@ export function eventRoutes(app: FastifyInstance, modules: ApiModules): void {
       let stalled = false
       let heartbeats = 0
       const heartbeat = setInterval(() => {
-        if (stalled && following.isPaused()) raw.destroy()
+        const isRevoked = modules.reads === 'members' && !isStillReader(modules, request)
+        if (isRevoked || (stalled && following.isPaused())) raw.destroy()
         else raw.write(`${messages.idOf(following.position())}\n`)
         stalled = following.isPaused()
         heartbeats += 1

@@ -52,6 +52,8 @@ export interface ApiOptions {
   readonly requestsPerSecond?: number | undefined
   /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
   readonly trustedProxies?: readonly string[] | undefined
+  /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+  readonly reads?: 'open' | 'members' | undefined
   /** Time in which a whole request must arrive, ms; 30 s by default. */
   readonly requestMs?: number | undefined
 }
@@ -60,6 +62,7 @@ export interface ApiOptions {
 export interface RouteModules extends ApiModules {
   readonly gate: HeightGate
   readonly metrics: Metrics
+  readonly reads?: ApiOptions['reads']
 }
 
 /** Query parameter `minHeight`: the read waits until this height is final. */

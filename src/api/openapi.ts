@@ -58,7 +58,7 @@ const object = (
 
 const receipt = object({ format: { const: 'etalon-receipt-1' } })
 const proof = { header: text, certificate: { type: ['object', 'null'] } }
-const READ = ['read/behind', 'state/not-final', 'replica/busy']
+const READ = ['api/unauthorized', 'read/behind', 'state/not-final', 'replica/busy']
 const SUBMIT = [
   ...[
     'api/unauthorized',
@@ -153,7 +153,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     tag: 'Reads',
     schema: text,
     type: 'text/event-stream',
-    problems: ['replica/busy'],
+    problems: ['api/unauthorized', 'replica/busy'],
   },
   'get /v1/contracts': { id: 'getContracts', tag: 'Network', schema: {} },
   'get /v1/genesis': {
@@ -172,6 +172,7 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
     id: 'getEvidence',
     tag: 'Network',
     schema: object({ evidence: listOf(object({ replica: count, reason: text, messages: listOf(text) })) }),
+    problems: ['api/unauthorized'],
   },
   'get /v1/status': {
     id: 'getStatus',

@@ -18,6 +18,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
       voting,
       votesNeeded: needed,
       silentMembers,
+      reads: modules.reads ?? 'open',
       behind: blocksBehind(replica),
       ...more,
     }

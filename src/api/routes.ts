@@ -4,6 +4,7 @@ import { callRoutes } from './calls.js'
 import { dashboardRoutes } from './dashboard.js'
 import { eventRoutes } from './events.js'
 import { healthRoutes } from './health.js'
+import { restrictReads } from './members-only.js'
 import type { RouteModules } from './modules.js'
 import { completed, type Document } from './openapi.js'
 import { operationRoutes } from './operations.js'
@@ -31,6 +32,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   eventRoutes(app, modules)
   operationRoutes(app, modules)
   healthRoutes(app, modules)
-  dashboardRoutes(app)
+  const pages = dashboardRoutes(app)
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
+  if (modules.reads === 'members') restrictReads(app, modules, pages)
 }

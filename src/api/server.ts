@@ -62,7 +62,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
   await registerAccess(app, options, modules)
   const metrics = metricsOf(modules, certificate)
   const serving = { ...modules, replica: measured(modules.replica, metrics) }
-  await registerRoutes(app, { ...serving, gate, metrics })
+  await registerRoutes(app, { ...serving, gate, metrics, reads: options.reads })
   const channel = channelServer(app.server, serving, proxies)
   try {
     const { host, port } = options
@@ -84,6 +84,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
 
 function send(reply: FastifyReply, body: Problem): FastifyReply {
   if (body.retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(body.retryAfterMs / 1_000))
+  if (body.status === 401) reply.header('www-authenticate', 'Bearer, Etalon')
   return reply.code(body.status).type('application/problem+json').send(JSON.stringify(body))
 }
 

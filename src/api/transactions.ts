@@ -97,10 +97,11 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         params: Type.Object({ id: Id }),
       },
     },
-    async ({ params, headers }) => {
+    async (request) => {
+      const { params } = request
+      // Texts of entries may name people, so this route is restricted even if reads are open.
+      await requireOwnReader(modules, request, `/v1/transactions/${params.id}/content`)
       await modules.gate.written()
-      // Receipts and state are for everyone who reaches the API. Texts of entries may name people.
-      requireOwnReader(modules, `/v1/transactions/${params.id}/content`, headers.authorization)
       const location = modules.ledger.locate(params.id)
       if (location === undefined) throw unknownTransaction(modules, params.id)
       const bytes = transactionIn(modules, location.height, params.id)

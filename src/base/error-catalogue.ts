@@ -601,7 +601,8 @@ export const ERROR_GROUPS = {
       'api/unauthorized': {
         status: 401,
         title: 'The bearer token or signature is missing, unknown, or of somebody else',
-        remedy: 'Send the token that the organization issued to this client, or sign with a key of the organization.',
+        remedy:
+          "Send the token that the replica's organization issued to this client, or sign with the key of a member.",
       },
       'api/invalid-request': {
         status: 400,

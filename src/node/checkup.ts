@@ -11,6 +11,7 @@ import { checkIdentity, loadViews } from './identity.js'
 import { readReplicaKeys } from './keystore.js'
 import { arePortsFree } from './local-cluster.js'
 import { divideOpenFiles } from './open-files.js'
+import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { replicaInfo } from './replica-info.js'
 import { selfTest, slowCurvesText } from './self-test.js'
@@ -48,6 +49,7 @@ export async function checkMachine(
     await found('files', 'enough files may be open', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
     ...unknownPeers(config, views),
+    ...checkReads(config),
   ]
 }
 

@@ -57,6 +57,8 @@ export interface NodeConfigFile {
     readonly requestsPerSecond?: number
     /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. None by default. */
     readonly trustedProxies?: readonly string[]
+    /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+    readonly reads?: 'open' | 'members'
   }
   /** Clients of the organization for which this replica vouches, with the SHA-256 of their bearer tokens. */
   readonly clients?: readonly {
@@ -110,6 +112,7 @@ const ConfigSchema = Type.Object(
         origins: Type.Optional(Type.Array(Type.String({ pattern: '^https?://[^/\\s]+$' }), { maxItems: 64 })),
         requestsPerSecond: Type.Optional(RequestsPerSecond),
         trustedProxies: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
+        reads: Type.Optional(Type.Enum(['open', 'members'])),
       },
       Closed,
     ),

@@ -1,7 +1,8 @@
 export { contextOf, type ReplicaContext, type ReplicaModules } from './context.js'
 export type { ReplicaEvent } from './events.js'
-export { HEADER_FIELDS } from './execution/block-difference.js'
+export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'
 export { type FinalBlock, loadFinalBlock } from './execution/final-block.js'
+export { expulsionOf } from './expulsion.js'
 export { defaultBudgets } from './intake/peer-budgets.js'
 export type {
   OnOutcome,

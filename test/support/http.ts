@@ -1,4 +1,7 @@
 import { expect } from 'vitest'
+import { type ClientSigner, LightClient } from '../../src/client/index.js'
+import { formatSignedRead, readStatement } from '../../src/codec/signed-read.js'
+import type { Genesis } from '../../src/types/index.js'
 
 /** One message of GET /v1/events. */
 export interface BlockEvent {
@@ -39,6 +42,14 @@ export const post = (url: string, body: Uint8Array | string, headers: Record<str
       ...headers,
     },
   })
+
+/** Returns the header with which a member reads a path. */
+export async function signedRead(genesis: Genesis, signer: ClientSigner, path: string, validForMs = 100_000) {
+  const { keyType, publicKey } = signer
+  const validUntilMs = Date.now() + validForMs
+  const signature = await signer.sign(readStatement(new LightClient(genesis).networkId, path, validUntilMs))
+  return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
+}
 
 const WAIT_MS_MAX = 200_000
 

@@ -91,6 +91,10 @@ export function differenceText({ field, transaction, stateKey }: BlockDifference
   return `The first difference is in: ${parts.join(', ')}.`
 }
 
+/** Removes the state key from a text that contains a `differenceText`. */
+export const withoutStateKey = (text: string): string =>
+  text.replace(/state key "(?:[^"\\]|\\.)*"/g, 'a state key that the log names')
+
 /** A list may be truncated, so keys beyond the end of the shorter list prove nothing. */
 function firstKey(own: readonly ChangeHash[], peer: readonly ChangeHash[]): string | undefined {
   const isCut = (list: readonly ChangeHash[]): boolean => list.length >= COMPARED_ITEMS_MAX
