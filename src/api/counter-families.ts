@@ -22,6 +22,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'ledger-rolled-back': 'Blocks that a damaged ledger had lost at the start',
   'ledger-sync-seconds': 'Time spent on writing blocks to the ledger, synced',
   'ledger-syncs': 'Synced writes to the ledger',
+  'log-lines-dropped': 'Lines that could not be written to standard error or standard output',
   misbehaviour: 'Proofs that a replica broke the protocol',
   pausesIn: 'Times at which reading from a peer was paused',
   peers: 'Use of the budgets of peers, and bans',

@@ -41,6 +41,7 @@ import { replicaInfo } from './replica-info.js'
 import { refuseSecondProcess } from './second-process.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { inlineVerifier, workerVerifier } from './signature-pool.js'
+import { droppedLines } from './standard-streams.js'
 import { areVotesLost, countStart, countStop } from './starts.js'
 import { systemClock } from './system-clock.js'
 import { createTracing } from './tracing.js'
@@ -260,6 +261,7 @@ function withAddresses(transport: Transport, addresses: NodeConfig['peers']): Tr
 }
 
 function* allCounters(counters: CounterMap, transport: Transport): Iterable<readonly [string, number]> {
+  counters.add('log-lines-dropped', droppedLines() - counters.get('log-lines-dropped'))
   yield* counters.entries()
   for (const [name, count] of Object.entries(transport.counters())) yield [`p2p.${name}`, count]
 }

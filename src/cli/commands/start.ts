@@ -5,6 +5,7 @@ import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
 import { LastingNode } from '../../node/lasting-node.js'
 import { createLogger } from '../../node/logger.js'
+import { guardStandardStreams } from '../../node/standard-streams.js'
 import { command } from '../command.js'
 import { EXIT, printJson, say, sayError, usage } from '../output.js'
 
@@ -29,6 +30,7 @@ export const start = command('start')
       const remedy = 'Copy the 64 hexadecimal digits from `advice` in the status of this replica.'
       throw usage(`--abandon-header ${abandonHeader} is not the hash of a header`, remedy)
     }
+    guardStandardStreams()
     const whenStopped = handleSignals()
     const config = readConfig(path)
     const organization =

@@ -1,0 +1,120 @@
+/** Bytes of lines that wait for a slow reader. */
+export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024
+/** Interval between attempts to write to an output that takes nothing. */
+const LOG_RETRY_MS = 50
+/** Time for which an ending process waits for a slow reader. */
+const LOG_FLUSH_MS_MAX = 1_000
+
+const LINE_FEED = 0x0a
+/** The level `warn`, as pino numbers it. */
+const WARN = 40
+
+/**
+ * Writes some bytes without waiting, and returns their number.
+ * @throws an error with the code `EAGAIN` if the reader is slow, or with another one if the output is full or closed
+ */
+export type WriteSome = (bytes: Uint8Array) => number
+
+interface Entry {
+  rest: Uint8Array
+  /** Lines that are lost with this entry. For a notice, those that it reports. */
+  readonly lines: number
+  readonly isNotice: boolean
+}
+
+/**
+ * An output for lines that never waits and never throws. While the output works, a line is written before `write` returns,
+ * so a crash loses none. Lines wait for a slow reader, and the oldest are dropped if too many wait. A full or closed output
+ * drops every line. When it works again, a notice in the place of the dropped lines says how many they were.
+ */
+export class LineSink {
+  readonly #writeSome: WriteSome
+  /** Its first bytes have been written, so it is not evicted. */
+  #begun: Entry | undefined
+  readonly #backlog: Entry[] = []
+  #backlogBytes = 0
+  #dropped = 0
+  #unreported = 0
+  #endsInLine = false
+  #retry: NodeJS.Timeout | undefined
+
+  constructor(writeSome: WriteSome) {
+    this.#writeSome = writeSome
+  }
+
+  /** Lines dropped so far. */
+  get dropped(): number {
+    return this.#dropped
+  }
+
+  write(text: string | Uint8Array): void {
+    if (text.length === 0) return
+    const rest = Buffer.from(text)
+    this.#backlog.push({ rest, lines: Math.max(1, countLines(rest)), isNotice: false })
+    this.#backlogBytes += rest.length
+    this.#drain()
+    while (this.#backlogBytes > LOG_BACKLOG_BYTES_MAX) this.#drop(this.#shift())
+  }
+
+  /** Blocks until the waiting lines are written, but only briefly. For the end of the process. */
+  flush(): void {
+    const deadline = performance.now() + LOG_FLUSH_MS_MAX
+    const cell = new Int32Array(new SharedArrayBuffer(4))
+    while (this.#drain() === 'slow' && performance.now() < deadline) Atomics.wait(cell, 0, 0, 1)
+  }
+
+  #drain(): 'done' | 'slow' | 'failed' {
+    try {
+      while (this.#begun !== undefined || this.#unreported > 0 || this.#backlog.length > 0) this.#writeNext()
+      return 'done'
+    } catch (error) {
+      this.#retry ??= setTimeout(() => {
+        this.#retry = undefined
+        this.#drain()
+      }, LOG_RETRY_MS).unref()
+      if ((error as NodeJS.ErrnoException).code === 'EAGAIN') return 'slow'
+      this.#drop(this.#begun)
+      this.#begun = undefined
+      while (this.#backlog.length > 0) this.#drop(this.#shift())
+      return 'failed'
+    }
+  }
+
+  #writeNext(): void {
+    const entry = this.#begun ?? (this.#unreported > 0 ? this.#notice() : (this.#backlog[0] as Entry))
+    const written = this.#writeSome(entry.rest)
+    if (written === 0) throw Object.assign(new Error('nothing was written'), { code: 'EAGAIN' })
+    if (entry !== this.#begun) {
+      if (entry.isNotice) this.#unreported = 0
+      else this.#shift()
+    }
+    this.#endsInLine = entry.rest[written - 1] !== LINE_FEED
+    entry.rest = entry.rest.subarray(written)
+    this.#begun = entry.rest.length > 0 ? entry : undefined
+  }
+
+  #notice(): Entry {
+    const lines = this.#unreported
+    const notice = { level: WARN, time: Date.now(), lines, msg: 'dropped lines that could not be written to the log' }
+    // A full volume may have cut the last line.
+    return { rest: Buffer.from(`${this.#endsInLine ? '\n' : ''}${JSON.stringify(notice)}\n`), lines, isNotice: true }
+  }
+
+  #shift(): Entry | undefined {
+    const entry = this.#backlog.shift()
+    this.#backlogBytes -= entry?.rest.length ?? 0
+    return entry
+  }
+
+  #drop(entry: Entry | undefined): void {
+    if (entry === undefined) return
+    this.#unreported += entry.lines
+    if (!entry.isNotice) this.#dropped += entry.lines
+  }
+}
+
+function countLines(bytes: Uint8Array): number {
+  let lines = 0
+  for (let at = bytes.indexOf(LINE_FEED); at !== -1; at = bytes.indexOf(LINE_FEED, at + 1)) lines++
+  return lines
+}
