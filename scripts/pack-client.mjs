@@ -11,6 +11,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const compiled = join(root, 'dist/src')
 const out = resolve(process.argv[2] ?? join(root, 'dist/client-package'))
 const CATALOGUE = join(compiled, 'base/error-catalogue.js')
+const WIRE = join(compiled, 'codec/generated/wire.js')
 
 const { version, license, engines, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
@@ -33,6 +34,19 @@ async function onlyErrorsOf(output) {
   const errors = Object.fromEntries(raised.map(([code, { remedy }]) => [code, { remedy }]))
   const load = (id) => (id === CATALOGUE ? `export const ERRORS = ${JSON.stringify(errors)}` : undefined)
   return { name: 'only-errors-of-client', load }
+}
+
+/** Removes the messages of the protocol between replicas: all that neither a bundle nor one of its messages names. */
+function onlyMessagesOf(output) {
+  const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
+  const generated = readFileSync(WIRE, 'utf8')
+  const definition = /^ {4}etalon\.(\w+) = \(function\(\) \{$.*?^ {4}\}\)\(\);$/gms
+  const messages = new Map([...generated.matchAll(definition)].map(([code, name]) => [name, code]))
+  const namesIn = (code) => [...code.matchAll(/\b(?:wire|etalon)\.([A-Z]\w*)/g)].map(([, name]) => name)
+  const used = new Set(modules.flatMap(([id, { code }]) => (id === WIRE ? [] : namesIn(code ?? ''))))
+  for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
+  const code = generated.replace(definition, (whole, name) => (used.has(name) ? whole : ''))
+  return { name: 'only-messages-of-client', load: (id) => (id === WIRE ? code : undefined) }
 }
 
 /** etalon.proto defines no services. */
@@ -68,7 +82,8 @@ const manifest = {
 
 rmSync(out, { recursive: true, force: true })
 const whole = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
-const plugins = [withoutRpc, await onlyErrorsOf(await bundle('browser/index.js', 'browser.js'))]
+const draft = await bundle('browser/index.js', 'browser.js')
+const plugins = [withoutRpc, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
 await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
 copyTypes('index.d.ts', 'browser/index.d.ts')
 cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))

@@ -4,7 +4,7 @@ import { fromBase64, toBase64 } from '../base/bytes.js'
 import { openBody } from '../chain/index.js'
 import { decodeReceipt } from '../codec/block.js'
 import { formatProvenReceipt } from '../codec/proven-receipt.js'
-import { type FinalBlock, loadFinalBlock, type Outcome, viewLinks } from '../replica/index.js'
+import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../replica/index.js'
 import { type Digest, type Height, LIMITS } from '../types/index.js'
 import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
 import { ProblemError, problem } from './problems.js'
@@ -15,6 +15,14 @@ import { isUnchanged } from './unchanged.js'
 export const BATCH_MAX = 500
 
 const Id = Type.String({ pattern: '^[0-9a-f]{64}$', description: 'transaction id' })
+const Settle = Type.Object({
+  settle: Type.Optional(
+    Type.Literal('true', {
+      description:
+        'order an expired transaction if no block is later than its expiry, so that one proves it has expired',
+    }),
+  ),
+})
 const ReceiptDocument = Type.Unsafe<string>(
   Type.Object({}, { additionalProperties: true, description: 'receipt with proof, etalon-receipt-1' }),
 )
@@ -35,7 +43,7 @@ export function receiptFile({ context, ledger }: RouteModules, block: FinalBlock
 
 export function transactionRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, replica } = modules
-  const submit = (bytes: Uint8Array, submitter: { readonly client?: string }): Promise<Outcome> =>
+  const submit = (bytes: Uint8Array, submitter: Submitter): Promise<Outcome> =>
     new Promise((resolve) => replica.submitAll([bytes], submitter, resolve))
   const fileOf = (outcome: Extract<Outcome, { kind: 'final' }>): string =>
     receiptFile(modules, outcome.block, outcome.index)
@@ -44,13 +52,14 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
     done(null, body)
   })
 
-  app.post(
+  app.post<{ Querystring: { settle?: 'true' } }>(
     '/v1/transactions',
     {
       bodyLimit: LIMITS.transactionBytesMax,
       schema: {
         summary: 'Submits an encoded transaction, waits until it is final, and returns its receipt',
         consumes: ['application/octet-stream'],
+        querystring: Settle,
         response: { 200: ReceiptDocument },
       },
       serializerCompiler: () => (text) => text as unknown as string,
@@ -59,7 +68,8 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       if (!(request.body instanceof Uint8Array)) {
         throw new ProblemError('api/invalid-request', 'the body must be application/octet-stream')
       }
-      const outcome = await submit(request.body, clientOf(modules, request.headers.authorization))
+      const settles = request.query.settle === 'true'
+      const outcome = await submit(request.body, { ...clientOf(modules, request.headers.authorization), settles })
       if (outcome.kind === 'refused') throw new ProblemError(outcome.code, outcome.detail, outcome.retryAfterMs)
       return reply.type('application/json').send(fileOf(outcome))
     },

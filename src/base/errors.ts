@@ -19,6 +19,8 @@ export class EtalonError extends Error {
   readonly code: string
   /** What the reader can do. */
   readonly remedy: string
+  /** Set by the client if this refusal is the word of fewer than f + 1 replicas, which may all be faulty or behind. */
+  declare readonly unconfirmed?: boolean
 
   /** @param message what happened, with the relevant values */
   constructor(code: ErrorCode, message: string, options?: ErrorOptions)

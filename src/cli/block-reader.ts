@@ -1,12 +1,14 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../base/errors.js'
-import { blockProblem } from '../client/block-document.js'
+import { Blocks } from '../client/blocks.js'
+import { gather } from '../client/gather.js'
 import { LightClient, type ViewLinkDocument } from '../client/index.js'
+import { type RequestOptions, Requests, readJson } from '../client/requests.js'
+import { unproven } from '../client/state-answer.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { Genesis, Height, ViewId } from '../types/index.js'
 import { linksProblem } from '../verify/block-export.js'
-import { askReplica } from './ask.js'
 
 /** Blocks that are requested at the same time. */
 const REQUESTS_MAX = 8
@@ -14,36 +16,42 @@ const RETRY_MS = 1_000
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
 export class BlockReader {
-  readonly #light: LightClient
-  readonly #urls: readonly string[]
+  readonly #requests: Requests
+  readonly #blocks: Blocks
+  /** Knows only the views of `#links`, so that it verifies each of them. */
+  readonly #linked: LightClient
   /** Link to view 1, to view 2, and so on. */
   readonly #links: ViewLinkDocument[] = []
 
   /** @param urls addresses of replicas, in order of preference */
-  constructor(genesis: Genesis, urls: readonly string[]) {
-    this.#light = new LightClient(genesis, nativeSuite)
-    this.#urls = urls
+  constructor(genesis: Genesis, urls: readonly string[], reader: Pick<RequestOptions, 'identity' | 'token'> = {}) {
+    const light = new LightClient(genesis, nativeSuite)
+    this.#requests = new Requests({ urls, ...reader }, light, nativeSuite.sha256)
+    this.#blocks = new Blocks(this.#requests, light, nativeSuite.sha256)
+    this.#linked = new LightClient(genesis, nativeSuite)
   }
 
-  /** Returns the heights that a replica has. @throws EtalonError `client/unreachable` */
+  /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
   async range(): Promise<{ readonly oldest: Height; readonly finalized: Height }> {
-    return await this.#any(async (url) => {
-      const { oldest, finalized } = (await askReplica(url, '/v1/status')) as { oldest: Height; finalized: Height }
-      return { oldest, finalized }
-    })
+    const newest = await this.#patiently(() => this.#blocks.newest())
+    if (newest === undefined) return { oldest: 1, finalized: 0 }
+    const oldest = await gather(
+      this.#requests.urls,
+      async (url, signal) => (await this.#blocks.edgeOf(url, 'oldest', signal))?.height ?? newest.height,
+      (heights) => heights.includes(1),
+    )
+    return { oldest: oldest.length === 0 ? 1 : Math.min(...oldest), finalized: newest.height }
   }
 
   /**
    * Returns a block as soon as it is final. A replica waits a few seconds for it.
    * @throws EtalonError `client/unproven`, `read/behind`, `block/pruned`, `client/unreachable`
    */
-  async block(height: Height): Promise<ProvenBlockDocument> {
-    return await this.#any(async (url) => {
-      const document = await askReplica(url, `/v1/blocks/${height}/receipts?minHeight=${height}`)
-      await this.#follow(url, (document as Partial<ProvenBlockDocument>).proof?.certificate?.view ?? 0)
-      const problem = blockProblem(this.#light, nativeSuite.sha256, document, height)
-      if (problem !== undefined) throw unproven(`block ${height} of ${url}: ${problem}`)
-      return document as ProvenBlockDocument
+  block(height: Height): Promise<ProvenBlockDocument> {
+    return this.#patiently(async () => {
+      const block = await this.#blocks.at(height)
+      await this.#follow(block.proof.certificate.view)
+      return block
     })
   }
 
@@ -60,32 +68,29 @@ export class BlockReader {
     return this.#links.slice(after, to)
   }
 
-  async #follow(url: string, view: ViewId): Promise<void> {
-    while (this.#light.newestView < view) {
-      const known = this.#light.newestView
-      const { links } = (await askReplica(url, `/v1/views?after=${known}`)) as { links: readonly ViewLinkDocument[] }
-      const problem = links.length === 0 ? `no link to view ${known + 1}` : linksProblem(this.#light, links)
-      if (problem !== undefined) throw unproven(problem)
-      // Requests for other blocks may have stored the same links meanwhile.
-      this.#links.splice(known, links.length, ...links)
+  async #follow(view: ViewId): Promise<void> {
+    while (this.#links.length < view) {
+      const known = this.#links.length
+      await this.#requests.ask(`/v1/views?after=${known}`, {}, (text) => {
+        // A request for another block may have stored these links meanwhile.
+        if (this.#links.length > known) return
+        const { links } = readJson(text) as { links: readonly ViewLinkDocument[] }
+        const problem = linksProblem(this.#linked, links)
+        this.#links.push(...links.slice(0, this.#linked.newestView - known))
+        if (this.#links.length === known) throw unproven(problem ?? `no link to view ${known + 1}`)
+      })
     }
   }
 
-  /** Tries one replica after another, and waits if the last one limits the rate of requests. */
-  async #any<T>(ask: (url: string) => Promise<T>): Promise<T> {
+  /** Waits while the replicas limit the rate of requests. */
+  async #patiently<T>(ask: () => Promise<T>): Promise<T> {
     for (;;) {
-      let last: unknown
-      for (const url of this.#urls) {
-        try {
-          return await ask(url)
-        } catch (error) {
-          last = error
-        }
+      try {
+        return await ask()
+      } catch (error) {
+        if (!(error instanceof EtalonError && error.code === 'api/too-many-requests')) throw error
       }
-      if (!(last instanceof EtalonError && last.code === 'api/too-many-requests')) throw last
       await pause(RETRY_MS)
     }
   }
 }
-
-const unproven = (problem: string): EtalonError => new EtalonError('client/unproven', problem)

@@ -62,6 +62,7 @@ export function sayError(error: unknown): void {
   if (known !== undefined) {
     say(`error ${known.code}: ${refusalText(known.message)}`)
     say(`  what to do: ${known.remedy}`)
+    if (known.unconfirmed === true) say('  unconfirmed: too few replicas said so to rule out a faulty one')
     return
   }
   const trace = error instanceof Error ? (error.stack ?? error.message) : String(error)

@@ -14,8 +14,8 @@ import { nativeSuite } from '../crypto/native.js'
 import { say } from './output.js'
 
 /**
- * Remembers transactions whose outcome is unknown. A repeated command continues with the same transaction, so that it
- * cannot be executed twice.
+ * Remembers each transaction from before it is sent until its outcome is known. A repeated command continues with the
+ * same transaction, so that it cannot be executed twice, even if the first one was interrupted.
  */
 
 /** Everything that makes two commands the same: network, submitter, contract, method and arguments. */
@@ -38,13 +38,27 @@ function names(): readonly string[] {
   }
 }
 
-function read(name: string | undefined): EncodedTransaction | undefined {
-  if (name === undefined) return undefined
+/** What is known of a remembered transaction. Without either field, its outcome is unknown. */
+interface Progress {
+  /** The process that waits for its outcome. */
+  readonly pid?: number
+  /** Too few replicas refused it to rule out that a faulty one has it executed. */
+  readonly refused?: boolean
+}
+
+interface Remembered extends Progress {
+  readonly transaction: EncodedTransaction
+  readonly path: string
+}
+
+function read(name: string): Remembered | undefined {
+  const path = join(folder(), name)
   try {
-    const { format, id, bytes, validUntilMs } = JSON.parse(readFileSync(join(folder(), name), 'utf8'))
-    refuseNewer(newerFormat({ format }, join(folder(), name)))
+    const { format, id, bytes, validUntilMs, pid, refused } = JSON.parse(readFileSync(path, 'utf8'))
+    refuseNewer(newerFormat({ format }, path))
     const decoded = fromBase64(String(bytes))
-    return format === FORMAT && decoded !== undefined ? { id, bytes: decoded, validUntilMs } : undefined
+    if (format !== FORMAT || decoded === undefined) return undefined
+    return { transaction: { id, bytes: decoded, validUntilMs }, path, pid, refused }
   } catch (error) {
     // Passing over a newer file could execute its command twice.
     if (error instanceof EtalonError) throw error
@@ -52,15 +66,37 @@ function read(name: string | undefined): EncodedTransaction | undefined {
   }
 }
 
+const readAll = (matches: (name: string) => boolean): readonly Remembered[] =>
+  names().flatMap((name) => (matches(name) && read(name)) || [])
+
 /** Finds a remembered transaction by its id. */
 export const pendingTransaction = (id: string): EncodedTransaction | undefined =>
-  read(names().find((name) => name.endsWith(`-${id}.json`)))
+  readAll((name) => name.endsWith(`-${id}.json`))[0]?.transaction
 
-function remember(intent: Intent, transaction: EncodedTransaction): void {
+/** Does nothing without a writable home folder, as in many containers. The error then names the transaction. */
+function remember(intent: Intent, transaction: EncodedTransaction, progress: Progress): void {
   const { id, bytes, validUntilMs } = transaction
-  mkdirSync(folder(), { recursive: true, mode: 0o700 })
-  const text = JSON.stringify({ format: FORMAT, id, validUntilMs, bytes: toBase64(bytes) })
-  writeFileSync(join(folder(), nameOf(intent, transaction)), `${text}\n`, { mode: 0o600 })
+  const text = JSON.stringify({ format: FORMAT, id, validUntilMs, bytes: toBase64(bytes), ...progress })
+  try {
+    mkdirSync(folder(), { recursive: true, mode: 0o700 })
+    writeFileSync(join(folder(), nameOf(intent, transaction)), `${text}\n`, { mode: 0o600 })
+  } catch {
+    if (progress.pid === undefined && progress.refused === undefined)
+      say(`${folder()} cannot be written: the same command would submit a second transaction`)
+  }
+}
+
+/** Transactions for which this process waits. */
+const awaited = new Set<string>()
+
+/** Equal commands that run at the same time are separate intents. */
+function isAwaited({ pid, transaction }: Remembered): boolean {
+  if (pid === undefined || pid === process.pid) return awaited.has(transaction.id)
+  try {
+    return process.kill(pid, 0)
+  } catch {
+    return false
+  }
 }
 
 /** Forgets a transaction, because its outcome is known. */
@@ -77,19 +113,47 @@ export async function submitOnce(
   intent: Intent,
   encode: () => Promise<EncodedTransaction>,
 ): Promise<VerifiedReceipt> {
-  const earlier = read(names().find((name) => name.startsWith(`${hashOf(intent)}-`)))
-  if (earlier !== undefined) {
-    say(`the outcome of the same command is still unknown; continuing with its transaction ${earlier.id}`)
-    const receipt = await client.outcome(earlier)
-    forget(earlier.id)
-    if (receipt !== undefined) return receipt
-    say('it has expired and was not executed; submitting a new one')
-  }
-  const transaction = await encode()
+  const earlier = readAll((name) => name.startsWith(`${hashOf(intent)}-`)).find((one) => !isAwaited(one))
+  const receipt = earlier && (await continueWith(client, intent, earlier))
+  return receipt ?? send(client, intent, await encode())
+}
+
+/** Returns nothing if the transaction of an earlier command was not executed, and never will be. */
+async function continueWith(
+  client: EtalonClient,
+  intent: Intent,
+  { transaction, refused, path }: Remembered,
+): Promise<VerifiedReceipt | undefined> {
   try {
-    return await client.submitEncoded(transaction)
+    if (refused === true) return await send(client, intent, transaction)
+    say(`the outcome of the same command is still unknown; continuing with its transaction ${transaction.id}`)
+    const receipt = await client.outcome(transaction)
+    forget(transaction.id)
+    if (receipt === undefined) say('it has expired and was not executed; submitting a new one')
+    return receipt
   } catch (error) {
-    if (error instanceof OutcomeUnknownError) remember(intent, transaction)
+    if (error instanceof EtalonError && error.code === 'transaction/expired') return undefined
+    if (error instanceof OutcomeUnknownError) say(`to risk a second execution, delete ${path}`)
     throw error
+  }
+}
+
+async function send(client: EtalonClient, intent: Intent, transaction: EncodedTransaction): Promise<VerifiedReceipt> {
+  const wasSent = pendingTransaction(transaction.id) !== undefined
+  awaited.add(transaction.id)
+  remember(intent, transaction, { pid: process.pid })
+  try {
+    const receipt = await client.submitEncoded(transaction)
+    forget(transaction.id)
+    return receipt
+  } catch (error) {
+    const { code, unconfirmed } = error as Partial<EtalonError>
+    if (error instanceof OutcomeUnknownError) remember(intent, transaction, {})
+    else if (code !== 'transaction/expired' && (unconfirmed === true || wasSent))
+      remember(intent, transaction, { refused: true })
+    else forget(transaction.id)
+    throw error
+  } finally {
+    awaited.delete(transaction.id)
   }
 }

@@ -8,6 +8,7 @@ import { genesisHashOption } from '../node/genesis-block.js'
 import type { Genesis } from '../types/index.js'
 import { summarize } from '../verify/receipt-summary.js'
 import type { NetworkOptions, SubmitOptions } from './command.js'
+import { ConfirmingClient } from './confirming-client.js'
 import { refuseExisting, writeNewFile } from './files.js'
 import { type Endpoint, endpointsOf, genesisOf } from './network.js'
 import { CheckFailed, printResult, say } from './output.js'
@@ -24,7 +25,7 @@ export function readerOf(
   const urls = endpointsOf(options).map(({ url }) => url)
   return {
     genesis,
-    client: new EtalonClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader }),
+    client: new ConfirmingClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader }),
   }
 }
 

@@ -18,6 +18,12 @@ export function busyMs(attempts: readonly FailedAttempt[]): number | undefined {
   return times.length === 0 ? undefined : Math.min(...times)
 }
 
+/** Returns a refusal that so many replicas gave, and that no other replica would decide differently. */
+export function confirmedRefusal(attempts: readonly FailedAttempt[], needed: number): EtalonError | undefined {
+  const refusals = attempts.flatMap(({ error, elsewhere }) => (elsewhere ? [] : error))
+  return refusals.find(({ code }) => refusals.filter((other) => other.code === code).length >= needed)
+}
+
 /** Errors of the network that occur before a request has left this machine. */
 const NEVER_SENT = new Set([
   'EAI_AGAIN',
@@ -41,9 +47,12 @@ export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {
   return cause === undefined || (cause.code !== undefined && !NEVER_SENT.has(cause.code))
 }
 
+/** Returns whether a server received the request of a failed attempt. A faulty one can keep what it refuses. */
+export const wasAnswered = ({ error }: FailedAttempt): boolean => error.code !== 'client/unreachable'
+
 /** Combines the errors of all attempts. The answer of a replica is more useful than a failed connection. */
 export function errorOf(attempts: readonly FailedAttempt[]): EtalonError {
-  const answered = attempts.findLast(({ error }) => error.code !== 'client/unreachable')
+  const answered = attempts.findLast(wasAnswered)
   if (answered !== undefined) return answered.error
   const urls = attempts.map(({ url }) => url)
   if (urls.length === 0) {

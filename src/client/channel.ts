@@ -12,15 +12,20 @@ import { digestBytes } from '../codec/statements.js'
 import { inclusionVerifier } from '../crypto/inclusion-verifier.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { Digest } from '../types/index.js'
+import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import type { EncodedTransaction } from './transaction.js'
 
 /** Outcome of a submitted transaction: a verified receipt, or the refusal of the replica. */
 export type Submitted =
   | { readonly kind: 'final'; readonly proven: ProvenReceipt }
+  /**
+   * The word of this one replica. Before the same call is signed again, `EtalonClient.outcome` shows whether the
+   * transaction was executed after all.
+   */
   | { readonly kind: 'refused'; readonly code: string; readonly detail: string; readonly retryAfterMs: number }
   /**
-   * The connection closed first. Whether the transaction was ordered is unknown; the same bytes may be sent to another
+   * The connection closed or fell silent first. Whether the transaction was ordered is unknown; the same bytes may be sent to another
    * replica.
    */
   | { readonly kind: 'lost' }
@@ -33,6 +38,8 @@ export interface WebSocketLike {
   send(data: Uint8Array): void
   /** Closes the connection. */
   close(): void
+  /** Closes the connection without waiting for the other side. Browsers lack it. */
+  terminate?(): void
   /** Registers a listener for the state of the connection. */
   addEventListener(type: 'open' | 'close' | 'error', listener: () => void): void
   /** Registers a listener for messages, whose data are an `ArrayBuffer`. */
@@ -46,8 +53,19 @@ const MESSAGE_BYTES_MAX = 1024 * 1024
 const afterTurn: (callback: () => void) => unknown =
   (globalThis as { readonly setImmediate?: (callback: () => void) => unknown }).setImmediate ?? setTimeout
 
+/** The clock of a channel, and how long its replica may take to answer, ms. */
+export interface ChannelTiming {
+  readonly clock: ClientClock
+  readonly timeoutMs: number
+}
+
+/** Time after the longest validity by which a correct replica has answered a transaction, ms. */
+export const CHANNEL_ANSWER_MS_MAX = 30_000
+
 interface Pending {
   readonly id: Digest
+  /** The number of checks before it was submitted. */
+  readonly checks: number
   readonly onSubmitted: (submitted: Submitted) => void
 }
 
@@ -58,7 +76,8 @@ interface Queued {
 
 /**
  * A connection to one replica with many transactions in flight. Transactions submitted in one turn of the event loop
- * leave as one message. Every receipt is verified before it is returned.
+ * leave as one message. Every receipt is verified before it is returned. A replica that is silent for the timeout of the
+ * client is pinged; if it stays silent as long again, the channel closes.
  * @example
  * const channel = await client.channel()
  * const submitted = await channel.submit(await client.encode('logbook', 'append', entry))
@@ -73,19 +92,26 @@ export class Channel {
   #flushing = false
   #refs = 0
   #open = false
+  readonly #timing: ChannelTiming
+  /** Cancels the next check. There is one while transactions are in flight. */
+  #cancelCheck: (() => void) | undefined
+  /** Time is counted in checks, so that a client that was paused does not blame its replica. */
+  #checks = 0
+  #silentChecks = 0
+  #onClosed = (): void => undefined
   /** Resolves when the connection has closed. */
-  readonly closed: Promise<void>
+  readonly closed = new Promise<void>((resolve) => {
+    this.#onClosed = resolve
+  })
 
-  private constructor(socket: WebSocketLike, light: LightClient, sha256: CryptoSuite['sha256']) {
+  private constructor(socket: WebSocketLike, light: LightClient, sha256: CryptoSuite['sha256'], timing: ChannelTiming) {
     this.#socket = socket
     this.#light = light
     this.#sha256 = sha256
-    this.closed = new Promise((resolve) => {
-      socket.addEventListener('close', () => {
-        this.#open = false
-        this.#loseAll()
-        resolve()
-      })
+    this.#timing = timing
+    socket.addEventListener('close', () => {
+      this.#end()
+      this.#onClosed()
     })
     socket.addEventListener('message', ({ data }) => this.#onMessage(data))
   }
@@ -100,18 +126,26 @@ export class Channel {
     url: string,
     light: LightClient,
     sha256: CryptoSuite['sha256'],
+    timing: ChannelTiming = { clock: machineClock, timeoutMs: DEFAULT_TIMEOUT_MS },
   ): Promise<Channel> {
     socket.binaryType = 'arraybuffer'
-    const channel = new Channel(socket, light, sha256)
+    const channel = new Channel(socket, light, sha256, timing)
     return new Promise((resolve, reject) => {
-      socket.addEventListener('open', () => {
-        channel.#open = true
-        resolve(channel)
-      })
-      const fail = () =>
+      const fail = (): void => {
+        cancel()
         reject(
           new EtalonError('client/unreachable', `no channel to ${url}`, { remedy: 'check the address, and the token' }),
         )
+      }
+      const cancel = timing.clock.after(timing.timeoutMs, () => {
+        fail()
+        channel.#abandon()
+      })
+      socket.addEventListener('open', () => {
+        cancel()
+        channel.#open = true
+        resolve(channel)
+      })
       socket.addEventListener('error', fail)
       socket.addEventListener('close', fail)
     })
@@ -132,10 +166,11 @@ export class Channel {
       return
     }
     const ref = this.#nextRef()
-    this.#pending.set(ref, { id: transaction.id, onSubmitted })
+    this.#pending.set(ref, { id: transaction.id, checks: this.#checks, onSubmitted })
     this.#queue.push({ ref, transaction: transaction.bytes })
     if (this.#flushing) return
     this.#flushing = true
+    this.#checkLater()
     afterTurn(() => this.#flush())
   }
 
@@ -146,9 +181,36 @@ export class Channel {
 
   /** Closes the connection. Transactions in flight end as `lost`. */
   close(): void {
-    this.#open = false
     this.#socket.close()
-    this.#loseAll()
+    this.#end()
+  }
+
+  /** Closes a connection whose other side may never confirm it. */
+  #abandon(): void {
+    this.#socket.terminate?.()
+    this.close()
+    this.#onClosed()
+  }
+
+  #checkLater(): void {
+    this.#cancelCheck ??= this.#timing.clock.after(this.#timing.timeoutMs / 2, () => this.#check())
+  }
+
+  #check(): void {
+    this.#cancelCheck = undefined
+    this.#checks += 1
+    this.#silentChecks += 1
+    const [oldest] = this.#pending.values()
+    if (oldest === undefined) return
+    const waitedMs = ((this.#checks - oldest.checks - 1) * this.#timing.timeoutMs) / 2
+    const isOverdue = waitedMs > this.#light.genesis.parameters.dedupWindowMs + CHANNEL_ANSWER_MS_MAX
+    if (isOverdue || this.#silentChecks >= 4) {
+      this.#abandon()
+      return
+    }
+    // A replica answers an empty request at once.
+    if (this.#silentChecks === 2) this.#socket.send(encodeChannelRequest([]))
+    this.#checkLater()
   }
 
   #nextRef(): number {
@@ -173,6 +235,7 @@ export class Channel {
   }
 
   #onMessage(data: unknown): void {
+    this.#silentChecks = 0
     const bytes = data instanceof ArrayBuffer ? new Uint8Array(data) : undefined
     const answer = bytes && decodeChannelAnswer(this.#sha256, bytes)
     // Disconnects from a replica that violates the protocol. The caller can use others.
@@ -214,7 +277,9 @@ export class Channel {
     pending?.onSubmitted(submitted)
   }
 
-  #loseAll(): void {
+  #end(): void {
+    this.#open = false
+    this.#cancelCheck?.()
     const pending = [...this.#pending.values()]
     this.#pending.clear()
     for (const { onSubmitted } of pending) onSubmitted({ kind: 'lost' })

@@ -3,35 +3,42 @@ import { EtalonError } from '../base/errors.js'
 import { refuseFormat2 } from '../codec/format-2.js'
 import { validityMs } from '../codec/genesis.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import { formatSignedRead, readStatement } from '../codec/signed-read.js'
 import { decodeTransaction, isRefused } from '../codec/transaction.js'
 import type { ViewLinkDocument } from '../codec/view-links.js'
 import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
 import type { Digest, Genesis, Height } from '../types/index.js'
-import { busyMs, errorOf, mayHaveArrived } from './attempts.js'
-import { readBlockAnswer } from './block-document.js'
+import { Blocks } from './blocks.js'
 import { Channel, type WebSocketLike } from './channel.js'
+import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
+import type { Environment } from './environment.js'
 import { LightClient } from './light-client.js'
-import { NetworkClock } from './network-clock.js'
-import { OutcomeUnknownError } from './outcome-unknown.js'
 import { newestOfQuorum, type QuorumState } from './quorum-read.js'
 import { Requests, readJson } from './requests.js'
 import { fileAnswer, readStateAnswer, type StateAnswer, unproven, type VerifiedState } from './state-answer.js'
 import type { StateFile } from './state-file.js'
+import { Submissions } from './submissions.js'
 import { type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
 import { readContent, type TransactionContent } from './transaction-content.js'
 import type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
-import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
+import type { VerifiedReceipt } from './verified-receipt.js'
 
 /** Options of {@link EtalonClient}. */
-export interface ClientOptions {
+export interface ClientOptions extends Environment {
   readonly genesis: Genesis
-  /** API addresses of one or more replicas, `http://host:port`, in order of preference. */
+  /**
+   * API addresses of one or more replicas, `http://host:port`, in order of preference. Give one address per replica:
+   * where f + 1 replicas must agree, the client counts addresses.
+   */
   readonly urls: readonly string[]
-  /** Required to submit, but not to read. */
+  /** Required to submit. Its key also signs reads at replicas that let only members read. */
   readonly identity?: Identity | undefined
   /** Bearer token, if the organization's replica vouches for this client. */
   readonly token?: string
+  /**
+   * The addresses of the replica that knows the token. No other one receives it. By default, submissions carry it to any
+   * of `urls`, and reads only to the first.
+   */
+  readonly tokenUrls?: readonly string[]
   /** noble's by default. */
   readonly suite?: CryptoSuite
   /** Timeout per replica before the next one is tried, ms. */
@@ -54,12 +61,11 @@ export interface ReadOptions {
 }
 
 const VALIDITY_MS = 45_000
-/** Time after which a quorum has decided all blocks that were open when a transaction expired. */
-const SETTLED_MS = 15_000
 
 /**
- * Submits transactions and reads state through any replica without trusting it: every answer is verified. When a
- * replica does not answer in time, the client sends the same bytes to the next one.
+ * Submits transactions and reads through any replica. Receipts, blocks and state are verified against the genesis.
+ * `confirmedQuery` needs f + 1 equal answers; `query` and `status` return the word of one replica. When a replica does
+ * not answer in time, the client sends the same bytes to the next one.
  * @example
  * const identity = readMemberKey(await readFile('alice.key.json', 'utf8'))
  * const client = new EtalonClient({ genesis, urls: ['http://127.0.0.1:8080'], identity })
@@ -71,17 +77,18 @@ export class EtalonClient {
   readonly #options: ClientOptions
   readonly #suite: CryptoSuite
   readonly #requests: Requests
-  readonly #clock: NetworkClock
+  readonly #blocks: Blocks
+  readonly #submissions: Submissions
   /** Height of the newest receipt of this client's own transactions. */
   #ownHeight: Height = 0
 
-  constructor(given: ClientOptions) {
-    const options = { ...given, urls: given.urls.map((url) => url.replace(/\/+$/, '')) }
+  constructor(options: ClientOptions) {
     this.#options = options
     this.#suite = options.suite ?? nobleSuite
     this.light = new LightClient(options.genesis, this.#suite, options.genesisHash)
     this.#requests = new Requests(options, this.light, this.#suite.sha256)
-    this.#clock = new NetworkClock(options.urls)
+    this.#blocks = new Blocks(this.#requests, this.light, this.#suite.sha256)
+    this.#submissions = new Submissions(this.#requests, this.#blocks, this.light, options.token !== undefined)
   }
 
   /**
@@ -95,20 +102,21 @@ export class EtalonClient {
       throw new EtalonError('client/no-identity', 'this client has no key or name')
     }
     const network = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
-    const validUntilMs = (await this.#clock.nowMs()) + (validForMs ?? validityMs(genesis.parameters, VALIDITY_MS))
+    const nowMs = await this.#requests.networkClock.nowMs()
+    const validUntilMs = nowMs + (validForMs ?? validityMs(genesis.parameters, VALIDITY_MS))
     return encodeCall(network, identity, { contract, method, args, validUntilMs })
   }
 
   /** How far the clock of this machine is ahead of the network, ms. Known after the first call was encoded. */
   get clockAheadMs(): number {
-    return this.#clock.aheadMs
+    return this.#requests.networkClock.aheadMs
   }
 
   /**
    * Submits a call and waits until it is final.
    * @returns the receipt; a refusal by the contract is a receipt with status `refused`
    * @throws EtalonError with the replica's code if the transaction was rejected, or `client/unreachable` if it was not
-   *   sent
+   *   sent. A rejection is `unconfirmed` if the client could not ask f + 1 replicas.
    * @throws OutcomeUnknownError if it may have been executed
    */
   async submit<const C extends string, const M extends string>(
@@ -127,11 +135,11 @@ export class EtalonClient {
    * @param transaction without `validUntilMs`, the client reads it from the bytes
    * @throws EtalonError, OutcomeUnknownError as `submit`
    */
-  submitEncoded(
+  async submitEncoded(
     transaction: Omit<EncodedTransaction, 'validUntilMs'> & Partial<EncodedTransaction>,
   ): Promise<VerifiedReceipt> {
     const { id, bytes, validUntilMs = this.#validUntilMsOf(bytes) } = transaction
-    return this.#submitEncoded({ id, bytes, validUntilMs }, false)
+    return this.#own(await this.#submissions.submit({ id, bytes, validUntilMs }, false))
   }
 
   /** Returns 0 for bytes that are no transaction of this network. The replica reports what is wrong with them. */
@@ -140,66 +148,30 @@ export class EtalonClient {
     return isRefused(read) ? 0 : read.validUntilMs
   }
 
-  /** @param arrived whether a replica may have taken the transaction in an earlier round */
-  async #submitEncoded(transaction: EncodedTransaction, arrived: boolean): Promise<VerifiedReceipt> {
-    const headers = { ...this.#requests.authorization(), 'content-type': 'application/octet-stream' }
-    const body = transaction.bytes as Uint8Array<ArrayBuffer>
-    const answer = await this.#requests.askAll('/v1/transactions', { method: 'POST', headers, body }, (text) =>
-      this.#receipt(text, transaction.id),
-    )
-    if ('attempts' in answer) {
-      const mayBeThere = arrived || answer.attempts.some(mayHaveArrived)
-      const retryMs = busyMs(answer.attempts)
-      if (retryMs !== undefined && (await this.#clock.nowMs()) + retryMs < transaction.validUntilMs) {
-        await new Promise((resolve) => setTimeout(resolve, retryMs))
-        return this.#submitEncoded(transaction, mayBeThere)
-      }
-      const error = errorOf(answer.attempts)
-      if (!mayBeThere) throw error
-      throw new OutcomeUnknownError(transaction, await this.#reason(), error)
-    }
-    this.#ownHeight = Math.max(this.#ownHeight, answer.value.height)
-    return answer.value
+  #own(receipt: VerifiedReceipt): VerifiedReceipt {
+    this.#ownHeight = Math.max(this.#ownHeight, receipt.height)
+    return receipt
   }
 
   /**
    * Finds the outcome of a transaction after an `OutcomeUnknownError`. Resends it while it is valid.
-   * @returns the receipt, or undefined if the transaction was not executed and never will be, as one replica reports
+   * @returns the receipt, or undefined if the transaction was not executed and never will be. The evidence for that is a
+   *   verified block after its expiry, and either all blocks of its time of validity or the word of f + 1 replicas that
+   *   hold them.
    * @throws OutcomeUnknownError if the outcome is still open
    */
   async outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
-    const { id, validUntilMs } = transaction
-    const pastMs = (await this.#clock.nowMs()) - validUntilMs
-    if (pastMs < 0) return this.submitEncoded(transaction)
-    const status = await this.status()
-    const height = status.finalized as Height
-    try {
-      return await this.receipt(id, { minHeight: height })
-    } catch (error) {
-      if (!(error instanceof EtalonError && error.code === 'transaction/unknown')) throw error
-    }
-    const isSettled = pastMs > SETTLED_MS && status.quorum === 'present' && status.executed === height
-    if (isSettled) return undefined
-    throw new OutcomeUnknownError(transaction, await this.#reason())
+    const receipt = await this.#submissions.outcome(transaction)
+    return receipt && this.#own(receipt)
   }
 
-  /** Explains why no transaction becomes final. */
-  async #reason(): Promise<string> {
-    try {
-      const { voting, votesNeeded } = await this.status()
-      if (typeof voting !== 'number' || typeof votesNeeded !== 'number')
-        return 'no replica reported the outcome in time'
-      const votes = `${voting} replicas vote, and ${votesNeeded} must`
-      return voting < votesNeeded ? votes : `no replica reported the outcome in time, although ${votes}`
-    } catch {
-      return 'no replica answers any more'
-    }
-  }
-
-  /** Returns the receipt of a transaction that is already final. */
+  /**
+   * Returns the receipt of a transaction that is already final, from any replica that has it.
+   * @throws EtalonError `transaction/unknown` if none has it now. Only `outcome` shows that it was not executed.
+   */
   async receipt(transaction: Digest, options: ReadOptions = {}): Promise<VerifiedReceipt> {
     const path = `/v1/transactions/${transaction}${this.#minHeight(options).query}`
-    return this.#requests.ask(path, {}, (text) => this.#receipt(text, transaction))
+    return this.#requests.ask(path, {}, this.#submissions.receiptReader(transaction))
   }
 
   /**
@@ -212,21 +184,11 @@ export class EtalonClient {
   async content(transaction: Digest): Promise<TransactionContent> {
     const context = { networkId: this.light.networkId, sha256: this.#suite.sha256 }
     const path = `/v1/transactions/${transaction}/content`
-    const headers = await this.#readerHeaders(path)
-    const { identity } = this.#options
-    // Each replica serves only its own organization. A token must not reach the others.
-    const notHere = identity !== undefined && 'signer' in identity ? ['api/unauthorized'] : []
-    return this.#requests.ask(path, { headers }, (text) => readContent(context, transaction, readJson(text)), notHere)
-  }
-
-  /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
-  async #readerHeaders(path: string): Promise<Record<string, string>> {
-    const { identity } = this.#options
-    if (identity === undefined || !('signer' in identity)) return this.#requests.authorization()
-    const { keyType, publicKey } = identity.signer
-    const validUntilMs = (await this.#clock.nowMs()) + VALIDITY_MS
-    const signature = await identity.signer.sign(readStatement(this.light.networkId, path, validUntilMs))
-    return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
+    const { identity, token } = this.#options
+    // Each replica serves only its own organization.
+    const byToken = token !== undefined && (identity === undefined || !('signer' in identity))
+    const question = byToken ? ({ as: 'token' } as const) : {}
+    return this.#requests.ask(path, question, (text) => readContent(context, transaction, readJson(text)))
   }
 
   /**
@@ -235,9 +197,12 @@ export class EtalonClient {
    * @throws EtalonError `read/behind` if it is not final by then, `block/pruned`
    */
   async block(height: Height): Promise<ProvenBlockDocument> {
-    return this.#requests.ask(`/v1/blocks/${height}/receipts?minHeight=${height}`, {}, (text) =>
-      readBlockAnswer(this.light, this.#suite.sha256, height, readJson(text)),
-    )
+    return this.#blocks.at(height)
+  }
+
+  /** Returns the greatest height that a replica proves, among the first quorum that answers. 0 without any block. */
+  async height(): Promise<Height> {
+    return (await this.#blocks.newest())?.height ?? 0
   }
 
   /**
@@ -252,17 +217,7 @@ export class EtalonClient {
     from?: Height,
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ProvenBlockDocument> {
-    let height = from ?? ((await this.status()).finalized as Height) + 1
-    while (signal?.aborted !== true) {
-      try {
-        yield await this.block(height)
-        height += 1
-      } catch (error) {
-        if (!(error instanceof EtalonError) || !WAITING.has(error.code)) throw error
-        // A replica has waited for the next block already.
-        if (error.code !== 'read/behind') await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
-      }
-    }
+    yield* this.#blocks.follow(from ?? (await this.height()) + 1, signal)
   }
 
   #minHeight({ minHeight = 0 }: ReadOptions): { readonly least: Height; readonly query: string } {
@@ -270,25 +225,35 @@ export class EtalonClient {
     return { least, query: least === 0 ? '' : `?minHeight=${least}` }
   }
 
-  #receipt(text: string, id: Digest): VerifiedReceipt {
-    const read = this.light.readReceipt(text)
-    if ('problem' in read) throw unproven(read.problem)
-    const { proven } = read
-    if (proven.receipt.transaction !== id) throw unproven('the receipt is of another transaction')
-    return verifiedReceipt(this.light.networkId, proven)
-  }
-
-  /** Sends a query of a contract to one replica. The answer is not proven; `state` returns proven values. */
+  /**
+   * Sends a query of a contract to one replica. The answer is not proven: `confirmedQuery` compares several, and `state`
+   * returns proven values.
+   */
   async query<const C extends string, const Q extends string>(
     contract: C,
     query: Q,
     args: QueryArgs<C, Q>,
     options: ReadOptions = {},
   ): Promise<QueryResult<C, Q>> {
-    const headers = { 'content-type': 'application/json' }
-    const init = { method: 'POST', headers, body: JSON.stringify(args) }
     const path = `/v1/query/${contract}/${query}${this.#minHeight(options).query}`
-    return this.#requests.ask(path, init, (text) => (readJson(text) as { value: QueryResult<C, Q> }).value)
+    return this.#requests.ask(path, queryWith(args), (text) => (readJson(text) as { value: QueryResult<C, Q> }).value)
+  }
+
+  /**
+   * Returns a result of a query that f + 1 replicas give alike, so that it is right as long as at most f are faulty.
+   * @throws EtalonError `client/no-quorum` if too few replicas answer, or the result changes with every block
+   * @example
+   * const { value, height } = await client.confirmedQuery('fuel', 'verdict', { dispenser: 'pump-7' })
+   */
+  async confirmedQuery<const C extends string, const Q extends string>(
+    contract: C,
+    query: Q,
+    args: QueryArgs<C, Q>,
+    options: ReadOptions = {},
+  ): Promise<ConfirmedQuery<QueryResult<C, Q>>> {
+    const { least } = this.#minHeight(options)
+    const confirmed = await confirmQuery(this.#requests, `/v1/query/${contract}/${query}`, queryWith(args), least)
+    return confirmed as ConfirmedQuery<QueryResult<C, Q>>
   }
 
   /**
@@ -349,11 +314,8 @@ export class EtalonClient {
    */
   async quorumState(key: string): Promise<QuorumState> {
     const path = `/v1/state/${encodeURIComponent(key)}?settled=true`
-    const answers = this.#options.urls.map(async (base) => {
-      const answer = await this.#requests.askOne(base, path, {}, (text) => this.#state(key, text))
-      if ('value' in answer) return answer.value
-      throw answer.error
-    })
+    const read = (text: string): StateAnswer => this.#state(key, text)
+    const answers = this.#requests.urls.map((base) => this.#requests.valueOf(base, path, {}, read))
     return newestOfQuorum(() => this.light.view, answers)
   }
 
@@ -361,7 +323,7 @@ export class EtalonClient {
     return readStateAnswer(this.light, this.#suite.sha256, key, readJson(text))
   }
 
-  /** Returns the status of a replica. */
+  /** Returns what one replica says about itself. Nothing in it is proven. */
   async status(): Promise<Record<string, unknown>> {
     return this.#requests.ask('/v1/status', {}, readJson)
   }
@@ -371,11 +333,13 @@ export class EtalonClient {
     // The channel of release 138621a encoded certificates differently.
     refuseFormat2(this.light.genesis)
     let last: unknown
-    for (const base of this.#options.urls) {
+    const { clock, timeoutMs, urls, tokenUrls } = this.#requests
+    const timing = { clock, timeoutMs }
+    for (const base of this.#options.token === undefined ? urls : tokenUrls) {
       const url = `${base.replace(/^http/, 'ws')}/v1/channel`
       try {
-        const socket = await this.#socket(url)
-        return await Channel.connect(socket, url, this.light, this.#suite.sha256)
+        const socket = await this.#socket(url, this.#requests.authorization(base))
+        return await Channel.connect(socket, url, this.light, this.#suite.sha256, timing)
       } catch (error) {
         last = error
       }
@@ -383,8 +347,7 @@ export class EtalonClient {
     throw last ?? new EtalonError('client/unreachable', 'no address was given', { remedy: 'name at least one replica' })
   }
 
-  async #socket(url: string): Promise<WebSocketLike> {
-    const headers = this.#requests.authorization()
+  async #socket(url: string, headers: Readonly<Record<string, string>>): Promise<WebSocketLike> {
     if (this.#options.webSocket !== undefined) return this.#options.webSocket(url, headers)
     // `ws` in Node. package.json replaces it for browsers.
     const { default: WebSocket } = await import('#web-socket')
@@ -394,12 +357,8 @@ export class EtalonClient {
   }
 }
 
-/** Errors after which `blocks` continues. */
-const WAITING: ReadonlySet<string> = new Set([
-  'client/unreachable',
-  'read/behind',
-  'replica/busy',
-  'api/too-many-requests',
-])
-/** Time between attempts of `blocks` while no replica answers, ms. */
-const RETRY_MS = 1_000
+const queryWith = (args: unknown): RequestInit => ({
+  method: 'POST',
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(args),
+})

@@ -75,6 +75,7 @@ export {
   type BatchRecordVerdict,
   readBatchRecord,
 } from './batch-record.js'
+export type { ChannelTiming } from './channel.js'
 export { Channel, type Submitted, type WebSocketLike } from './channel.js'
 export { type ClientOptions, EtalonClient, type ReadOptions } from './client.js'
 export {
@@ -90,6 +91,8 @@ export {
   sealDocument,
   verifyDisclosure,
 } from './confidential.js'
+export type { ConfirmedQuery } from './confirmed-query.js'
+export type { ClientClock, Environment } from './environment.js'
 export {
   type ChainEnd,
   type ChainedEvent,

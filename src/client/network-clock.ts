@@ -1,19 +1,39 @@
 import type { TimeMs } from '../types/index.js'
+import { type ClientClock, type Environment, fetchText, machineClock } from './environment.js'
+import { gather } from './gather.js'
 
 const TIMEOUT_MS = 2_000
 /** Smaller differences do not matter, ms. */
 const TOLERANCE_MS = 1_000
+/** Age from which the difference to the network is measured again, ms. */
+export const CLOCK_AGE_MS_MAX = 300_000
+/** The same after a measurement without a result, ms. */
+const RETRY_MS = 5_000
 
-/** The time by which transactions expire. The clock of a client may be wrong, so it asks the replicas once. */
+/**
+ * The time by which transactions expire. The clock of a client may be wrong, so it asks the replicas: first, after its
+ * own clock has jumped, and every few minutes.
+ */
 export class NetworkClock {
   readonly #urls: readonly string[]
+  readonly #environment: Environment
+  readonly #clock: ClientClock
+  readonly #needed: () => number
   #aheadMs = 0
-  /** The question that all callers share. Undefined if none was asked or answered. */
-  #asking: Promise<void> | undefined
+  /** The measurement that all callers share, with the difference between the two local clocks at its start. */
+  #latest: { readonly done: Promise<void>; readonly localMs: number } | undefined
+  /** Monotonic time of the next measurement. */
+  #dueMs = 0
 
-  /** @param urls API addresses of replicas */
-  constructor(urls: readonly string[]) {
+  /**
+   * @param urls API addresses of replicas
+   * @param needed returns how many replicas must agree
+   */
+  constructor(urls: readonly string[], environment: Environment = {}, needed: () => number = () => 1) {
     this.#urls = urls
+    this.#environment = environment
+    this.#clock = environment.clock ?? machineClock
+    this.#needed = needed
   }
 
   /** How far the clock of this machine is ahead of the network, ms; 0 while unknown. */
@@ -22,22 +42,44 @@ export class NetworkClock {
   }
 
   async nowMs(): Promise<TimeMs> {
-    this.#asking ??= this.#ask()
-    await this.#asking
-    return Date.now() - this.aheadMs
+    const monotonicMs = this.#clock.monotonicMs()
+    const localMs = this.#clock.nowMs() - monotonicMs
+    if (this.#latest !== undefined && Math.abs(localMs - this.#latest.localMs) > TOLERANCE_MS) {
+      // The clock was set, or the machine slept.
+      this.#aheadMs = 0
+      this.doubt()
+    }
+    if (this.#latest === undefined || monotonicMs >= this.#dueMs) {
+      this.#dueMs = monotonicMs + CLOCK_AGE_MS_MAX
+      this.#latest = { done: this.#measure(), localMs }
+    }
+    await this.#latest.done
+    return this.#clock.nowMs() - this.#aheadMs
   }
 
-  async #ask(): Promise<void> {
-    const signal = AbortSignal.timeout(TIMEOUT_MS)
-    const answers = this.#urls.map(async (base) => {
-      const response = await fetch(`${base}/v1/status`, { signal })
-      const { timeMs } = (await response.json()) as { readonly timeMs?: unknown }
-      if (typeof timeMs !== 'number') throw new Error('no time')
-      return Date.now() - timeMs
-    })
-    // If no replica answers, the submission reports the problem.
-    const aheadMs = await Promise.any(answers).catch(() => undefined)
-    if (aheadMs === undefined) this.#asking = undefined
+  /** Makes the next caller measure again. */
+  doubt(): void {
+    this.#latest = undefined
+  }
+
+  async #measure(): Promise<void> {
+    const ask = async (base: string, signal: AbortSignal): Promise<number> => {
+      const { text } = await fetchText(this.#environment, `${base}/v1/status`, { signal }, TIMEOUT_MS)
+      const { timeMs } = JSON.parse(text) as { readonly timeMs: number }
+      if (!Number.isSafeInteger(timeMs)) throw new Error('no time')
+      return this.#clock.nowMs() - timeMs
+    }
+    const answers = await gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
+    const aheadMs = this.#agreed(answers)
+    // Without a result, the submission reports the problem.
+    if (aheadMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
     else this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
+  }
+
+  /** Returns a difference that enough replicas measure alike. Answers differ by the time that they travel. */
+  #agreed(answers: readonly number[]): number | undefined {
+    return answers.find(
+      (one) => answers.filter((other) => Math.abs(one - other) <= TIMEOUT_MS).length >= this.#needed(),
+    )
   }
 }

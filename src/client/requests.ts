@@ -1,76 +1,192 @@
 import { EtalonError } from '../base/errors.js'
+import { formatSignedRead, readStatement } from '../codec/signed-read.js'
 import { readViewLink, type ViewLinkDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
-import { errorOf, type FailedAttempt } from './attempts.js'
+import { quorumOf } from '../types/quorum.js'
+import { confirmedRefusal, errorOf, type FailedAttempt } from './attempts.js'
+import { type ClientClock, DEFAULT_TIMEOUT_MS, type Environment, fetchText, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
+import { NetworkClock } from './network-clock.js'
 import { UnknownView, unproven } from './state-answer.js'
+import type { Identity } from './transaction.js'
 
 interface Problem {
-  readonly code?: string
-  readonly detail?: string
-  readonly remedy?: string
-  readonly retryAfterMs?: number
+  readonly code?: unknown
+  readonly detail?: unknown
+  readonly remedy?: unknown
+  readonly retryAfterMs?: unknown
 }
 
-const DEFAULT_TIMEOUT_MS = 8_000
+/** Time for which an address that failed is tried after the others, ms. */
+const AVOIDED_MS = 60_000
+/** Validity of the signature of a read, ms. */
+const SIGNED_READ_MS = 45_000
 
-export interface RequestOptions {
+export interface RequestOptions extends Environment {
   /** API addresses, in order of preference. */
   readonly urls: readonly string[]
-  readonly token?: string
+  readonly identity?: Identity | undefined
+  readonly token?: string | undefined
+  readonly tokenUrls?: readonly string[] | undefined
   /** Timeout per replica, ms. */
   readonly timeoutMs?: number
 }
 
+/** A request that may go to several replicas. */
+export interface Question extends RequestInit {
+  /**
+   * Who asks. With `token`, only the replica that knows it can answer, so its refusal is final. By default, the client
+   * identifies itself to the replicas that demand it.
+   */
+  readonly as?: 'token' | 'nobody'
+}
+
+export type Answer<T> = { readonly value: T } | FailedAttempt
+
+const distinct = (urls: readonly string[]): readonly string[] => [
+  ...new Set(urls.map((url) => url.replace(/\/+$/, ''))),
+]
+
 /** Sends requests to replicas, and follows the view links that their answers need. */
 export class Requests {
+  readonly clock: ClientClock
+  readonly networkClock: NetworkClock
+  readonly timeoutMs: number
   readonly #options: RequestOptions
+  readonly #urls: readonly string[]
+  readonly #tokenUrls: readonly string[] | undefined
   readonly #light: LightClient
   readonly #sha256: CryptoSuite['sha256']
+  /** Monotonic time until which an address is tried last. */
+  readonly #avoided = new Map<string, number>()
+  /** Addresses that serve members only. */
+  readonly #restricted = new Set<string>()
 
   constructor(options: RequestOptions, light: LightClient, sha256: CryptoSuite['sha256']) {
     this.#options = options
+    this.#urls = distinct(options.urls)
+    this.#tokenUrls = options.tokenUrls && distinct(options.tokenUrls)
     this.#light = light
     this.#sha256 = sha256
+    this.clock = options.clock ?? machineClock
+    this.timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
+    this.networkClock = new NetworkClock(this.#urls, options, () => this.confirmations)
   }
 
-  /** Headers that identify this client. */
-  authorization(): Record<string, string> {
+  /** The addresses in order of preference, with those last that have failed recently. */
+  get urls(): readonly string[] {
+    const nowMs = this.clock.monotonicMs()
+    const rank = (url: string): number => Math.max(nowMs, this.#avoided.get(url) ?? 0)
+    return [...this.#urls].sort((a, b) => rank(a) - rank(b))
+  }
+
+  /** The addresses that may see the token with a submission. Their order never changes. */
+  get tokenUrls(): readonly string[] {
+    return this.#tokenUrls ?? this.#urls
+  }
+
+  /** f + 1: so many replicas include a correct one. */
+  get witnesses(): number {
+    return quorumOf(this.#light.view.replicas.length).join
+  }
+
+  /** Number of equal refusals that end a request: f + 1, or those of all addresses if there are fewer. */
+  get confirmations(): number {
+    return Math.min(this.witnesses, this.#urls.length)
+  }
+
+  /** Headers that identify this client by its token. */
+  authorization(url: string): Record<string, string> {
     const { token } = this.#options
-    return token === undefined ? {} : { authorization: `Bearer ${token}` }
+    return token === undefined || !this.tokenUrls.includes(url) ? {} : { authorization: `Bearer ${token}` }
   }
 
-  /**
-   * Tries one replica after another. Stops at a refusal that other replicas would repeat, but not at a missing or
-   * unproven answer.
-   * @param notHere codes of refusals that concern only the replica that gives them
-   */
-  async ask<T>(
-    path: string,
-    init: RequestInit,
-    read: (text: string) => T,
-    notHere: readonly string[] = [],
-  ): Promise<T> {
-    const answer = await this.askAll(path, init, read, notHere)
-    if ('attempts' in answer) throw errorOf(answer.attempts)
+  /** Tries one replica after another, until one answers or enough of them refuse alike. */
+  async ask<T>(path: string, question: Question, read: (text: string) => T): Promise<T> {
+    const answer = await this.askAll(path, question, read)
+    if ('attempts' in answer) throw this.errorOf(answer.attempts)
     return answer.value
   }
 
-  /** The same, but returns what went wrong. */
+  /** Returns the error of failed attempts. A refusal of fewer than f + 1 replicas is marked as unconfirmed. */
+  errorOf(attempts: readonly FailedAttempt[]): EtalonError {
+    const confirmed = confirmedRefusal(attempts, this.witnesses)
+    if (confirmed !== undefined) return confirmed
+    const error = errorOf(attempts)
+    return error.code.startsWith('client/') ? error : Object.assign(error, { unconfirmed: true })
+  }
+
+  /** The same as `ask`, but returns what went wrong. */
   async askAll<T>(
     path: string,
-    init: RequestInit,
+    question: Question,
     read: (text: string) => T,
-    notHere: readonly string[] = [],
   ): Promise<{ readonly value: T } | { readonly attempts: readonly FailedAttempt[] }> {
     const attempts: FailedAttempt[] = []
-    for (const url of this.#options.urls) {
-      const answer = await this.askOne(url, path, init, read)
-      if ('value' in answer) return answer
-      attempts.push({ url, ...answer })
-      if (!answer.elsewhere && !notHere.includes(answer.error.code)) break
+    for (const url of question.as === 'token' ? this.tokenUrls : this.urls) {
+      const answer = await this.askOne(url, path, question, read)
+      if ('value' in answer) {
+        const failed = attempts.filter(({ error }) => !PASSING.has(error.code))
+        for (const { url } of failed) this.#avoided.set(url, this.clock.monotonicMs() + AVOIDED_MS)
+        this.#avoided.delete(url)
+        return answer
+      }
+      attempts.push(answer)
+      if (confirmedRefusal(attempts, question.as === 'token' ? 1 : this.witnesses) !== undefined) break
     }
     return { attempts }
+  }
+
+  /** Asks one replica. @throws EtalonError */
+  async valueOf<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<T> {
+    const answer = await this.askOne(base, path, question, read)
+    if ('value' in answer) return answer.value
+    throw answer.error
+  }
+
+  /** Asks one replica, and identifies the reader if the replica demands it. */
+  async askOne<T>(base: string, path: string, question: Question, read: (text: string) => T): Promise<Answer<T>> {
+    const send = (identity: Record<string, string>): Promise<Answer<T>> =>
+      this.#send(base, path, { ...question, headers: { ...question.headers, ...identity } }, read)
+    if (question.as !== undefined) return send(question.as === 'token' ? this.authorization(base) : {})
+    const isKnown = this.#restricted.has(base)
+    const answer = await send(isKnown ? await this.#reader(base, path) : {})
+    if ('value' in answer || answer.error.code !== 'api/unauthorized') return answer
+    // Another replica may know this reader.
+    if (isKnown || (this.#options.identity ?? this.#options.token) === undefined) return { ...answer, elsewhere: true }
+    this.#restricted.add(base)
+    return this.askOne(base, path, question, read)
+  }
+
+  /** Identifies the reader by a signature of the path if it has a key, or else by its token. */
+  async #reader(base: string, path: string): Promise<Record<string, string>> {
+    const { identity } = this.#options
+    if (identity === undefined || !('signer' in identity)) {
+      // Any replica can demand a token, and could then use it.
+      return this.#tokenUrls !== undefined || base === this.#urls[0] ? this.authorization(base) : {}
+    }
+    const { keyType, publicKey } = identity.signer
+    const validUntilMs = (await this.networkClock.nowMs()) + SIGNED_READ_MS
+    const signature = await identity.signer.sign(readStatement(this.#light.networkId, path, validUntilMs))
+    return { authorization: formatSignedRead({ keyType, publicKey, validUntilMs, signature }) }
+  }
+
+  async #send<T>(url: string, path: string, init: RequestInit, read: (text: string) => T): Promise<Answer<T>> {
+    const answer = await fetchText(this.#options, `${url}${path}`, init, this.timeoutMs).catch(
+      (cause: unknown) => new EtalonError('client/unreachable', `${url} does not answer`, { cause }),
+    )
+    if (answer instanceof EtalonError) return { url, error: answer, elsewhere: true }
+    const { status, text } = answer
+    if (status < 200 || status > 299) {
+      const problem = problemError(text, status)
+      return { url, ...problem, elsewhere: isElsewhere(status) || NOT_HERE.has(problem.error.code) }
+    }
+    try {
+      return { value: await this.#readFollowing(url, text, read) }
+    } catch (thrown) {
+      const error = thrown instanceof EtalonError ? thrown : unproven(`${url} gave an answer of another form`)
+      return { url, error, elsewhere: true }
+    }
   }
 
   /** If an answer belongs to a newer view, fetches the links to it first. */
@@ -80,56 +196,25 @@ export class Requests {
     } catch (error) {
       if (!(error instanceof UnknownView)) throw error
     }
-    await this.#follow(base)
-    return read(text)
-  }
-
-  async #follow(base: string): Promise<void> {
-    const signal = AbortSignal.timeout(this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS)
     for (let known = -1; known < this.#light.newestView; ) {
       known = this.#light.newestView
-      const response = await fetch(`${base}/v1/views?after=${known}`, { signal })
-      const { links } = (await response.json()) as { links: readonly ViewLinkDocument[] }
+      const page = await fetchText(this.#options, `${base}/v1/views?after=${known}`, {}, this.timeoutMs)
+      const { links } = JSON.parse(page.text) as { links: readonly ViewLinkDocument[] }
       const problem = this.#light.follow(links.flatMap((link) => readViewLink(this.#sha256, link) ?? []))
       if (problem !== undefined) throw unproven(problem)
     }
-  }
-
-  /** Asks one replica. */
-  async askOne<T>(base: string, path: string, init: RequestInit, read: (text: string) => T): Promise<Answer<T>> {
-    const signal = AbortSignal.timeout(this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS)
-    let response: Response
-    let text: string
-    try {
-      response = await fetch(`${base}${path}`, { ...init, signal })
-      text = await response.text()
-    } catch (cause) {
-      const error = new EtalonError('client/unreachable', `${base} does not answer`, { cause })
-      return { error, elsewhere: true }
-    }
-    if (!response.ok) {
-      const { error, retryAfterMs } = problemError(text, response.status)
-      return {
-        error,
-        elsewhere: isElsewhere(response.status) || error.code === 'transaction/not-held',
-        ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
-      }
-    }
-    try {
-      return { value: await this.#readFollowing(base, text, read) }
-    } catch (error) {
-      return {
-        error: error instanceof EtalonError ? error : unproven(`${base} gave an answer of another form`),
-        elsewhere: true,
-      }
-    }
+    return read(text)
   }
 }
 
 /** Errors after which another replica may succeed: this one failed, is busy, or has pruned the block. */
 const isElsewhere = (status: number): boolean => status >= 500 || status === 429 || status === 410
 
-type Answer<T> = { readonly value: T } | Omit<FailedAttempt, 'url'>
+/** Refusals that any number of correct replicas may give while another one has the answer. */
+const NOT_HERE: ReadonlySet<string> = new Set(['transaction/not-held', 'transaction/unknown', 'block/unknown'])
+
+/** Refusals of a replica that works well, and stays preferred. */
+const PASSING: ReadonlySet<string> = new Set([...NOT_HERE, 'block/pruned', 'replica/busy', 'api/unauthorized'])
 
 export function readJson(text: string): Record<string, unknown> {
   const document: unknown = JSON.parse(text)
@@ -140,16 +225,16 @@ export function readJson(text: string): Record<string, unknown> {
 function problemError(text: string, status: number): Pick<FailedAttempt, 'error' | 'retryAfterMs'> {
   let problem: Problem = {}
   try {
-    problem = JSON.parse(text) as Problem
+    problem = readJson(text)
   } catch {
     // Not a problem document: the server is not a replica.
   }
-  const code = problem.code ?? 'client/unexpected-answer'
+  const textOr = (value: unknown, otherwise: string): string => (typeof value === 'string' ? value : otherwise)
   const error = EtalonError.reported(
-    code,
-    problem.detail ?? `HTTP status ${status}`,
-    problem.remedy ?? 'see docs/reference/errors.md',
+    textOr(problem.code, 'client/unexpected-answer'),
+    textOr(problem.detail, `HTTP status ${status}`),
+    textOr(problem.remedy, 'see docs/reference/errors.md'),
   )
   const { retryAfterMs } = problem
-  return { error, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) }
+  return { error, ...(typeof retryAfterMs === 'number' ? { retryAfterMs } : {}) }
 }

@@ -25,6 +25,11 @@ export type Outcome = { readonly kind: 'final'; readonly block: FinalBlock; read
 /** The client that submits. Its organization's replica may vouch for clients that it knows by name. */
 export interface Submitter {
   readonly client?: string
+  /**
+   * The client wants evidence that its expired transaction was not executed, which is a block with a later time. If
+   * there is none, the transaction is ordered, so that an idle network creates one.
+   */
+  readonly settles?: boolean
 }
 
 /** Receives the outcome of a transaction, exactly once. */

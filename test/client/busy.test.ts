@@ -33,7 +33,7 @@ it('submits again when a busy replica asks for it, until the transaction expires
   await expect(submit(-1)).rejects.toMatchObject({ code: 'replica/busy' })
   // An earlier round may have reached a replica, so the outcome is unknown although the last answer is a refusal.
   problems = [{ ...busy, code: 'replica/stopping' }, busy, { code: 'transaction/bad-signature' }]
-  const twice = new EtalonClient({ genesis: testGenesis(1), urls: [url, url] })
+  const twice = new EtalonClient({ genesis: testGenesis(1), urls: [url, `${url}/other`] })
   const sent = twice.submitEncoded({ id: '', bytes: new Uint8Array(1), validUntilMs: Date.now() + 60_000 })
   await expect(sent).rejects.toBeInstanceOf(OutcomeUnknownError)
 })

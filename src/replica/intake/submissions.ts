@@ -84,6 +84,8 @@ export class Submissions {
     }
     const refusal = this.#precheck(transaction, submitter)
     if (refusal !== undefined) {
+      // A client that is told that its transaction has expired signs a new one.
+      if (refusal.code === 'transaction/expired' && this.#answerFinal(transaction, listener)) return
       this.#refuse(listener, refusal.code, refusal.detail, refusal.retryAfterMs)
       return
     }
@@ -125,7 +127,7 @@ export class Submissions {
     const { dedupWindowMs, clockDriftMsMax } = this.#context.genesis.parameters
     if (this.#stopped !== undefined) return this.#stopped
     if (this.#modules.disk.isShort) return diskFull()
-    if (validUntilMs < nowMs)
+    if (validUntilMs < (submitter.settles === true ? this.#modules.ledger.tip().header.timeMs : nowMs))
       return {
         code: 'transaction/expired',
         detail: `it was valid until ${timeText(validUntilMs)}, and now it is ${timeText(nowMs)}`,
@@ -174,12 +176,18 @@ export class Submissions {
       waiting.listeners.push(listener)
       return true
     }
-    const chain = this.#modules.chain
-    const location = chain.locate(transaction.id)
-    if (location === undefined) return false
-    const block = chain.finalBlock(location.height)
-    if (block !== undefined) answer(listener, { kind: 'final', block, index: location.index })
-    else this.#wait(transaction, listener)
+    if (this.#modules.chain.locate(transaction.id) === undefined) return false
+    if (!this.#answerFinal(transaction, listener)) this.#wait(transaction, listener)
+    return true
+  }
+
+  /** Answers with the receipt of a transaction, if it is final here. */
+  #answerFinal({ id }: Transaction, listener: Listener): boolean {
+    const { chain } = this.#modules
+    const location = chain.locate(id)
+    const block = location && chain.finalBlock(location.height)
+    if (location === undefined || block === undefined) return false
+    answer(listener, { kind: 'final', block, index: location.index })
     return true
   }
 

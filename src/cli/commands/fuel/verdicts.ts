@@ -54,6 +54,7 @@ async function listRegions(options: NetworkOptions & { readonly json?: true | un
   }
   const regions = entries.map(({ key }) => key.slice(REGIONS.length))
   printResult(options.json, { regions }, regions.length === 0 ? 'no regions' : regions.join('\n'))
+  say(`answer of ${first?.url} without proof`)
 }
 
 export const verdict = reading('verdict')

@@ -100,8 +100,7 @@ export const identify = contacting('identify')
   .argument('<system>', 'name of the measuring system')
   .action(async (system, options) => {
     const { client } = readerOf(options)
-    const { finalized } = await client.status()
-    const answer = await client.query('measuring', 'identify', { system, height: Number(finalized) })
+    const answer = await client.query('measuring', 'identify', { system, height: await client.height() })
     const { software, contract, versions } = answer
     const rows = versions.map(({ version, status, algorithm, codeHash, parametersHash, certificate, approvedBy }) => [
       version,

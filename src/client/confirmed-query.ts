@@ -1,0 +1,77 @@
+import { EtalonError } from '../base/errors.js'
+import { isSameJson } from '../codec/same-json.js'
+import type { Height } from '../types/index.js'
+import { confirmedRefusal, type FailedAttempt } from './attempts.js'
+import { gather } from './gather.js'
+import { type Answer, type Question, type Requests, readJson } from './requests.js'
+import { unproven } from './state-answer.js'
+
+/** The result of a query that f + 1 replicas gave alike, so at least one correct replica. */
+export interface ConfirmedQuery<Value = unknown> {
+  readonly value: Value
+  /** The result reflects at least the block of this height. */
+  readonly height: Height
+  /** The addresses that gave it. */
+  readonly urls: readonly string[]
+}
+
+export interface QueryAnswer {
+  readonly height: Height
+  readonly value: unknown
+}
+
+type Word = Answer<QueryAnswer> & { readonly url: string }
+
+/** Parses the answer to POST /v1/query. It has no proof. */
+export function readQueryAnswer(text: string): QueryAnswer {
+  const { height, value } = readJson(text)
+  if (!Number.isSafeInteger(height)) throw unproven('the answer names no height')
+  return { height: height as Height, value }
+}
+
+/**
+ * Asks the preferred replica, and then all others for at least its height, so that the result is as fresh as that of a
+ * plain query. If they disagree, because it lies or the state has changed meanwhile, the next replica takes its place.
+ * @throws EtalonError `client/no-quorum`, or the refusal that f + 1 replicas gave
+ */
+export async function confirmQuery(
+  requests: Requests,
+  path: string,
+  question: Question,
+  minHeight: Height,
+): Promise<ConfirmedQuery> {
+  const { urls, witnesses } = requests
+  const ask = async (url: string, least: Height, signal: AbortSignal | null): Promise<Word> => ({
+    url,
+    ...(await requests.askOne(url, `${path}?minHeight=${least}`, { ...question, signal }, readQueryAnswer)),
+  })
+  const failed: FailedAttempt[] = []
+  for (const lead of urls.length < witnesses ? [] : urls) {
+    const first = await ask(lead, minHeight, null)
+    if (!('value' in first)) {
+      failed.push(first)
+      if (confirmedRefusal(failed, witnesses) !== undefined) break
+      continue
+    }
+    const least = Math.max(minHeight, first.value.height)
+    const others = await gather(
+      urls.filter((url) => url !== lead),
+      (url, signal) => ask(url, least, signal),
+      (words) => agreement([first, ...words], witnesses) !== undefined,
+    )
+    const agreed = agreement([first, ...others], witnesses)
+    if (agreed !== undefined) return agreed
+  }
+  const text = `fewer than ${witnesses} of ${urls.length} addresses gave the same answer`
+  throw confirmedRefusal(failed, witnesses) ?? new EtalonError('client/no-quorum', text, { cause: failed[0]?.error })
+}
+
+function agreement(words: readonly Word[], needed: number): ConfirmedQuery | undefined {
+  const answers = words.flatMap((word) => ('value' in word ? { url: word.url, ...word.value } : []))
+  for (const { value } of answers) {
+    const same = answers.filter((other) => isSameJson(value, other.value))
+    if (same.length >= needed)
+      return { value, height: Math.min(...same.map(({ height }) => height)), urls: same.map(({ url }) => url) }
+  }
+  return undefined
+}

@@ -1,0 +1,55 @@
+import type { TimeMs } from '../types/index.js'
+
+/** The clocks and timers of a client. */
+export interface ClientClock {
+  /** Time of day, which may be wrong and may jump. */
+  nowMs(): TimeMs
+  /** Time that never jumps. */
+  monotonicMs(): number
+  /** Calls back once after `afterMs`. The returned function cancels the timer. */
+  after(afterMs: number, callback: () => void): () => void
+}
+
+/** What a client takes from the machine that it runs on. */
+export interface Environment {
+  /** Replaces the global `fetch`, for example to use a proxy or a certificate of the client. */
+  readonly fetch?: (url: string, init: RequestInit) => Promise<Response>
+  /** Replaces the clocks and timers of this machine, for simulations. */
+  readonly clock?: ClientClock
+}
+
+/** Time for which a client waits for one replica, ms. */
+export const DEFAULT_TIMEOUT_MS = 8_000
+
+export const machineClock: ClientClock = {
+  nowMs: () => Date.now(),
+  monotonicMs: () => performance.now(),
+  after(afterMs, callback) {
+    const timer = setTimeout(callback, afterMs)
+    return () => clearTimeout(timer)
+  },
+}
+
+export const pause = (clock: ClientClock, ms: number): Promise<void> =>
+  new Promise((resolve) => clock.after(ms, resolve))
+
+/** Sends a request and reads its whole answer. Rejects after the timeout, or when the signal of `init` aborts. */
+export async function fetchText(
+  { clock = machineClock, fetch: send = fetch }: Environment,
+  url: string,
+  init: RequestInit,
+  timeoutMs: number,
+): Promise<{ readonly status: number; readonly text: string }> {
+  const request = new AbortController()
+  const abort = (): void => request.abort()
+  init.signal?.throwIfAborted()
+  const cancel = clock.after(timeoutMs, abort)
+  init.signal?.addEventListener('abort', abort)
+  try {
+    const response = await send(url, { ...init, signal: request.signal })
+    return { status: response.status, text: await response.text() }
+  } finally {
+    cancel()
+    init.signal?.removeEventListener('abort', abort)
+  }
+}

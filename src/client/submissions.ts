@@ -1,0 +1,158 @@
+import { EtalonError } from '../base/errors.js'
+import type { ProvenBlockDocument } from '../codec/proven-block.js'
+import type { Digest } from '../types/index.js'
+import { searchExpired, timeOf } from './absence.js'
+import { busyMs, confirmedRefusal, type FailedAttempt, mayHaveArrived, wasAnswered } from './attempts.js'
+import type { Blocks } from './blocks.js'
+import { pause } from './environment.js'
+import type { LightClient } from './light-client.js'
+import { OutcomeUnknownError } from './outcome-unknown.js'
+import { type Requests, readJson } from './requests.js'
+import { unproven } from './state-answer.js'
+import type { EncodedTransaction } from './transaction.js'
+import { type VerifiedReceipt, verifiedReceipt } from './verified-receipt.js'
+
+const EXPIRED = 'transaction/expired'
+/** Refusals that a wrong time of the client causes. */
+const BY_TIME = [EXPIRED, 'transaction/valid-too-long']
+
+type Sent = { readonly value: VerifiedReceipt } | { readonly attempts: readonly FailedAttempt[] }
+
+/** Submits transactions and finds their outcome. Decides when a program may sign the same call again. */
+export class Submissions {
+  readonly #requests: Requests
+  readonly #blocks: Blocks
+  readonly #light: LightClient
+  readonly #hasToken: boolean
+
+  constructor(requests: Requests, blocks: Blocks, light: LightClient, hasToken: boolean) {
+    this.#requests = requests
+    this.#blocks = blocks
+    this.#light = light
+    this.#hasToken = hasToken
+  }
+
+  /** Returns a function that verifies the receipt of a transaction. */
+  receiptReader(id: Digest): (text: string) => VerifiedReceipt {
+    return (text) => {
+      const read = this.#light.readReceipt(text)
+      if ('problem' in read) throw unproven(read.problem)
+      if (read.proven.receipt.transaction !== id) throw unproven('the receipt is of another transaction')
+      return verifiedReceipt(this.#light.networkId, read.proven)
+    }
+  }
+
+  #send({ id, bytes }: EncodedTransaction, query = ''): Promise<Sent> {
+    const headers = { 'content-type': 'application/octet-stream' }
+    const body = bytes as Uint8Array<ArrayBuffer>
+    const question = { method: 'POST', headers, body, as: this.#hasToken ? 'token' : 'nobody' } as const
+    return this.#requests.askAll(`/v1/transactions${query}`, question, this.receiptReader(id))
+  }
+
+  /**
+   * @param wasSent whether a replica may have taken the transaction before
+   * @throws EtalonError `transaction/expired` only with evidence; OutcomeUnknownError
+   */
+  async submit(transaction: EncodedTransaction, wasSent: boolean): Promise<VerifiedReceipt> {
+    const requests = this.#requests
+    const all: FailedAttempt[] = []
+    for (;;) {
+      const answer = await this.#send(transaction)
+      if ('value' in answer) return answer.value
+      const { attempts } = answer
+      all.push(...attempts)
+      if (attempts.some(({ error }) => BY_TIME.includes(error.code))) requests.networkClock.doubt()
+      const retryMs = confirmedRefusal(attempts, requests.witnesses) === undefined ? busyMs(attempts) : undefined
+      if (retryMs === undefined || (await requests.networkClock.nowMs()) + retryMs >= transaction.validUntilMs)
+        return this.#afterFailure(transaction, attempts, wasSent || this.#mayBeKept(all, attempts))
+      await pause(requests.clock, retryMs)
+    }
+  }
+
+  /**
+   * A faulty replica can refuse a transaction and still have it ordered. A refusal therefore counts only if f + 1
+   * replicas give it for a reason that lasts. A client with fewer addresses, or with a token, has to trust its replicas.
+   */
+  #mayBeKept(all: readonly FailedAttempt[], last: readonly FailedAttempt[]): boolean {
+    const { witnesses, urls } = this.#requests
+    if (all.some(mayHaveArrived)) return true
+    if (this.#hasToken || witnesses === 1 || urls.length < witnesses) return false
+    return all.some(wasAnswered) && confirmedRefusal(last, witnesses) === undefined
+  }
+
+  async #afterFailure(
+    transaction: EncodedTransaction,
+    attempts: readonly FailedAttempt[],
+    mayBeKept: boolean,
+  ): Promise<VerifiedReceipt> {
+    // A replica says so by its clock, even if it lacks the block that executed the transaction.
+    const expired = attempts.find(({ error }) => error.code === EXPIRED)
+    if (expired !== undefined) {
+      const receipt = await this.settle(transaction)
+      if (receipt !== undefined) return receipt
+      throw expired.error
+    }
+    const error = this.#requests.errorOf(attempts)
+    if (!mayBeKept) throw error
+    const refusal = attempts.findLast((attempt) => wasAnswered(attempt) && !mayHaveArrived(attempt))
+    const reason = refusal && `${refusal.url} refused it (${refusal.error.code}: ${refusal.error.message})`
+    throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()), error)
+  }
+
+  /** As `EtalonClient.outcome`. */
+  async outcome(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
+    if ((await this.#requests.networkClock.nowMs()) > transaction.validUntilMs) return this.settle(transaction)
+    return this.submit(transaction, true).catch((error: EtalonError) => {
+      if (error.code !== EXPIRED) throw error
+      return undefined
+    })
+  }
+
+  /**
+   * Returns the receipt of a transaction that seems to have expired, or nothing if it was not executed and never will be.
+   * No clock decides that, but a verified block with a later time.
+   * @throws OutcomeUnknownError
+   */
+  async settle(transaction: EncodedTransaction): Promise<VerifiedReceipt | undefined> {
+    const { validUntilMs, id } = transaction
+    const isLater = (block?: ProvenBlockDocument): block is ProvenBlockDocument =>
+      block !== undefined && timeOf(block) > validUntilMs
+    const readReceipt = this.receiptReader(id)
+    try {
+      let later = await this.#blocks.newest(isLater)
+      if (!isLater(later)) {
+        // An idle network creates no blocks. This makes it order the transaction, which a later block then skips.
+        const answer = await this.#send(transaction, '?settle=true')
+        if ('value' in answer) return answer.value
+        later = await this.#blocks.newest(isLater)
+      }
+      // Without a later block, only a receipt decides.
+      if (!isLater(later)) return await this.#requests.ask(`/v1/transactions/${id}`, {}, readReceipt)
+      const validFromMs = validUntilMs - this.#light.genesis.parameters.dedupWindowMs
+      const sources = { requests: this.#requests, blocks: this.#blocks, readReceipt }
+      return await searchExpired({ transaction, validFromMs, later, ...sources })
+    } catch (error) {
+      if (!(error instanceof EtalonError)) throw error
+      throw new OutcomeUnknownError(transaction, REASONS[error.code] ?? (await this.#reason()), error)
+    }
+  }
+
+  /** Explains why no transaction becomes final, in the words of one replica. */
+  async #reason(): Promise<string> {
+    try {
+      const { voting, votesNeeded } = await this.#requests.ask('/v1/status', {}, readJson)
+      if (typeof voting !== 'number' || typeof votesNeeded !== 'number')
+        return 'no replica reported the outcome in time'
+      const votes = `${voting} replicas vote, and ${votesNeeded} must`
+      return voting < votesNeeded ? votes : `no replica reported the outcome in time, although ${votes}`
+    } catch {
+      return 'no replica answers any more'
+    }
+  }
+}
+
+/** Causes of an unknown outcome that waiting does not remove. */
+const REASONS: Readonly<Record<string, string | undefined>> = {
+  'block/pruned': 'these replicas have pruned the blocks of its time; ask one that keeps all blocks',
+  'api/unauthorized': 'these replicas let only members read; pass a key or a token',
+}
