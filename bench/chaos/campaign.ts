@@ -1,12 +1,15 @@
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { Random } from '../../src/base/random.js'
 import { compare, finalizedHeight } from '../../src/cli/compare.js'
+import { type LinkRelay, startLinkRelay } from '../../src/node/link-relay.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { createSigner } from '../../src/node/signer.js'
 import { Load, type LoadTarget, type Seen } from './clients.js'
-import { canMount, DATA_MIB, FAULTS, type Fault, mountSmall } from './faults.js'
+import { canMount, dataMiBOf, FAULTS, type Fault, mountSmall } from './faults.js'
+import { LogPipe } from './log-pipe.js'
+import { Programs, type Verdict } from './programs.js'
 
 export interface ChaosOptions {
   readonly minutes: number
@@ -18,7 +21,7 @@ export interface ChaosOptions {
   readonly signal: AbortSignal
 }
 
-export interface ChaosResult {
+export interface ChaosResult extends Omit<Verdict, 'lost'> {
   /** Number of faults by name. */
   readonly faults: Readonly<Record<string, number>>
   /** Faults that this machine cannot cause, with the reason. */
@@ -28,14 +31,14 @@ export interface ChaosResult {
   readonly ackedLost: number
   /** Replicas whose blocks differ from those of the majority. */
   readonly divergent: number
-  /** Faults after whose end no transaction became final, or a replica did not catch up. */
+  /** Faults after which no transaction became final or a replica did not catch up, and masked ones that stopped all. */
   readonly stuck: number
   /** Longest time without a final transaction, ms, and the fault during which it occurred. */
   readonly longestGap: { readonly ms: number; readonly fault: string }
 }
 
 const REPLICAS = 4
-const CLIENTS_EACH = 3
+const CLIENTS_EACH = 1
 const REST_MS = 1_000
 const FAULT_MS_MIN = 500
 const FAULT_MS_SPREAD = 6_000
@@ -50,49 +53,63 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 /** Runs replica processes under load while faults hit them, one after the other, and checks what clients were told. */
 export async function runChaos(options: ChaosOptions, say: (text: string) => void): Promise<ChaosResult> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-chaos-'))
+  const log = new LogPipe(folder)
   const cluster = await LocalCluster.prepare({
     folder,
     replicas: REPLICAS,
     linkDelayMs: 0,
-    logTo: openSync(join(folder, 'replicas.log'), 'a'),
-    config: { logLevel: 'warn', diskFreeBytesMin: DISK_FREE_BYTES_MIN },
+    logTo: log.descriptor,
+    program: () => ({ path: new URL('replica.js', import.meta.url), args: ['start'] }),
+    config: { logLevel: 'info', diskFreeBytesMin: DISK_FREE_BYTES_MIN },
   })
   const dataOf = (id: number): string => join(folder, cluster.genesis.organizations[id]?.id ?? '', 'data')
-  const unmounts = canMount() ? cluster.genesis.replicas.map(({ id }) => mountSmall(dataOf(id))) : []
+  const dataMiB = dataMiBOf(options.minutes)
+  const unmounts = canMount() ? cluster.genesis.replicas.map(({ id }) => mountSmall(dataOf(id), dataMiB)) : []
   try {
-    await cluster.start()
-    return await new Campaign(cluster, dataOf, options, say).run()
+    const started = await cluster.start()
+    const doors = await Promise.all(started.map(({ url }) => startLinkRelay(Number(new URL(url).port), 0)))
+    return await new Campaign({ cluster, dataOf, dataMiB, doors, log }, options, say).run()
   } finally {
     for (const { id } of cluster.running()) cluster.signal(id, 'SIGCONT')
     await cluster.stop('SIGKILL')
+    log.close()
     for (const unmount of unmounts) unmount()
     rmSync(folder, { recursive: true, force: true })
   }
 }
 
+/** The network of a campaign. */
+interface Setting {
+  readonly cluster: LocalCluster
+  readonly dataOf: (id: number) => string
+  readonly dataMiB: number
+  /** For each replica, the relay through which its clients connect. */
+  readonly doors: readonly LinkRelay[]
+  readonly log: LogPipe
+}
+
 class Campaign {
+  readonly #setting: Setting
   readonly #cluster: LocalCluster
-  readonly #dataOf: (id: number) => string
   readonly #options: ChaosOptions
   readonly #say: (text: string) => void
   readonly #random: Random
   readonly #load: Load
+  readonly #programs: Programs
   readonly #counts: Record<string, number> = {}
   #stuck = 0
   #longestGap = { ms: 0, fault: 'none' }
 
-  constructor(
-    cluster: LocalCluster,
-    dataOf: (id: number) => string,
-    options: ChaosOptions,
-    say: (text: string) => void,
-  ) {
-    this.#cluster = cluster
-    this.#dataOf = dataOf
+  constructor(setting: Setting, options: ChaosOptions, say: (text: string) => void) {
+    const { genesis } = setting.cluster
+    const targets = targetsOf(setting)
+    this.#setting = setting
+    this.#cluster = setting.cluster
     this.#options = options
     this.#say = say
     this.#random = new Random(options.seed)
-    this.#load = new Load(cluster.genesis, targetsOf(cluster), CLIENTS_EACH)
+    this.#load = new Load(genesis, targets, CLIENTS_EACH)
+    this.#programs = new Programs(genesis, targets)
   }
 
   async run(): Promise<ChaosResult> {
@@ -111,13 +128,17 @@ class Campaign {
     while (faults.length > 0 && performance.now() < endMs && !this.#options.signal.aborted)
       await this.#hit(this.#random.pick(faults))
     this.#load.stop()
+    await this.#programs.stop()
     const seen = [...this.#load.seen.values()]
     const { divergent } = await compare(this.#cluster.running(), RECOVERY_MS_MAX)
+    const ledgers = await Promise.all(this.#cluster.running().map(({ url }) => ledgerOf(url)))
+    const { lost, ...verdict } = this.#programs.verdict(new Set(ledgers.flatMap((ledger) => [...ledger.keys()])))
     return {
       faults: this.#counts,
       missing,
       transactions: seen.length,
-      ackedLost: await this.#lost(seen),
+      ...verdict,
+      ackedLost: lost + this.#lost(seen, ledgers),
       divergent: divergent + REPLICAS - this.#cluster.running().length,
       stuck: this.#stuck,
       longestGap: this.#longestGap,
@@ -130,9 +151,14 @@ class Campaign {
     const forMs = FAULT_MS_MIN + this.#random.below(FAULT_MS_SPREAD)
     this.#say(`${fault.name}, replica ${replica}, ${forMs} ms; ${this.#load.seen.size} transactions so far`)
     const beganMs = performance.now()
-    const target = { cluster: this.#cluster, replica, data: this.#dataOf(replica), dataMiB: DATA_MIB }
-    const end = await fault.begin(target)
+    const { dataOf, doors, ...setting } = this.#setting
+    const own = { replica, data: dataOf(replica), door: doors[replica] as LinkRelay }
+    const end = await fault.begin({ ...setting, ...own, programs: this.#programs, random: this.#random })
     await sleep(forMs)
+    if (fault.isMasked && !(await this.#progress())) {
+      this.#stuck += 1
+      this.#say(`stuck during ${fault.name}: no transaction became final within ${RECOVERY_MS_MAX / 1_000} s`)
+    }
     await end()
     this.#counts[fault.name] = (this.#counts[fault.name] ?? 0) + 1
     await this.#recovered(fault.name)
@@ -141,12 +167,22 @@ class Campaign {
     await sleep(REST_MS)
   }
 
+  /** Waits until a transaction is final that was not before. Returns `false` if that takes too long. */
+  async #progress(): Promise<boolean> {
+    const sinceMs = performance.now()
+    while (this.#load.since(sinceMs) === 0 && !this.#options.signal.aborted) {
+      if (performance.now() > sinceMs + RECOVERY_MS_MAX) return false
+      await sleep(POLL_MS)
+    }
+    return true
+  }
+
   /** Waits until a transaction is final that was not before, and every replica has reached its height. */
   async #recovered(after: string): Promise<void> {
     const sinceMs = performance.now()
     const endMs = sinceMs + RECOVERY_MS_MAX
     const { signal } = this.#options
-    while (this.#load.since(sinceMs) === 0 && performance.now() < endMs && !signal.aborted) await sleep(POLL_MS)
+    await this.#progress()
     const height = Math.max(0, ...[...this.#load.seen.values()].slice(-1).map((seen) => seen.height))
     for (;;) {
       const heights = await Promise.all(this.#cluster.running().map(({ url }) => finalizedHeight(url)))
@@ -161,20 +197,27 @@ class Campaign {
   }
 
   /** Counts the transactions that a replica lacks, or has at another place than its client was told. */
-  async #lost(seen: readonly Seen[]): Promise<number> {
-    const lost = new Set(this.#load.contradictions)
-    const byHeight = new Map<number, Seen[]>()
-    for (const one of seen) byHeight.set(one.height, [...(byHeight.get(one.height) ?? []), one])
-    for (const { url } of this.#cluster.running()) {
-      for (const [height, all] of byHeight) {
-        const block = (await (await fetch(`${url}/v1/blocks/${height}`)).json()) as BlockDocument
-        for (const { id, index, block: hash } of all) {
-          if (block.hash !== hash || block.receipts?.[index]?.transaction !== id) lost.add(id)
-        }
-      }
-    }
-    return lost.size
+  #lost(seen: readonly Seen[], ledgers: readonly Places[]): number {
+    const misplaced = seen.filter(({ id, block, index }) => ledgers.some((it) => it.get(id) !== placeOf(block, index)))
+    return new Set([...this.#load.contradictions, ...misplaced.map(({ id }) => id)]).size
   }
+}
+
+/** The place of each transaction of a ledger, by id. */
+type Places = ReadonlyMap<string, string>
+
+const placeOf = (block: string | undefined, index: number): string => `${block} ${index}`
+
+async function ledgerOf(url: string): Promise<Places> {
+  const places = new Map<string, string>()
+  for (let height = (await finalizedHeight(url)) ?? 0; height > 0; ) {
+    const response = await fetch(`${url}/v1/blocks/${height}`)
+    const { hash, receipts = [] } = (await response.json()) as BlockDocument
+    for (const [index, { transaction }] of receipts.entries()) places.set(transaction, placeOf(hash, index))
+    if (response.status === 429) await sleep(POLL_MS)
+    else height -= 1
+  }
+  return places
 }
 
 interface BlockDocument {
@@ -183,8 +226,9 @@ interface BlockDocument {
 }
 
 /** One administrator per organization, who signs, so that any replica can take the transactions. */
-function targetsOf(cluster: LocalCluster): readonly LoadTarget[] {
-  return cluster.running().map(({ url, organization }) => {
+function targetsOf({ cluster, doors }: Setting): readonly LoadTarget[] {
+  return cluster.running().map(({ id, organization }) => {
+    const url = `http://127.0.0.1:${doors[id]?.port}`
     const file = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
       readonly seed: string
       readonly publicKey: string

@@ -61,7 +61,7 @@ export class Load {
 
   /** Number of receipts verified since a time. */
   since(time: number): number {
-    return this.times.filter((at) => at >= time).length
+    return this.times.length - 1 - this.times.findLastIndex((at) => at < time)
   }
 
   /** Longest time without a verified receipt between two times, in ms. */

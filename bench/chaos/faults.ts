@@ -2,8 +2,14 @@ import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_pr
 import { randomBytes } from 'node:crypto'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Random } from '../../src/base/random.js'
+import type { LinkRelay } from '../../src/node/link-relay.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
+import { clockFileOf } from './clock-file.js'
+import type { LogPipe } from './log-pipe.js'
+import type { Programs } from './programs.js'
 
 /** The network under test, as faults see it. */
 export interface Target {
@@ -14,11 +20,18 @@ export interface Target {
   readonly data: string
   /** Size of the file system of the data folder, MiB. It is small enough to be filled. */
   readonly dataMiB: number
+  /** Relays the connections of clients to the replica. */
+  readonly door: LinkRelay
+  readonly log: LogPipe
+  readonly programs: Programs
+  readonly random: Random
 }
 
 /** A fault that ends when the returned function is called. */
 export interface Fault {
   readonly name: string
+  /** Transactions must become final while it lasts. */
+  readonly isMasked?: true
   /** Returns why this machine cannot cause the fault, or nothing. */
   missing(): string | undefined
   begin(target: Target): Promise<() => Promise<unknown>>
@@ -124,15 +137,87 @@ const garbage: Fault = {
   },
 }
 
-export const FAULTS: readonly Fault[] = [killOne, killAll, pause, partition, fullDisk, slowDisk, garbage]
+/** Longer than the validity of the programs' transactions, and than their wait for a replica, ms. */
+const LAG_MS = 20_000
 
-/** Size of a data folder on its own file system, MiB. */
-export const DATA_MIB = 256
+/** A replica starts far behind, and serves its clients before it has caught up. */
+const lagging: Fault = {
+  name: 'lagging',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin({ cluster, replica }) {
+    cluster.isolate(replica, true)
+    await sleep(LAG_MS)
+    await cluster.stopReplica(replica, 'SIGKILL')
+    await cluster.startReplica(replica)
+    return async () => cluster.isolate(replica, false)
+  },
+}
+
+/** Connections of clients stay open, and carry nothing. What they held back arrives late. */
+const silent: Fault = {
+  name: 'silent-connections',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin({ door, random }) {
+    door.cut()
+    await sleep(random.below(LAG_MS))
+    return async () => door.mend()
+  },
+}
+
+const clockErrorMs = (random: Random): number =>
+  random.pick([-1, 1]) * random.pick([3_000, 20_000, 300_000, 86_400_000])
+
+/** The clock of a replica jumps, and jumps back. */
+const wrongClock: Fault = {
+  name: 'wrong-clock',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin({ data, random }) {
+    const file = clockFileOf(dirname(data))
+    writeFileSync(file, `${clockErrorMs(random)}`)
+    return async () => writeFileSync(file, '')
+  },
+}
+
+const wrongClientClock: Fault = {
+  name: 'wrong-client-clock',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin({ programs, replica, random }) {
+    programs.clockErrorsMs[replica] = clockErrorMs(random)
+    return async () => programs.clockErrorsMs.fill(0)
+  },
+}
+
+/** Nobody reads the logs. One replica dies, which gives the others something to log. */
+const blockedLog: Fault = {
+  name: 'blocked-log',
+  isMasked: true,
+  missing: nothingMissing,
+  async begin({ cluster, replica, log }) {
+    log.stall()
+    await cluster.stopReplica(replica, 'SIGKILL')
+    return () => {
+      log.resume()
+      return cluster.startReplica(replica)
+    }
+  },
+}
+
+export const FAULTS: readonly Fault[] = [
+  ...[killOne, killAll, pause, partition, fullDisk, slowDisk, garbage],
+  ...[lagging, silent, wrongClock, wrongClientClock, blockedLog],
+]
+
+/** Size of a data folder on its own file system, MiB. The ledger of a campaign fits in. */
+export const dataMiBOf = (minutes: number): number => 256 + Math.ceil(4 * minutes)
 
 /** Puts a folder on a small file system in memory, which a fault can fill. Returns a function that removes it. */
-export function mountSmall(folder: string): () => void {
+export function mountSmall(folder: string, sizeMiB: number): () => void {
   mkdirSync(folder, { recursive: true })
-  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DATA_MIB}m`, 'tmpfs', folder], { stdio: 'ignore' })
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'tmpfs', folder], { stdio: 'ignore' })
   writeFileSync(join(folder, '.mounted'), '')
   return () => execFileSync('umount', ['--lazy', folder], { stdio: 'ignore' })
 }

@@ -25,7 +25,8 @@ const program = new Command('npm run chaos --')
     const result = await runChaos({ ...options, signal: abort.signal }, say)
     if (json === true) printJson(result)
     else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
-    if (result.ackedLost + result.divergent + result.stuck > 0 || result.transactions === 0) process.exitCode = 1
+    const { ackedLost, divergent, stuck, executedTwice, falseNotExecuted, transactions } = result
+    if (ackedLost + divergent + stuck + executedTwice + falseNotExecuted > 0 || transactions === 0) process.exitCode = 1
   })
 
 try {

@@ -1,0 +1,17 @@
+// Runs `etalon start CONFIG` with a clock that is wrong by as many milliseconds as a file beside the config says.
+import { readFileSync } from 'node:fs'
+import { dirname } from 'node:path'
+import { clockFileOf } from './clock-file.js'
+
+const READ_MS = 100
+
+const file = clockFileOf(dirname(process.argv.at(-1) ?? ''))
+const { now } = Date
+let errorMs = 0
+const read = (): void => {
+  errorMs = Number(readFileSync(file, { encoding: 'utf8', flag: 'a+' }))
+}
+read()
+setInterval(read, READ_MS).unref()
+Date.now = (): number => now() + errorMs
+await import(new URL('../../bundle/cli/main.js', import.meta.url).href)
