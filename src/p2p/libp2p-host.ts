@@ -16,6 +16,7 @@ import type { TransportCounters } from './counters.js'
 import type { TransportKey } from './keys.js'
 import { INBOUND_STREAMS_MAX, type TransportLimits } from './limits.js'
 import { muxer } from './muxer/muxer.js'
+import { canonicalHost } from './peer-hosts.js'
 import type { PendingGate, PendingSocket } from './pending-gate.js'
 import { nativeTls } from './tls/encrypter.js'
 
@@ -93,7 +94,7 @@ function createGater({ refusal, gate, counters, logger }: HostOptions): Connecti
 
 /** Returns the IP address or DNS name in a multiaddr. */
 export function hostOf(address: Multiaddr): string {
-  return address.getComponents()[0]?.value ?? ''
+  return canonicalHost(address.getComponents()[0]?.value ?? '')
 }
 
 /**

@@ -12,6 +12,7 @@ import { DEFAULT_LIMITS, TRAFFIC_CLASSES, type TransportLimits } from './limits.
 import { NegotiationFlood } from './muxer/negotiation-budget.js'
 import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
+import { PeerHosts, systemResolve } from './peer-hosts.js'
 import { PeerSet } from './peer-set.js'
 import { PendingGate } from './pending-gate.js'
 import { type ProtocolIds, protocolIds } from './protocol-ids.js'
@@ -61,6 +62,7 @@ class Libp2pTransport implements Transport {
   readonly #protocols: ProtocolIds
   readonly #peers: PeerSet
   readonly #gate: PendingGate
+  readonly #peerHosts: PeerHosts
   readonly #counters = new TransportCounters()
   readonly #connectors = new Map<ReplicaId, PeerConnector>()
   /** Open connections, with the replica that each was admitted as. */
@@ -83,7 +85,13 @@ class Libp2pTransport implements Transport {
     this.#protocols = protocolIds(options.networkId)
     this.#peers = new PeerSet(options.self, peerIdOf(options.privateKey), options.peers)
     this.#gate = new PendingGate(this.#limits, this.#counters, () => performance.now())
-    this.#gate.setPeerHosts(this.#peerHosts())
+    this.#peerHosts = new PeerHosts({
+      onChange: (addresses) => this.#gate.setPeerHosts(addresses),
+      resolve: systemResolve,
+      limits: this.#limits,
+      clock: this.#clock,
+    })
+    this.#updatePeerHosts()
   }
 
   async start(handler: FrameHandler): Promise<void> {
@@ -94,7 +102,7 @@ class Libp2pTransport implements Transport {
 
   setPeers(peers: readonly ReplicaInfo[]): void {
     this.#peers.replace(peers)
-    this.#gate.setPeerHosts(this.#peerHosts())
+    this.#updatePeerHosts()
     if (this.#host === undefined || this.#stopping !== undefined) return
     this.#updateConnectors()
     for (const [connection, id] of this.#connections) {
@@ -173,12 +181,14 @@ class Libp2pTransport implements Transport {
       throw listenError(cause, listen)
     }
     this.#host = host
+    this.#peerHosts.start()
     if (this.#stopping === undefined) this.#updateConnectors()
   }
 
   async #close(): Promise<void> {
     // a failed start has reported its error and left nothing to close
     await this.#starting?.catch(() => {})
+    this.#peerHosts.stop()
     for (const connector of this.#connectors.values()) connector.stop()
     this.#connectors.clear()
     // libp2p would first wait until each connection closes by agreement
@@ -305,8 +315,8 @@ class Libp2pTransport implements Transport {
     return undefined
   }
 
-  #peerHosts(): ReadonlySet<string> {
-    return new Set([...this.#peers].flatMap(addressesOf).map(hostOf))
+  #updatePeerHosts(): void {
+    this.#peerHosts.replace([...this.#peers].map((peer) => addressesOf(peer).map(hostOf)))
   }
 }
 

@@ -37,6 +37,8 @@ export interface TransportLimits {
   readonly pingMsMax: number
   /** How long a peer is banned after a framing error. */
   readonly barMs: number
+  /** Interval between lookups of the DNS names of peers, whose IP addresses have handshake slots of their own. */
+  readonly resolveIntervalMs: number
   /** Sockets in handshake from all hosts that are not a peer's address. The oldest makes room for the next. */
   readonly pendingStrangersMax: number
   /** Sockets in handshake from one host that is a peer's address. The oldest makes room for the next. */
@@ -60,6 +62,7 @@ export const DEFAULT_LIMITS: TransportLimits = {
   pingIntervalMs: 5_000,
   pingMsMax: 10_000,
   barMs: 5_000,
+  resolveIntervalMs: 30_000,
   pendingStrangersMax: 64,
   pendingPerPeerHostMax: 128,
   strangersPerSecondMax: 128,
