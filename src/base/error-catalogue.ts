@@ -91,6 +91,11 @@ export const ERROR_GROUPS = {
         title: 'The genesis document is not JSON, has the wrong structure, or contradicts itself',
         remedy: 'Use the genesis file exactly as the founders published it.',
       },
+      'genesis/wrong-admin-key': {
+        title: 'The genesis gives this organization a member key that the organization did not create',
+        remedy:
+          'Do not use this genesis: the holder of that key can act for your organization. Send your public.json again, and have the genesis created again. If you chose that key yourself, put it into your public.json, and correct `foundingAdminKey` in the config.',
+      },
       'governance/bad-genesis': {
         title: 'The list of founding replicas with their addresses is too long for a view',
         remedy: 'Give the replicas fewer or shorter addresses, and create the genesis again before the first start.',
@@ -159,6 +164,10 @@ export const ERROR_GROUPS = {
         remedy: 'Check the passphrase. Without it, the keys are lost: restore a backup, or create new ones.',
       },
       'keys/encrypted': { title: 'The key file is encrypted already', remedy: 'Use it as it is.' },
+      'keys/read-only': {
+        title: 'The replica cannot write to the folder of its key file',
+        remedy: 'Set `stateDir` in the config to a folder that it can write to, and set `firstStartBefore`.',
+      },
       'keys/too-open': {
         title: 'Other users of this machine can read a secret file',
         remedy: 'Run `chmod 600` on it. If others may have read it, create a new key.',

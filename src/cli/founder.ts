@@ -1,3 +1,4 @@
+import { isIPv4, isIPv6 } from 'node:net'
 import Type, { type Static } from 'typebox'
 import { Compile } from 'typebox/compile'
 import { EtalonError } from '../base/errors.js'
@@ -88,6 +89,9 @@ export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
 
 /** Returns the TCP port of a multiaddr that peers can dial, or `undefined` if the address is invalid. */
 export function portOfAddress(address: string): number | undefined {
-  const port = Number(/^\/(?:ip4|ip6|dns|dns4|dns6)\/[^/\s]+\/tcp\/([0-9]{1,5})$/.exec(address)?.[1])
+  const [, protocol, host = '', digits] =
+    /^\/(ip4|ip6|dns|dns4|dns6)\/([^/\s]+)\/tcp\/([0-9]{1,5})$/.exec(address) ?? []
+  if ((protocol === 'ip4' && !isIPv4(host)) || (protocol === 'ip6' && !isIPv6(host))) return undefined
+  const port = Number(digits)
   return port >= 1 && port <= 65_535 ? port : undefined
 }

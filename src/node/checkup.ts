@@ -6,7 +6,9 @@ import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { ViewSchedule } from '../replica/index.js'
 import type { NodeConfig } from './config.js'
 import { configuredRuntime, openConfiguredLedger } from './configured-ledger.js'
+import { deploymentFindings } from './deployment-checkup.js'
 import { diskOf } from './disk.js'
+import { foundingKeyFindings } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { readReplicaKeys } from './keystore.js'
 import { arePortsFree } from './local-cluster.js'
@@ -16,6 +18,7 @@ import { checkPeers } from './peer-checkup.js'
 import { replicaInfo } from './replica-info.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
+import { currentKeyFile, refuseReadOnlyKeys } from './writable-keys.js'
 
 /** One thing that a replica needs, and whether this machine has it. */
 export interface Finding {
@@ -38,7 +41,8 @@ export async function checkMachine(
 ): Promise<readonly Finding[]> {
   return [
     await found('keys', 'the key file belongs to this replica', async () => {
-      const keys = readReplicaKeys(config.keys)
+      const keys = readReplicaKeys(currentKeyFile(config))
+      refuseReadOnlyKeys(config)
       replicaInfo(config.genesisDocument, config, keys)
       checkIdentity(config, views, peerIdOf(await decodeTransportKey(keys.transportSeed)))
     }),
@@ -49,6 +53,8 @@ export async function checkMachine(
     await found('files', 'enough files may be open', () => void divideOpenFiles()),
     await diskFinding(config, freeBytesMin),
     ...unknownPeers(config, views),
+    ...foundingKeyFindings(config),
+    ...deploymentFindings(config),
     ...checkReads(config),
   ]
 }

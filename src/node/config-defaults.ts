@@ -3,6 +3,7 @@ import { dirname } from 'node:path'
 import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
 import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../replica/index.js'
 import type { NodeConfig, NodeConfigFile } from './config.js'
+import { memoryLimitBytes, workersWithin } from './memory.js'
 
 /** Defaults of optional settings that depend on nothing else. */
 export const DEFAULTS = {
@@ -17,11 +18,14 @@ export const DEFAULTS = {
 } as const satisfies Partial<NodeConfigFile>
 
 /**
- * One worker for each core beside that of the main thread, at most four.
- * @param replicas number of replicas that share the cores
+ * One worker for each core beside that of the main thread, at most four, and as many as the memory allows.
+ * @param replicas number of replicas that share the cores and the memory
  */
-export const verifyWorkersDefault = (replicas = 1, cores = availableParallelism()): number =>
-  Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1))
+export const verifyWorkersDefault = (
+  replicas = 1,
+  cores = availableParallelism(),
+  memoryBytes = memoryLimitBytes(),
+): number => Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
 /** Returns a config with the default of every optional setting. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
@@ -29,7 +33,9 @@ export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
   return {
     ...DEFAULTS,
     organization: founder?.organization ?? null,
+    foundingAdminKey: null,
     stateDir: dirname(config.keys),
+    firstStartBefore: null,
     verifyWorkers: verifyWorkersDefault(),
     retainBlocks: null,
     tracing: null,

@@ -8,6 +8,7 @@ import { Pointer } from 'typebox/value'
 import { EtalonError } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { newerFormat, refuseNewer, unknownFieldOptions } from '../base/formats.js'
+import { parseTime } from '../base/time-text.js'
 import { isFormat2, refuseFormat2 } from '../codec/format-2.js'
 import { parseGenesis } from '../codec/genesis.js'
 import { type Genesis, REPLICA_CLIENT } from '../types/index.js'
@@ -28,6 +29,8 @@ export interface NodeConfigFile {
   readonly organization?: string
   /** Path of the genesis document. */
   readonly genesis: string
+  /** Public admin key that the organization created for the genesis, hexadecimal. A genesis without it is refused. */
+  readonly foundingAdminKey?: string
   /** Path of the key file. */
   readonly keys: string
   /**
@@ -35,6 +38,11 @@ export interface NodeConfigFile {
    * a read-only folder. Default: the folder of the key file.
    */
   readonly stateDir?: string
+  /**
+   * Time (ISO 8601 with zone) from which the key counts as one that has voted. It protects a key file that cannot record
+   * its first start, if `stateDir` is lost together with `data`.
+   */
+  readonly firstStartBefore?: string
   /** Path of the folder for ledger and log. */
   readonly data: string
   /** Paths of JavaScript modules that export contracts of the network besides the built-in ones. None by default. */
@@ -90,8 +98,10 @@ const ConfigSchema = Type.Object(
     replica: Type.Integer({ minimum: 0 }),
     organization: Type.Optional(Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 64 })),
     genesis: Type.String({ minLength: 1 }),
+    foundingAdminKey: Type.Optional(Type.String({ pattern: '^([0-9a-f]{2}){32,65}$' })),
     keys: Type.String({ minLength: 1 }),
     stateDir: Type.Optional(Type.String({ minLength: 1 })),
+    firstStartBefore: Type.Optional(Type.String({ maxLength: 64 })),
     data: Type.String({ minLength: 1 }),
     contracts: Type.Optional(Type.Array(Type.String({ minLength: 1 }), { maxItems: 64 })),
     listen: Type.Array(Type.String({ minLength: 1 }), { minItems: 1, maxItems: 8 }),
@@ -184,6 +194,9 @@ export function readStoredConfig(path: string): NodeConfig {
   if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
   if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
     throw fail(path, `no client can have the name ${REPLICA_CLIENT}: under it the replica speaks for itself`)
+  }
+  if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
+    throw fail(path, 'wrong at /firstStartBefore: must be a time with its zone, such as 2026-07-01T12:00:00Z')
   }
   const base = dirname(resolve(path))
   const genesisPath = resolve(base, document.genesis)

@@ -29,8 +29,10 @@ import { DEFAULTS, verifyWorkersDefault } from './config-defaults.js'
 import { openConfiguredLedger } from './configured-ledger.js'
 import { loadContracts } from './contract-modules.js'
 import { CounterMap } from './counters.js'
+import { warnOfDeployment } from './deployment-checkup.js'
 import { diskOf } from './disk.js'
 import type { Node, NodeOptions } from './embed.js'
+import { checkFoundingKeys } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { FileKeyRing } from './key-ring.js'
 import { readReplicaKeys } from './keystore.js'
@@ -79,7 +81,9 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
   refuseFormat2(given.genesisDocument)
   const slowCurves = selfTest()
   if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
+  checkFoundingKeys(given, options.logger)
   const config = withWritableKeys(given)
+  warnOfDeployment(given, options.logger)
   const { genesisDocument: genesis } = config
   const openFiles = divideOpenFiles()
   const keyFile = readReplicaKeys(config.keys)

@@ -7,6 +7,7 @@ import {
   openSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   writeFileSync,
 } from 'node:fs'
@@ -167,11 +168,29 @@ export function parseSecret(path: string): unknown {
   }
 }
 
-/** Reads a text file that only its owner can read. @throws EtalonError `keys/unreadable`, `keys/too-open` */
+/**
+ * Returns whether a secret file is closed to other users. Kubernetes and systemd hand a secret to a service as a file of
+ * root that a group of the service can read. Only root can set this up, so it is no oversight of a user.
+ * @param user effective user id and all group ids of the process
+ */
+export function isPrivate(
+  { mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>,
+  user: { readonly uid: number | undefined; readonly groups: readonly number[] },
+): boolean {
+  if ((mode & 0o077) === 0) return true
+  const isReadOnly = user.uid !== 0 || (mode & 0o200) === 0
+  // The group is root if an access control list names the user, as for credentials of systemd.
+  return (mode & 0o077) === 0o040 && uid === 0 && isReadOnly && (gid === 0 || user.groups.includes(gid))
+}
+
+/** Reads a text file that other users cannot read. @throws EtalonError `keys/unreadable`, `keys/too-open` */
 export function readSecretText(path: string): string {
   try {
-    if ((statSync(path).mode & 0o077) !== 0) {
-      throw new EtalonError('keys/too-open', `${path} can be read by others`, { remedy: `chmod 600 ${path}` })
+    const stats = statSync(path)
+    if (!isPrivate(stats, { uid: process.geteuid?.(), groups: process.getgroups?.() ?? [] })) {
+      const mounted = '; a mounted secret may instead have mode 0440 and a group of this process'
+      const remedy = `chmod 600 ${path}${stats.uid === 0 ? mounted : ''}`
+      throw new EtalonError('keys/too-open', `${path} can be read by others`, { remedy })
     }
     return fileText(readBounded(path, SETUP_FILE_BYTES_MAX))
   } catch (error) {

@@ -13,6 +13,7 @@ import type { Finding } from './checkup.js'
 import type { NodeConfig } from './config.js'
 import { DEFAULTS } from './config-defaults.js'
 import { readReplicaKeys } from './keystore.js'
+import { currentKeyFile } from './writable-keys.js'
 
 const CONNECT_MS_MAX = 3_000
 
@@ -64,7 +65,7 @@ export function peerFinding(
 async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[]): Promise<readonly ReplicaId[]> {
   if (peers.length === 0) return []
   try {
-    const privateKey = await decodeTransportKey(readReplicaKeys(config.keys).transportSeed)
+    const privateKey = await decodeTransportKey(readReplicaKeys(currentKeyFile(config)).transportSeed)
     const networkId = toHex(networkIdOf(nativeSuite.sha256, config.genesisDocument))
     return await findStrangers({
       privateKey,

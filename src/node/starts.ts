@@ -1,18 +1,23 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
+import { parseTime } from '../base/time-text.js'
 import type { NodeConfig } from './config.js'
 import { type ReplicaKeys, replaceFile, replaceReplicaKeys } from './keystore.js'
 
 /**
  * Determines whether the data folder is the one that this key last voted with. Starts and orderly stops are counted in
  * the data folder and beside the key file. A folder that was lost, or restored from a backup (rule T2a), has a lower
- * count. If the key file was copied without the count, it still tells that a replica has started with it.
+ * count. If the key file was copied without the count, it still tells that a replica has started with it. A key file
+ * that never changes cannot tell it, so the config names a time after which no start is the first one.
  */
 
 /** Beside the key file and not in the data folder, because it must outlive the folder. */
 export const markerOf = (config: Pick<NodeConfig, 'keys'>): string => `${config.keys}.used`
 const counterOf = (config: NodeConfig): string => join(config.data, 'starts')
+
+const isPastFirstStart = ({ firstStartBefore }: NodeConfig): boolean =>
+  firstStartBefore !== undefined && Date.now() >= (parseTime(firstStartBefore) ?? 0)
 
 /**
  * Returns true if votes of the key may be missing here. The replica then abstains until none of them can matter any
@@ -21,12 +26,14 @@ const counterOf = (config: NodeConfig): string => join(config.data, 'starts')
  */
 export function areVotesLost(config: NodeConfig, { started = false, unused = [] }: ReplicaKeys): boolean {
   const known = existsSync(join(config.data, 'wal')) ? countIn(counterOf(config)) : 0
-  if (known >= Math.max(countIn(markerOf(config)), Number(started))) return false
+  if (known >= Math.max(countIn(markerOf(config)), Number(started || isPastFirstStart(config)))) return false
   // A recovery may give this replica a key that has never voted (rule T3).
   if (config.genesisDocument.replicas.length > 1 || unused.length > 0) return true
+  const isPresumed = !started && !existsSync(markerOf(config))
+  const voted = isPresumed ? 'counts as used because `firstStartBefore` has passed' : 'has voted before'
   throw new EtalonError(
     'node/votes-lost',
-    `the key ${config.keys} has voted before, but ${config.data} does not hold its last votes`,
+    `the key ${config.keys} ${voted}, but ${config.data} does not hold its last votes`,
   )
 }
 
@@ -36,7 +43,8 @@ export function areVotesLost(config: NodeConfig, { started = false, unused = [] 
  */
 export function countStart(config: NodeConfig, keys: ReplicaKeys): number {
   // Other replicas ignore requests with a lower number than they know. Without the count, only the time is surely higher.
-  const isCountLost = keys.started === true && !existsSync(markerOf(config)) && !existsSync(counterOf(config))
+  const mayHaveStarted = keys.started === true || config.firstStartBefore !== undefined
+  const isCountLost = mayHaveStarted && !existsSync(markerOf(config)) && !existsSync(counterOf(config))
   const start = count(config, isCountLost ? Math.floor(Date.now() / 1_000) : 0)
   if (keys.started !== true) replaceReplicaKeys(config.keys, { ...keys, started: true })
   return start

@@ -1,14 +1,35 @@
+import { dirname } from 'node:path'
+import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/founding-keys.js'
+import type { Genesis } from '../../types/index.js'
 import { command } from '../command.js'
 import { genesisSummary, genesisText } from '../genesis-text.js'
 import { genesisOf } from '../network.js'
-import { printResult } from '../output.js'
+import { printResult, say, usage } from '../output.js'
 
-/** Shows the contents of a genesis file and its network id. */
+/** Shows the contents of a genesis file and its network id. Tells a founder whether it holds the founder's admin key. */
 export const genesis = command('genesis')
   .argument('[file]', 'genesis file (or ETALON_GENESIS, or that of .etalon/up)')
   .option('--up <dir>', 'folder of a network of `etalon up`')
+  .option(
+    '--founder <dir>',
+    'folder of `etalon init organization` whose admin key the genesis must hold (default: that of the file, or the current one)',
+  )
   .action((path, options) => {
     const genesis = genesisOf(path === undefined ? options : { ...options, genesis: path })
+    const comparison = compareKeys(genesis, options.founder, path)
+    refuseWrongKeys(comparison)
     const summary = genesisSummary(genesis)
-    printResult(options.json, summary, genesisText(summary))
+    printResult(options.json, { ...summary, ...(comparison && { adminKey: comparison }) }, genesisText(summary))
+    if (comparison !== undefined) say(`${comparison.verdict === 'same' ? '' : 'warning: '}${comparison.text}`)
   })
+
+/** @throws EtalonError `cli/usage` if the named folder allows no comparison */
+function compareKeys(genesis: Genesis, founder?: string, path?: string): KeyComparison | undefined {
+  if (founder === undefined) return compareFolder(genesis, dirname(path ?? '.')) ?? compareFolder(genesis, '.')
+  const comparison = compareFolder(genesis, founder)
+  if (comparison !== undefined) return comparison
+  throw usage(
+    `${founder} is not the folder of a founder of this genesis`,
+    'Name the folder that `etalon init organization` created. If it is the right one, the genesis lacks your organization or its replica.',
+  )
+}

@@ -7,6 +7,7 @@ import { type Member, ROLES, type Role } from '../../../types/index.js'
 import { collect, command, type OptionsOf } from '../../command.js'
 import { refuseExisting, writeNewFile } from '../../files.js'
 import { ADDRESS_EXAMPLE, type Founder, portOfAddress } from '../../founder.js'
+import { listenAddresses } from '../../listen-addresses.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { checkName, publicPartOfReplica } from '../../public-part.js'
 import { readRoles } from '../../roles.js'
@@ -31,18 +32,25 @@ const declared = command('organization')
   )
   .option(
     '--listen <address>',
-    'address on which the replica listens (default: all interfaces, port of --address)',
+    'address on which the replica listens (default: port and IP version of --address, on all interfaces or on loopback)',
     collect,
   )
   .option('--api-host <host>', 'host on which the API listens', '127.0.0.1')
   .option('--api-port <port>', 'port of the API', '8001')
+  .option('--api-reads <who>', 'who may read through the API: members, or open to all (default: open)')
   .requiredOption('--out <dir>', 'output folder')
 
 type Options = OptionsOf<typeof declared>
 
+interface Settings {
+  readonly id: number
+  readonly api: NodeConfigFile['api']
+}
+
 /** Creates the keys and files of one founding organization. Only `public.json` is shared. */
 export const organization = declared.action(async (options) => {
   const roles = checkOptions(options)
+  const settings = readSettings(options)
   const at = (name: string) => join(options.out, name)
   const files = {
     keys: at('keys.json'),
@@ -56,7 +64,7 @@ export const organization = declared.action(async (options) => {
   writeSecretFile(files.adminKey, admin)
   const { name, keyType, publicKey } = admin
   const member: Member = { name, keyType, publicKey, kind: 'admin' }
-  const replica = options.replicaId === undefined ? undefined : await makeReplica(options, options.replicaId, files)
+  const replica = settings && (await makeReplica(options, { ...settings, foundingAdminKey: publicKey }, files))
   const founder: Founder = {
     format: 'etalon-founder-1',
     organization: { id: options.id, name: options.name, roles, members: [member] },
@@ -72,7 +80,8 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   checkName('--admin', admin)
   if (name.length < 1 || name.length > 200) throw usage('--name', 'Use a name of 1 to 200 characters.')
   const wrong = [...address, ...listen].find((candidate) => portOfAddress(candidate) === undefined)
-  if (wrong !== undefined) throw usage(`${wrong} is not an address`, `Write it like ${ADDRESS_EXAMPLE}.`)
+  if (wrong !== undefined)
+    throw usage(`${wrong} is not an address`, `Write it like ${ADDRESS_EXAMPLE} or /ip6/2001:db8::1/tcp/4001.`)
   if (replicaId === undefined && address.length + listen.length > 0) {
     throw usage('--address and --listen need --replica-id', 'Add --replica-id with the id that the founders agreed on.')
   }
@@ -82,26 +91,38 @@ function checkOptions({ id, admin, name, roles: text, replicaId, address = [], l
   return readRoles(text)
 }
 
+/** Returns `undefined` for an organization without a replica. @throws EtalonError `cli/usage` */
+function readSettings({ replicaId, apiHost, apiPort, apiReads: reads }: Options): Settings | undefined {
+  if (replicaId === undefined) return undefined
+  if (reads !== undefined && reads !== 'members' && reads !== 'open') {
+    throw usage(`--api-reads ${reads} is not known`, 'Use members or open.')
+  }
+  // URLs put an IPv6 address in brackets, sockets do not.
+  const host = apiHost.replace(/^\[(.*)\]$/, '$1')
+  return {
+    id: readInteger('--replica-id', replicaId, 0, REPLICA_ID_MAX),
+    api: { host, port: readInteger('--api-port', apiPort, 1, 65_535), ...(reads === undefined ? {} : { reads }) },
+  }
+}
+
 async function makeReplica(
   options: Options,
-  replicaId: string,
+  { id, api, foundingAdminKey }: Settings & { readonly foundingAdminKey: string },
   files: { readonly keys: string; readonly config: string },
 ): Promise<Founder['replica']> {
   const { address = [], listen = [] } = options
-  const id = readInteger('--replica-id', replicaId, 0, REPLICA_ID_MAX)
-  const port = readInteger('--api-port', options.apiPort, 1, 65_535)
   const keys = generateReplicaKeys()
   writeReplicaKeys(files.keys, keys)
-  const ports = new Set(address.map(portOfAddress))
   const config: NodeConfigFile = {
     format: 'etalon-config-1',
     replica: id,
     organization: options.id,
     genesis: 'genesis.json',
+    foundingAdminKey,
     keys: 'keys.json',
     data: 'data',
-    listen: listen.length > 0 ? [...listen] : [...ports].map((tcp) => `/ip4/0.0.0.0/tcp/${tcp}`),
-    api: { host: options.apiHost, port },
+    listen: listen.length > 0 ? [...listen] : listenAddresses(address),
+    api,
     clients: [],
   }
   writeNewFile(files.config, `${JSON.stringify(config, undefined, 2)}\n`)

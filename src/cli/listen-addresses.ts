@@ -1,0 +1,38 @@
+import { isIPv6, SocketAddress } from 'node:net'
+
+const WILDCARD = { ip4: '0.0.0.0', ip6: '::' } as const
+const LOOPBACK = { ip4: '127.0.0.1', ip6: '::1' } as const
+
+type Family = keyof typeof WILDCARD
+
+/**
+ * Returns the multiaddrs on which a replica must listen, so that peers reach it at the given ones. A loopback address stays
+ * on loopback. Any other may belong to a router in front of the machine, so it needs all interfaces of its IP version.
+ * @param addresses valid multiaddrs such as `/dns6/replica.example/tcp/4001`
+ */
+export function listenAddresses(addresses: readonly string[]): string[] {
+  const sockets = addresses.flatMap((address) => {
+    const [, protocol = '', host = '', , port] = address.split('/')
+    return familiesOf(protocol).map((family) => ({ family, ip: localIp(family, host), port: Number(port) }))
+  })
+  // The system refuses a second socket on a port that a wildcard already covers.
+  const wildcards = sockets.filter(({ family, ip }) => ip === WILDCARD[family])
+  const texts = sockets.map((socket) => {
+    const { family, ip, port } =
+      wildcards.find((other) => other.family === socket.family && other.port === socket.port) ?? socket
+    return `/${family}/${ip}/tcp/${port}`
+  })
+  return [...new Set(texts)]
+}
+
+function familiesOf(protocol: string): readonly Family[] {
+  if (protocol === 'dns') return ['ip4', 'ip6']
+  return protocol.endsWith('6') ? ['ip6'] : ['ip4']
+}
+
+function localIp(family: Family, host: string): string {
+  if (host.toLowerCase() === 'localhost') return LOOPBACK[family]
+  if (family === 'ip4' && /^127(\.[0-9]+){3}$/.test(host)) return host
+  const isLoopback = isIPv6(host) && new SocketAddress({ address: host, family: 'ipv6' }).address === LOOPBACK.ip6
+  return isLoopback ? LOOPBACK.ip6 : WILDCARD[family]
+}
