@@ -15,7 +15,8 @@ const common = {
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }
 
-const dashboard = await build({ ...common, build: { ...settings, outDir: out } })
+// Relative addresses also work under the path prefix of a proxy.
+const dashboard = await build({ ...common, base: './', build: { ...settings, outDir: out } })
 writeFileSync(join(out, 'licenses.txt'), licensesOf(dashboard.output))
 
 const alone = join(out, 'alone')

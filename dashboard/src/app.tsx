@@ -1,7 +1,7 @@
 import type { JSX } from 'preact'
 import { useAddress } from './address.js'
 import { CLOCKS, type Clock, chooseClock, currentClock } from './format.js'
-import { type Live, useLive } from './live.js'
+import { type Live, needsSignIn, useLive } from './live.js'
 import { ApiPage } from './pages/api.js'
 import { BlockPage } from './pages/block.js'
 import { BlocksPage, OlderBlocksPage } from './pages/blocks.js'
@@ -15,9 +15,11 @@ import { MeasuringPage } from './pages/measuring.js'
 import { OrganizationsPage } from './pages/organizations.js'
 import { OverviewPage } from './pages/overview.js'
 import { PrivacyPage } from './pages/privacy.js'
+import { SignInPage } from './pages/sign-in.js'
 import { StatePage } from './pages/state.js'
 import { TransactionPage } from './pages/transaction.js'
 import { Bookmarks } from './parts/bookmarks.js'
+import { READER, signOut } from './session.js'
 import { chooseLanguage, currentLanguage, LANGUAGES, type Language, type TextKey, t } from './texts.js'
 
 /** Pages in the navigation. */
@@ -61,7 +63,7 @@ export function App() {
     <>
       <header>
         <a class="brand" href="#/overview">
-          <img src="/icon.svg" alt="" width="28" height="28" />
+          <img src="icon.svg" alt="" width="28" height="28" />
           etalon <span>{live.status?.network}</span>
         </a>
         <nav aria-label="etalon">
@@ -75,8 +77,32 @@ export function App() {
         <Bookmarks />
         <ClockChoice />
         <LanguageChoice />
+        {READER === undefined ? null : (
+          <button type="button" onClick={signOut}>
+            {t('signOut')}
+          </button>
+        )}
       </header>
-      <main key={`${page}/${argument}`}>{PAGES[page]?.(live, argument)}</main>
+      <main key={`${page}/${argument}`}>
+        <Page live={live} page={page} argument={argument} />
+      </main>
+    </>
+  )
+}
+
+/** Pages whose whole content the browser verifies. Every other page says that it is not proven. */
+const PROVEN = ['transaction', 'state']
+
+function Page({ live, page, argument }: { readonly live: Live; readonly page: string; readonly argument: string }) {
+  const { status, isReachable } = live
+  if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
+  if (needsSignIn(status)) return <SignInPage />
+  return (
+    <>
+      {PROVEN.includes(page) ? null : (
+        <p class="note unproven">{t('unproven', { organization: status.organization })}</p>
+      )}
+      {PAGES[page]?.(live, argument)}
     </>
   )
 }

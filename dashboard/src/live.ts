@@ -1,5 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { streamBlocks } from './block-stream.js'
 import { type BlockEvent, get, type Status } from './replica.js'
+import { READER } from './session.js'
 import { t } from './texts.js'
 
 const STATUS_MS = 2_000
@@ -53,21 +55,38 @@ export function useEvery(ms: number, work: () => void): void {
 export async function loadBlocks(from: number, to: number): Promise<readonly BlockEvent[]> {
   const last = Math.min(to, (await get<Status>('status')).finalized)
   if (last < from) return []
-  const source = new EventSource(`/v1/events?from=${from}`)
+  const connection = new AbortController()
   const blocks: BlockEvent[] = []
   try {
-    await new Promise<void>((resolve, reject) => {
-      source.addEventListener('error', () => reject(new Error(t('unreachable'))))
-      source.addEventListener('block', ({ data }) => {
-        const block = JSON.parse(data as string) as BlockEvent
-        if (block.height <= last) blocks.push(block)
-        if (block.height >= last) resolve()
-      })
-    })
+    for await (const block of streamBlocks(from, connection.signal)) {
+      if (block.height <= last) blocks.push(block)
+      if (block.height >= last) return blocks.reverse()
+    }
   } finally {
-    source.close()
+    connection.abort()
   }
-  return blocks.reverse()
+  throw new Error(t('unreachable'))
+}
+
+/** Whether the replica lets only members read, and nobody has signed in. */
+export const needsSignIn = ({ reads }: Status): boolean => reads === 'members' && READER === undefined
+
+/** Reports the newest final blocks and all later ones. After an error, it resumes where it stopped. */
+async function followBlocks(signal: AbortSignal, onBlock: (block: BlockEvent) => void): Promise<void> {
+  let next = 1
+  while (!signal.aborted) {
+    try {
+      const status = await get<Status>('status')
+      if (needsSignIn(status)) return
+      for await (const block of streamBlocks(Math.max(next, status.finalized - BLOCKS_KEPT + 1), signal)) {
+        next = block.height + 1
+        onBlock(block)
+      }
+    } catch {
+      // The polled status shows whether the replica is reachable.
+    }
+    await new Promise((resolve) => setTimeout(resolve, STATUS_MS))
+  }
 }
 
 export interface Live {
@@ -94,22 +113,17 @@ export function useLive(): Live {
   })
 
   useEffect(() => {
-    let source: EventSource | undefined
+    const connection = new AbortController()
     let waiting: BlockEvent[] = []
     const show = (): void => {
       const newest = waiting.reverse()
       waiting = []
       setBlocks((known) => [...newest, ...known].slice(0, BLOCKS_KEPT))
     }
-    const follow = async (): Promise<void> => {
-      const { finalized } = await get<Status>('status')
-      source = new EventSource(`/v1/events?from=${Math.max(1, finalized - BLOCKS_KEPT + 1)}`)
-      source.addEventListener('block', ({ data }) => {
-        if (waiting.push(JSON.parse(data as string) as BlockEvent) === 1) setTimeout(show, 100)
-      })
-    }
-    follow().catch(() => setReachable(false))
-    return () => source?.close()
+    void followBlocks(connection.signal, (block) => {
+      if (waiting.push(block) === 1) setTimeout(show, 100)
+    })
+    return () => connection.abort()
   }, [])
 
   return { ...(status === undefined ? {} : { status }), isReachable, blocks }

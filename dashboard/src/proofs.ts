@@ -3,6 +3,7 @@ import type { LightClient } from '../../src/client/light-client.js'
 import type { VerifiedReceipt } from '../../src/client/verified-receipt.js'
 import { parseGenesis } from '../../src/codec/genesis.js'
 import { get } from './replica.js'
+import { BASE, READER } from './session.js'
 
 /** Returns the text of the genesis document of this replica. */
 export const genesisText = async (): Promise<string> => `${JSON.stringify(await get('genesis'), null, 2)}\n`
@@ -15,7 +16,7 @@ let client: Promise<EtalonClient> | undefined
  */
 export function verifyingClient(): Promise<EtalonClient> {
   client ??= genesisText().then(
-    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [location.origin] }),
+    (genesis) => new EtalonClient({ genesis: parseGenesis(genesis), urls: [BASE], ...READER }),
   )
   client.catch(() => {
     client = undefined

@@ -1,5 +1,6 @@
 /** What the dashboard reads from the HTTP API of the replica that serves it. */
 
+import { request } from './request.js'
 import type { Views } from './signing.js'
 
 export interface Member {
@@ -27,6 +28,7 @@ export interface Status {
   readonly organization: string
   readonly network: string
   readonly release: string
+  readonly reads: 'open' | 'members'
   readonly missingVersions: readonly MissingVersion[]
   readonly regency: number
   readonly leader: number
@@ -109,19 +111,7 @@ export interface Block {
   readonly receipts: readonly { readonly transaction: string; readonly status: string; readonly code: string }[]
 }
 
-interface Problem {
-  readonly detail?: string
-  readonly remedy?: string
-}
-
-async function answer<T>(response: Response): Promise<T> {
-  const document = (await response.json()) as T & Problem
-  // An unhealthy replica answers 503 with its status.
-  if (response.ok) return document
-  throw new Error([document.detail, document.remedy].filter(Boolean).join(' '))
-}
-
-export const get = async <T>(path: string): Promise<T> => answer(await fetch(`/v1/${path}`))
+export const get = async <T>(path: string): Promise<T> => (await request(`/v1/${path}`)).json()
 
 export interface Entry<T> {
   readonly key: string
@@ -176,5 +166,7 @@ export async function entries<T>(prefix: string, max = ENTRIES_MAX): Promise<rea
 /** Runs a query of a contract. The replica's answer is not proven. */
 export async function query<T>(contract: string, name: string, args: unknown): Promise<{ height: number; value: T }> {
   const headers = { 'content-type': 'application/json' }
-  return answer(await fetch(`/v1/query/${contract}/${name}`, { method: 'POST', headers, body: JSON.stringify(args) }))
+  return (
+    await request(`/v1/query/${contract}/${name}`, { method: 'POST', headers, body: JSON.stringify(args) })
+  ).json()
 }

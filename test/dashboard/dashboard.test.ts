@@ -88,7 +88,9 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its
 
 test.skipIf(!isInstalled)('the page about fuel finds the cheating dispenser, and repeats the analysis', async () => {
   const page = await open('fuel')
-  await page.getByText('Your browser repeated the analysis and found the same evidence as the ledger.').waitFor()
+  await page
+    .getByText('Your browser repeated the analysis and found the same evidence as this replica reports.')
+    .waitFor()
   await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-1')
   await page.getByText('An inspection decides about market-1 itself.').waitFor()
   await page.getByRole('combobox', { name: 'Dispenser' }).selectOption('market-2')

@@ -1,4 +1,4 @@
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 // The compiled program as it is installed. `npm test` compiles it before it runs the tests.
@@ -45,11 +45,17 @@ export class Processes {
     this.#folder = folder
   }
 
-  static async start(replicas: number, options: Partial<ClusterOptions> = {}): Promise<Processes> {
+  /** @param api further fields of `api` in the config of each replica */
+  static async start(replicas: number, options: Partial<ClusterOptions> = {}, api: object = {}): Promise<Processes> {
     const folder = mkdtempSync(join(tmpdir(), 'etalon-process-'))
     const logTo = openSync(join(folder, 'replicas.log'), 'a')
     const cluster = await LocalCluster.prepare({ folder, replicas, logTo, ...options })
     const processes = new Processes(cluster, folder)
+    for (const { organization } of cluster.genesis.replicas) {
+      const path = join(cluster.folder, organization, 'config.json')
+      const config = JSON.parse(readFileSync(path, 'utf8')) as { readonly api: object }
+      writeFileSync(path, JSON.stringify({ ...config, api: { ...config.api, ...api } }))
+    }
     try {
       await cluster.start()
     } catch (error) {

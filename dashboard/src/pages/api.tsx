@@ -3,6 +3,8 @@ import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
 import { Scroll } from '../parts/scroll.js'
 import { Table } from '../parts/table.js'
+import { request } from '../request.js'
+import { BASE, READER } from '../session.js'
 import { t } from '../texts.js'
 
 /** The parts of an OpenAPI 3.1 document that the page shows. */
@@ -42,13 +44,13 @@ const routesOf = ({ paths }: Description): readonly Route[] =>
 
 /** Describes the HTTP API of the replica from its own OpenAPI document. */
 export function ApiPage() {
-  const description = useData(async () => (await (await fetch('/openapi.json')).json()) as Description, '')
+  const description = useData(async () => (await (await request('/openapi.json')).json()) as Description, '')
   return (
     <Loaded of={description}>
       {(loaded) => (
         <>
           <Card title={t('api')} note={t('apiNote')}>
-            <a href="/openapi.json">openapi.json</a>
+            <a href="openapi.json">openapi.json</a>
           </Card>
           {loaded.tags.map((tag) => (
             <Card key={tag.name} title={tag.name} note={tag.description}>
@@ -133,12 +135,12 @@ function Answer(properties: { readonly isProblem: boolean; readonly of: Operatio
 
 /** Returns a command that calls the route. Words in capitals are to be replaced. */
 function curlOf({ method, path, operation }: Route): string {
-  const url = `${location.origin}${path.replace(/\{(.+?)\}/g, (_, name: string) => name.toUpperCase())}`
+  const url = `${BASE}${path.replace(/\{(.+?)\}/g, (_, name: string) => name.toUpperCase())}`
   const [type] = Object.keys(operation.requestBody?.content ?? {})
   const isOpen = operation.security?.some((scheme) => Object.keys(scheme).length === 0) ?? true
   return [
     `curl ${method === 'GET' ? '' : `-X ${method} `}'${url}'`,
-    ...(isOpen && method === 'GET' ? [] : [`-H 'authorization: Bearer TOKEN'`]),
+    ...(isOpen && method === 'GET' && READER === undefined ? [] : [`-H 'authorization: Bearer TOKEN'`]),
     ...(type === undefined
       ? method === 'POST'
         ? [`-H 'content-type: application/json' -d '{}'`]

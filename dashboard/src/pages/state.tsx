@@ -1,7 +1,9 @@
+import { toHex } from '../../../src/base/bytes.js'
 import { readStateFile } from '../../../src/client/state-file.js'
 import { nobleSuite } from '../../../src/crypto/noble.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
+import { Fields } from '../parts/fields.js'
 import { Saved } from '../parts/saved.js'
 import { Value } from '../parts/value.js'
 import { Verdict } from '../parts/verdict.js'
@@ -11,7 +13,12 @@ import { t } from '../texts.js'
 async function provenEntry(stateKey: string) {
   const client = await verifyingClient()
   const file = await client.stateFile(stateKey)
-  return { ...readStateFile(client.light, nobleSuite.sha256, file), file, genesis: await genesisText() }
+  return {
+    ...readStateFile(client.light, nobleSuite.sha256, file),
+    file,
+    networkId: toHex(client.light.networkId),
+    genesis: await genesisText(),
+  }
 }
 
 /** An entry of the state, which the browser verifies. */
@@ -19,12 +26,14 @@ export function StatePage({ stateKey }: { readonly stateKey: string }) {
   const { data, error } = useData(() => provenEntry(stateKey), stateKey)
   if (error !== undefined) return <Verdict isGood={false} text={t('entryNotProven', { problem: error })} />
   if (data === undefined) return <Verdict text={t('loading')} />
-  const { height, value, file, genesis } = data
+  const { height, value, file, networkId, genesis } = data
   return (
     <>
       <Verdict isGood text={t(value === undefined ? 'provenAbsent' : 'provenState', { height })} />
       <Card title={stateKey}>
         <Value value={value} />
+        <Fields of={[[t('network'), <code key="network">{networkId}</code>]]} />
+        <p class="note">{t('genesisNote')}</p>
         <Saved kind="evidence" file={file} genesis={genesis} />
       </Card>
     </>

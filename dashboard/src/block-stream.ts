@@ -1,0 +1,21 @@
+import type { BlockEvent } from './replica.js'
+import { request } from './request.js'
+
+/**
+ * Iterates over final blocks from a height on, until the connection ends. `EventSource` is no choice here, because it
+ * cannot send the header that identifies the reader.
+ */
+export async function* streamBlocks(from: number, signal: AbortSignal): AsyncGenerator<BlockEvent> {
+  const { body } = await request(`/v1/events?from=${from}`, { signal })
+  if (body === null) return
+  const reader = body.pipeThrough(new TextDecoderStream()).getReader()
+  let rest = ''
+  for (let part = await reader.read(); !part.done; part = await reader.read()) {
+    const messages = `${rest}${part.value}`.split('\n\n')
+    rest = messages.pop() ?? ''
+    for (const message of messages) {
+      const [, data] = /(?:^|\n)event: block\ndata: ([^\n]*)/.exec(message) ?? []
+      if (data !== undefined) yield JSON.parse(data) as BlockEvent
+    }
+  }
+}

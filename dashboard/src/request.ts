@@ -1,0 +1,59 @@
+import { LightClient } from '../../src/client/light-client.js'
+import { parseGenesis } from '../../src/codec/genesis.js'
+import { formatSignedRead, readStatement } from '../../src/codec/signed-read.js'
+import { BASE, READER, type Reader } from './session.js'
+
+/** Validity of the signature of a read, and of the measured difference between the clocks, ms. */
+const VALIDITY_MS = 45_000
+
+interface Network {
+  readonly id: Uint8Array
+  /** How far the time of the network is ahead of the clock of this machine, ms. */
+  readonly aheadMs: number
+}
+
+let known: { readonly network: Promise<Network>; readonly atMs: number } | undefined
+
+async function loadNetwork(): Promise<Network> {
+  const { networkId } = new LightClient(parseGenesis(await (await send('/v1/genesis')).text()))
+  const { timeMs } = (await (await send('/v1/status')).json()) as { readonly timeMs: number }
+  return { id: networkId, aheadMs: timeMs - Date.now() }
+}
+
+function network(): Promise<Network> {
+  if (known === undefined || Math.abs(Date.now() - known.atMs) > VALIDITY_MS) {
+    known = { network: loadNetwork(), atMs: Date.now() }
+    known.network.catch(() => {
+      known = undefined
+    })
+  }
+  return known.network
+}
+
+async function authorization(reader: Reader, path: string): Promise<string> {
+  if ('token' in reader) return `Bearer ${reader.token}`
+  const { id, aheadMs } = await network()
+  const { signer } = reader.identity
+  const validUntilMs = Date.now() + aheadMs + VALIDITY_MS
+  // The browser escapes further characters, and the signature covers what it sends.
+  const { pathname, search } = new URL(path, BASE)
+  const signature = await signer.sign(readStatement(id, `${pathname}${search}`, validUntilMs))
+  return formatSignedRead({ keyType: signer.keyType, publicKey: signer.publicKey, validUntilMs, signature })
+}
+
+/** Sends a request to the replica that serves the page. @throws Error with the problem that it reports */
+async function send(path: string, init: RequestInit = {}): Promise<Response> {
+  const response = await fetch(`${BASE}${path}`, init)
+  if (response.ok) return response
+  // A proxy does not answer with a problem document.
+  const { detail = `HTTP ${response.status}`, remedy } = await response.json().catch(() => ({}))
+  throw new Error(remedy === undefined ? detail : `${detail}. ${remedy}`)
+}
+
+/** Sends a request in the name of the reader who has signed in. @throws Error with the problem that the replica reports */
+export async function request(path: string, init: RequestInit = {}, reader = READER): Promise<Response> {
+  if (reader === undefined || path === '/v1/status') return send(path, init)
+  const headers = new Headers(init.headers)
+  headers.set('authorization', await authorization(reader, path))
+  return send(path, { ...init, headers, cache: 'no-store' })
+}
