@@ -611,7 +611,7 @@ export const ERROR_GROUPS = {
         status: 401,
         title: 'The bearer token or signature is missing, unknown, or of somebody else',
         remedy:
-          "Send the token that the replica's organization issued to this client, or sign with the key of a member.",
+          "Send the token that the replica's organization issued to this client, or sign with the key of a member. Commands take --token-file or --key.",
       },
       'api/invalid-request': {
         status: 400,

@@ -37,7 +37,7 @@ export async function askFirst<T>(urls: readonly string[], ask: (url: string) =>
 
 async function answerOf(url: string, path: string, init: RequestInit) {
   try {
-    const response = await fetch(`${url}${path}`, { ...init, signal: AbortSignal.timeout(TIMEOUT_MS) })
+    const response = await fetch(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
     return { ok: response.ok, status: response.status, text: await response.text() }
   } catch (cause) {
     throw new EtalonError('client/unreachable', `${url} does not answer`, { cause })

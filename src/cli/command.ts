@@ -6,7 +6,11 @@ import { Command, Help } from '@commander-js/extra-typings'
  */
 
 /** Headings of the shared options in the help. The reference page describes them once. */
-export const SHARED = { network: 'Network options:', submitter: 'Submitter options:' } as const
+export const SHARED = {
+  network: 'Network options:',
+  reader: 'Reader options:',
+  submitter: 'Submitter options:',
+} as const
 
 const UP = ['--up <dir>', 'folder of a network of `etalon up` (default: .etalon/up, if it exists)'] as const
 const GENESIS = ['--genesis <file>', 'genesis file of the network (or ETALON_GENESIS)'] as const
@@ -44,16 +48,23 @@ export const contacting = (name: string) =>
     .option(...UP)
     .optionsGroup('')
 
-/** A command that reads from replicas and verifies their answers against the genesis. */
-export const reading = (name: string) =>
+const withGenesis = (name: string) =>
   contacting(name)
     .optionsGroup(SHARED.network)
     .option(...GENESIS)
     .optionsGroup('')
 
+/** A command that reads the ledger. A replica may demand to know who reads. */
+export const reading = (name: string) =>
+  withGenesis(name)
+    .optionsGroup(SHARED.reader)
+    .option('--key <file>', 'key file of the member who reads')
+    .option('--token-file <file>', 'file with the bearer token of the client who reads')
+    .optionsGroup('')
+
 /** A command that acts for a member or a client. */
 export const submittingAs = (name: string) =>
-  reading(name)
+  withGenesis(name)
     .optionsGroup(SHARED.submitter)
     .option('--key <file>', 'key file of the member who signs')
     .option('--organization <id>', 'organization of a client without a key')

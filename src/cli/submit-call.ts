@@ -13,13 +13,14 @@ import { refuseExisting, writeNewFile } from './files.js'
 import { type Endpoint, endpointsOf, genesisOf } from './network.js'
 import { CheckFailed, printResult, say } from './output.js'
 import { submitOnce } from './pending.js'
+import { type Ask, askingAs } from './read-access.js'
 import { anchoredRows, receiptText } from './receipt-text.js'
-import { type Submitter, submitterOf } from './submitter.js'
+import { optionalReader, type Submitter, submitterOf } from './submitter.js'
 
 /** Creates a client that only reads. @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
 export function readerOf(
   options: NetworkOptions,
-  reader: Partial<Submitter> = {},
+  reader: Partial<Submitter> = optionalReader(options),
 ): { readonly client: EtalonClient; readonly genesis: Genesis } {
   const genesis = genesisOf(options)
   const urls = endpointsOf(options).map(({ url }) => url)
@@ -68,7 +69,7 @@ export async function submitCall(
     return transaction
   })
   const [read] = endpoints
-  if (read !== undefined && read.url !== urls[0]) await reached(read, receipt)
+  if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
   printReceipt(client, genesis, receipt, options, text)
 }
 
@@ -76,9 +77,9 @@ export async function submitCall(
  * Waits until a replica has the block of a receipt. Commands that read ask the first address, and must show what was
  * written before. The receipt is final even if that replica does not answer.
  */
-async function reached({ url }: Endpoint, { transaction, height }: VerifiedReceipt): Promise<void> {
+async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: VerifiedReceipt): Promise<void> {
   const signal = AbortSignal.timeout(REACHED_MS_MAX)
-  await fetch(`${url}/v1/transactions/${transaction}?minHeight=${height}`, { signal }).catch(() => undefined)
+  await ask(url, `/v1/transactions/${transaction}?minHeight=${height}`, { signal }).catch(() => undefined)
 }
 
 /**

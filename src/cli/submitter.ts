@@ -1,6 +1,6 @@
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
-import { type ClientSigner, type Identity, p256Signer, readMemberKey } from '../client/index.js'
+import { type ClientSigner, type Identity, type MemberKey, p256Signer, readMemberKey } from '../client/index.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
 import { readSecretFile, readSecretText } from '../node/keystore.js'
 import { createSigner } from '../node/signer.js'
@@ -36,17 +36,58 @@ export function submitterOf(options: SubmitOptions): Submitter {
 }
 
 /**
- * Returns who reads, by the options or the context in use. A client without a key needs no name to read.
+ * Returns who reads, by the options or the context in use; nobody by default. A client without a key needs no name to
+ * read.
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
-export function contentReader(options: SubmitOptions): Partial<Submitter> {
+export function optionalReader(options: SubmitOptions): Partial<Submitter> {
   const { key, tokenFile } = options
   if (key !== undefined && tokenFile !== undefined) throw usage('--key excludes --token-file', 'Use one of them.')
   if (tokenFile !== undefined) return { token: readToken(tokenFile) }
-  if (key === undefined && (hasOptions(options) || currentContext() === undefined)) {
-    throw usage('no reader given', 'Use --key FILE or --token-file FILE.')
+  if (key !== undefined) return { identity: memberIdentity(key) }
+  return hasOptions(options) ? {} : contextReader()
+}
+
+/** Most replicas let everyone read. So the secrets of a context must not make a read fail, or ask for a passphrase. */
+function contextReader(): Partial<Submitter> {
+  try {
+    const { key, tokenFile } = currentContext() ?? {}
+    if (key !== undefined) return { identity: lazyMember(key) }
+    return tokenFile === undefined ? {} : { token: readToken(tokenFile) }
+  } catch (error) {
+    if (error instanceof EtalonError) return {}
+    throw error
   }
-  return submitterOf(options)
+}
+
+/** Opens the key file at the first use of the key. */
+function lazyMember(path: string): MemberKey {
+  let member: MemberKey | undefined
+  const opened = (): MemberKey => {
+    member ??= memberIdentity(path)
+    return member
+  }
+  return {
+    get organization() {
+      return opened().organization
+    },
+    signer: {
+      get keyType() {
+        return opened().signer.keyType
+      },
+      get publicKey() {
+        return opened().signer.publicKey
+      },
+      sign: (statement) => opened().signer.sign(statement),
+    },
+  }
+}
+
+/** Like `optionalReader`, for reads that always need a reader. */
+export function contentReader(options: SubmitOptions): Partial<Submitter> {
+  if (options.key !== undefined || options.tokenFile !== undefined) return optionalReader(options)
+  if (!hasOptions(options) && currentContext() !== undefined) return submitterOf(options)
+  throw usage('no reader given', 'Use --key FILE or --token-file FILE.')
 }
 
 /** An option that selects another network excludes the submitter of the context too. */
@@ -59,7 +100,7 @@ const nativeSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
     ? { keyType, publicKey: toHex(ed25519PublicKey(secret)), sign: createSigner(secret).sign }
     : p256Signer(secret)
 
-function memberIdentity(path: string): Identity {
+function memberIdentity(path: string): MemberKey {
   const document = readSecretFile(path)
   const member = readMemberKey(JSON.stringify(document), nativeSigner)
   if (member !== undefined) return member
@@ -71,7 +112,7 @@ function memberIdentity(path: string): Identity {
 }
 
 /** @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid` */
-export function readToken(path: string): string {
+function readToken(path: string): string {
   const token = readSecretText(path).trim()
   if (/^[A-Za-z0-9._~+/-]+=*$/.test(token)) return token
   throw new EtalonError('keys/invalid', `${path} contains no bearer token`, {

@@ -5,6 +5,7 @@ import type { ReplicaKeys } from '../node/keystore.js'
 import { askFirst, askReplica } from './ask.js'
 import type { NetworkOptions } from './command.js'
 import { endpointsOf } from './network.js'
+import { type Ask, askingAs } from './read-access.js'
 
 /** The key of a file with which a replica votes now. `replica` and `key` are absent if no key of the file votes. */
 export interface VotingKey {
@@ -22,21 +23,21 @@ interface ViewAnswer {
 export async function votingKey(keys: ReplicaKeys, options: NetworkOptions): Promise<VotingKey | string> {
   try {
     const urls = endpointsOf(options).map(({ url }) => url)
-    return (await askFirst(urls, (url) => votingKeyAt(url, keys))).answer
+    return (await askFirst(urls, (url) => votingKeyAt(askingAs(options), url, keys))).answer
   } catch (error) {
     if (error instanceof EtalonError) return error.message
     throw error
   }
 }
 
-async function votingKeyAt(url: string, { consensusSeeds }: ReplicaKeys): Promise<VotingKey> {
+async function votingKeyAt(ask: Ask, url: string, { consensusSeeds }: ReplicaKeys): Promise<VotingKey> {
   const { network, view } = (await askReplica(url, '/v1/status')) as Pick<VotingKey, 'network' | 'view'>
   const request = {
     method: 'POST',
     headers: { 'content-type': 'application/json' },
     body: JSON.stringify({ id: view }),
   }
-  const { value } = (await askReplica(url, '/v1/query/governance/view', request)) as ViewAnswer
+  const { value } = (await ask(url, '/v1/query/governance/view', request)) as ViewAnswer
   const held = new Set(consensusSeeds.map((seed) => toHex(ed25519PublicKey(seed))))
   const member = value.replicas.find(({ consensusKey }) => held.has(consensusKey))
   return { network, view, ...(member && { replica: member.id, key: member.consensusKey }) }

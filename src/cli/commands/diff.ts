@@ -1,10 +1,11 @@
 import type { ProvenBlockDocument } from '../../codec/proven-block.js'
 import { HEADER_FIELDS } from '../../replica/index.js'
 import type { BlockHeader, Height } from '../../types/index.js'
-import { askReplica } from '../ask.js'
 import { command } from '../command.js'
 import { endpointsOf } from '../network.js'
 import { failUnless, printResult, usage } from '../output.js'
+import { type Ask, askingAs } from '../read-access.js'
+import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
 
 /** Answer to GET /v1/blocks/{height}. */
@@ -20,12 +21,19 @@ interface Status {
 
 type Pair<T> = readonly [T, T]
 
+interface Replicas {
+  readonly urls: Pair<string>
+  readonly ask: Ask
+}
+
 type Field = (typeof HEADER_FIELDS)[number]
 
 /** Finds the first height at which the blocks of two replicas differ. */
 export const diff = command('diff')
   .argument('<url>', 'address of a replica')
   .argument('<other>', 'address of another replica')
+  .option('--key <file>', 'key file of the member who reads, if a replica lets only members read')
+  .option('--genesis <file>', 'genesis file of the network (or ETALON_GENESIS), needed with a key')
   .addHelpText(
     'after',
     `
@@ -34,7 +42,8 @@ transaction with another receipt. It does not name state keys, because the API d
   )
   .action(async (url, other, options) => {
     const urls = pairOf(url, other)
-    const statuses = await both<Status>(urls, '/v1/status')
+    const replicas = { urls, ask: askingAs({ ...options, url: urls }, optionalReader(options)) }
+    const statuses = await both<Status>(replicas, '/v1/status')
     if (statuses[0].network !== statuses[1].network) {
       throw usage('the replicas belong to different networks', 'Pass two replicas of one network.')
     }
@@ -42,7 +51,7 @@ transaction with another receipt. It does not name state keys, because the API d
     const finalized = statuses.map((status) => status.finalized)
     const newest = Math.min(...finalized)
     const height = await firstHeight(oldest, newest, async (candidate) => {
-      const [a, b] = await blocksAt(urls, candidate)
+      const [a, b] = await blocksAt(replicas, candidate)
       return a.hash !== b.hash
     })
     if (height === undefined) {
@@ -50,7 +59,7 @@ transaction with another receipt. It does not name state keys, because the API d
       printResult(options.json, { equal: true, upTo: newest, finalized }, card(`equal up to height ${newest}`, rows))
       return
     }
-    const difference = await differenceAt(urls, height)
+    const difference = await differenceAt(replicas, height)
     // The blocks below were pruned and may differ too.
     const isOldest = height === oldest && oldest > 1
     const { blocks: _, ...result } = difference
@@ -66,9 +75,9 @@ interface Difference {
   readonly transaction?: string
 }
 
-async function differenceAt(urls: Pair<string>, height: Height): Promise<Difference> {
-  const blocks = await blocksAt(urls, height)
-  const [a, b] = await both<Pick<ProvenBlockDocument, 'transactions'>>(urls, `/v1/blocks/${height}/receipts`)
+async function differenceAt(replicas: Replicas, height: Height): Promise<Difference> {
+  const blocks = await blocksAt(replicas, height)
+  const [a, b] = await both<Pick<ProvenBlockDocument, 'transactions'>>(replicas, `/v1/blocks/${height}/receipts`)
   const transaction = a.transactions.find((mine, i) => {
     const theirs = b.transactions[i]
     return mine.id === theirs?.id && JSON.stringify(mine) !== JSON.stringify(theirs)
@@ -97,11 +106,11 @@ function pairOf(...given: Pair<string>): Pair<string> {
   throw usage('expected two addresses', 'Write each like http://127.0.0.1:8001.')
 }
 
-async function both<T>(urls: Pair<string>, path: string): Promise<Pair<T>> {
-  return (await Promise.all([askReplica(urls[0], path), askReplica(urls[1], path)])) as [T, T]
+async function both<T>({ urls, ask }: Replicas, path: string): Promise<Pair<T>> {
+  return (await Promise.all([ask(urls[0], path), ask(urls[1], path)])) as [T, T]
 }
 
-const blocksAt = (urls: Pair<string>, height: Height): Promise<Pair<Block>> => both(urls, `/v1/blocks/${height}`)
+const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<Block>> => both(replicas, `/v1/blocks/${height}`)
 
 /** Binary search: every header contains the hash of the previous one, so all blocks above a difference differ. */
 async function firstHeight(

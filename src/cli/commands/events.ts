@@ -6,6 +6,7 @@ import { BlockReader } from '../block-reader.js'
 import { reading } from '../command.js'
 import { endpointsOf, genesisOf } from '../network.js'
 import { printJson, printResult, readInteger, say } from '../output.js'
+import { optionalReader } from '../submitter.js'
 import { fieldsText } from '../value-text.js'
 
 const RETRY_MS = 1_000
@@ -27,7 +28,7 @@ all its receipts, so no replica can invent, change or omit an event.`,
   )
   .action(async (options) => {
     const urls = endpointsOf(options).map(({ url }) => url)
-    const reader = new BlockReader(genesisOf(options), urls)
+    const reader = new BlockReader(genesisOf(options), urls, optionalReader(options))
     const { oldest, finalized } = await reader.range()
     const follow = options.follow === true
     const from = firstHeight(options.from, follow ? finalized + 1 : oldest)

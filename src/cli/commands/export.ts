@@ -10,6 +10,7 @@ import { type BlockSource, linesOf, writeExport, writeUnproven } from '../export
 import { refuseExisting } from '../files.js'
 import { endpointsOf, genesisOf } from '../network.js'
 import { failUnless, printResult, readInteger, say, usage } from '../output.js'
+import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
 
 const verify = checking('verify')
@@ -75,6 +76,7 @@ function readerOf(options: NetworkOptions): BlockReader {
   return new BlockReader(
     genesis,
     endpointsOf(options).map(({ url }) => url),
+    optionalReader(options),
   )
 }
 

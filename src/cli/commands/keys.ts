@@ -15,7 +15,7 @@ import {
 } from '../../node/keystore.js'
 import { generateMemberKey, tokenHash } from '../../node/network-files.js'
 import { readPassphrase } from '../../node/passphrase.js'
-import { command, contacting, group } from '../command.js'
+import { command, group, reading } from '../command.js'
 import { refuseExisting, writeNewFile } from '../files.js'
 import { printResult, say } from '../output.js'
 import { checkName, publicPartOfReplica } from '../public-part.js'
@@ -72,7 +72,7 @@ export const memberKey = command('member')
     if (options.public === undefined) say('to write the public part to a file, use `etalon keys show --public`')
   })
 
-export const showKey = contacting('show')
+export const showKey = reading('show')
   .description('show the public part of a key file')
   .argument('<file>', 'key file of a replica or a member')
   .option('--public <file>', 'also write the public part to a file')

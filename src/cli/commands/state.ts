@@ -1,10 +1,8 @@
-import { EtalonClient } from '../../client/index.js'
-import { nativeSuite } from '../../crypto/native.js'
-import { genesisHashOption } from '../../node/genesis-block.js'
+import type { EtalonClient } from '../../client/index.js'
 import { reading } from '../command.js'
 import { writeNewFile } from '../files.js'
-import { endpointsOf, genesisOf } from '../network.js'
 import { printResult, say, usage } from '../output.js'
+import { readerOf } from '../submit-call.js'
 
 /** Reads a key of the state and verifies the proof of its presence or absence. */
 export const state = reading('state')
@@ -13,9 +11,7 @@ export const state = reading('state')
   .option('--quorum', 'ask all replicas, and use the newest answer of a quorum')
   .option('--out <file>', 'write the value with its proof, for `etalon verify`')
   .action(async (key, options) => {
-    const genesis = genesisOf(options)
-    const urls = endpointsOf(options).map(({ url }) => url)
-    const client = new EtalonClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis) })
+    const { client, genesis } = readerOf(options)
     if (options.out !== undefined) {
       if (options.quorum === true) throw usage('--out and --quorum exclude each other', 'Use one of them.')
       writeNewFile(options.out, await client.stateFile(key))

@@ -12,7 +12,7 @@ import { refuseExisting } from '../files.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
 import { forget, pendingTransaction } from '../pending.js'
 import { printReceipt, readerOf, submitCall } from '../submit-call.js'
-import { contentReader, readToken } from '../submitter.js'
+import { contentReader } from '../submitter.js'
 
 /** Interval between attempts of `etalon tx wait`, ms. */
 const RETRY_MS = 1_000
@@ -39,13 +39,11 @@ const wait = reading('wait')
   .description('find the outcome of a transaction after the error transaction/outcome-unknown')
   .argument('<id>', 'id of the transaction', readId)
   .option('--for <duration>', 'how long to wait', '60s')
-  .option('--token-file <file>', 'file with the bearer token of a client without a key')
   .option('--out <file>', 'write the receipt to a file')
   .action(async (id, options) => {
     refuseExisting(options.out)
     const untilMs = performance.now() + readDuration(options.for)
-    const token = options.tokenFile === undefined ? {} : { token: readToken(options.tokenFile) }
-    const { client, genesis } = readerOf(options, token)
+    const { client, genesis } = readerOf(options)
     const transaction = pendingTransaction(id)
     const receipt = transaction === undefined ? await client.receipt(id) : await outcomeOf(client, transaction, untilMs)
     forget(id)
@@ -75,8 +73,7 @@ async function outcomeOf(
 const content = reading('content')
   .description('show the arguments of a final transaction, such as the text of a log entry')
   .argument('<id>', 'id of the transaction', readId)
-  .option('--key <file>', 'key file of a member of the organization whose replica is asked')
-  .option('--token-file <file>', 'file with the bearer token of a client of that organization')
+  .addHelpText('after', '\nA replica answers only members and clients of its own organization.')
   .action(async (id, options) => {
     const { client } = readerOf(options, contentReader(options))
     const { organization, authentication, contract, method, args, validUntilMs } = await client.content(id)

@@ -1,10 +1,10 @@
 import type { EtalonClient } from '../../../client/index.js'
 import { type DispenserRecord, findingGroups } from '../../../contracts/fuel/records.js'
-import { askReplica } from '../../ask.js'
 import { type NetworkOptions, reading } from '../../command.js'
 import { writeNewFile } from '../../files.js'
 import { endpointsOf } from '../../network.js'
 import { printResult, readInteger, say } from '../../output.js'
+import { askingAs } from '../../read-access.js'
 import { readerOf } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
 
@@ -49,7 +49,10 @@ const REGIONS = 'fuel/regions/'
 
 async function listRegions(options: NetworkOptions & { readonly json?: true | undefined }): Promise<void> {
   const [first] = endpointsOf(options)
-  const { entries } = (await askReplica(first?.url ?? '', `/v1/entries?prefix=${encodeURIComponent(REGIONS)}`)) as {
+  const { entries } = (await askingAs(options)(
+    first?.url ?? '',
+    `/v1/entries?prefix=${encodeURIComponent(REGIONS)}`,
+  )) as {
     readonly entries: readonly { readonly key: string; readonly value: unknown }[]
   }
   const regions = entries.map(({ key }) => key.slice(REGIONS.length))

@@ -5,7 +5,7 @@ import { type Finding, measuringKeys, type SoftwareRecord } from '../../../contr
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import { quantityText } from '../../../formats/quantity-text.js'
 import { readArguments } from '../../arguments.js'
-import { contacting, reading, submitting } from '../../command.js'
+import { reading, submitting } from '../../command.js'
 import { readBinaryFile } from '../../files.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
@@ -95,7 +95,7 @@ export function findingText({ values, checks, amounts, verdict, software, versio
   ])
 }
 
-export const identify = contacting('identify')
+export const identify = reading('identify')
   .description('show the software of a system: versions, hashes, approvals and status')
   .argument('<system>', 'name of the measuring system')
   .action(async (system, options) => {

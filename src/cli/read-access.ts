@@ -1,0 +1,38 @@
+import { EtalonError } from '../base/errors.js'
+import { LightClient } from '../client/index.js'
+import { Requests } from '../client/requests.js'
+import { nativeSuite } from '../crypto/native.js'
+import { askReplica } from './ask.js'
+import type { NetworkOptions } from './command.js'
+import { endpointsOf, genesisOf } from './network.js'
+import { optionalReader } from './submitter.js'
+
+export type Ask = typeof askReplica
+
+/**
+ * Returns `askReplica` for the reader that the options name. Only a replica that demands it learns who reads, and only
+ * a signature needs the genesis.
+ * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
+ */
+export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
+  const urls = endpointsOf(options).map(({ url }) => url)
+  let signing: Requests | undefined
+  return async (url, path, init = {}) => {
+    try {
+      return await askReplica(url, path, init)
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'api/unauthorized')) throw error
+      if (identity !== undefined && 'signer' in identity) {
+        signing ??= new Requests(
+          { urls, identity },
+          new LightClient(genesisOf(options), nativeSuite),
+          nativeSuite.sha256,
+        )
+        return await signing.valueOf(url, path, init, (text): unknown => JSON.parse(text))
+      }
+      // Any replica can demand a token, and could then use it.
+      if (token === undefined || url !== urls[0]) throw error
+      return await askReplica(url, path, { ...init, headers: { ...init.headers, authorization: `Bearer ${token}` } })
+    }
+  }
+}
