@@ -55,5 +55,5 @@ export async function request(path: string, init: RequestInit = {}, reader = REA
   if (reader === undefined || path === '/v1/status') return send(path, init)
   const headers = new Headers(init.headers)
   headers.set('authorization', await authorization(reader, path))
-  return send(path, { ...init, headers, cache: 'no-store' })
+  return send(path, { ...init, headers })
 }

@@ -30,6 +30,10 @@ export function restrictReads(app: FastifyInstance, modules: RouteModules, pages
   app.addHook('preParsing', async (request) => {
     if (!open.has(request.routeOptions.url ?? '')) await requireReader(modules, request)
   })
+  app.addHook('onSend', async (request, reply) => {
+    // Otherwise the answer stays on the disk of a browser after its reader has signed out.
+    if (!open.has(request.routeOptions.url ?? '')) reply.header('cache-control', 'no-store')
+  })
   app.addHook('preSerialization', async ({ routeOptions }, _reply, answer: object) => {
     if (!REPORTS.includes(routeOptions.url ?? '')) return answer
     // A state key may name an instrument or a person. The log of the replica has it.

@@ -89,6 +89,10 @@ it('a refusal does not tell whether something exists, however the path is writte
   for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
 })
 
+it('no cache keeps what a member has read', async () => {
+  expect((await get(`/v1/transactions/${transaction}`, BEARER)).headers.get('cache-control')).toBe('no-store')
+})
+
 it('a submitter gets a receipt that verifies offline, also through the channel', async () => {
   const client = network.client(url)
   const { bytes } = await client.encode('logbook', 'append', ENTRY)

@@ -87,7 +87,8 @@ describe.skipIf(!isInstalled)('under a path prefix, at a replica that lets only 
     await page.getByRole('button', { name: 'Sign out' }).click()
     await page.getByRole('heading', { name: 'Sign in' }).waitFor()
     expect(await page.evaluate('sessionStorage.length + localStorage.length')).toBe(0)
-    expect(failed).toEqual([])
+    // The verifying client sends the token only after the replica has demanded it.
+    expect(failed.filter((path) => !path.startsWith(`${PREFIX}/v1/transactions/`))).toEqual([])
     await page.close()
   })
 
