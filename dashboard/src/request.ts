@@ -47,7 +47,8 @@ async function send(path: string, init: RequestInit = {}): Promise<Response> {
   if (response.ok) return response
   // A proxy does not answer with a problem document.
   const { detail = `HTTP ${response.status}`, remedy } = await response.json().catch(() => ({}))
-  throw new Error(remedy === undefined ? detail : `${detail}. ${remedy}`)
+  // The remedy of 401 is written for programs and commands.
+  throw new Error(remedy === undefined || response.status === 401 ? detail : `${detail}. ${remedy}`)
 }
 
 /** Sends a request in the name of the reader who has signed in. @throws Error with the problem that the replica reports */

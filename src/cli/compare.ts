@@ -18,7 +18,7 @@ export interface Comparison {
  * does not return the block counts as divergent.
  */
 export async function compare(
-  replicas: readonly { readonly url: string }[],
+  replicas: readonly { readonly url: string; readonly token?: string }[],
   settleMs = SETTLE_MS,
 ): Promise<Comparison> {
   const end = Date.now() + settleMs
@@ -31,7 +31,7 @@ export async function compare(
   const answered = heights.filter((height) => height !== undefined)
   const common = answered.length === 0 ? 0 : Math.min(...answered)
   const says = await Promise.all(
-    replicas.map(({ url }, i) => (heights[i] === undefined ? url : blockHash(url, common))),
+    replicas.map(({ url, token }, i) => (heights[i] === undefined ? url : blockHash(url, common, token))),
   )
   const counts = new Map<string, number>()
   for (const said of says) counts.set(said, (counts.get(said) ?? 0) + 1)
@@ -50,11 +50,15 @@ export async function finalizedHeight(url: string): Promise<Height | undefined> 
 }
 
 /** Returns the hash of a block, or a unique value if the replica does not return the block. */
-async function blockHash(url: string, height: Height): Promise<string> {
+async function blockHash(url: string, height: Height, token: string | undefined): Promise<string> {
   if (height === 0) return 'genesis'
   let problem: unknown
   try {
-    const response = await fetch(`${url}/v1/blocks/${height}`, { signal: AbortSignal.timeout(BLOCK_TIMEOUT_MS) })
+    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+    const response = await fetch(`${url}/v1/blocks/${height}`, {
+      headers,
+      signal: AbortSignal.timeout(BLOCK_TIMEOUT_MS),
+    })
     const answer = (await response.json()) as { readonly hash?: string; readonly code?: string }
     if (response.ok && answer.hash !== undefined) return answer.hash
     problem = answer.code

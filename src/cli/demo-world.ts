@@ -97,8 +97,9 @@ export class DemoWorld {
   }
 
   async #hasEntry(prefix: string): Promise<boolean> {
-    const url = this.#cluster.running()[0]?.url
-    const response = await fetch(`${url}/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`)
+    const [first] = this.#cluster.running()
+    const headers = first === undefined ? {} : { authorization: `Bearer ${this.#cluster.token(first.organization)}` }
+    const response = await fetch(`${first?.url}/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`, { headers })
     return ((await response.json()) as { readonly entries: readonly unknown[] }).entries.length > 0
   }
 

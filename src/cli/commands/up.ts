@@ -74,7 +74,8 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   await ended
   clearInterval(report)
   await demo?.stop()
-  const { finalizedHeight, divergent } = await compare(cluster.running())
+  const running = cluster.running().map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
+  const { finalizedHeight, divergent } = await compare(running)
   writeReceipt(receiptPath, demo)
   const result = {
     replicas: started.length,
