@@ -448,7 +448,7 @@ export const ERROR_GROUPS = {
         remedy: 'Do not rely on it. Use another replica, and tell the operator of this one.',
       },
       'client/no-quorum': {
-        title: 'Fewer replicas than a quorum returned a proven answer',
+        title: 'Too few replicas returned a proven answer, or the same one',
         remedy: 'Pass the addresses of all replicas, and check which of them do not answer.',
       },
       'client/no-identity': {
@@ -749,7 +749,8 @@ export const ERROR_GROUPS = {
       'transaction/unknown': {
         status: 404,
         title: 'No final transaction with this id exists',
-        remedy: 'Check the id. A submitted transaction becomes final within moments.',
+        remedy:
+          'Check the id. This does not prove that it was not executed: `etalon tx wait` and `EtalonClient.outcome` do.',
       },
     },
   },

@@ -24,7 +24,7 @@ export class BlockReader {
   readonly #links: ViewLinkDocument[] = []
 
   /** @param urls addresses of replicas, in order of preference */
-  constructor(genesis: Genesis, urls: readonly string[], reader: Pick<RequestOptions, 'identity' | 'token'> = {}) {
+  constructor(genesis: Genesis, urls: readonly string[], reader: Omit<RequestOptions, 'urls'> = {}) {
     const light = new LightClient(genesis, nativeSuite)
     this.#requests = new Requests({ urls, ...reader }, light, nativeSuite.sha256)
     this.#blocks = new Blocks(this.#requests, light, nativeSuite.sha256)

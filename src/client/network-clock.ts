@@ -12,7 +12,8 @@ const RETRY_MS = 5_000
 
 /**
  * The time by which transactions expire. The clock of a client may be wrong, so it asks the replicas: first, after its
- * own clock has jumped, and every few minutes.
+ * own clock has jumped, and every few minutes. While too few of them agree, it takes the earliest time that it knows: a
+ * transaction that expires too soon is settled at once, whereas one that is valid next week stays open until then.
  */
 export class NetworkClock {
   readonly #urls: readonly string[]
@@ -20,6 +21,7 @@ export class NetworkClock {
   readonly #clock: ClientClock
   readonly #needed: () => number
   #aheadMs = 0
+  #isAgreed = false
   /** The measurement that all callers share, with the difference between the two local clocks at its start. */
   #latest: { readonly done: Promise<void>; readonly localMs: number } | undefined
   /** Monotonic time of the next measurement. */
@@ -46,7 +48,8 @@ export class NetworkClock {
     const localMs = this.#clock.nowMs() - monotonicMs
     if (this.#latest !== undefined && Math.abs(localMs - this.#latest.localMs) > TOLERANCE_MS) {
       // The clock was set, or the machine slept.
-      this.#aheadMs = 0
+      this.#aheadMs = Math.max(0, Math.round(this.#aheadMs + localMs - this.#latest.localMs))
+      this.#isAgreed = false
       this.doubt()
     }
     if (this.#latest === undefined || monotonicMs >= this.#dueMs) {
@@ -59,7 +62,7 @@ export class NetworkClock {
 
   /** Makes the next caller measure again. */
   doubt(): void {
-    this.#latest = undefined
+    this.#dueMs = Number.NEGATIVE_INFINITY
   }
 
   async #measure(): Promise<void> {
@@ -70,10 +73,11 @@ export class NetworkClock {
       return this.#clock.nowMs() - timeMs
     }
     const answers = await gather(this.#urls, ask, (all) => this.#agreed(all) !== undefined)
-    const aheadMs = this.#agreed(answers)
-    // Without a result, the submission reports the problem.
-    if (aheadMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
-    else this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
+    const agreedMs = this.#agreed(answers)
+    if (agreedMs === undefined) this.#dueMs = this.#clock.monotonicMs() + (answers.length === 0 ? 0 : RETRY_MS)
+    else this.#isAgreed = true
+    const aheadMs = agreedMs ?? Math.max(this.#aheadMs, ...(this.#isAgreed ? [] : answers))
+    this.#aheadMs = Math.abs(aheadMs) < TOLERANCE_MS ? 0 : aheadMs
   }
 
   /** Returns a difference that enough replicas measure alike. Answers differ by the time that they travel. */

@@ -1,3 +1,6 @@
+import { spawnSync } from 'node:child_process'
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { pendingTransaction, submitOnce } from '../../src/cli/pending.js'
 import {
@@ -67,4 +70,34 @@ it('does not confuse commands that differ', async () => {
   const client = clientWith({ submit: receipt('6') })
   await submitOnce(client, [...INTENT.slice(0, -1), { subject: 'scale-2' }], async () => transaction('6'))
   expect(client.submitEncoded).toHaveBeenCalledWith(transaction('6'))
+})
+
+/** Leaves the file of a command that waits for its receipt, as if another process had written it. */
+function leftBy(pid: number | undefined, intent: readonly unknown[], sent: EncodedTransaction) {
+  const waiting = { submitEncoded: () => new Promise(() => undefined) } as unknown as EtalonClient
+  void submitOnce(waiting, intent, async () => sent)
+  return vi.waitFor(() => {
+    const folder = at('state/etalon/pending')
+    const path = join(folder, readdirSync(folder).find((name) => name.includes(sent.id)) ?? '')
+    writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), pid }))
+  })
+}
+
+it('continues a command that was killed while it waited, but not one that still runs', async () => {
+  const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
+  await leftBy(spawnSync(process.execPath, ['--version']).pid, ['killed'], transaction('7'))
+  expect(await submitOnce(client, ['killed'], async () => transaction('8'))).toEqual(receipt('earlier'))
+  await leftBy(process.ppid, ['running'], transaction('9'))
+  expect(await submitOnce(client, ['running'], async () => transaction('a'))).toEqual(receipt('new'))
+})
+
+it('keeps a transaction whose refusal is unconfirmed, and forgets one that f + 1 replicas refused', async () => {
+  const refusing = (marks: object) =>
+    ({ submitEncoded: () => Promise.reject(Object.assign(new Error(), marks)) }) as unknown as EtalonClient
+  await expect(submitOnce(refusing({}), ['refused'], async () => transaction('b'))).rejects.toThrow()
+  expect(pendingTransaction(transaction('b').id)).toBeUndefined()
+  await expect(submitOnce(refusing({ unconfirmed: true }), ['refused'], async () => transaction('c'))).rejects.toThrow()
+  const client = clientWith({ submit: receipt('c') })
+  await submitOnce(client, ['refused'], async () => transaction('d'))
+  expect(client.submitEncoded).toHaveBeenCalledExactlyOnceWith(transaction('c'))
 })

@@ -1,0 +1,193 @@
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BlockReader } from '../../src/cli/block-reader.js'
+import { machineClock } from '../../src/client/environment.js'
+import { type ClientOptions, EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { InProcessNetwork, until } from '../support/in-process.js'
+
+/** What a client takes from one replica is proven, confirmed by f + 1, or marked. test/sim/sdk.test.ts adds chance. */
+
+let network: InProcessNetwork
+let urls: [string, string, string, string]
+
+beforeAll(async () => {
+  network = new InProcessNetwork(4)
+  for (const id of [0, 1, 2, 3]) await network.start(id)
+  urls = (await Promise.all([0, 1, 2, 3].map((id) => network.serve(id)))) as typeof urls
+  await clientOf().submit('logbook', 'append', entry())
+})
+afterAll(() => network.close())
+
+const entry = () => ({ category: 'test', subject: 'subject', payload: 'text' })
+const refusal = (code: string, status = 422) => Response.json({ code, detail: code }, { status })
+const clientOf = (options: Partial<ClientOptions> = {}) =>
+  new EtalonClient({ genesis: network.genesis, urls, suite: nativeSuite, identity: network.identity(0), ...options })
+
+type Lie = (path: string, honest: () => Promise<Response>) => Response | Promise<Response>
+
+/** Returns a `fetch` for which the first replica lies. */
+const firstLies =
+  (lie: Lie): NonNullable<ClientOptions['fetch']> =>
+  async (url, init) =>
+    url.startsWith(`${urls[0]}/`) ? lie(url.slice(urls[0].length), () => fetch(url, init)) : fetch(url, init)
+
+const forging =
+  (prefix: string, changes: object): Lie =>
+  async (path, honest) =>
+    path.startsWith(prefix) ? Response.json({ ...((await (await honest()).json()) as object), ...changes }) : honest()
+
+const denying: Lie = (path, honest) =>
+  path.startsWith('/v1/transactions/') ? refusal('transaction/unknown', 404) : honest()
+
+async function expired(client: EtalonClient) {
+  const transaction = await client.encode('logbook', 'append', entry(), 1)
+  await until(() => Date.now() > transaction.validUntilMs + 5, 'it has expired')
+  return transaction
+}
+
+describe('the outcome of an expired transaction', () => {
+  it.each([1, 4])('is proven in an idle network, which creates one block for it: %i addresses', async (count) => {
+    const client = clientOf({ urls: urls.slice(0, count) })
+    const transaction = await expired(client)
+    expect(await client.outcome(transaction)).toBeUndefined()
+    const { time, transactions } = await client.block(await client.height())
+    expect(Date.parse(time)).toBeGreaterThan(transaction.validUntilMs)
+    expect(transactions).toEqual([])
+    await expect(client.submitEncoded(transaction)).rejects.toMatchObject({ code: 'transaction/expired' })
+  })
+
+  it('stays unknown while no later block is proven, whatever the replica claims', async () => {
+    const refusing: Lie = (path, honest) => (path.includes('settle') ? refusal('transaction/expired') : honest())
+    const client = clientOf({ urls: [urls[0]], fetch: firstLies(refusing) })
+    await expect(client.outcome(await expired(client))).rejects.toBeInstanceOf(OutcomeUnknownError)
+  })
+
+  it('is not denied by a single replica whose blocks contain it', async () => {
+    const honest = clientOf()
+    const transaction = await honest.encode('logbook', 'append', entry())
+    const { height } = await honest.submitEncoded(transaction)
+    const { time } = await honest.block(height)
+    // The client takes this as the expiry, so the test need not wait for the real one.
+    const old = { ...transaction, validUntilMs: Date.parse(time) }
+    await honest.outcome(await expired(honest))
+    const alone = clientOf({ urls: [urls[0]], fetch: firstLies(denying) })
+    await expect(alone.outcome(old)).rejects.toBeInstanceOf(OutcomeUnknownError)
+    expect(await clientOf({ fetch: firstLies(denying) }).outcome(old)).toMatchObject({ height })
+  })
+})
+
+describe('a refusal', () => {
+  const refusing =
+    (code: string): Lie =>
+    (path, honest) =>
+      path === '/v1/transactions' ? refusal(code) : honest()
+
+  it.each(['transaction/expired', 'transaction/bad-signature'])(
+    '%s of one replica is tried at the next',
+    async (code) => {
+      const receipt = await clientOf({ fetch: firstLies(refusing(code)) }).submit('logbook', 'append', entry())
+      expect(receipt.status).toBe('done')
+    },
+  )
+
+  it('leaves the outcome unknown if no other replica can confirm it', async () => {
+    const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: firstLies(refusing('identity/unknown')) })
+    await expect(client.submit('logbook', 'append', entry())).rejects.toThrow(
+      /refused it \(identity\/unknown.*may have/,
+    )
+  })
+
+  it('is marked unless f + 1 replicas gave it', async () => {
+    const errorAt = (some: readonly string[]) =>
+      clientOf({ urls: some })
+        .submitEncoded({ id: '', bytes: Uint8Array.of(1) })
+        .catch(({ code, unconfirmed }) => ({ code, unconfirmed }))
+    expect(await errorAt(urls)).toEqual({ code: 'transaction/malformed' })
+    expect(await errorAt([urls[0], `${urls[0]}/`])).toEqual({ code: 'transaction/malformed', unconfirmed: true })
+  })
+})
+
+describe('reads', () => {
+  it('find a receipt that the first replica lacks', async () => {
+    const { transaction, height } = await clientOf().submit('logbook', 'append', entry())
+    const client = clientOf({ fetch: firstLies(denying) })
+    expect(await client.receipt(transaction, { minHeight: height })).toMatchObject({ height })
+  })
+
+  it('wait only once for a first replica that is cut off', async () => {
+    let asked = 0
+    const behind: Lie = () => {
+      asked += 1
+      return refusal('read/behind', 503)
+    }
+    for await (const { height } of clientOf({ fetch: firstLies(behind) }).blocks(1)) if (height === 4) break
+    expect(asked).toBe(1)
+  })
+
+  it.each([1, 1e9])('take the newest height from proofs, although the first replica names %i', async (finalized) => {
+    const { height } = await clientOf().submit('logbook', 'append', entry())
+    await until(() => [0, 1, 2, 3].every((id) => network.get(id).replica.status().finalized === height), 'all have it')
+    const lie = firstLies(forging('/v1/status', { finalized, oldest: finalized + 1 }))
+    expect(await clientOf({ fetch: lie }).height()).toBe(height)
+    expect(await new BlockReader(network.genesis, urls, { fetch: lie }).range()).toEqual({
+      oldest: 1,
+      finalized: height,
+    })
+  })
+
+  it('confirm a query with f + 1 replicas', async () => {
+    const lie = firstLies(forging('/v1/query', { value: 'forged' }))
+    const ask = ['identity', 'organization', { id: 'org0' }] as const
+    expect(await clientOf({ fetch: lie }).query(...ask)).toBe('forged')
+    const confirmed = await clientOf({ fetch: lie }).confirmedQuery(...ask)
+    expect(confirmed.value).toEqual(await clientOf().query(...ask))
+    expect(confirmed.urls).toHaveLength(2)
+    for (const few of [urls.slice(0, 2), urls.slice(1, 2)]) {
+      const asked = clientOf({ fetch: lie, urls: few }).confirmedQuery(...ask)
+      await expect(asked).rejects.toMatchObject({ code: 'client/no-quorum' })
+    }
+    const unknown = clientOf().confirmedQuery('identity', 'organization', { id: 'nobody' })
+    await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
+  })
+
+  it('give a token only to its own replica, whichever demands it', async () => {
+    const receivers = async (options: Partial<ClientOptions>) => {
+      const found = new Set<string>()
+      const demanding: ClientOptions['fetch'] = async (url, { headers }) => {
+        if (new Headers(headers).has('authorization')) found.add(new URL(url).origin)
+        return refusal('api/unauthorized', 401)
+      }
+      const read = clientOf({ identity: undefined, token: 'secret', fetch: demanding, ...options }).state('a/b')
+      await expect(read).rejects.toMatchObject({ code: 'api/unauthorized' })
+      return [...found]
+    }
+    expect(await receivers({})).toEqual([urls[0]])
+    expect(await receivers({ tokenUrls: [urls[2]] })).toEqual([urls[2]])
+  })
+})
+
+describe('the time of the network', () => {
+  const MINUTE_MS = 60_000
+
+  it('is not that of one replica', async () => {
+    const client = clientOf({ fetch: firstLies(forging('/v1/status', { timeMs: Date.now() + 60 * MINUTE_MS })) })
+    const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
+    expect(Math.abs(validUntilMs - Date.now())).toBeLessThan(MINUTE_MS)
+  })
+
+  it.each([-60, 60])('is the earliest known one while too few answer, and one is wrong by %i min', async (minutes) => {
+    const lie = firstLies(forging('/v1/status', { timeMs: Date.now() + minutes * MINUTE_MS }))
+    const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: lie })
+    const { validUntilMs } = await client.encode('logbook', 'append', entry(), 0)
+    expect(validUntilMs).toBeLessThan(Date.now() + (Math.min(0, minutes) + 1) * MINUTE_MS)
+  })
+
+  it('is measured again when the clock of the client jumps', async () => {
+    let errorMs = 0
+    const client = clientOf({ clock: { ...machineClock, nowMs: () => Date.now() + errorMs } })
+    for (errorMs of [-60 * MINUTE_MS, 0, 60 * MINUTE_MS]) {
+      expect((await client.submit('logbook', 'append', entry())).status).toBe('done')
+      expect(Math.abs(client.clockAheadMs - errorMs)).toBeLessThan(MINUTE_MS)
+    }
+  })
+})
