@@ -17,7 +17,7 @@ function compare(...args: readonly string[]) {
 type Plant = readonly [file: string, from: string | RegExp, to: string, finding?: string]
 
 const END = /$/
-const CLIENT_OPTIONS = 'export interface ClientOptions {'
+const CLIENT_OPTIONS = 'export interface ClientOptions extends Environment {'
 
 const CHANGES: Readonly<Record<string, Plant>> = {
   'a lost type': ['index.d.ts', /\bLogFields,/, '', 'types etalon LogFields: is missing'],
