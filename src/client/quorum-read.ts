@@ -13,20 +13,23 @@ export interface QuorumState extends VerifiedState {
  * Waits for answers from a quorum of distinct replicas and returns the one with the greatest height.
  * @param viewNow the newest known view
  * @param answers one per queried address
- * @throws EtalonError `client/no-quorum` if too few replicas answer
+ * @throws EtalonError `client/no-quorum` if too few replicas answer, or `api/unauthorized` if one of them
+ *   does not know the reader
  */
 export function newestOfQuorum(viewNow: () => View, answers: readonly Promise<StateAnswer>[]): Promise<QuorumState> {
   const all = new Map<ReplicaId, StateAnswer>()
   return new Promise((resolve, reject) => {
     let open = answers.length
+    let refusal: EtalonError | undefined
     const settled = (cause?: unknown) => {
       open -= 1
+      if (cause instanceof EtalonError && cause.code === 'api/unauthorized') refusal = cause
       // Answers may have revealed a newer view, whose quorum then applies.
       const { replicas } = viewNow()
       const needed = quorumOf(replicas.length).votes
       const given = new Map([...all].filter(([id]) => replicas.some((replica) => replica.id === id)))
       if (given.size >= needed) resolve(newest([...given.values()]))
-      else if (open <= 0) reject(noQuorum(given.size, needed, cause))
+      else if (open <= 0) reject(refusal ?? noQuorum(given.size, needed, cause))
     }
     if (open === 0) settled()
     for (const answer of answers) {

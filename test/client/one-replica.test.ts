@@ -1,12 +1,15 @@
+import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { BlockReader } from '../../src/cli/block-reader.js'
 import { machineClock } from '../../src/client/environment.js'
 import { type ClientOptions, EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
+import { inProcess, temporaryFolder } from '../cli/support.js'
 import { InProcessNetwork, until } from '../support/in-process.js'
 
 /** What a client takes from one replica is proven, confirmed by f + 1, or marked. test/sim/sdk.test.ts adds chance. */
 
+const at = temporaryFolder()
 let network: InProcessNetwork
 let urls: [string, string, string, string]
 
@@ -148,6 +151,22 @@ describe('reads', () => {
     }
     const unknown = clientOf().confirmedQuery('identity', 'organization', { id: 'nobody' })
     await expect(unknown).rejects.toMatchObject({ code: expect.stringMatching(/^identity\//) })
+  })
+
+  it('of commands are confirmed, or say that they are not', async () => {
+    writeFileSync(at('genesis.json'), JSON.stringify(network.genesis))
+    const run = (count: number, ...words: string[]) =>
+      inProcess(...words, '--genesis', at('genesis.json'), '--url', urls.slice(0, count).join())
+    expect(await run(4, 'org', 'list')).toMatchObject({ exit: 0, stderr: expect.not.stringContaining('without proof') })
+    expect(await run(1, 'org', 'list')).toMatchObject({ exit: 0, stderr: expect.stringContaining('without proof') })
+    const query = ['query', 'identity', 'organizations', '--confirm']
+    expect(await run(2, ...query)).toMatchObject({ exit: 0, stderr: expect.stringContaining(`and ${urls[1]}`) })
+    expect(await run(1, ...query)).toMatchObject({ exit: 1, stderr: expect.stringContaining('client/no-quorum') })
+  })
+
+  it('of a quorum say if the reader is not known', async () => {
+    const client = clientOf({ identity: undefined, fetch: async () => refusal('api/unauthorized', 401) })
+    await expect(client.quorumState('a/b')).rejects.toMatchObject({ code: 'api/unauthorized' })
   })
 
   it('give a token only to its own replica, whichever demands it', async () => {

@@ -4,14 +4,28 @@ import { reading } from '../command.js'
 import { endpointsOf } from '../network.js'
 import { printResult, say } from '../output.js'
 import { askingAs } from '../read-access.js'
+import { readerOf } from '../submit-call.js'
 
-/** Sends a query to the first replica that answers. */
+/** Sends a query to the first replica that answers, or to all. */
 export const query = reading('query')
   .argument('<contract>', 'name of the contract')
   .argument('<query>', 'name of the query')
   .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
+  .option('--confirm', 'ask all replicas, and accept only a result that f + 1 of them give')
   .action(async (contract, name, argsText, options) => {
-    const body = JSON.stringify(readArguments(argsText))
+    const args = readArguments(argsText)
+    if (options.confirm === true) {
+      const { client } = readerOf(options)
+      const { urls, height, value } = await client.confirmedQuery(
+        encodeURIComponent(contract),
+        encodeURIComponent(name),
+        args as object,
+      )
+      printResult(options.json, { url: urls[0], urls, height, value }, JSON.stringify(value, undefined, 2))
+      say(`height ${height}, confirmed by ${urls.join(' and ')}`)
+      return
+    }
+    const body = JSON.stringify(args)
     const endpoints = endpointsOf(options)
     const ask = askingAs(options)
     const path = `/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`
@@ -22,5 +36,5 @@ export const query = reading('query')
     )
     const { height, value } = answer as { readonly height: number; readonly value: unknown }
     printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))
-    say(`height ${height}, answer of ${url} without proof; \`etalon state\` reads with proof`)
+    say(`height ${height}, answer of ${url} without proof; --confirm asks more replicas, \`etalon state\` proves`)
   })
