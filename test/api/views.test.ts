@@ -6,7 +6,7 @@ import type { ViewLink } from '../../src/types/index.js'
 import { InProcessNetwork, testReplica, until } from '../support/in-process.js'
 import { jsonMutations } from '../support/json-mutations.js'
 
-/** A client that has only the genesis document follows the views (consensus.md, Reconfiguration). */
+/** A client that has only the genesis document follows the views (consensus.md, rule V5). */
 
 let network: InProcessNetwork
 let url: string

@@ -324,7 +324,7 @@ describe('the limits of consensus messages', () => {
     expect(sync(1, LIMITS.windowMax + 2)).toBeUndefined()
   })
 
-  it('R6: admit the largest SYNC of the largest view and window (fault 7)', () => {
+  it('R6: admit the largest SYNC of the largest view and window', () => {
     const { replicasMax, windowMax } = LIMITS
     const large = Number.MAX_SAFE_INTEGER - windowMax - 1
     const digest = digestOf('value')

@@ -3,8 +3,8 @@ import { stopDataProblem } from '../../src/consensus/regency-choice.js'
 import { lock, OneReplica, sent, stopDataOf } from '../protocol/one-replica.js'
 
 /**
- * WRITEs of a regency that a replica has not entered yet. In the first version they made a lock, which the STOPDATA of
- * a lower regency named. Its leader then accused a correct replica.
+ * WRITEs of a regency that a replica has not entered yet. If they made a lock, the STOPDATA of a lower regency would
+ * name it, and its leader would accuse a correct replica (rule N3).
  */
 
 /** A follower with the batch and the value, in regency 1. */

@@ -7,10 +7,7 @@ import { Cluster } from './cluster.js'
 
 const { sha256 } = nobleSuite
 
-/**
- * Faults of the first version of the protocol, each with the schedule that revealed it. The numbers are those of
- * docs/internals/consensus.md, "What must never happen again".
- */
+/** Crashes, unfair leaders, wrong clocks and lost messages, each with a schedule that breaks a weaker protocol. */
 
 const LEADER = 1
 const OTHERS = [0, 2, 3] as const
@@ -73,7 +70,7 @@ function serve(
   return took
 }
 
-describe('1: a decision never rests on knowledge that a crash takes back', () => {
+describe('D1, N5: a decision never rests on knowledge that a crash takes back', () => {
   it('the only replica that decided a height keeps its block, whatever replica loses power afterwards', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = new Cluster(4, seed, { window: 8 })
@@ -106,7 +103,7 @@ describe('1: a decision never rests on knowledge that a crash takes back', () =>
   })
 })
 
-describe('2, 3 and 4: progress for some is not service to all', () => {
+describe('L1, L3, L4: progress for some is not service to all', () => {
   it('replaces a leader that proposes empty values', () => {
     const cluster = new Cluster(4, 1)
     const changes = countChanges(cluster)
@@ -177,7 +174,7 @@ describe('2, 3 and 4: progress for some is not service to all', () => {
   })
 })
 
-describe('8: clocks', () => {
+describe('L4, L7: clocks', () => {
   it('a wall clock that is an hour ahead and then right does not keep a replica from requesting another leader', () => {
     const cluster = new Cluster(4, 5)
     cluster.clockErrorMs.set(0, 3_600_000)
@@ -206,7 +203,7 @@ describe('8: clocks', () => {
   })
 })
 
-describe('9: one lost message costs one repetition', () => {
+describe('L6: one lost message costs one repetition', () => {
   const LOST = ['propose', 'write', 'accept'] as const
   it.each(LOST.flatMap((kind) => [50, 200, 5_000].map((everyMs) => ({ kind, everyMs }))))(
     '$kind, with a batch every $everyMs ms and one replica down',
@@ -236,7 +233,7 @@ describe('9: one lost message costs one repetition', () => {
   )
 })
 
-describe('10: evidence puts no replica out of step', () => {
+describe('R10: evidence puts no replica out of step', () => {
   it('it reaches all if only one replica saw it, and the leader is replaced', () => {
     const cluster = new Cluster(4, 9)
     const changes = countChanges(cluster)
@@ -253,7 +250,7 @@ describe('10: evidence puts no replica out of step', () => {
   })
 })
 
-describe('16: long paths', () => {
+describe('L4, L6: long paths', () => {
   it.each([150, 400, 1_500])('%d ms one way: no leader is replaced once the round trip is known', (oneWayMs) => {
     const cluster = new Cluster(4, 10)
     cluster.delayMs = () => oneWayMs

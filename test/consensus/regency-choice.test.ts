@@ -125,7 +125,7 @@ describe('the choice of a regency change', () => {
   })
 })
 
-/** See also known defects 1 to 3 in test/protocol/known-defects.test.ts. */
+/** See also test/protocol/pitfalls.test.ts. */
 describe('R4: the form of a STOPDATA', () => {
   it('passes', () => {
     expect(problem({ base: baseAt(2), locks: [lock(3, 4), lock(6, 1)] })).toBeUndefined()

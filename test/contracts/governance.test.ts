@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import { announcementArguments, Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.js'
 
-/** Changes of the view by votes (consensus.md, Reconfiguration). The window of the test network is 8. */
+/** Changes of the view by votes (consensus.md, rule V1). The window of the test network is 8. */
 
 const WINDOW = 8
 const FOURTH = { organization: 'maker', consensusKey: ed25519Key(21), peerId: 'peer3', addresses: ['/ip4/127.0.0.1'] }

@@ -2,7 +2,7 @@ import type { PlantName } from './plants.js'
 
 /**
  * The first run that reveals each planted bug. These numbers change with the generators and with the model.
- * ETALON_MODEL_RUNS finds them again (docs/internals/protocol-model.md).
+ * ETALON_MODEL_RUNS finds them again (docs/internals/testing.md).
  */
 export const FIRST_RUN: Readonly<Partial<Record<PlantName, number>>> = {
   'write-quorum': 947,

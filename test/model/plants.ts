@@ -22,6 +22,7 @@ export const PLANTS = {
   'write-quorum': plant('N3', 'Q - 1 WRITEs make a lock'),
   'accept-quorum': plant('N6', 'Q - 1 ACCEPTs make a certificate'),
   'accepts-across-regencies': plant('R8', 'ACCEPTs of different regencies count together', { from: ['across', 30] }),
+  // Not found: ACCEPT counts from the tip of the ledger, so this half of the next bug is harmless.
   'window-without-blocks': plant('N2', 'the window counts from a certificate whose blocks are missing'),
   'window-for-write-only': plant('N2, V1', 'both: only WRITE has a window, and blocks may be missing', {
     only: 'agreement',
@@ -33,12 +34,15 @@ export const PLANTS = {
   'top-lock-synced': plant('N5', 'a cumulative ACCEPT syncs the highest lock only'),
   'lock-unsynced': plant('N5, table', 'the lock is not synced before ACCEPT'),
   'values-unsynced': plant('N5, table', 'value and batches are not synced before ACCEPT'),
+  // Not found: after a crash, a replica sends nothing new in that regency.
   'header-unsynced': plant('N5, table', 'the header hash accepted is not synced'),
   'no-rollback': plant('N4, N5', 'what was executed before it was prepared is not rolled back', {
     scope: { eager: true },
   }),
   'old-lock-overwrites': plant('N3', 'a late lock of an older regency replaces a newer one'),
+  // Not found: a certificate needs Q - f correct signers that know its SYNC, and the others are too few to certify.
   'no-proven-regency': plant('N6', 'votes below a regency that a certificate proved'),
+  // Not found: as above. For n = 4, both rules are only a precaution.
   'proven-regency-without-sync': plant('N2a, N6', 'votes without SYNC in a regency that a certificate proved'),
   'halts-on-speculation': plant('N8', 'a replica halts when its speculative header differs from a certified one', {
     scope: { eager: true },
@@ -77,11 +81,14 @@ export const PLANTS = {
   'stops-counted-exactly': plant('R2', 'STOP(r) counts for r only'),
   'highest-lock-only': plant('R4', 'STOPDATA names the highest lock only'),
   'highest-w-locks': plant('R4', 'STOPDATA names the highest W locks', { from: ['topw', 30], only: 'agreement' }),
+  // Not found: a lock of r has Q WRITEs in r, so it adds nothing to what SYNC(r) bound.
   'names-own-regency': plant('R4', 'STOPDATA(r) names locks of r'),
+  // Not found: the SYNC contains the certificate of its base.
   'base-from-memory': plant('D1', 'the base of STOPDATA is a certificate in memory'),
   'dataless-lock': plant('R5', 'STOPDATA names locks without their data'),
   'leader-counts-dataless': plant('R5', 'the leader counts STOPDATA without the data'),
   dataless: plant('R5', 'both'),
+  // Not found: if the values differ, the older one was not decided.
   'dataless-lock-replaces': plant('R5', 'a prepared certificate without data replaces a lock'),
   'stopdata-quorum': plant('R6', 'SYNC from n - f - 1 STOPDATA'),
   'unproven-believed': plant('R6', 'a statement counts without its proof'),
@@ -90,6 +97,7 @@ export const PLANTS = {
   'sync-ignores-locks': plant('R7', 'SYNC binds nothing'),
   'lowest-regency': plant('R7', 'the lock of the lowest regency wins'),
   'run-from-lowest-base': plant('R7', 'the run of locks is counted from the lowest base'),
+  // Not found: a value behind a gap was not decided, so it may be bound or free.
   'outcome-behind-gap': plant('R7', 'locks behind a gap bind too'),
   'votes-without-sync': plant('N2a', 'a restarted replica votes without SYNC'),
 
@@ -117,6 +125,7 @@ export const PLANTS = {
     from: ['same1', 50],
   }),
   'silent-stopdata': plant('T2', 'a silent replica sends STOPDATA above G', LOST),
+  // Not found: no known history shows that this half of T2 is necessary.
   'stopdata-up-to-g': plant('T2', 'STOPDATA for a regency up to G', LOST),
   'asks-genesis-view': plant('T2', 'H and G are not asked again in a new view', { from: ['lostview', 60] }),
   'certificate-of-another-view': plant('T2', 'a certificate of another view ends the silence', {

@@ -1,6 +1,6 @@
 /**
  * The state of the model: memory and disk of each replica, and every message ever sent, all as small integers. Rules
- * are cited by their ids (N2, R7, ...), see docs/internals/protocol-model.md.
+ * are cited by their ids (N2, R7, ...), see docs/internals/consensus.md.
  */
 import type { PlantName } from './plants.js'
 

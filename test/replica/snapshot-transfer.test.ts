@@ -243,7 +243,7 @@ describe('the transfer of a snapshot', () => {
     await expectSame(pull, database)
   })
 
-  it('T6: is not delayed by a peer that sends one part every 4.7 s: late parts are requested from others (fault 12)', async () => {
+  it('T6: is not delayed by a peer that sends one part every 4.7 s: late parts are requested from others', async () => {
     const quick = await pulling([honest, honest, honest])
     expect(await quick.run()).toBe(true)
     const quickMs = quick.nowMs

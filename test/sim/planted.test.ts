@@ -2,6 +2,8 @@ import { existsSync, readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { MUTANTS } from '../../src/sim/planted/mutants.js'
 import { countOf, runPlanted } from '../../src/sim/planted/run.js'
+import { SIMULATED } from '../../src/sim/planted/simulated.js'
+import { TESTED } from '../../src/sim/planted/tested.js'
 
 describe('planted bugs', () => {
   it('have a unique name, a rule and a description', () => {
@@ -14,9 +16,10 @@ describe('planted bugs', () => {
     }
   })
 
-  it('bring back each of the 16 faults that the review of the first version found', () => {
-    const faults = new Set(MUTANTS.flatMap(({ fault }) => fault ?? []))
-    expect(faults).toEqual(new Set(Array.from({ length: 16 }, (_, i) => i + 1)))
+  it('are as many as the guide to testing says', () => {
+    const guide = readFileSync('docs/internals/testing.md', 'utf8')
+    expect(guide).toContain(`| \`src/sim/planted/simulated.ts\` | ${SIMULATED.length} |`)
+    expect(guide).toContain(`| \`src/sim/planted/tested.ts\` | ${TESTED.length} |`)
   })
 
   it('name tests that exist', () => {

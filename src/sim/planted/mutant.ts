@@ -5,8 +5,6 @@ export interface Mutant {
   readonly name: string
   /** The broken rule: an id of docs/internals/consensus.md, or a promise of the surrounding code. */
   readonly rule: string
-  /** The fault of the first version that this bug brings back, by its number in the same document. */
-  readonly fault?: number
   /** Description of the bug. */
   readonly about: string
   /** File under dist/src. */

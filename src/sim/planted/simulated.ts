@@ -158,7 +158,6 @@ export const SIMULATED: readonly Mutant[] = [
   {
     name: 'compaction-drops-lowest-lock',
     rule: 'D5',
-    fault: 15,
     about: 'Compaction of the log drops the lowest ACCEPT.',
     file: 'consensus/restore.js',
     find: 'for (const { accepted, values } of openInstances(state)) {',
@@ -263,7 +262,6 @@ export const SIMULATED: readonly Mutant[] = [
   {
     name: 'duty-off',
     rule: 'L3',
-    fault: 2,
     about: 'No lane ever waits too long: a leader that proposes empty values stays.',
     file: 'consensus/duty.js',
     find: 'export function isDutyNeglected({ duties, options, patienceMs, quorum }) {',
@@ -398,7 +396,6 @@ export const SIMULATED: readonly Mutant[] = [
   {
     name: 'recovery-not-handed-on',
     rule: 'T3',
-    fault: 14,
     about: 'Peers in a view that was left behind do not receive the recovery.',
     file: 'replica/recovery/recoveries.js',
     find: 'if (link === undefined || (sentMs',
@@ -425,7 +422,6 @@ export const SIMULATED: readonly Mutant[] = [
   {
     name: 'accept-from-memory',
     rule: 'D1',
-    fault: 1,
     about: 'The window of ACCEPT starts at a certificate that is only in memory.',
     file: 'consensus/instances.js',
     find: 'acceptTop({ durable,',

@@ -8,7 +8,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'pace-never-over',
     rule: 'L4',
-    fault: 3,
     about: 'A leader may stay just below every timeout.',
     file: 'consensus/pace.js',
     find: 'pace.lateMs >= options.timings.lateMsMax',
@@ -18,7 +17,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'duty-of-any-lane',
     rule: 'L3',
-    fault: 4,
     about: 'A block that serves one lane counts as service to all.',
     file: 'consensus/duty.js',
     find: 'state.duties.delete(lane);',
@@ -28,7 +26,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'reset-drops-promises',
     rule: 'D2',
-    fault: 5,
     about: 'A new core treats the records of the old one as durable without a sync.',
     file: 'replica/ordering/effect-runner.js',
     find: 'await this.#modules.wal.sync();',
@@ -38,7 +35,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'proofs-unbounded',
     rule: 'P1',
-    fault: 6,
     about: 'A STOPDATA may carry any number of certificates.',
     file: 'codec/consensus.js',
     find: 'carried.length > LIMITS.windowMax + 1',
@@ -48,7 +44,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'sync-exceeds-envelope',
     rule: 'R6',
-    fault: 7,
     about: 'The largest SYNC does not fit into an envelope.',
     file: 'types/limits.js',
     find: 'envelopeBytesMax: 768 * 1024',
@@ -58,7 +53,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'timers-by-the-wall',
     rule: 'L7',
-    fault: 8,
     about: 'Timers follow the wall clock.',
     file: 'consensus/clocks.js',
     find: 'monotonicMs - state.nowMs',
@@ -68,7 +62,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'slow-ticks-ignored',
     rule: 'L4',
-    fault: 8,
     about: 'Ticks that are 500 ms apart do not count against the leader.',
     file: 'consensus/clocks.js',
     find: 'Math.min(passedMs, PATIENCE_STEP_MS_MAX)',
@@ -78,7 +71,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'never-resent',
     rule: 'L6',
-    fault: 9,
     about: 'A lost vote is never sent again.',
     file: 'consensus/on-timeout.js',
     find: 'if (instance.cid <= state.final)',
@@ -88,7 +80,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'evidence-kept',
     rule: 'R10',
-    fault: 10,
     about: 'Evidence against the leader is not sent to the other replicas.',
     file: 'consensus/evidence.js',
     find: "out.push({ kind: 'send-evidence', first, second });",
@@ -98,7 +89,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'slow-peer-waited-for',
     rule: 'T6',
-    fault: 12,
     about: 'A late part of a snapshot is not requested from another peer.',
     file: 'replica/transfer/snapshot-transfer.js',
     find: 'const LATE_MS_MIN = 1_000;',
@@ -108,7 +98,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'bounds-not-enforced',
     rule: 'N1',
-    fault: 13,
     about: 'Voters accept a proposal of any size.',
     file: 'consensus/write.js',
     find: 'isWithinBounds(state, value) && hasLiveBatch',
@@ -118,7 +107,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'abstainers-counted',
     rule: 'T4',
-    fault: 14,
     about: 'The status counts replicas that abstain as voters.',
     file: 'replica/status/network-view.js',
     find: 'n - abstaining.length',
@@ -128,7 +116,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'compaction-drops-stop',
     rule: 'D5',
-    fault: 15,
     about: 'Compaction of the log drops the requested regency.',
     file: 'consensus/restore.js',
     find: 'if (asked > 0)',
@@ -138,7 +125,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'round-trip-ignored',
     rule: 'L4',
-    fault: 16,
     about: 'Timeouts do not grow with the round trip.',
     file: 'consensus/clocks.js',
     find: 'sortNumbers(published).reverse()[quorum.f] ?? 0',
@@ -319,7 +305,6 @@ export const TESTED: readonly Mutant[] = [
   {
     name: 'answers-not-read',
     rule: 'T1',
-    fault: 11,
     about: 'A replica that starts waits for the answers of the others, and does not read what they hold of its votes.',
     file: 'consensus/asking.js',
     find: 'for (const { message } of messages)\n        noteOwn(state, message, out);',

@@ -6,8 +6,8 @@ import { digestOf, testBatch } from '../consensus/cluster.js'
 import { baseAt, finality, kinds, lock, OneReplica, prepared, proofsOf, sent, stopDataOf } from './one-replica.js'
 
 /**
- * The defects of BFT-SMaRt that consensus.md names. Each test fails without the rule that fixes the defect. Defects 6
- * to 11, which need several replicas, are in known-defects-network.test.ts.
+ * Pitfalls of protocols that derive from Mod-SMaRt. Each test fails without the rule that avoids the pitfall. Those that
+ * need several replicas are in pitfalls-network.test.ts.
  */
 
 const WINDOW = 4
@@ -21,7 +21,7 @@ const NONE = [
 
 const problem = (message: StopData): string | undefined => stopDataProblem(message, { window: WINDOW, firstHeight: 1 })
 
-describe('1: "nothing yet" differs from the first regency', () => {
+describe('R7: "nothing yet" differs from the first regency', () => {
   it('two locks of the first regency and one empty report bind the value', () => {
     const locks = [lock(1, 1, digestOf('decided'))]
     const reports = [{ locks }, { locks }, {}].map((changes) => stopDataOf(REGENCY, changes))
@@ -48,7 +48,7 @@ describe('1: "nothing yet" differs from the first regency', () => {
   })
 })
 
-describe('2: STOPDATA proves its last decision', () => {
+describe('R4, R6: STOPDATA proves its last decision', () => {
   it('a base needs its certificate, with the right height and header', () => {
     const base = baseAt(7)
     const claim = stopDataOf(REGENCY, { base })
@@ -69,7 +69,7 @@ describe('2: STOPDATA proves its last decision', () => {
   })
 })
 
-describe('3: a proof is checked for its cid, kind and regency', () => {
+describe('R6: a proof is checked for its cid, kind and regency', () => {
   const claimed = lock(3, 4, digestOf('a'))
   const good = prepared(3, 4, digestOf('a'))
 
@@ -112,7 +112,7 @@ describe('3: a proof is checked for its cid, kind and regency', () => {
   })
 })
 
-describe('4: votes of a regency count only in that regency', () => {
+describe('R8: votes of a regency count only in that regency', () => {
   function inRegency3(): OneReplica {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
@@ -148,7 +148,7 @@ describe('4: votes of a regency count only in that regency', () => {
   })
 })
 
-describe('5: a batch that a regency change displaced is proposed again', () => {
+describe('R7, L3: a batch that a regency change displaced is proposed again', () => {
   const named = (effects: readonly ReturnType<typeof sent<'propose'>>[number][]): (readonly [number, string])[] =>
     effects.flatMap(({ cid, value }) => value.batches.map((digest) => [cid, digest] as const))
 

@@ -10,7 +10,7 @@ import { ByzantineMember } from '../support/byzantine.js'
 import { InProcessNetwork, testSeed, until } from '../support/in-process.js'
 import { kinds, OneReplica } from './one-replica.js'
 
-/** Defects 6 to 11 of BFT-SMaRt, which several replicas show. The first five are in known-defects.test.ts. */
+/** Pitfalls that only several replicas show. The others are in pitfalls.test.ts. */
 
 const WINDOW = 4
 const ALL = [0, 1, 2, 3] as const
@@ -35,7 +35,7 @@ afterEach(async () => {
   network = undefined
 })
 
-describe('6: a transport that drops messages', () => {
+describe('L6: a transport that drops messages', () => {
   it('delays the network only while all messages of one kind are lost', () => {
     for (const kind of ['propose', 'write', 'accept'] as const) {
       // The timeouts of leaders are long: lost messages must be repeated without a change.
@@ -87,7 +87,7 @@ function voteSeen(networkId: Uint8Array, bytes: Uint8Array): Vote | undefined {
   return { kind: 'write', cid: message.cid, regency: message.regency, digest: message.value.digest }
 }
 
-describe('7: an invalid signature on an ACCEPT', () => {
+describe('P1: an invalid signature on an ACCEPT', () => {
   it('reaches no certificate', async () => {
     const running = new InProcessNetwork(4)
     network = running
@@ -127,7 +127,7 @@ describe('7: an invalid signature on an ACCEPT', () => {
   })
 })
 
-describe('8: executed transactions are known after a state transfer', () => {
+describe('executed transactions are known after a state transfer', () => {
   it('a replica that took its blocks from others skips a transaction that a member batches again', async () => {
     const running = await InProcessNetwork.start(4)
     network = running
@@ -156,7 +156,7 @@ describe('8: executed transactions are known after a state transfer', () => {
   })
 })
 
-describe('9: a replica that was paused catches up, and its memory is bounded', () => {
+describe('N2: a replica that was paused catches up, and its memory is bounded', () => {
   it('votes for any number of instances and regencies open at most two windows', () => {
     const replica = new OneReplica(2)
     for (let cid = 1; cid <= 500; cid++) {
@@ -211,7 +211,7 @@ describe('9: a replica that was paused catches up, and its memory is bounded', (
   })
 })
 
-describe('10: two links that lose every WRITE', () => {
+describe('L6: two links that lose every WRITE', () => {
   const links = ALL.flatMap((from) => ALL.filter((to) => to !== from).map((to) => `${from}-${to}`))
 
   function withoutWrites(cluster: Cluster, dropped: readonly string[]): void {
@@ -252,7 +252,7 @@ describe('10: two links that lose every WRITE', () => {
   })
 })
 
-describe('11: timeouts back off, and reads delay nothing', () => {
+describe('L4: timeouts back off, and reads delay nothing', () => {
   it('each failed regency doubles the timeouts up to the maximum, and a decision halves them', () => {
     const replica = new OneReplica(2)
     replica.giveBatch(1)
