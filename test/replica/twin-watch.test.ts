@@ -1,13 +1,14 @@
 import { expect, it } from 'vitest'
 import { CounterMap } from '../../src/node/counters.js'
-import { TwinWatch } from '../../src/replica/ordering/twin-watch.js'
+import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
+import { DEAD_LINK_MS, TwinWatch } from '../../src/replica/ordering/twin-watch.js'
 import { silent } from '../support/in-process.js'
 
 /** Returns whether a process that hears nobody suspects a second one within a minute. */
-function suspects(isConnectedAt: (second: number) => boolean): boolean {
+function suspects(isConnectedAt: (second: number) => boolean, isHeardAt = (_second: number) => false): boolean {
   const watch = new TwinWatch({ self: 0, instance: 1 }, { counters: new CounterMap(), logger: silent })
   for (let second = 0; second < 60 && !watch.isShadowed; second++) {
-    watch.checkShadow(isConnectedAt(second), false, second * 1_000)
+    watch.checkShadow(isConnectedAt(second), isHeardAt(second), second * 1_000)
   }
   return watch.isShadowed
 }
@@ -15,4 +16,18 @@ function suspects(isConnectedAt: (second: number) => boolean): boolean {
 it('T5: suspects a second process also if its connections come and go, but not if its peers are gone', () => {
   expect(suspects((second) => second % 4 === 0)).toBe(true)
   expect(suspects((second) => second === 0)).toBe(false)
+})
+
+it('T5: does not suspect a second process while it is cut off, or when its links return', () => {
+  expect(DEAD_LINK_MS).toBeGreaterThanOrEqual(DEFAULT_LIMITS.pingIntervalMs + DEFAULT_LIMITS.pingMsMax)
+  for (let back = 1; back <= 60; back++) {
+    const isConnectedAt = (second: number) => second <= DEAD_LINK_MS / 1_000 || second >= back
+    expect(suspects(isConnectedAt, (second) => second === 0 || second >= back + 5)).toBe(false)
+  }
+  expect(
+    suspects(
+      () => true,
+      (second) => second === 0,
+    ),
+  ).toBe(true)
 })

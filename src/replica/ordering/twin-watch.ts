@@ -12,6 +12,8 @@ const INSTANCES_MAX = 4
 const REPORT_MS = 5_000
 /** Time without any message after which peers must be sending to another process, ms. */
 const SHADOWED_MS = 10_000
+/** Time for which the transport may take a dead connection for open: a ping interval and a ping timeout, ms. */
+export const DEAD_LINK_MS = 15_000
 
 /** What the operator of a shadowed process must do. */
 export const SHADOWED =
@@ -37,6 +39,7 @@ export class TwinWatch {
   /** Since when peers accept connections of this process but send nothing to it, by the monotonic clock. */
   #unheardSinceMs: number | undefined
   #connectedMs = Number.NEGATIVE_INFINITY
+  #heardMs = Number.NEGATIVE_INFINITY
   #isShadowed = false
 
   constructor(
@@ -91,11 +94,15 @@ export class TwinWatch {
    * @param isHeard whether this process has a recent status of any member
    */
   checkShadow(isConnected: boolean, isHeard: boolean, nowMs: number): void {
-    if (isConnected) this.#connectedMs = nowMs
+    if (isHeard) this.#heardMs = nowMs
+    // A replica that is cut off hears nothing either, and its connections look open until their pings time out.
+    const isAccepted = isConnected && nowMs - this.#heardMs > DEAD_LINK_MS
+    if (isAccepted) this.#connectedMs = nowMs
     // Two processes with one key displace each other's connections, so short gaps do not count.
     const isUnheard = !isHeard && nowMs - this.#connectedMs < SHADOWED_MS
     this.#unheardSinceMs = isUnheard ? (this.#unheardSinceMs ?? nowMs) : undefined
-    const isShadowed = this.#unheardSinceMs !== undefined && nowMs - this.#unheardSinceMs >= SHADOWED_MS
+    const isLasting = this.#unheardSinceMs !== undefined && nowMs - this.#unheardSinceMs >= SHADOWED_MS
+    const isShadowed = isLasting && (isAccepted || this.#isShadowed)
     if (isShadowed && !this.#isShadowed) this.#modules.logger.error({}, SHADOWED)
     this.#isShadowed = isShadowed
   }
