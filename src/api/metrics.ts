@@ -95,7 +95,9 @@ function replicaGauges(registry: Registry, { replica }: ApiModules): void {
       registers: [registry],
       collect() {
         const value = read()
-        if (value !== undefined) this.set(value)
+        // A gauge without labels begins with a sample of 0, and would keep its last one.
+        if (value === undefined) this.remove()
+        else this.set(value)
       },
     })
   }
