@@ -22,6 +22,7 @@ export async function manPage() {
       ['1', 'A check failed, a contract refused the transaction, or an error occurred.'],
       ['2', 'Wrong usage, a missing input file, or an existing output file.'],
       ['3', 'It is unknown whether the transaction was executed.'],
+      ['4', 'The disk cannot deliver a file of the ledger. A restart does not help.'],
     ].flatMap(([status, text]) => item(status, text)),
   ]
   return `${parts.join('\n')}\n`

@@ -241,6 +241,12 @@ export const ERROR_GROUPS = {
         title: 'A row is missing or damaged',
         remedy: `Run \`etalon ledger verify\` to see how much is damaged. ${REINSTALL_LEDGER}`,
       },
+      'ledger/unreadable': {
+        title:
+          'The replica crashed, and the disk cannot deliver a table of its ledger. Such a read error ends a process with SIGBUS. The exit status is 4',
+        remedy:
+          'A restart does not help. Look for I/O errors in the log of the kernel (`dmesg`), and replace the disk. Keep the key file. Then restore a backup, or start with an empty data folder: the replica fetches the blocks from its peers.',
+      },
       'ledger/lost-blocks': {
         title: 'The ledger lost its newest blocks. The write-ahead log beside it shows that it had them',
         remedy:
@@ -285,6 +291,10 @@ export const ERROR_GROUPS = {
       'backup/damaged': {
         title: 'The folder is not a complete backup, or a file in it was changed',
         remedy: 'Use another copy of the backup. Without one, start the replica with an empty data folder.',
+      },
+      'backup/too-busy': {
+        title: 'The replica replaces the files of its ledger faster than the backup copies them',
+        remedy: 'Write the backup to a faster disk, repeat it under less load, or stop the replica for it.',
       },
       'backup/other-replica': {
         title: 'The backup belongs to another replica or network',

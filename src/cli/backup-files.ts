@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import { existsSync, mkdirSync, readdirSync, statSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import type { NodeConfig } from '../node/config.js'
@@ -98,12 +98,3 @@ export function requireLedger({ data }: Pick<NodeConfig, 'data'>): void {
   const path = join(data, 'ledger')
   if (!existsSync(join(path, 'CURRENT'))) throw new EtalonError('cli/no-ledger', `there is no ledger in ${path}`)
 }
-
-/** Returns a text that changes whenever a process opens the ledger, because LevelDB then starts new files. */
-export const stateOfFiles = (folder: string): string =>
-  filesIn(folder)
-    .map((path) => {
-      const { size, mtimeMs } = statSync(join(folder, path))
-      return `${path} ${size} ${mtimeMs}`
-    })
-    .join('\n')

@@ -4,7 +4,7 @@ import { OutcomeUnknownError } from '../client/outcome-unknown.js'
 import { escaped } from './table.js'
 
 /** Exit statuses that scripts rely on. */
-export const EXIT = { ok: 0, failed: 1, usage: 2, unknown: 3 } as const
+export const EXIT = { ok: 0, failed: 1, usage: 2, unknown: 3, diskFailed: 4 } as const
 
 /** Thrown by a command that has printed a negative result. Nothing more is printed. */
 export class CheckFailed extends Error {
@@ -96,12 +96,13 @@ function knownError(error: unknown): EtalonError | undefined {
 }
 
 /**
- * Returns the exit status for an error: 2 for wrong usage, which includes missing files and existing output files, and 3 if
- * it is unknown whether a transaction was executed.
+ * Returns the exit status for an error: 2 for wrong usage, which includes missing files and existing output files, 3 if it
+ * is unknown whether a transaction was executed, and 4 if the disk cannot be read, so that a supervisor does not restart.
  */
 export function exitOf(error: unknown): number {
   const code = knownError(error)?.code ?? ''
   if (code === 'transaction/outcome-unknown') return EXIT.unknown
+  if (code === 'ledger/unreadable') return EXIT.diskFailed
   return code.startsWith('cli/') || code.endsWith('/exists') ? EXIT.usage : EXIT.failed
 }
 

@@ -11,7 +11,8 @@ First steps:
     --key .etalon/up/maker/admin.key.json --out receipt.json
   etalon verify receipt.json                  verify the receipt offline
 
-Exit status: 0 success, 1 check failed, 2 usage error, 3 outcome unknown. docs/reference/cli.md describes all commands.`
+Exit status: 0 success, 1 check failed, 2 usage error, 3 outcome unknown, 4 disk failed.
+docs/reference/cli.md describes all commands.`
 
 interface Entry {
   readonly description: string
@@ -121,7 +122,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/snapshot.js')).snapshot,
   },
   backup: {
-    description: 'back up the keys and the ledger of a stopped replica',
+    description: 'back up the keys and the ledger of a replica, also while it runs',
     load: async () => (await import('./commands/backup.js')).backup,
   },
   restore: {

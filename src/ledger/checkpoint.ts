@@ -16,7 +16,7 @@ export const CHECKPOINTS_FOLDER = 'checkpoints'
 const ATTEMPTS_MAX = 16
 
 const TABLE = /^([0-9]+)\.(?:ldb|sst)$/
-const LOG = /^[0-9]+\.log$/
+export const LOG = /^[0-9]+\.log$/
 
 /**
  * Returns the name for a link to a table, or `undefined` for another file. LevelDB reads tables named `.sst` and writes

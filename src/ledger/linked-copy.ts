@@ -19,8 +19,8 @@ export interface LinkedCopy {
  * Tables are large, so they are linked. The lock is linked as well, which excludes a running replica.
  * @throws EtalonError `ledger/unavailable`
  */
-export function linkedCopy(ledger: string): LinkedCopy {
-  const path = mkdtempSync(join(tmpdir(), 'etalon-verify-'))
+export function linkedCopy(ledger: string, parent = tmpdir()): LinkedCopy {
+  const path = mkdtempSync(join(parent, 'etalon-verify-'))
   const remove = () => rmSync(path, { recursive: true, force: true })
   try {
     linkFolder(ledger, path)

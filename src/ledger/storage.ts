@@ -79,7 +79,7 @@ const CHECKPOINT_OPTIONS = { ...MAIN_OPTIONS, cacheSize: 1024 * 1024, maxOpenFil
 export const CONTENTS_FOLDER = 'contents'
 
 /** Stored beside LevelDB's own files, which LevelDB ignores. Contains the network id in hexadecimal. */
-const MARKER_FILE = 'NETWORK'
+export const MARKER_FILE = 'NETWORK'
 
 export interface Storage {
   /**

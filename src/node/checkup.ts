@@ -1,9 +1,11 @@
 import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { nativeSuite } from '../crypto/native.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { ViewSchedule } from '../replica/index.js'
+import { checkCertificate } from './certificate-checkup.js'
 import type { NodeConfig } from './config.js'
 import { configuredRuntime, openConfiguredLedger } from './configured-ledger.js'
 import { deploymentFindings } from './deployment-checkup.js'
@@ -11,11 +13,11 @@ import { diskOf } from './disk.js'
 import { foundingKeyFindings } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { readReplicaKeys } from './keystore.js'
-import { arePortsFree } from './local-cluster.js'
 import { divideOpenFiles } from './open-files.js'
 import { checkReads } from './open-reads.js'
 import { checkPeers } from './peer-checkup.js'
 import { replicaInfo } from './replica-info.js'
+import { refuseUnreadable } from './run-note.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
 import { currentKeyFile, refuseReadOnlyKeys } from './writable-keys.js'
@@ -56,6 +58,7 @@ export async function checkMachine(
     ...foundingKeyFindings(config),
     ...deploymentFindings(config),
     ...checkReads(config),
+    ...checkCertificate(config),
   ]
 }
 
@@ -87,6 +90,7 @@ async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
     return unread('not checked, because it belongs to another user; the genesis names the peers below')
   }
   try {
+    await refuseUnreadable(config.data)
     const ledger = await openConfiguredLedger(config)
     try {
       loadViews(views, ledger)
@@ -166,10 +170,24 @@ function unknownPeers(config: NodeConfig, views: ViewSchedule): readonly Finding
 
 /** Checks that the ports of a replica are free. Call it only while the replica does not run. */
 async function checkPorts({ api, listen }: NodeConfig): Promise<Finding> {
-  const ports = [api.port, ...listen.map((address) => Number(/\/tcp\/([0-9]+)/.exec(address)?.[1] ?? 0))]
-  const free = await Promise.all(ports.map((port) => arePortsFree(port, 1)))
-  const taken = ports.filter((_, i) => free[i] === false)
+  const ofPeers = listen.map((address) => {
+    const [, host = '127.0.0.1', port = 0] = /^(?:\/ip[46]\/([^/]+))?.*\/tcp\/([0-9]+)/.exec(address) ?? []
+    return { host, port: Number(port) }
+  })
+  const ports = [...new Set([api, ...ofPeers].map(({ port }) => port))]
+  const taken: number[] = []
+  // In turn, because the addresses of IPv4 and IPv6 may share a port.
+  for (const { host, port } of [api, ...ofPeers])
+    if (!taken.includes(port) && (await isTaken(host, port))) taken.push(port)
   if (taken.length === 0) return { what: 'ports', isGood: true, text: `${ports.join(', ')} are free` }
   const text = `another program uses ${taken.join(', ')}`
   return { what: 'ports', isGood: false, text, remedy: 'Stop that program, or change `listen` or `api` in the config.' }
+}
+
+function isTaken(host: string, port: number): Promise<boolean> {
+  const server = createServer()
+  return new Promise((resolve) => {
+    server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE'))
+    server.listen(port, host, () => server.close(() => resolve(false)))
+  })
 }

@@ -14,8 +14,10 @@ import { hasContractsOf, missingContractsText } from './missing-contracts.js'
 /** The part of a config that says where a ledger is, and how to execute it. */
 export type LedgerConfig = Pick<NodeConfig, 'data' | 'genesisDocument' | 'contracts' | 'sync'>
 
-/** What a starting replica passes. */
+/** What a starting replica or a backup passes. */
 interface Starting {
+  /** Folder of a copy to open instead of the ledger in the data folder. */
+  readonly path?: string
   readonly runtime?: Runtime
   readonly logger?: Logger
   readonly openFilesMax?: number
@@ -36,8 +38,8 @@ export async function configuredRuntime(config: Pick<NodeConfig, 'genesisDocumen
  */
 export async function openConfiguredLedger(config: LedgerConfig, starting: Starting = {}): Promise<Ledger> {
   const { data } = config
-  const { runtime = await configuredRuntime(config), ...options } = starting
-  const ledger = await openAt(join(data, 'ledger'), config, runtime, options)
+  const { runtime = await configuredRuntime(config), path = join(data, 'ledger'), ...options } = starting
+  const ledger = await openAt(path, config, runtime, options)
   try {
     if (hasContractsOf(ledger, runtime)) return ledger
     // Programs that embed a replica know this case by the first code.
@@ -67,7 +69,7 @@ function openAt(
   path: string,
   config: LedgerConfig,
   runtime: Runtime,
-  options: Omit<Starting, 'runtime'> = {},
+  options: Omit<Starting, 'runtime' | 'path'> = {},
 ): Promise<Ledger> {
   const { genesisDocument: genesis, sync = true } = config
   return openLedger({

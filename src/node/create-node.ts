@@ -36,10 +36,11 @@ import { checkFoundingKeys } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { FileKeyRing } from './key-ring.js'
 import { readReplicaKeys } from './keystore.js'
+import { LiveSettings } from './live-settings.js'
 import { addedVersions, noteContracts } from './missing-contracts.js'
-import { tokenHash } from './network-files.js'
 import { divideOpenFiles } from './open-files.js'
 import { replicaInfo } from './replica-info.js'
+import { beginRun } from './run-note.js'
 import { refuseSecondProcess } from './second-process.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { inlineVerifier, workerVerifier } from './signature-pool.js'
@@ -66,6 +67,8 @@ export interface TunedOptions extends NodeOptions {
   readonly lane?: Partial<LaneOptions>
   readonly proposals?: Partial<typeof DEFAULT_PROPOSALS>
   readonly budgets?: Partial<PeerBudgetOptions>
+  /** The caller keeps them to reload them. Default: those of the config. */
+  readonly settings?: LiveSettings
   /** Wraps the transport of the replica. */
   readonly wrapTransport?: (transport: Transport, context: ReplicaContext, keys: KeyRing) => Transport
 }
@@ -110,6 +113,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
     },
   })
   createPrivateFolder(config.data)
+  const run = await beginRun(config.data, options.logger)
   const opened: { close(): Promise<unknown> }[] = []
   try {
     const votesLost = areVotesLost(config, keyFile)
@@ -120,6 +124,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
       openFilesMax: openFiles.ledger,
     })
     opened.push(ledger)
+    if (run.followsCrash) options.logger.warn({}, 'the last run of this replica did not end in order')
     noteContracts(config.data, addedVersions(runtime))
     const fileSystem = config.sync === false ? unsynced(nodeLogFileSystem) : nodeLogFileSystem
     const wal = await openWriteAheadLog({
@@ -187,9 +192,9 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
     opened.splice(0, opened.length, { close: () => replica.stop() })
     await replica.start()
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
-    const quotas = new Map(config.clients?.map(({ name, requestsPerSecond }) => [name, requestsPerSecond]))
+    const { settings = new LiveSettings(config) } = options
     const api = await createApi(
-      { ...config.api, connectionsMax: openFiles.api },
+      { ...config.api, tls: settings.tls, connectionsMax: openFiles.api },
       {
         replica,
         context,
@@ -197,19 +202,22 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
         runtime,
         logger: options.logger,
         counters: () => allCounters(counters, transport),
-        authenticate: authenticator(config),
-        quotaOf: (client) => quotas.get(client),
+        authenticate: (token) => settings.authenticate(token),
+        quotaOf: (client) => settings.quotaOf(client),
         onWritten: (listener) => blocks.onWritten(listener),
       },
     )
+    run.serves(api.url)
     const stop = async (): Promise<void> => {
       await api.close()
       await replica.stop()
       countStop(config)
+      run.end()
     }
     return { replica, context, ledger, runtime, transport, counters, url: api.url, stop }
   } catch (error) {
     for (const module of opened.reverse()) await module.close().catch(() => undefined)
+    if (!run.followsCrash) run.end()
     throw error
   }
 }
@@ -268,11 +276,6 @@ function* allCounters(counters: CounterMap, transport: Transport): Iterable<read
   counters.add('log-lines-dropped', droppedLines() - counters.get('log-lines-dropped'))
   yield* counters.entries()
   for (const [name, count] of Object.entries(transport.counters())) yield [`p2p.${name}`, count]
-}
-
-function authenticator(config: NodeConfig): (token: string) => string | undefined {
-  const clients = new Map(config.clients?.map(({ name, tokenHash }) => [tokenHash, name]))
-  return (token) => clients.get(tokenHash(token))
 }
 
 /** For measurements only: a crash of the machine loses data. */

@@ -11,5 +11,14 @@ import { sinkOf } from './standard-streams.js'
  * const logger = createLogger('info', { replica: 2 })
  */
 export function createLogger(level: string, fields: Readonly<Record<string, unknown>> = {}): Logger {
+  return adjustableLogger(level, fields)
+}
+
+/** A logger whose level can be set. */
+export interface AdjustableLogger extends Logger {
+  level: string
+}
+
+export function adjustableLogger(level: string, fields: Readonly<Record<string, unknown>>): AdjustableLogger {
   return pino({ level, base: fields }, sinkOf('stderr'))
 }

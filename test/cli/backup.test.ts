@@ -1,14 +1,17 @@
 import { existsSync, readdirSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { readConfig } from '../../src/node/config.js'
+import type { NodeParts } from '../../src/node/create-node.js'
 import { readReplicaKeys } from '../../src/node/keystore.js'
 import { areVotesLost } from '../../src/node/starts.js'
+import { eventually } from '../support/processes.js'
 import { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 let node: RealNode
 let config: string
+let running: NodeParts
 
 const backup = (out: string) => inProcess('backup', '--config', config, '--out', at(out), '--json')
 const restore = (from: string) => inProcess('restore', at(from), '--config', config, '--json')
@@ -16,15 +19,24 @@ const restore = (from: string) => inProcess('restore', at(from), '--config', con
 beforeAll(async () => {
   node = await RealNode.create()
   config = node.path('config.json')
-  await node.append(await node.start(), 'one')
+  running = await node.start()
+  await node.append(running, 'one')
+  await eventually(() => running.ledger.tip().header.height === 1, 'the written block')
 })
 afterAll(() => node.close())
 
 describe('etalon backup', () => {
-  it('refuses while the replica runs, and does not create the folder', async () => {
-    expect(lastJson(await backup('early'))).toMatchObject({ error: { code: 'ledger/locked' } })
-    expect(existsSync(at('early'))).toBe(false)
+  it('copies a replica that runs, which goes on', async () => {
+    expect(lastJson(await backup('early'))).toMatchObject({ replica: 0, height: 1 })
+    expect(running.replica.status().health).toBe('running')
     await node.stop()
+  })
+
+  it('leaves no folder if it fails', async () => {
+    renameSync(node.path('keys.json.used'), at('aside'))
+    expect(lastJson(await backup('failed'))).toMatchObject({ error: { code: 'keys/unreadable' } })
+    expect(existsSync(at('failed'))).toBe(false)
+    renameSync(at('aside'), node.path('keys.json.used'))
   })
 
   it('copies keys, marker and ledger, but not the write-ahead log', async () => {

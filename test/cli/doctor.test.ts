@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, expect, it, vi } from 'vitest'
 import { genesisView } from '../../src/codec/genesis.js'
@@ -14,6 +15,7 @@ import { genesisBounds } from '../../src/types/proposal-bounds.js'
 import { silent } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
 import { RealNode } from '../support/real-node.js'
+import { writeCertificate } from '../support/tls-files.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -101,6 +103,28 @@ it('asks a running replica about itself', async () => {
       'clock',
       'release',
     ])
+  } finally {
+    await files.close()
+  }
+})
+
+const hasIpv6 = Object.values(networkInterfaces()).some((all) => all?.some(({ address }) => address === '::1'))
+
+it.for([
+  ['a certificate for a host name', '127.0.0.1', true, undefined],
+  ['the address ::1', '::1', false, undefined],
+  ['a port that it chose itself', '127.0.0.1', true, 0],
+] as const)('finds a running replica with %s', async ([, host, hasTls, port], { skip }) => {
+  skip(host === '::1' && !hasIpv6, 'this machine has no IPv6')
+  const files = await RealNode.create()
+  try {
+    const tls = hasTls ? { tls: writeCertificate(files.path(), 'replica.example') } : {}
+    files.configure({ api: { host, port: port ?? files.config().api.port, ...tls } })
+    await files.start()
+    expect(await examine(files.path('config.json'))).toMatchObject({ exit: 0, bad: [], result: { running: true } })
+    if (!hasTls) return
+    writeCertificate(files.path(), 'replica.example', -1_000)
+    expect((await examine(files.path('config.json'))).bad).toEqual([expect.stringMatching(/^tls: .* expired at/)])
   } finally {
     await files.close()
   }

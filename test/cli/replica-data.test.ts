@@ -3,9 +3,18 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { filesIn, stateOfFiles } from '../../dist/src/cli/backup-files.js'
+import { filesIn } from '../../dist/src/cli/backup-files.js'
 import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
+
+/** Returns a text that changes whenever a process opens a ledger, because LevelDB then starts new files. */
+const stateOfFiles = (folder: string): string =>
+  filesIn(folder)
+    .map((path) => {
+      const { size, mtimeMs } = statSync(join(folder, path))
+      return `${path} ${size} ${mtimeMs}`
+    })
+    .join('\n')
 
 const at = temporaryFolder()
 const up = at('up')

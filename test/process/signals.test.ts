@@ -1,31 +1,34 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
-import { fileURLToPath } from 'node:url'
+import { writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
+import { tokenHash } from '../../src/node/network-files.js'
 import { eventually } from '../support/processes.js'
 import { RealNode } from '../support/real-node.js'
+import { ReplicaProcess } from '../support/replica-process.js'
 
-const MAIN = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
-
-it('a replica goes on after the signals of a log rotation, opens no debugger, and stops in order', async () => {
+it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and stops in order', async () => {
   const node = await RealNode.create()
-  const child = spawn(process.execPath, ['--inspect-port=127.0.0.1:0', MAIN, 'start', node.path('config.json')])
-  onTestFinished(async () => {
-    child.kill('SIGKILL')
-    await node.close()
-  })
-  const closed = once(child, 'close')
-  let errors = ''
-  child.stderr.on('data', (chunk) => {
-    errors += chunk
-  })
-  const url = () => /at (http\S+), finalized/.exec(errors)?.[1]
-  await eventually(() => url() !== undefined, 'the start')
-  for (const signal of ['SIGUSR1', 'SIGHUP'] as const) {
-    child.kill(signal)
-    expect((await fetch(`${url()}/v1/genesis`)).status).toBe(200)
+  onTestFinished(() => node.close())
+  const withToken = (token: string) => ({ clients: [{ name: 'billing', tokenHash: tokenHash(token) }] })
+  node.configure({ ...withToken('old'), logLevel: 'error', api: { ...node.config().api, reads: 'members' } })
+  const replica = await new ReplicaProcess(node, ['--inspect-port=127.0.0.1:0']).started()
+  const read = async (token: string) =>
+    (await fetch(`${replica.url}/v1/evidence`, { headers: { authorization: `Bearer ${token}` } })).status
+  const reload = async (line: RegExp) => {
+    replica.child.kill('SIGHUP')
+    await eventually(() => line.test(replica.log), `the line ${line}`)
   }
-  child.kill('SIGTERM')
-  expect(await closed).toEqual([0, null])
-  expect(errors).not.toContain('Debugger')
+  replica.child.kill('SIGUSR1')
+  expect([await read('old'), await read('new')]).toEqual([200, 401])
+
+  node.configure({ ...withToken('new'), logLevel: 'info', retainBlocks: 5 })
+  await reload(/reloaded the config.*\n.*"settings":"retainBlocks".*need a restart/)
+  expect([await read('old'), await read('new')]).toEqual([401, 200])
+
+  writeFileSync(node.path('config.json'), '{')
+  await reload(/not JSON.*the old settings stay in force/)
+  expect(await read('new')).toBe(200)
+
+  replica.child.kill('SIGTERM')
+  expect(await replica.closed).toEqual([0, null])
+  expect(replica.log).not.toContain('Debugger')
 })

@@ -5,7 +5,7 @@ import { onTestFinished } from 'vitest'
 import { eventually } from './processes.js'
 import type { RealNode } from './real-node.js'
 
-const MAIN = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
+export const MAIN = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
 
 /** `etalon start` for the files of a node. The process is killed at the end of the test. */
 export class ReplicaProcess {

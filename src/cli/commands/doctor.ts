@@ -1,10 +1,10 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { checkMachine, checkStart, type Finding } from '../../node/checkup.js'
-import { type NodeConfig, readConfig } from '../../node/config.js'
+import { readConfig } from '../../node/config.js'
+import { ownStatus } from '../../node/own-api.js'
 import { peerFinding } from '../../node/peer-checkup.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'
 import type { Releases } from '../../replica/status/releases.js'
-import { askReplica } from '../ask.js'
 import { command } from '../command.js'
 import { failUnless, printResult } from '../output.js'
 import { columns } from '../table.js'
@@ -31,16 +31,11 @@ export const doctor = command('doctor')
   .action(async (path, options) => {
     const config = readConfig(path)
     const freeBytesMin = config.diskFreeBytesMin ?? FREE_BYTES_MIN
-    const status = await runningReplica(config)
+    const status = (await ownStatus(config)) as Status | 'busy' | undefined
     const findings =
       status === undefined
         ? await checkStart(config, freeBytesMin)
-        : [
-            ...(await checkMachine(config, freeBytesMin)),
-            connections(status),
-            ...replicaFindings(status),
-            ...releaseFindings(status),
-          ]
+        : [...(await checkMachine(config, freeBytesMin)), ...runningFindings(status)]
     const healthy = findings.every(({ isGood }) => isGood)
     const rows = findings.flatMap(({ what, isGood, isWarning = false, text, remedy = '' }) => [
       [isWarning ? 'WARNING' : isGood ? 'ok' : 'PROBLEM', what, text],
@@ -50,17 +45,16 @@ export const doctor = command('doctor')
     failUnless(healthy)
   })
 
-/** Returns the status of the replica if it runs with this config. */
-async function runningReplica({ api, replica }: NodeConfig): Promise<Status | undefined> {
-  const host = ['0.0.0.0', '::'].includes(api.host) ? '127.0.0.1' : api.host
-  try {
-    const url = `http${api.tls === undefined ? '' : 's'}://${host}:${api.port}`
-    const status = (await askReplica(url, '/v1/status')) as Status
-    return status.replica === replica ? status : undefined
-  } catch {
-    return undefined
-  }
+const BUSY: Finding = {
+  what: 'replica',
+  isGood: true,
+  isWarning: true,
+  text: 'the replica runs, but was not examined: clients on this machine have used up their rate limit',
+  remedy: 'Repeat the command. If a reverse proxy runs here, name it in `api.trustedProxies`.',
 }
+
+const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
+  status === 'busy' ? [BUSY] : [connections(status), ...replicaFindings(status), ...releaseFindings(status)]
 
 /** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
 function connections({ peers, votesNeeded }: Status): Finding {

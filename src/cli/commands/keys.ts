@@ -130,7 +130,9 @@ export const token = command('token')
     ]
     const result = out === undefined ? { ...client, token: secret } : { ...client, file: out }
     printResult(options.json, result, card(`bearer token of client ${name}`, shown))
-    say('add the config entry to `clients` of the replica, restart the replica, and send the token to the client')
+    say(
+      'add the config entry to `clients` of the replica, send SIGHUP to the replica, and send the token to the client',
+    )
   })
 
 export const encrypt = command('encrypt')

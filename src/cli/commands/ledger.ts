@@ -3,6 +3,7 @@ import { nativeSuite } from '../../crypto/native.js'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
 import { configuredRuntime, missingContractsError } from '../../node/configured-ledger.js'
 import { genesisBlock } from '../../node/genesis-block.js'
+import { refuseUnreadable } from '../../node/run-note.js'
 import { LedgerAudit } from '../../verify/ledger-audit.js'
 import { checking, collect, group, MODULE } from '../command.js'
 import { type DataFolder, type DataOptions, dataFolderOf } from '../data-folder.js'
@@ -30,6 +31,7 @@ type More = (holds: boolean) => object
 export async function printLedger(options: DataOptions & VerifyFlags, more: More = () => ({})): Promise<void> {
   const folder = await dataFolderOf(options)
   const { data, ledger: path, genesis, modules = [] } = folder
+  await refuseUnreadable(data)
   if (isFormat2(genesis)) return await verifyFormat2(folder, options, more)
   const runtime = await configuredRuntime({
     genesisDocument: genesis,

@@ -4,10 +4,11 @@ import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
 import { LastingNode } from '../../node/lasting-node.js'
-import { createLogger } from '../../node/logger.js'
+import { LiveSettings } from '../../node/live-settings.js'
+import { adjustableLogger } from '../../node/logger.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
 import { command } from '../command.js'
-import { EXIT, printJson, say, sayError, usage } from '../output.js'
+import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
@@ -35,20 +36,23 @@ export const start = command('start')
     const config = readConfig(path)
     const organization =
       config.genesisDocument.replicas.find(({ id }) => id === config.replica)?.organization ?? config.organization
-    const logger = createLogger(config.logLevel ?? DEFAULTS.logLevel, { replica: config.replica })
+    const logger = adjustableLogger(config.logLevel ?? DEFAULTS.logLevel, { replica: config.replica })
+    const settings = new LiveSettings(config)
+    process.on('SIGHUP', () => settings.reload(path, logger))
     let halted = false
     const onHalt = (): void => {
       halted = true
     }
     process.on('unhandledRejection', (error) => {
       sayError(error)
-      process.exit(EXIT.failed)
+      process.exit(exitOf(error) === EXIT.diskFailed ? EXIT.diskFailed : EXIT.failed)
     })
     for (const flag of V8_FLAGS) setFlagsFromString(flag)
     // LevelDB has no option for the mode of its files.
     process.umask(OWNER_ONLY)
     const node = await LastingNode.start(config, {
       logger,
+      settings,
       onHalt,
       ...(abandonHeader === undefined ? {} : { abandonedHeader: abandonHeader }),
     })
@@ -80,7 +84,7 @@ function handleSignals(): () => Promise<void> {
       stopInOrder()
     })
   }
-  // Rotations of logs send these. Without a listener, Node opens its debugger, which gives access to the keys.
+  // Rotations of logs send these. Without a listener, SIGHUP ends Node, and SIGUSR1 opens its debugger.
   for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => undefined)
   return () =>
     new Promise((resolve) => {

@@ -1,0 +1,28 @@
+import { closeSync, fsyncSync, openSync, readSync, writeFileSync } from 'node:fs'
+
+const COPY_CHUNK_BYTES = 1024 * 1024
+const OWNER_ONLY = 0o600
+
+/** Writes a new file that only its owner can read, and syncs it. */
+export function writePrivate(path: string, content: string | Uint8Array): void {
+  writeFileSync(path, content, { mode: OWNER_ONLY, flag: 'wx', flush: true })
+}
+
+/** Copies the first bytes of an open file as `writePrivate` writes. Returns their number, which is less if it is shorter. */
+export function copyBytes(from: number, bytes: number, path: string): number {
+  const to = openSync(path, 'wx', OWNER_ONLY)
+  try {
+    const chunk = Buffer.allocUnsafe(Math.min(bytes, COPY_CHUNK_BYTES))
+    let copied = 0
+    while (copied < bytes) {
+      const read = readSync(from, chunk, 0, Math.min(chunk.length, bytes - copied), copied)
+      if (read === 0) break
+      writeFileSync(to, chunk.subarray(0, read))
+      copied += read
+    }
+    fsyncSync(to)
+    return copied
+  } finally {
+    closeSync(to)
+  }
+}

@@ -1,0 +1,88 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { corrupt } from './corrupt.js'
+
+/** The list of the tables of a LevelDB, read without opening the database. */
+export interface LevelManifest {
+  /** Name of its file. */
+  readonly name: string
+  readonly bytes: Buffer
+  /** Sizes of the tables in use, by file name. A table is complete before it is listed, and never changes. */
+  readonly tables: ReadonlyMap<string, number>
+}
+
+/** Layout of a log of LevelDB (its doc/log_format.md). A header has a checksum (4 bytes), a length (2) and a type (1). */
+const LAYOUT = { block: 32 * 1024, header: 7, whole: 1, last: 4 } as const
+
+/** Fields of a `VersionEdit` by tag: `n` is a varint, and `s` a string with its length. */
+const FIELDS: Readonly<Record<number, string>> = {
+  1: 's',
+  2: 'n',
+  3: 'n',
+  4: 'n',
+  5: 'ns',
+  6: 'nn',
+  7: 'nnnss',
+  9: 'n',
+}
+const REMOVED_TABLE = 6
+const ADDED_TABLE = 7
+
+/**
+ * Reads the manifest of a database that may be open in another process. Checksums are left to LevelDB.
+ * @throws EtalonError `ledger/corrupt`, or an error of the file system
+ */
+export function readManifest(folder: string): LevelManifest {
+  const name = readFileSync(join(folder, 'CURRENT'), 'utf8').trim()
+  if (!/^MANIFEST-[0-9]+$/.test(name)) throw corrupt(`${join(folder, 'CURRENT')} does not name a manifest.`)
+  const bytes = readFileSync(join(folder, name))
+  const tables = new Map<string, number>()
+  for (const record of recordsOf(bytes)) {
+    if (!applyEdit(record, tables)) throw corrupt(`${join(folder, name)} is not a manifest of LevelDB.`)
+  }
+  return { name, bytes, tables }
+}
+
+/** Omits a last record that is still being written, as LevelDB does. */
+function* recordsOf(log: Buffer): Generator<Buffer> {
+  let parts: Buffer[] = []
+  for (let at = 0; ; ) {
+    const left = LAYOUT.block - (at % LAYOUT.block)
+    if (left < LAYOUT.header) at += left
+    const start = at + LAYOUT.header
+    if (start > log.length) return
+    const type = log[start - 1]
+    at = start + log.readUInt16LE(at + 4)
+    if (at > log.length) return
+    parts.push(log.subarray(start, at))
+    if (type !== LAYOUT.whole && type !== LAYOUT.last) continue
+    yield Buffer.concat(parts)
+    parts = []
+  }
+}
+
+/** An edit lists its removals first, so a table that moves to another level remains. @returns `false` if it is malformed */
+function applyEdit(edit: Buffer, tables: Map<string, number>): boolean {
+  let at = 0
+  const varint = (): number => {
+    for (let value = 0, scale = 1; ; scale *= 128) {
+      const byte = edit[at++] ?? 0
+      value += (byte & 0x7f) * scale
+      if (byte < 0x80) return value
+    }
+  }
+  while (at < edit.length) {
+    const tag = varint()
+    const fields = FIELDS[tag]
+    if (fields === undefined) return false
+    const [, number = 0, size = 0] = [...fields].map((kind) => {
+      const value = varint()
+      if (kind === 's') at += value
+      return value
+    })
+    const name = `${String(number).padStart(6, '0')}.ldb`
+    if (tag === REMOVED_TABLE) tables.delete(name)
+    if (tag === ADDED_TABLE) tables.set(name, size)
+  }
+  return at === edit.length
+}

@@ -1,0 +1,32 @@
+import { cpSync } from 'node:fs'
+import { join } from 'node:path'
+import { Level } from 'level'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { TAIL_BLOCKS } from '../../src/ledger/index.js'
+import { heightKey } from '../../src/ledger/keyspaces.js'
+import { copyLiveLedger } from '../../src/ledger/live-copy.js'
+import { readConfig } from '../../src/node/config.js'
+import { backUpLedger } from '../../src/node/ledger-backup.js'
+import { RealNode } from '../support/real-node.js'
+
+it('copies again if the oldest block was pruned between the two databases, and refuses a ledger that lacks it', async () => {
+  const node = await RealNode.create()
+  onTestFinished(() => node.close())
+  node.configure({ sync: false })
+  const running = await node.start()
+  for (let i = 0; i <= TAIL_BLOCKS; i++) await node.append(running, `note ${i}`)
+  await node.stop()
+  const config = readConfig(node.path('config.json'))
+
+  copyLiveLedger(join(config.data, 'ledger'), node.path('torn', 'ledger'))
+  const contents = new Level<Buffer>(node.path('torn', 'ledger', 'contents'), { keyEncoding: 'buffer' })
+  await contents.del(heightKey('content', 1))
+  await contents.close()
+
+  const copy = vi.fn(copyLiveLedger)
+  copy.mockImplementationOnce((_, to) => cpSync(node.path('torn', 'ledger'), to, { recursive: true }))
+  expect((await backUpLedger(config, node.path('whole'), copy)).hash).toBe(running.ledger.tip().hash)
+  expect(copy).toHaveBeenCalledTimes(2)
+  const torn = { ...config, data: node.path('torn') }
+  await expect(backUpLedger(torn, node.path('refused'))).rejects.toMatchObject({ code: 'ledger/corrupt' })
+})
