@@ -14,8 +14,7 @@ interface Vector {
   readonly signature: string
 }
 
-const vectors = (file: string): unknown => JSON.parse(readFileSync(`test/vectors/fabpki/${file}.json`, 'utf8'))
-const VECTORS = [vectors('published'), ...(vectors('openssl') as unknown[])] as readonly Vector[]
+const VECTORS = JSON.parse(readFileSync('test/vectors/fabpki/openssl.json', 'utf8')) as readonly Vector[]
 
 const key = p256Key(1)
 const stranger = p256Key(2)

@@ -1,8 +1,7 @@
-import { readFileSync } from 'node:fs'
 import { ED25519_TORSION_SUBGROUP, ed25519 } from '@noble/curves/ed25519.js'
 import { sha512 } from '@noble/hashes/sha2.js'
 import { describe, expect, it } from 'vitest'
-import { concatBytes, fromHex, utf8 } from '../../src/base/bytes.js'
+import { concatBytes, equalBytes, fromHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
 import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
@@ -26,7 +25,6 @@ function verdict({ key, message, signature }: Case): boolean {
 }
 
 const bytes = (hex: string) => fromHex(hex) as Uint8Array
-const load = (file: string): unknown => JSON.parse(readFileSync(`test/vectors/ed25519/${file}.json`, 'utf8'))
 
 const ORDER = ed25519.Point.Fn.ORDER
 const { Point } = ed25519
@@ -38,23 +36,63 @@ const fromLittleEndian = (it: Uint8Array): bigint => it.reduceRight((sum, byte) 
 const flip = (it: Uint8Array, at: number, bits: number): Uint8Array =>
   it.map((byte, i) => (i === at ? byte ^ bits : byte))
 
-describe('published edge cases', () => {
-  it('agree on the 914 vectors of CCTV, of which 43 are valid', () => {
-    const vectors = load('cctv') as readonly { key: string; sig: string; msg: string }[]
-    expect(vectors).toHaveLength(914)
-    const good = vectors.filter(({ key, sig, msg }) =>
-      verdict({ key: bytes(key), message: utf8(msg), signature: bytes(sig) }),
-    )
-    expect(good).toHaveLength(43)
-  })
+const challenge = (r: Uint8Array, a: Uint8Array, message: Uint8Array): bigint =>
+  fromLittleEndian(sha512(concatBytes(r, a, message))) % ORDER
+const multiple = (point: typeof Point.BASE, k: bigint) => (k % 8n === 0n ? Point.ZERO : point.multiplyUnsafe(k % 8n))
 
-  it('agree on the 12 vectors of speccheck', () => {
-    const vectors = load('speccheck') as readonly { pub_key: string; signature: string; message: string }[]
-    expect(vectors).toHaveLength(12)
-    const good = vectors.flatMap(({ pub_key, signature, message }, i) =>
-      verdict({ key: bytes(pub_key), message: bytes(message), signature: bytes(signature) }) ? [i] : [],
+/** The cases on which verifiers disagree (Chalkias et al., "Taming the many EdDSAs", 2020). */
+describe('signatures that satisfy the cofactored equation', () => {
+  const TORSION = ED25519_TORSION_SUBGROUP.map((hex) => Point.fromHex(hex))
+
+  /** y may also be written as y + p if that fits, and x = 0 with either sign. */
+  function encodingsOf(point: typeof Point.BASE): readonly Uint8Array[] {
+    const { x, y } = point.toAffine()
+    const ys = [y, y + Point.Fp.ORDER].filter((it) => it < 1n << 255n)
+    const signs = x === 0n ? [0n, 1n] : [x & 1n]
+    return ys.flatMap((it) => signs.map((sign) => toLittleEndian(it | (sign << 255n))))
+  }
+
+  /** Every encoding of the points [scalar]B + T: of small order for the scalar 0, and of prime or mixed order otherwise. */
+  const pointsWith = (secret: bigint) =>
+    [0n, secret].flatMap((scalar) =>
+      TORSION.flatMap((small) => {
+        const point = scalar === 0n ? small : Point.BASE.multiply(scalar).add(small)
+        return encodingsOf(point).map((encoded) => ({ scalar, small, encoded, canonical: point.toBytes() }))
+      }),
     )
-    expect(good).toEqual([3])
+  const keys = pointsWith(challenge(utf8('secret'), utf8('of'), utf8('A')))
+  const commitments = pointsWith(challenge(utf8('secret'), utf8('of'), utf8('R')))
+
+  /** Returns one signature that also satisfies the cofactorless equation, and one that does not, as far as they exist. */
+  function signaturesOf(a: (typeof keys)[number], r: typeof a, hashed: 'encoded' | 'canonical') {
+    const found = new Map<boolean, Case>()
+    for (let i = 0; i < 64 && found.size < 2; i++) {
+      const message = utf8(`message ${i}`)
+      const k = challenge(r[hashed], a[hashed], message)
+      const signature = concatBytes(r.encoded, toLittleEndian((r.scalar + k * a.scalar) % ORDER))
+      found.set(r.small.add(multiple(a.small, k)).is0(), { key: a.encoded, message, signature })
+    }
+    return [...found]
+  }
+
+  it('are valid exactly if they satisfy the cofactorless one, and neither A nor R has small order', () => {
+    // 8 points of small order in 14 encodings, 1 of prime order, and 7 of mixed order.
+    expect([keys.length, commitments.length]).toEqual([22, 22])
+    let valid = 0
+    for (const a of keys) {
+      for (const r of commitments) {
+        // Some verifiers hash the points after they have encoded them again.
+        const isCanonical = equalBytes(a.encoded, a.canonical) && equalBytes(r.encoded, r.canonical)
+        const signatures = [...signaturesOf(a, r, 'encoded'), ...(isCanonical ? [] : signaturesOf(a, r, 'canonical'))]
+        for (const [isCofactorless, signed] of signatures) {
+          const isValid = isCofactorless && a.scalar !== 0n && r.scalar !== 0n
+          expect(verdict(signed)).toBe(isValid)
+          if (isValid) valid += 1
+        }
+      }
+    }
+    // The small part of R must be a multiple of that of A, whose order is 1, 2, 4 (two points) or 8 (four points).
+    expect(valid).toBe(1 + 2 + 2 * 4 + 4 * 8)
   })
 })
 
@@ -143,11 +181,6 @@ describe('forged edge cases', () => {
       }
     }
   })
-
-  const challenge = (r: Uint8Array, a: Uint8Array, message: Uint8Array): bigint => {
-    return fromLittleEndian(sha512(concatBytes(r, a, message))) % ORDER
-  }
-  const multiple = (point: typeof Point.BASE, k: bigint) => (k % 8n === 0n ? Point.ZERO : point.multiplyUnsafe(k % 8n))
 
   it('return false, and do not throw, for keys and signatures of any other length', () => {
     const it = signed()

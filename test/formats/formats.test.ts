@@ -1,3 +1,4 @@
+import { generateKeyPairSync, sign } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
@@ -123,11 +124,24 @@ describe('JWS', () => {
     readonly publicKey: string
     readonly jws: string
   }
-  const vectors = ['openssl', 'rfc'].flatMap(
-    (name) => JSON.parse(readFileSync(`test/vectors/jws/${name}.json`, 'utf8')) as readonly Vector[],
-  )
+  /** Signs with Node's crypto, which shares no code with the reader. */
+  function signedByNode(alg: 'ES256' | 'EdDSA', payload: string): Vector {
+    const { publicKey, privateKey } =
+      alg === 'ES256' ? generateKeyPairSync('ec', { namedCurve: 'P-256' }) : generateKeyPairSync('ed25519')
+    const signed = [JSON.stringify({ alg }), payload].map((part) => Buffer.from(part).toString('base64url')).join('.')
+    const key = { key: privateKey, dsaEncoding: 'ieee-p1363' } as const
+    const signature = sign(alg === 'ES256' ? 'sha256' : null, Buffer.from(signed), key).toString('base64url')
+    const point = publicKey.export({ type: 'spki', format: 'der' }).subarray(alg === 'ES256' ? -65 : -32)
+    const curve = alg === 'ES256' ? 'p256' : 'ed25519'
+    return { alg, curve, publicKey: point.toString('hex'), jws: `${signed}.${signature}` }
+  }
+  const vectors = [
+    ...(JSON.parse(readFileSync('test/vectors/jws/openssl.json', 'utf8')) as readonly Vector[]),
+    signedByNode('ES256', '{"meter":"m-1",\r\n "checked":true}'),
+    signedByNode('EdDSA', 'a payload that is not JSON'),
+  ]
 
-  it.each(vectors)('of $alg, $jws', ({ curve, publicKey, jws: text }) => {
+  it.each(vectors)('of $alg, vector %#', ({ curve, publicKey, jws: text }) => {
     const jws = parseJws(text)
     const key = curve === 'rsa' ? parsePublicKey(publicKey) : parsePublicKey(publicKey, curve)
     if ('problem' in jws || 'problem' in key) throw new Error('a good one')
@@ -148,7 +162,7 @@ describe('JWS', () => {
     })
     expect(parseJws(vectors.at(-1)?.jws ?? '')).toMatchObject({
       counter: undefined,
-      payload: 'Example of Ed25519 signing',
+      payload: 'a payload that is not JSON',
     })
   })
 
