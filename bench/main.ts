@@ -2,6 +2,7 @@ import '../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
+import type { DiskOptions } from './disk.js'
 import type { LedgerBenchOptions } from './ledger.js'
 import { BenchError } from './report/bench-error.js'
 
@@ -86,6 +87,17 @@ program
     if (flags.json === true) printJson(result)
     else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
     if (result.divergent > 0 || result.finalizedTransactions === 0) process.exitCode = 1
+  })
+
+program
+  .command('disk')
+  .description('growth of the ledger with anchored readings')
+  .option('--readings <n>', 'readings to anchor', number(1, 100_000_000), 5_000)
+  .option('--meters <n>', 'meters that submit at the same time', number(1, 1_000), 100)
+  .addOption(new Option('--format <name>', 'format of the records').choices(['etalon-1', 'ocmf']).default('etalon-1'))
+  .action(async (flags: DiskOptions) => {
+    const { benchDisk } = await import('./disk.js')
+    printJson(await benchDisk(flags))
   })
 
 program

@@ -1,0 +1,85 @@
+import { randomInt } from 'node:crypto'
+import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { type Meter, makeMeter, proposal, signText } from '../src/cli/demo/meter.js'
+import { EtalonClient, readMemberKey } from '../src/client/index.js'
+import { nativeSuite } from '../src/crypto/native.js'
+import { recordStatement } from '../src/domain/pki/statements.js'
+import { LocalCluster } from '../src/node/local-cluster.js'
+
+export interface DiskOptions {
+  readonly readings: number
+  /** Meters that submit at the same time. With one, each reading has a block of its own. */
+  readonly meters: number
+  readonly format: 'etalon-1' | 'ocmf'
+}
+
+/** Measures how much the ledger of one of four replicas grows with readings that `pki.anchor` accepts. */
+export async function benchDisk({ readings, meters: count, format }: DiskOptions) {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-disk-'))
+  const cluster = await LocalCluster.prepare({ folder, replicas: 4 })
+  try {
+    let urls = (await cluster.start()).map(({ url }) => url)
+    const clientOf = (organization: string): EtalonClient => {
+      const identity = readMemberKey(readFileSync(join(folder, organization, 'admin.key.json'), 'utf8'))
+      return new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+    }
+    /** When LevelDB opens, it turns its uncompressed log into a table. */
+    const measure = async () => {
+      await cluster.stop()
+      const replicas = await cluster.start()
+      urls = replicas.map(({ url }) => url)
+      return { bytes: bytesIn(join(folder, 'nmi', 'data', 'ledger')), height: replicas[0]?.finalizedAtStart ?? 0 }
+    }
+    const meters = Array.from({ length: count }, (_, i) => makeMeter(`meter-${i}`))
+    const [maker, notified] = [clientOf('maker'), clientOf('notified')]
+    await Promise.all(meters.map((meter) => maker.submit('pki', 'propose', proposal('maker', meter))))
+    await Promise.all(meters.map(({ id }) => notified.submit('pki', 'endorse', { instrument: id })))
+    const before = await measure()
+    const utility = clientOf('utility')
+    const each = Math.ceil(readings / count)
+    await Promise.all(meters.map((meter) => anchorAll(utility, meter, each, format)))
+    const after = await measure()
+    const [anchored, bytes] = [each * count, after.bytes - before.bytes]
+    const blocks = after.height - before.height
+    return { format, readings: anchored, blocks, bytes, bytesPerReading: Math.round(bytes / anchored) }
+  } finally {
+    await cluster.stop()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+const bytesIn = (folder: string): number =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' })
+    .map((name) => statSync(join(folder, name), { throwIfNoEntry: false }))
+    .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0)
+
+async function anchorAll(client: EtalonClient, meter: Meter, count: number, format: DiskOptions['format']) {
+  let wattHours = randomInt(10_000_000)
+  for (let counter = 1; counter <= count; counter++) {
+    const begin = wattHours
+    wattHours += randomInt(1, 50_000)
+    const record = format === 'ocmf' ? session(meter, counter, begin, wattHours) : reading(meter, counter, wattHours)
+    await client.submit('pki', 'anchor', { instrument: meter.id, ...record })
+  }
+}
+
+function reading(meter: Meter, counter: number, wattHours: number) {
+  const message = JSON.stringify({ obis: '1-0:1.8.0', value: wattHours, unit: '\\watt\\hour' })
+  const signature = signText(meter, recordStatement(meter.id, counter, message))
+  return { format: 'etalon-1', counter, message, signature } as const
+}
+
+/** A charging session with its begin and end. */
+function session(meter: Meter, counter: number, beginWh: number, endWh: number) {
+  const TM = `${new Date().toISOString().slice(0, -1).replace('.', ',')}+0000 S`
+  const RD = [
+    { TM, TX: 'B', RV: beginWh / 1_000, RI: '1-b:1.8.0', RU: 'kWh', RT: 'DC', EF: '', ST: 'G' },
+    { TM, TX: 'E', RV: endWh / 1_000, ST: 'G' },
+  ]
+  const user = { IS: true, IT: 'ISO14443', ID: randomInt(2 ** 32).toString(16) }
+  const payload = JSON.stringify({ FV: '1.0', GI: 'bench', GS: '1', PG: `T${counter}`, MS: meter.id, ...user, RD })
+  const signature = JSON.stringify({ SE: 'base64', SD: signText(meter, payload) })
+  return { format: 'ocmf', message: `OCMF|${payload}|${signature}` } as const
+}

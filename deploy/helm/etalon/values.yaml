@@ -1,0 +1,63 @@
+# docs/how-to/deploy.md shows an installation.
+
+# Text of the genesis file: --set-file genesis=genesis.json
+genesis: ""
+# Text of the config that `etalon init organization` wrote: --set-file config=config.json
+# The chart replaces its paths, `listen`, and host, port, `tls` and `reads` of `api`. It keeps all other settings.
+config: ""
+# Time with zone, soon after the first start. From then on, empty volumes mean a lost disk, and the replica abstains until
+# its earlier votes cannot matter. Never move it once the replica has run.
+firstStartBefore: ""
+
+keys:
+  # Name of an existing Secret with the entry keys.json. The key never passes through Helm, which stores all values.
+  secret: ""
+  # Name of an existing Secret with the entry `passphrase`, if the key file is encrypted.
+  passphraseSecret: ""
+
+image:
+  # Where you pushed the image of the Dockerfile.
+  repository: etalon
+  # Default: appVersion of the chart.
+  tag: ""
+  pullPolicy: IfNotPresent
+  pullSecrets: []
+
+# Listen on IPv6 as well as on IPv4.
+ipv6: false
+
+# The Service at the address that the other organizations dial.
+peers:
+  type: LoadBalancer
+  port: 4001
+  annotations: {}
+
+api:
+  # members, or open
+  reads: members
+  # Name of a Secret of type kubernetes.io/tls. Without it, the API is plain HTTP.
+  tlsSecret: ""
+  type: ClusterIP
+  port: 8001
+  annotations: {}
+
+# The ledger is on `data`. The current keys and the count of starts are on `state`, so that they outlive it.
+volumes:
+  data: { size: 50Gi, storageClass: "" }
+  state: { size: 1Gi, storageClass: "" }
+
+resources:
+  requests: { cpu: "1", memory: 1Gi }
+  limits: { memory: 1Gi }
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 15s
+  labels: {}
+  # With api.tlsSecret, for example { serverName: etalon.nmi.example }
+  tlsConfig: {}
+
+nodeSelector: {}
+tolerations: []
+affinity: {}

@@ -1,0 +1,67 @@
+import { execFile, spawn, spawnSync } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { resolve } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { parse } from 'yaml'
+import { readConfig } from '../../src/node/config.js'
+import { BUILT, temporaryFolder } from '../cli/support.js'
+import { RealNode } from '../support/real-node.js'
+
+const at = temporaryFolder()
+
+interface Service {
+  readonly command: readonly string[]
+  readonly environment: Readonly<Record<string, string>>
+}
+
+it('the services of compose.yaml found one network, and keep it at the next start', async () => {
+  const { services } = parse(readFileSync('compose.yaml', 'utf8'), { merge: true }) as {
+    services: Record<string, Service>
+  }
+  for (const name of ['bin', 'founders', ...Object.keys(services)]) mkdirSync(at(name))
+  // The replicas need the ports and names of containers, so they do not start here.
+  const program = `#!/bin/sh\n[ "$1" = start ] || exec '${process.execPath}' '${BUILT}' "$@"\n`
+  writeFileSync(at('bin', 'etalon'), program, { mode: 0o755 })
+  const up = () =>
+    Promise.all(
+      Object.entries(services).map(async ([name, { command, environment }]) => {
+        const env = { ...environment, PATH: `${at('bin')}:${process.env.PATH}`, FOUNDERS_DIR: at('founders') }
+        const child = spawn('sh', [resolve('deploy/found-and-start.sh'), ...command], {
+          cwd: at(name),
+          env,
+          stdio: 'ignore',
+        })
+        onTestFinished(() => void child.kill())
+        expect(await once(child, 'exit')).toEqual([0, null])
+        return readConfig(at(name, 'config.json'))
+      }),
+    )
+  const configs = await up()
+  expect(new Set(configs.map(({ genesisDocument }) => JSON.stringify(genesisDocument))).size).toBe(1)
+  expect(configs.map(({ api }) => api.reads)).toEqual(['members', 'members', 'members', 'members'])
+  expect(configs[0]?.genesisDocument.replicas.flatMap(({ addresses }) => addresses)).toEqual(
+    Object.keys(services).map((name) => `/dns4/${name}/tcp/4001`),
+  )
+  expect(await up()).toEqual(configs)
+})
+
+it('the health check of the image follows the replica', async () => {
+  const files = await RealNode.create()
+  onTestFinished(() => files.close())
+  const check = async (probe: string) =>
+    (await once(execFile(process.execPath, ['deploy/healthcheck.mjs', files.path('config.json'), probe]), 'exit'))[0]
+  expect(await check('live')).toBe(1)
+  await files.start()
+  await expect.poll(() => check('ready'), { timeout: 200_000 }).toBe(0)
+  expect([await check('live'), await check('other')]).toEqual([0, 1])
+})
+
+const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0
+if (!hasSystemd) console.warn('skipped: systemd-analyze (Debian package systemd) is not installed')
+
+it.skipIf(!hasSystemd)('systemd has no objection to the unit', () => {
+  const { status, stderr } = spawnSync('systemd-analyze', ['verify', 'deploy/etalon.service'], { encoding: 'utf8' })
+  // It reports an unknown setting, but still succeeds.
+  expect([status, stderr.split('\n').filter((line) => line.includes('etalon.service'))]).toEqual([0, []])
+})
