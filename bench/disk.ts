@@ -2,8 +2,10 @@ import { randomInt } from 'node:crypto'
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { assert } from '../src/base/assert.js'
 import { type Meter, makeMeter, proposal, signText } from '../src/cli/demo/meter.js'
-import { EtalonClient, readMemberKey } from '../src/client/index.js'
+import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
 import { recordStatement } from '../src/domain/pki/statements.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
@@ -23,7 +25,7 @@ export async function benchDisk({ readings, meters: count, format }: DiskOptions
     let urls = (await cluster.start()).map(({ url }) => url)
     const clientOf = (organization: string): EtalonClient => {
       const identity = readMemberKey(readFileSync(join(folder, organization, 'admin.key.json'), 'utf8'))
-      return new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+      return new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite, timeoutMs: 300_000 })
     }
     /** When LevelDB opens, it turns its uncompressed log into a table. */
     const measure = async () => {
@@ -39,7 +41,7 @@ export async function benchDisk({ readings, meters: count, format }: DiskOptions
     const before = await measure()
     const utility = clientOf('utility')
     const each = Math.ceil(readings / count)
-    await Promise.all(meters.map((meter) => anchorAll(utility, meter, each, format)))
+    await anchorAll(utility, meters, each, format)
     const after = await measure()
     const [anchored, bytes] = [each * count, after.bytes - before.bytes]
     const blocks = after.height - before.height
@@ -55,13 +57,38 @@ const bytesIn = (folder: string): number =>
     .map((name) => statSync(join(folder, name), { throwIfNoEntry: false }))
     .reduce((sum, stats) => sum + (stats?.isFile() ? stats.size : 0), 0)
 
-async function anchorAll(client: EtalonClient, meter: Meter, count: number, format: DiskOptions['format']) {
-  let wattHours = randomInt(10_000_000)
-  for (let counter = 1; counter <= count; counter++) {
-    const begin = wattHours
-    wattHours += randomInt(1, 50_000)
-    const record = format === 'ocmf' ? session(meter, counter, begin, wattHours) : reading(meter, counter, wattHours)
-    await client.submit('pki', 'anchor', { instrument: meter.id, ...record })
+/** In each round, all meters send one reading. They arrive together, so they share a block. */
+async function anchorAll(
+  client: EtalonClient,
+  meters: readonly Meter[],
+  rounds: number,
+  format: DiskOptions['format'],
+) {
+  const channel = await client.channel()
+  const registers = meters.map((meter) => ({ meter, wattHours: randomInt(10_000_000) }))
+  try {
+    for (let counter = 1; counter <= rounds; counter++) {
+      const encoding = registers.map((register) => {
+        const { meter, wattHours: begin } = register
+        const end = begin + randomInt(1, 50_000)
+        register.wattHours = end
+        const record = format === 'ocmf' ? session(meter, counter, begin, end) : reading(meter, counter, end)
+        return client.encode('pki', 'anchor', { instrument: meter.id, ...record })
+      })
+      await Promise.all((await Promise.all(encoding)).map((transaction) => finalize(channel, transaction)))
+    }
+  } finally {
+    channel.close()
+  }
+}
+
+async function finalize(channel: Channel, transaction: EncodedTransaction): Promise<void> {
+  for (;;) {
+    const submitted = await channel.submit(transaction)
+    if (submitted.kind === 'final' && submitted.proven.receipt.status === 'done') return
+    const retryAfterMs = submitted.kind === 'refused' ? submitted.retryAfterMs : 0
+    assert(retryAfterMs > 0, `expected an anchored reading, got the outcome ${submitted.kind}`)
+    await setTimeout(retryAfterMs)
   }
 }
 
