@@ -49,6 +49,7 @@ function startNginx(): ChildProcess {
   const site = shown('nginx')
     .replace('127.0.0.1:8001', new URL(processes.url(0)).host)
     .replace('listen 443', `listen 127.0.0.1:${port}`)
+    .replace('listen [::]:443 ssl;', '')
     .replaceAll('/etc/ssl/etalon', at(''))
   const folders = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((it) => `${it}_temp_path ${at(it)};`)
   const main = `daemon off; master_process off; pid ${at('pid')}; events {}`
