@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setup } from './setup.mjs'
 
-/** Makes a page from its current text, because the notes below the generated parts are written by hand. */
+/** Makes a page from its current text, because the notes below the generated parts are not generated. */
 const PAGES = {
   'docs/reference/cli.md': async (text) => (await import('./reference-cli.mjs')).cliPage(text),
   'docs/reference/etalon.1': async () => (await import('./reference-man.mjs')).manPage(),
