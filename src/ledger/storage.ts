@@ -54,7 +54,7 @@ export async function clearSynced(
   }
 }
 
-/** While one buffer is written out, a second one fills. A smaller one causes more compaction (bench/notes/memory.md). */
+/** While one buffer is written out, a second one fills. A smaller one causes more compaction (docs/performance.md). */
 const WRITE_BUFFER_BYTES_MAX = 16 * 1024 * 1024
 /** Contents are not compacted, so their buffer only decides the size of a table. */
 const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024

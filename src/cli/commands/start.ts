@@ -12,7 +12,7 @@ import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
-/** Only the program sets these, because an embedded replica does not own its process. See bench/notes/memory.md. */
+/** Only the program sets these, because an embedded replica does not own its process. See docs/performance.md. */
 const V8_FLAGS = [
   // By default, the heap grows to four times its live objects, and dead objects keep their buffers until then.
   '--heap-growing-percent=50',
