@@ -12,7 +12,10 @@ import * as client from '../src/client/index.js'
 import * as contracts from '../src/contracts/index.js'
 import * as etalon from '../src/index.js'
 
-/** What programs of 138621a do, and later programs do in another way. test/interface.test.ts checks that it exists. */
+/**
+ * What programs of the format-2 release do, and later programs do in another way. test/interface.test.ts checks that it
+ * exists.
+ */
 
 const folder = mkdtempSync(join(tmpdir(), 'etalon-deprecated-'))
 const ENTRY = { category: 'note', subject: 'meter-17', payload: 'seal replaced' }

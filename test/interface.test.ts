@@ -13,7 +13,10 @@ function compare(...args: readonly string[]) {
   return { status, stderr, findings: stdout.split('\n').filter(Boolean) }
 }
 
-/** A change of a compiled file, and what the check must find in comparison with 1e5742b. An addition has no finding. */
+/**
+ * A change of a compiled file, and what the check must find in comparison with release 0.1.0. An addition has no
+ * finding.
+ */
 type Plant = readonly [file: string, from: string | RegExp, to: string, finding?: string]
 
 const END = /$/

@@ -17,7 +17,7 @@ export interface BlockSource {
   blocks(from: Height, to: Height): AsyncIterable<BlockLine>
   /** Returns the links from one view to a later one that a returned block belongs to. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
-  /** Only a ledger of release 138621a exports its state, after the block of this height. */
+  /** Only a ledger of the format-2 release exports its state, after the block of this height. */
   readonly stateHeight?: Height
   state?(): AsyncIterable<StateLine>
   /** Yields what that ledger holds above its newest final block. */

@@ -330,7 +330,7 @@ export class EtalonClient {
 
   /** Opens a streaming channel to the first reachable replica. */
   async channel(): Promise<Channel> {
-    // The channel of release 138621a encoded certificates differently.
+    // The channel of the format-2 release encoded certificates differently.
     refuseFormat2(this.light.genesis)
     let last: unknown
     const { clock, timeoutMs, urls, tokenUrls } = this.#requests

@@ -4,7 +4,7 @@ import type { CryptoSuite } from '../crypto/index.js'
 import type { ReplicaSignature, View } from '../types/index.js'
 import { quorumOf } from '../types/quorum.js'
 
-/** A certificate of release 138621a. ACCEPTs decided a value, and PERSISTs made its block final. */
+/** A certificate of the format-2 release. ACCEPTs decided a value, and PERSISTs made its block final. */
 export interface Format2Certificate extends Format2Statement {
   readonly signatures: readonly ReplicaSignature[]
 }

@@ -87,7 +87,7 @@ export class LightClient {
   /** Ascending by id, starting with the genesis view. */
   readonly #views: KnownView[]
   readonly #genesisHash: Digest | undefined
-  /** Whether the network is of release 138621a. */
+  /** Whether the network is of the format-2 release. */
   readonly #isFormat2: boolean
   readonly #checked = new Map<Digest, string>()
 
@@ -245,7 +245,7 @@ export class LightClient {
       return { problem: newer ?? 'not a receipt file of this network, or changed after it was written' }
     }
     const { views = [], finality } = file.proven
-    // The streaming channel of release 138621a wrote no links. They must be known from other files.
+    // The streaming channel of the format-2 release wrote no links. They must be known from other files.
     const isBare = this.#isFormat2 && file.proven.views === undefined
     if (!isBare && views.length !== finality.certificate.view)
       return { problem: 'it does not contain exactly the links to its view' }

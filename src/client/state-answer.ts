@@ -68,7 +68,7 @@ export function readFiledAnswer(
   answer: Record<string, unknown>,
 ): VerifiedState {
   const proven = proveAnswer(light, sha256, key, answer as unknown as StateDocument)
-  // Release 138621a also wrote the number of the replica that answered.
+  // The format-2 release also wrote the number of the replica that answered.
   const { replica, ...covered } = answer
   const filed = isFormat2(light.genesis) && Number.isSafeInteger(replica) ? covered : answer
   if (!isSameJson(filedAnswer(key, proven), filed))

@@ -5,7 +5,7 @@ import { type ConsensusId, type Digest, type Genesis, ROLES, type ViewId } from 
 import { digestBytes } from './statements.js'
 
 /**
- * The genesis and the signed bytes of release 138621a, whose ledger has format 2. They are here because `parseGenesis`
+ * The genesis and the signed bytes of the format-2 release. They are here because `parseGenesis`
  * and the light client are synchronous. For the same reason, src/client/format-2.ts verifies its
  * certificates and src/node/format-2.ts computes its block 0. src/format-2/ reads the ledger.
  *
@@ -15,7 +15,9 @@ import { digestBytes } from './statements.js'
 
 const PROPOSAL_BOUNDS = ['proposalTransactionsMax', 'proposalBytesMax', 'proposalCostMax']
 
-/** Returns whether a genesis document has the shape of release 138621a: parameters without any bound of proposals. */
+/**
+ * Returns whether a genesis document has the shape of the format-2 release: parameters without any bound of proposals.
+ */
 export function isFormat2(genesis: unknown): boolean {
   const { parameters } = (genesis ?? {}) as { readonly parameters?: unknown }
   return typeof parameters === 'object' && parameters !== null && !PROPOSAL_BOUNDS.some((name) => name in parameters)

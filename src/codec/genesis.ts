@@ -103,8 +103,8 @@ const fail = (detail: string): EtalonError =>
   new EtalonError('genesis/invalid', detail, unknownFieldOptions('genesis/invalid', detail))
 
 /**
- * Parses a genesis document. One of release 138621a has no bounds of proposals: it verifies receipts and proofs, but no
- * replica starts with it.
+ * Parses a genesis document. One of the format-2 release has no bounds of proposals: it verifies receipts and proofs,
+ * but no replica starts with it.
  * @throws EtalonError `genesis/invalid`, `release/newer`
  * @example
  * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
@@ -144,7 +144,7 @@ function inconsistency(genesis: Genesis): string | undefined {
   return undefined
 }
 
-/** Checks what release 138621a did not check. */
+/** Checks what the format-2 release did not check. */
 function keyProblem(genesis: Genesis): string | undefined {
   for (const { id, members } of genesis.organizations) {
     const twice = members.find(({ name }, index) => members.findIndex((it) => it.name === name) !== index)

@@ -46,7 +46,7 @@ const FORMAT = 'etalon-receipt-1'
  */
 export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt): string {
   const { receipt, sealed, finality, views } = proven
-  // Release 138621a also wrote an empty list.
+  // The format-2 release also wrote an empty list.
   const hasViews = views !== undefined && (views.length > 0 || finality.certificate.regency === NO_REGENCY)
   const document = {
     format: FORMAT,

@@ -21,7 +21,7 @@ import type { Sha256 } from './statements.js'
 /** A certificate as JSON, with binary data in base64. */
 export interface CertificateDocument {
   readonly view: number
-  /** Absent in files of release 138621a. */
+  /** Absent in files of the format-2 release. */
   readonly regency: number
   readonly signatures: readonly { readonly replica: number; readonly signature: string }[]
 }

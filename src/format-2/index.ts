@@ -1,5 +1,5 @@
 /**
- * Reads the ledger of release 138621a, which has format 2. The command line imports this folder only for such data.
+ * Reads the ledger of the format-2 release. The command line imports this folder only for such data.
  * src/codec/format-2.ts has the genesis and the signed bytes of that release.
  */
 export { ArchiveCheck, type StateLine, type UnprovenLine } from './archive.js'

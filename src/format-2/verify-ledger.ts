@@ -20,8 +20,8 @@ export interface Format2Report extends LedgerReport {
 }
 
 /**
- * Verifies a ledger of release 138621a against its genesis: chain, view links, certificates, signatures, transactions,
- * receipts and state. It executes nothing. Damage is reported, not thrown.
+ * Verifies a ledger of the format-2 release against its genesis: chain, view links, certificates, signatures,
+ * transactions, receipts and state. It executes nothing. Damage is reported, not thrown.
  * @throws EtalonError as `withStore`
  */
 export async function verifyLedger(

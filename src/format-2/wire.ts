@@ -5,8 +5,9 @@ import { batchDigest, type Sha256, toDigest, transactionId } from '../codec/stat
 import type { Authentication, Digest, ReplicaId, TimeMs, ViewId } from '../types/index.js'
 
 /**
- * Decodes the messages in the blocks of release 138621a. Later releases numbered some fields differently, and accept only
- * one encoding of a transaction. Headers and receipts did not change. Every function throws if the bytes are malformed.
+ * Decodes the messages in the blocks of the format-2 release. Later releases numbered some fields differently, and
+ * accept only one encoding of a transaction. Headers and receipts did not change. Every function throws if the bytes
+ * are malformed.
  */
 
 const EMPTY = new Uint8Array()

@@ -11,7 +11,7 @@ import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
 import { CONTENTS_FOLDER, reading } from './storage.js'
 
-/** Release 138621a wrote format 2, which src/format-2/ reads. No release wrote the formats 1, 3 and 4. */
+/** src/format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
 export const LEDGER_FORMAT = 5
 
 /**

@@ -215,7 +215,7 @@ export function readStoredConfig(path: string): NodeConfig {
   }
 }
 
-/** Release 138621a accepted any text as the address of a peer. Its replicas do not start, so none is needed. */
+/** The format-2 release accepted any text as the address of a peer. Its replicas do not start, so none is needed. */
 function withoutOldPeers(path: string, document: unknown): unknown {
   if (check.Check(document)) return document
   try {

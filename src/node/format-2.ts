@@ -5,12 +5,12 @@ import { nativeSuite } from '../crypto/native.js'
 import { stateRootOf } from '../ledger/state-tree.js'
 import type { Digest, Genesis, GenesisOrganization } from '../types/index.js'
 
-/** Hash of the seven contracts of release 138621a, as its headers name it. */
+/** Hash of the seven contracts of the format-2 release, as its headers name it. */
 const CONTRACT_SET = 'f4d4747238c678f4539b07557727fedf2815c39e1a976d917a74ac3c2f8445ef'
 
 type Entry = readonly [key: string, value: unknown]
 
-/** Returns the hash of block 0 of a network of release 138621a with its built-in contracts. */
+/** Returns the hash of block 0 of a network of the format-2 release with its built-in contracts. */
 export function format2GenesisHash(genesis: Genesis): Digest {
   const { createdMs, organizations, replicas } = genesis
   const nextReplica = Math.max(...replicas.map(({ id }) => id)) + 1

@@ -28,7 +28,7 @@ export interface ExportSummary {
   readonly from?: Height
   readonly to?: Height
   readonly transactions: number
-  /** Only of release 138621a: the state in the file, or `null` if it has none. */
+  /** Only of the format-2 release: the state in the file, or `null` if it has none. */
   readonly state?: { readonly height: Height; readonly keys: number } | null
   /** The first problem. All blocks before it are valid. */
   readonly problem?: string

@@ -61,7 +61,7 @@ export class Machine {
     const valid = decoded.filter((it): it is Transaction => !('refused' in it))
     // A replica admits only the transactions of its own clients. Copies take the path of all others.
     const admissions = valid.map((it) => this.runtime.admit(height % 2 === 0 ? it : { ...it }, this.#reader, height))
-    // 1e5742b has one cost for both purposes.
+    // Release 0.1.0 has one cost for both purposes.
     const inForce = this.runtime.inForce?.(height, this.#reader) ?? this.runtime
     const { receipts, changes, contractSet } = this.runtime.execute({ height, timeMs }, valid, this.#reader)
     this.#undo.push(changes.map(({ key }) => ({ key, value: this.state.get(key) })))

@@ -58,7 +58,7 @@ export async function record({ build, release, name, folder, captured }: Recordi
   if (plan === undefined || (contract === undefined && name !== `runtime@${release}`)) {
     throw new Error(`${release} has no ${name} with a plan in test/history/record.ts`)
   }
-  // A genesis that names no versions means the first ones, which are those of 1e5742b.
+  // A genesis that names no versions means the first ones, which are those of release 0.1.0.
   const newest = Object.fromEntries(build.BUILT_IN_CONTRACTS.map((it) => [it.name, it.version]))
   const versions = release === '1e5742b' ? {} : { contracts: { ...newest, ...(contract && { [subject]: version }) } }
   const entries: Entry[] = []

@@ -14,7 +14,7 @@ function count(name: string, usual: number): number {
 const FIRST_SEED = count('ETALON_FIRST_SEED', 1)
 const SEEDS = Array.from({ length: count('ETALON_SEEDS', 3) }, (_, index) => FIRST_SEED + index)
 
-describe('this build and 1e5742b', async () => {
+describe('this build and release 0.1.0', async () => {
   const released = await loadBuild(releaseFolder('1e5742b'))
   const tally = new Tally()
 

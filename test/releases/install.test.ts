@@ -50,7 +50,7 @@ beforeAll(async () => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Returns the program in a README. That of 138621a is marked as TypeScript, but has no types. */
+/** Returns the program in a README. That of the format-2 release is marked as TypeScript, but has no types. */
 function programIn(readme: string): string {
   const [, program] = /```[jt]s\n(.*?)```/s.exec(readFileSync(readme, 'utf8')) ?? []
   if (program === undefined) throw new Error(`${readme} has no program`)
@@ -143,8 +143,8 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await run(here.app, node, '--import', './redirect.mjs', `${release}.mjs`)).toMatch(output)
   })
 
-  // 138621a has no folder of examples.
-  describe('with the examples of 1e5742b', () => {
+  // The format-2 release has no folder of examples.
+  describe('with the examples of release 0.1.0', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 
     beforeAll(() => cpSync(join(releaseFolder('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))

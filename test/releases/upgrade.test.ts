@@ -25,7 +25,7 @@ type Status = StatusDocument &
   Partial<Releases> & { voting: number; silent?: string; snapshot: number; peers: { release?: string }[] }
 
 const folder = mkdtempSync(join(tmpdir(), 'etalon-upgrade-'))
-/** Replicas that run this build. The others run 1e5742b. */
+/** Replicas that run this build. The others run release 0.1.0. */
 const upgraded = new Set<number>()
 let processes: Processes
 let load: AllContractsLoad
@@ -76,7 +76,7 @@ async function replace(id: number, release: string): Promise<void> {
   await settle()
 }
 
-/** A network that 1e5742b founds and runs, under a load from the client of 1e5742b. */
+/** A network that release 0.1.0 founds and runs, under a load from the client of release 0.1.0. */
 async function found(): Promise<void> {
   const { LocalCluster } = await importReleased<typeof Node>('1e5742b', 'src/index.js')
   const { EtalonClient } = await importReleased<typeof Client>('1e5742b', 'src/client/index.js')
@@ -164,7 +164,7 @@ async function switchVersion(proposal: string): Promise<number> {
   return approved?.from ?? 0
 }
 
-/** Switches to the next built-in version, while the client of 1e5742b goes on anchoring records. */
+/** Switches to the next built-in version, while the client of release 0.1.0 goes on anchoring records. */
 async function switchPki(): Promise<void> {
   const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
   const verify = async () =>
@@ -196,7 +196,7 @@ async function expectNothingLost(): Promise<void> {
   }
 }
 
-test('upgrades a running network of 1e5742b one replica at a time, and then switches a contract by votes', async () => {
+test('upgrades a running network of 0.1.0 one replica at a time, and then switches a contract by votes', async () => {
   await found()
   for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
   await replace(1, RELEASE)

@@ -32,7 +32,7 @@ const linesOf = (at: Place): Line[] =>
     .split('\n')
     .map((line) => JSON.parse(line) as Line)
 
-describe('ledger verify on a ledger of 138621a', () => {
+describe('ledger verify on a ledger of the format-2 release', () => {
   it('says that --replay executes nothing', async () => {
     const { exit, json, stderr } = await etalon(copy('138621a'), `${VERIFY} --replay`)
     expect([exit, json]).toMatchObject([0, { holds: true, replayed: false, release: '138621a', finalized: TIP }])
@@ -100,7 +100,7 @@ describe('ledger verify on a ledger of 138621a', () => {
   })
 })
 
-describe('export from a ledger of 138621a', () => {
+describe('export from a ledger of the format-2 release', () => {
   it.each([
     ['nmi', 1, 79],
     ['notified', 39, 48],
@@ -203,7 +203,7 @@ describe('export from a ledger of 138621a', () => {
   })
 })
 
-describe('a network of 138621a', () => {
+describe('a network of the format-2 release', () => {
   const refusal = {
     code: 'release/old-protocol',
     message: expect.stringContaining('release 138621a, whose blocks were signed under another protocol'),
@@ -251,7 +251,7 @@ describe('a network of 138621a', () => {
   })
 })
 
-describe('the rules of 138621a', () => {
+describe('the rules of the format-2 release', () => {
   const [old, later] = [copy('138621a'), copy('1e5742b')]
   const oldGenesis = jsonOf(old('network/genesis.json'))
   const laterGenesis = jsonOf(later('network/genesis.json'))

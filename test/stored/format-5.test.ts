@@ -25,7 +25,7 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-describe('the data of 1e5742b', () => {
+describe('the data of release 0.1.0', () => {
   it('is exported from the folder exactly as the running release exported it', async () => {
     const at = copy('1e5742b')
     const before = describeFolder(at('network'))
@@ -122,7 +122,7 @@ async function expectReplay(at: Place, folder: string, height: number): Promise<
   }
 }
 
-describe('the network of 1e5742b', () => {
+describe('the network of release 0.1.0', () => {
   it('resumes after an orderly stop, with one replica from its backup', async () => {
     const at = copy('1e5742b')
     rmSync(at('network/notified/data'), { recursive: true })

@@ -69,7 +69,9 @@ A data folder is only read. The export of a ledger of release 138621a also conta
   })
   .addCommand(verify)
 
-/** @throws EtalonError `release/old-protocol`, because replicas of release 138621a do not serve blocks with proofs */
+/**
+ * @throws EtalonError `release/old-protocol`, because replicas of the format-2 release do not serve blocks with proofs
+ */
 function readerOf(options: NetworkOptions): BlockReader {
   const genesis = genesisOf(options)
   refuseFormat2(genesis)
@@ -114,7 +116,9 @@ async function writeRange(
   else if (options.unproven !== undefined) say(`${options.unproven} is not written, because all blocks are final`)
 }
 
-/** Says why the export of a ledger of release 138621a has no state. Writes what is not final, if a file is named. */
+/**
+ * Says why the export of a ledger of the format-2 release has no state. Writes what is not final, if a file is named.
+ */
 async function explainState(source: BlockSource, finalized: Height, out: string | undefined): Promise<void> {
   const { stateHeight } = source
   if (stateHeight === undefined) return

@@ -75,7 +75,7 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   failUnless(holds)
 }
 
-/** This release lacks the contracts of release 138621a, so it verifies everything except their execution. */
+/** This release lacks the contracts of the format-2 release, so it verifies everything except their execution. */
 async function verifyFormat2(
   { ledger, genesis }: DataFolder,
   { json, replay }: VerifyFlags,
