@@ -12,7 +12,7 @@ import {
 import { type FinalBlock, type Outcome, viewLinks } from '../replica/index.js'
 import type { ViewId, ViewLink } from '../types/index.js'
 import { AddressQuota } from './address-quota.js'
-import { type ApiModules, clientOf } from './modules.js'
+import { type ApiModules, clientNamed, clientOf } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
@@ -53,10 +53,11 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
     }
     socket.once('close', () => quota.release(address, 1))
     try {
-      const submitter = clientOf(modules, request.headers.authorization)
+      const { authorization } = request.headers
+      const submitter = clientOf(modules, authorization)
       sockets.handleUpgrade(request, socket, head, (webSocket) => {
         dropWhenSilent(webSocket, socket)
-        new ServerChannel(webSocket, modules, submitter)
+        new ServerChannel(webSocket, modules, submitter, authorization)
       })
     } catch (error) {
       refuse(error instanceof ProblemError ? '401 Unauthorized' : '500 Internal Server Error')
@@ -93,22 +94,29 @@ class ServerChannel {
   readonly #socket: WebSocket
   readonly #modules: ApiModules
   readonly #submitter: { readonly client?: string }
+  readonly #authorization: string | undefined
   #receipts = new Map<FinalBlock, ChannelReceipt[]>()
   #refusals: ChannelRefusal[] = []
   #pending = 0
   #viewSent: ViewId = 0
   #flushing = false
 
-  constructor(socket: WebSocket, modules: ApiModules, submitter: { readonly client?: string }) {
+  constructor(socket: WebSocket, modules: ApiModules, submitter: { readonly client?: string }, authorization?: string) {
     this.#socket = socket
     this.#modules = modules
     this.#submitter = submitter
+    this.#authorization = authorization
     socket.binaryType = 'nodebuffer'
     socket.on('message', (data, isBinary) => this.#onMessage(isBinary && Buffer.isBuffer(data) ? data : undefined))
     socket.on('error', () => socket.terminate())
   }
 
   #onMessage(data: Buffer | undefined): void {
+    // A reload may have revoked the token.
+    if (clientNamed(this.#modules, this.#authorization) !== this.#submitter.client) {
+      this.#socket.close(1008, 'the bearer token is no longer known here')
+      return
+    }
     const submissions = data && decodeChannelRequest(data)
     if (submissions === undefined) {
       this.#socket.close(1007, 'not a request of this channel')

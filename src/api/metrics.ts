@@ -1,4 +1,4 @@
-import { Counter, Gauge, Histogram, Registry } from 'prom-client'
+import { Counter, collectDefaultMetrics, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
 import type { ApiModules } from './modules.js'
 import type { TlsCertificate } from './tls-certificate.js'
@@ -32,6 +32,21 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
   allCounters(registry, modules)
   return { registry, submissions }
+}
+
+let ofProcess: Registry | undefined
+
+/**
+ * Adds the metrics of the process, such as memory and CPU time. All replicas of a process share them, because their
+ * observers never stop, and would keep the registry of a stopped replica, and so the replica, in memory.
+ */
+export function addProcessMetrics(registry: Registry): void {
+  if (ofProcess === undefined) {
+    ofProcess = new Registry()
+    collectDefaultMetrics({ register: ofProcess, prefix: 'etalon_' })
+  }
+  for (const { name } of ofProcess.getMetricsAsArray())
+    registry.registerMetric(ofProcess.getSingleMetric(name) as Metric)
 }
 
 /** Measures the phases of blocks. A block that came from a peer has no time of execution. */

@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify'
-import { collectDefaultMetrics } from 'prom-client'
 import { blocksBehind } from './health.js'
+import { addProcessMetrics } from './metrics.js'
 import type { RouteModules } from './modules.js'
 
 /** Status and metrics for operators. */
@@ -34,7 +34,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
   )
 
   const { registry } = modules.metrics
-  collectDefaultMetrics({ register: registry, prefix: 'etalon_' })
+  addProcessMetrics(registry)
   app.get('/metrics', { schema: { summary: 'Returns metrics in the format of Prometheus' } }, async (_request, reply) =>
     reply.type(registry.contentType).send(await registry.metrics()),
   )

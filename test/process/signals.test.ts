@@ -1,5 +1,8 @@
+import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished } from 'vitest'
+import WebSocket from 'ws'
+import { encodeChannelRequest } from '../../src/codec/channel.js'
 import { tokenHash } from '../../src/node/network-files.js'
 import { eventually } from '../support/processes.js'
 import { RealNode } from '../support/real-node.js'
@@ -19,10 +22,14 @@ it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and st
   }
   replica.child.kill('SIGUSR1')
   expect([await read('old'), await read('new')]).toEqual([200, 401])
+  const channel = new WebSocket(`${replica.url}/v1/channel`, { headers: { authorization: 'Bearer old' } })
+  await once(channel, 'open')
 
   node.configure({ ...withToken('new'), logLevel: 'info', retainBlocks: 5 })
   await reload(/reloaded the config.*\n.*"settings":"retainBlocks".*need a restart/)
   expect([await read('old'), await read('new')]).toEqual([401, 200])
+  channel.send(encodeChannelRequest([]))
+  expect((await once(channel, 'close'))[0]).toBe(1008)
 
   writeFileSync(node.path('config.json'), '{')
   await reload(/not JSON.*the old settings stay in force/)
