@@ -111,7 +111,7 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     'openapi GET /v1/health 200=application/json .healthy: has lost boolean',
   ],
   'a lost member of an answer': [
-    'api/operations.js',
+    'api/health.js',
     'connected: connected.length',
     'peers: connected.length',
     'answers GET /v1/health: has lost .connected=number',

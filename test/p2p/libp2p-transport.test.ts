@@ -1,4 +1,6 @@
-import { afterEach, describe, expect, it } from 'vitest'
+import { once } from 'node:events'
+import { type AddressInfo, createServer } from 'node:net'
+import { afterEach, describe, expect, it, onTestFinished } from 'vitest'
 import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.js'
 import type { Security } from '../../src/p2p/libp2p-host.js'
 import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
@@ -134,9 +136,14 @@ describe('libp2p transport', () => {
     const [a, b] = [await create(1, '/ip4/127.0.0.1/tcp/0', 'both', { dialMsMax: 3_600_000 }), await open(2)]
     await a.start()
     await mesh(a, b)
-    // addresses reserved for documentation: nothing answers, so the dial stays pending
-    const silent = { ...b.info(), id: 3, peerId: peerIdOf(await generateTransportKey()) }
-    a.transport.setPeers([b.info(), { ...silent, addresses: ['/ip4/192.0.2.1/tcp/4001'] }])
+    // It never answers, so the dial stays pending.
+    const mute = createServer((socket) => socket.on('error', () => undefined).resume()).listen(0, '127.0.0.1')
+    onTestFinished(() => void mute.close())
+    await once(mute, 'listening')
+    const addresses = [`/ip4/127.0.0.1/tcp/${(mute.address() as AddressInfo).port}`]
+    const dialled = once(mute, 'connection')
+    a.transport.setPeers([b.info(), { ...b.info(), id: 3, peerId: peerIdOf(await generateTransportKey()), addresses }])
+    await dialled
     await a.transport.stop()
   })
 
