@@ -100,6 +100,12 @@ describe('a refusal', () => {
     )
   })
 
+  it('does not count if the request only took too long', async () => {
+    const slow: ClientOptions['fetch'] = async (url, init) =>
+      init.method === 'POST' && !url.startsWith(urls[3]) ? refusal('api/request-timeout', 408) : fetch(url, init)
+    expect((await clientOf({ fetch: slow }).submit('logbook', 'append', entry())).status).toBe('done')
+  })
+
   it('is marked unless f + 1 replicas gave it', async () => {
     const errorAt = (some: readonly string[]) =>
       clientOf({ urls: some })
