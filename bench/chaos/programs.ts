@@ -22,6 +22,8 @@ export interface Verdict {
   readonly notExecuted: number
   /** Of these, the ones that the ledger contains. */
   readonly falseNotExecuted: number
+  /** What had declared these: codes of errors, or `outcome`. */
+  readonly falselyDeclaredBy: readonly string[]
   /** Intents with more than one transaction in the ledger. */
   readonly executedTwice: number
   /** Transactions with a receipt that the ledger lacks. */
@@ -38,7 +40,8 @@ export class Programs {
   /** For each intent, the transactions that were signed for it. */
   readonly #intents: Digest[][] = []
   readonly #final: EncodedTransaction[] = []
-  readonly #notExecuted = new Set<Digest>()
+  /** With the code of the error that said so, or `outcome`. */
+  readonly #notExecuted = new Map<Digest, string>()
   readonly #ended: Promise<unknown>
   #unknownOutcomes = 0
   #isRunning = true
@@ -63,11 +66,13 @@ export class Programs {
 
   verdict(executed: ReadonlySet<Digest>): Verdict {
     const isExecuted = (id: Digest): boolean => executed.has(id)
+    const denied = [...this.#notExecuted].filter(([id]) => isExecuted(id))
     return {
       intents: this.#intents.length,
       unknownOutcomes: this.#unknownOutcomes,
       notExecuted: this.#notExecuted.size,
-      falseNotExecuted: [...this.#notExecuted].filter(isExecuted).length,
+      falseNotExecuted: denied.length,
+      falselyDeclaredBy: [...new Set(denied.map(([, code]) => code))],
       executedTwice: this.#intents.filter((ids) => ids.filter(isExecuted).length > 1).length,
       lost: this.#final.filter(({ id }) => !isExecuted(id)).length,
     }
@@ -86,15 +91,26 @@ export class Programs {
   }
 
   async #isExecuted(client: EtalonClient, transaction: EncodedTransaction): Promise<boolean> {
-    let outcome = await client.submitEncoded(transaction).catch(unknownOrRejected)
+    let outcome = await this.#ask(transaction, client.submitEncoded(transaction))
     if (outcome === 'unknown') this.#unknownOutcomes += 1
     while (outcome === 'unknown' && this.#isRunning) {
       await pause(THINK_MS)
-      outcome = await client.outcome(transaction).catch(unknownOrRejected)
+      outcome = await this.#ask(transaction, client.outcome(transaction))
     }
-    if (outcome === undefined) this.#notExecuted.add(transaction.id)
-    else if (outcome !== 'unknown') this.#final.push(transaction)
-    return outcome !== undefined
+    if (outcome === 'final') this.#final.push(transaction)
+    return outcome !== 'not-executed'
+  }
+
+  async #ask({ id }: EncodedTransaction, answer: Promise<unknown>): Promise<'final' | 'unknown' | 'not-executed'> {
+    try {
+      if ((await answer) !== undefined) return 'final'
+      this.#notExecuted.set(id, 'outcome')
+    } catch (error) {
+      if (error instanceof OutcomeUnknownError) return 'unknown'
+      if (!(error instanceof EtalonError)) throw error
+      this.#notExecuted.set(id, error.code)
+    }
+    return 'not-executed'
   }
 
   /** Asks one replica for transactions that became final elsewhere, as a program does after its restart. */
@@ -102,14 +118,7 @@ export class Programs {
     for (let turn = 0; this.#isRunning; turn++) {
       await pause(THINK_MS)
       const transaction = this.#final.at(-1 - ((turn * 37) % RECENT))
-      if (transaction === undefined) continue
-      const outcome = await client.outcome(transaction).catch(unknownOrRejected)
-      if (outcome === undefined) this.#notExecuted.add(transaction.id)
+      if (transaction !== undefined) await this.#ask(transaction, client.outcome(transaction))
     }
   }
-}
-
-function unknownOrRejected(error: unknown): 'unknown' | undefined {
-  if (!(error instanceof EtalonError)) throw error
-  return error instanceof OutcomeUnknownError ? 'unknown' : undefined
 }

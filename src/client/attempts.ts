@@ -35,7 +35,13 @@ const NEVER_SENT = new Set([
 ])
 
 /** Errors with which a replica may answer although it has already forwarded the transaction. */
-const AFTER_INTAKE = new Set(['client/unproven', 'replica/halted', 'replica/stopping', 'transaction/outcome-unknown'])
+const AFTER_INTAKE = new Set([
+  'api/internal',
+  'client/unproven',
+  'replica/halted',
+  'replica/stopping',
+  'transaction/outcome-unknown',
+])
 
 /** Returns whether a replica may have taken the transaction of a failed attempt, so that it may still be executed. */
 export function mayHaveArrived({ elsewhere, error }: FailedAttempt): boolean {

@@ -254,7 +254,8 @@ export class Replica implements ReplicaInterface {
     health.problem = problemText(error)
     const height = error instanceof Diverged ? error.height : undefined
     logger.error({ problem: health.problem, height }, 'replica halted')
-    submissions.stop(isDiskFull(cause) ? diskFull() : halted(health.problem))
+    const refusal = halted(health.problem)
+    submissions.stop(refusal, isDiskFull(cause) ? diskFull() : refusal)
     if (error instanceof Diverged) comparison.diverged(error)
     this.onHalt(error)
   }

@@ -16,6 +16,8 @@ describe('a failed submission', () => {
     ['a connection that broke', attempt('client/unreachable', { cause: failedFetch('ECONNRESET') }), true],
     ['a timeout', attempt('client/unreachable', { cause: new DOMException('late', 'TimeoutError') }), true],
     ['a replica that stops', attempt('replica/stopping'), true],
+    ['a replica that halts', attempt('replica/halted'), true],
+    ['a replica that fails to answer', attempt('api/internal'), true],
     ['a proxy without its replica', attempt('client/unexpected-answer'), true],
     ['another server', attempt('client/unexpected-answer', { elsewhere: false }), false],
     ['a refusal', attempt('transaction/expired', { elsewhere: false }), false],

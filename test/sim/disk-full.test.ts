@@ -1,9 +1,13 @@
 import { expect, it } from 'vitest'
+import { Random } from '../../src/base/random.js'
 import { decodeLogRecord } from '../../src/codec/wal.js'
 import { decodeLog } from '../../src/ledger/log-format.js'
 import type { Fault } from '../../src/sim/fault.js'
 import { History } from '../../src/sim/history.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
+import { EPOCH_MS } from '../../src/sim/process.js'
+import { TransactionMaker } from '../../src/sim/transactions.js'
+import { World } from '../../src/sim/world.js'
 
 /** Disks that become full during operation (consensus.md, rule D5). */
 
@@ -56,4 +60,28 @@ it('replicas that stop in an orderly way on full disks write the stop mark into 
 
 it('a leader stops in an orderly way even if its disk becomes full while it resigns', async () => {
   expect((await stoppedAfterFull(5_999).run(ENDS_MS / 2)).violations).toEqual([])
+})
+
+it('a replica that halts on a full disk does not refuse as such a transaction that it has passed on', async () => {
+  const random = new Random(1)
+  const world = new World({ n: 4, random, link: GOOD_LINK, disksFill: true })
+  const maker = new TransactionMaker(world.crypto, world.genesis, random)
+  const args = { category: 'sim', subject: 'subject', payload: '' }
+  const call = { organization: 1, who: 'client', contract: 'logbook', method: 'append', args } as const
+  const codes: string[] = []
+  const submit = async () => {
+    const { id, bytes } = maker.encode(call, EPOCH_MS + 30_000)
+    world.submit(world.machine(1), bytes, {}, (outcome) => codes.push('code' in outcome ? outcome.code : outcome.kind))
+    await world.scheduler.runUntil(world.scheduler.nowMs + 500)
+    return id
+  }
+  for (const machine of world.machines) world.start(machine)
+  // Without any event, time would pass before the replicas have begun to start.
+  world.scheduler.soon(() => undefined)
+  await world.scheduler.runUntil(5_100)
+  world.machine(1).disk.health.roomBytes = 0
+  const ids = [await submit(), await submit()]
+  await world.scheduler.runUntil(10_000)
+  expect(ids.map((id) => world.machine(0).running?.ledger.locate(id) !== undefined)).toEqual([true, false])
+  expect(codes).toEqual(['replica/halted', 'replica/disk-full'])
 })

@@ -297,10 +297,14 @@ export class Submissions {
     }
   }
 
-  /** Refuses all pending and future transactions. */
-  stop(refusal: Omit<Refusal, 'kind'> = stopping()): void {
-    this.#stopped = refusal
-    const { code, detail, retryAfterMs } = refusal
+  /**
+   * Refuses all pending and future transactions.
+   * @param pending the answer for transactions that peers may already have; its code must leave their outcome open
+   * @param future the answer for all others
+   */
+  stop(pending: Omit<Refusal, 'kind'> = stopping(), future = pending): void {
+    this.#stopped = future
+    const { code, detail, retryAfterMs } = pending
     for (const id of [...this.#waiting.keys()]) this.#abandon(id, code, detail, retryAfterMs)
   }
 
