@@ -16,8 +16,15 @@ const BACKUP_ATTEMPTS_MAX = 3
  * @throws EtalonError as `copyLiveLedger` and `openConfiguredLedger`
  */
 export async function backUpLedger(config: LedgerConfig, to: string, copy = copyLiveLedger): Promise<SealedHeader> {
+  const from = join(config.data, 'ledger')
   for (let attempt = 1; ; attempt++) {
-    copy(join(config.data, 'ledger'), to)
+    try {
+      copy(from, to)
+    } catch (error) {
+      // A file is missing if the ledger is damaged or has an older format. Opening it tells which.
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') await checkedTip(config, from)
+      throw error
+    }
     try {
       return await checkedTip(config, to)
     } catch (error) {
