@@ -1,7 +1,10 @@
 import { type MemberKey, readMemberKey } from '../../src/client/keys.js'
 
-/** Address of the replica without a final slash. It includes the prefix under which a proxy serves the page. */
-export const BASE = new URL('.', location.href).href.slice(0, -1)
+/**
+ * Address of the replica without a final slash. It includes the prefix under which a proxy serves the page. Empty
+ * outside a browser.
+ */
+export const BASE = typeof location === 'undefined' ? '' : new URL('.', location.href).href.slice(0, -1)
 
 /** What a reader signs in with: a bearer token, or the text of a member's key file. */
 export type Secret = { readonly token: string } | { readonly keyFile: string }
