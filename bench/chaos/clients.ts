@@ -124,7 +124,9 @@ export class Load {
         this.#note(transaction.id, submitted)
         return
       }
-      if (submitted.kind === 'refused' && submitted.retryAfterMs === 0) {
+      // An unknown outcome is no refusal: the next replica may know it.
+      const isOpen = submitted.kind === 'lost' || submitted.code === 'transaction/outcome-unknown'
+      if (!isOpen && submitted.retryAfterMs === 0) {
         if (submitted.code !== 'transaction/expired') this.refused.push(submitted.code)
         return
       }
