@@ -4,6 +4,7 @@ import type { FastifyInstance } from 'fastify'
 import { PROBES } from './health.js'
 import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
 import { ProblemError } from './problems.js'
+import { RequestCounts } from './request-counts.js'
 
 /** Maximum number of requests per second of one client, which is identified by its bearer token or else its address. */
 export const REQUESTS_PER_SECOND_MAX = 2_000
@@ -15,6 +16,7 @@ export async function registerAccess(app: FastifyInstance, options: ApiOptions, 
   if (origins.length > 0) await app.register(cors, { origin: [...origins], exposedHeaders: ['retry-after'] })
   await app.register(rateLimit, {
     timeWindow: 1_000,
+    store: RequestCounts,
     // A supervisor would restart a replica whose clients have used up the limit of its address.
     allowList: (request) => PROBES.includes(request.routeOptions.url ?? ''),
     max: (request) => modules.quotaOf?.(clientNamed(modules, request.headers.authorization) ?? '') ?? requestsPerSecond,

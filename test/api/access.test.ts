@@ -1,7 +1,7 @@
 import { mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { request } from 'node:https'
 import { connect, type Socket } from 'node:net'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { TlsCertificate } from '../../src/api/tls-certificate.js'
 import { tokenHash } from '../../src/node/network-files.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -29,6 +29,14 @@ describe('the rate limit', () => {
     await expectProblem(refused, 429, 'api/too-many-requests')
     // The scheme is not case-sensitive (RFC 9110, section 11.1).
     expect((await get({ authorization: `bearer ${TEST_TOKEN}` })).status).toBe(200)
+  })
+
+  it('locks nobody out after the clock was set back', async () => {
+    const url = await network.serve(0, { requestsPerSecond: 1 })
+    const isServed = async () => (await fetch(`${url}/v1/genesis`)).ok
+    const tomorrow = vi.spyOn(Date, 'now').mockReturnValue(Date.now() + 86_400_000)
+    expect(await isServed().finally(() => tomorrow.mockRestore())).toBe(true)
+    await eventually(isServed, 'a request in a new second')
   })
 })
 
