@@ -541,8 +541,10 @@ describe('pulls', () => {
     const ahead = { ...record.sealed, header: { ...record.sealed.header, height: 50 } }
     attacker.reply({ batches: [utf8('no batch'), new Uint8Array()] }, 0)
     await counted(0, 'rejected.bad-batch', 2)
+    // A slow replica asks twice for its votes at the start, and counts the second answer.
+    const before = network.get(0).counters.get('rejected.unwanted-reply')
     attacker.reply({ values: [utf8('no value')] }, 0)
-    await counted(0, 'rejected.unwanted-reply')
+    await counted(0, 'rejected.unwanted-reply', before + 1)
     // Blocks that are already final here are skipped, whether valid or not.
     attacker.reply({ blocks: [unproven, record] }, 0)
     attacker.send(

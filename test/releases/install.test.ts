@@ -96,7 +96,7 @@ describe.each(WAYS)('the package %s', (way) => {
   it('runs `etalon up` with its dashboard', async () => {
     expect(await etalon('status', '--wait', '5m', '--json')).toContain('"healthy":true')
     const page = await (await fetch(url)).text()
-    const script = await fetch(`${url}${/src="(\/assets\/[^"]+)"/.exec(page)?.[1]}`)
+    const script = await fetch(`${url}${/src="\.(\/assets\/[^"]+)"/.exec(page)?.[1]}`)
     expect([script.status, script.headers.get('content-type')]).toEqual([200, expect.stringContaining('javascript')])
   })
 
