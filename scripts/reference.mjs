@@ -8,6 +8,7 @@ const PAGES = {
   'docs/reference/etalon.1': async () => (await import('./reference-man.mjs')).manPage(),
   'docs/reference/errors.md': async (text) => (await import('./reference-errors.mjs')).errorsPage(text),
   'docs/reference/http-api.md': async () => (await import('./reference-api.mjs')).httpApiPage(),
+  'docs/reference/limits.md': async () => (await import('./reference-limits.mjs')).limitsPage(),
   'docs/reference/metrics.md': async () => (await import('./reference-api.mjs')).metricsPage(),
 }
 

@@ -6,7 +6,10 @@ import { type ApiModules, type ApiOptions, clientNamed } from './modules.js'
 import { ProblemError } from './problems.js'
 import { RequestCounts } from './request-counts.js'
 
-/** Maximum number of requests per second of one client, which is identified by its bearer token or else its address. */
+/**
+ * Default rate of one client, which is identified by its bearer token or else its address.
+ * @limit requests per second: `api/too-many-requests`
+ */
 export const REQUESTS_PER_SECOND_MAX = 2_000
 
 /** Limits the requests of each client, and the web pages that may use the API. */

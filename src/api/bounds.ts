@@ -5,10 +5,20 @@ import { AddressQuota } from './address-quota.js'
 import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
-/** Bytes of request bodies that are received or answered at one time. */
+/**
+ * Request bodies that are received or answered at one time. One address gets half of it.
+ * @limit bytes: `replica/busy`
+ */
 export const BODIES_BYTES_MAX = 64 * 1024 * 1024
-/** Time for the headers of a request, and for the whole request, ms. */
+/**
+ * Time for the headers of a request to arrive.
+ * @limit ms: Status 408, and the connection is closed.
+ */
 export const HEADERS_MS_MAX = 10_000
+/**
+ * Time for a whole request to arrive.
+ * @limit ms: `api/request-timeout`
+ */
 export const REQUEST_MS_MAX = 30_000
 const BUSY_RETRY_MS = 1_000
 

@@ -12,7 +12,10 @@ import { receiptFile } from './transactions.js'
 
 const NONCE_BYTES = 12
 const VALIDITY_MS = 45_000
-/** Characters of an `Idempotency-Key`. */
+/**
+ * Length of an `Idempotency-Key`.
+ * @limit characters: `api/invalid-request`
+ */
 export const IDEMPOTENCY_KEY_MAX = 255
 
 const Name = Type.String({ pattern: '^[a-z0-9][a-zA-Z0-9._-]{0,63}$' })

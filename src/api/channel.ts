@@ -16,14 +16,26 @@ import { type ApiModules, clientNamed, clientOf } from './modules.js'
 import { ProblemError } from './problems.js'
 import type { TrustedProxies } from './proxies.js'
 
-/** Maximum number of transactions that one channel may have in flight. */
+/**
+ * Pending transactions of one channel.
+ * @limit transactions: `replica/busy`
+ */
 export const CHANNEL_PENDING_MAX = 16_384
-/** Unread bytes of answers after which the server stops reading from a client. */
+/**
+ * Answers that the client of a channel has not read.
+ * @limit bytes: The replica stops reading from the channel.
+ */
 const UNREAD_BYTES_MAX = 8 * 1024 * 1024
-/** Channels of one address. All addresses together have twice as many. */
+/**
+ * Channels of one address. All addresses together have twice as many.
+ * @limit channels: Status 503.
+ */
 export const CHANNELS_MAX = 256
 export const CHANNEL_PING_MS = 10_000
-/** Pings in a row that a client may leave unanswered. */
+/**
+ * Pings in a row that the client of a channel leaves unanswered.
+ * @limit pings: The channel is closed.
+ */
 export const MISSED_PINGS_MAX = 2
 const RESUME_CHECK_MS = 20
 const RETRY_AFTER_MS = 250

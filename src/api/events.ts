@@ -10,14 +10,20 @@ import { ProblemError } from './problems.js'
 import { isStillReader } from './readers.js'
 import { StreamPlaces } from './stream-places.js'
 
-/** Concurrent listeners of one address. All addresses together have twice as many. */
+/**
+ * Event streams of one address. All addresses together have twice as many.
+ * @limit streams: The oldest stream is cut, or `replica/busy` if all are new.
+ */
 export const EVENT_STREAMS_MAX = 256
 /**
- * Unread bytes per listener. A listener that then reads nothing for a while is disconnected and can resume with its
- * last id.
+ * Unread events of one stream.
+ * @limit bytes: A stream that then reads nothing is cut. It can resume with `Last-Event-ID`.
  */
 export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
-/** Unread bytes of all listeners. Above it, the listener with the most unread bytes is disconnected. */
+/**
+ * Unread events of all streams.
+ * @limit bytes: The stream with the most unread bytes is cut.
+ */
 export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
 /** Maximum number of encoded blocks that are kept for other listeners. */
 const RECENT_MESSAGES_MAX = 16

@@ -3,9 +3,15 @@ import type { Replica } from '../replica/index.js'
 import type { Height } from '../types/index.js'
 import { ProblemError } from './problems.js'
 
-/** Maximum number of reads that wait for a height; further ones are refused. */
+/**
+ * Reads that wait for a height.
+ * @limit reads: `replica/busy`
+ */
 export const WAITING_READS_MAX = 4_096
-/** Longest wait of a read, ms. */
+/**
+ * Time for which a read waits for a height.
+ * @limit ms: `read/behind` or `state/not-final`
+ */
 const FINAL_WAIT_MS = 5_000
 /** Maximum number of reads answered per turn of the event loop, so that votes and blocks get their turn in between. */
 const RELEASED_PER_TURN_MAX = 32

@@ -7,7 +7,10 @@ import { expulsionOf } from '../replica/index.js'
 import { atLeast, clientOf, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
 
-/** How far ahead the validity of a signed read may end, ms. */
+/**
+ * Validity of the signature of a read.
+ * @limit ms: `api/unauthorized`
+ */
 export const SIGNED_READ_MS_MAX = 120_000
 
 /**

@@ -9,10 +9,20 @@ import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './mo
 import { ProblemError } from './problems.js'
 import { isUnchanged } from './unchanged.js'
 
-/** Maximum number of view links per answer. */
+/**
+ * View links in one answer.
+ * @limit links: Request the rest with `after`.
+ */
 const LINKS_MAX = 100
-/** Maximum number of listed state entries per answer. */
+/**
+ * Entries of the state in one answer.
+ * @limit entries: Request the rest with `after`.
+ */
 const ENTRIES_MAX = 100
+/**
+ * Key of the state in a request.
+ * @limit characters: `api/invalid-request`
+ */
 const KEY_LENGTH_MAX = 512
 
 /** Blocks, state with proof, queries, and descriptions of the network. */

@@ -21,8 +21,12 @@ export interface Api {
   close(): Promise<void>
 }
 
-/** Bytes of a request body, unless a route sets a lower limit. */
+/**
+ * Body of a request, unless its route sets a lower limit.
+ * @limit bytes: `api/too-large`
+ */
 export const REQUEST_BYTES_MAX = 4 * 1024 * 1024
+/** Default number of connections. A node passes its share of the open files instead. */
 const CONNECTIONS_MAX = 1_024
 
 /**

@@ -11,7 +11,10 @@ import { ProblemError, problem } from './problems.js'
 import { requireOwnReader } from './readers.js'
 import { isUnchanged } from './unchanged.js'
 
-/** Maximum number of transactions per request. */
+/**
+ * Transactions in one request.
+ * @limit transactions: `api/invalid-request`
+ */
 export const BATCH_MAX = 500
 
 const Id = Type.String({ pattern: '^[0-9a-f]{64}$', description: 'transaction id' })

@@ -11,11 +11,17 @@ const MIB = 1024 * 1024
 
 /** Limits of the files that commands read whole, by their content. */
 export const FILE_BYTES_MAX = {
-  /** A signed record, a container of records, a key, a signature, trust anchors, a revocation list or a schema. */
+  /**
+   * File with a record, container, key, signature, trust anchors, revocation list or schema.
+   * @limit bytes: `cli/unreadable`
+   */
   record: 16 * MIB,
   /** The longest string of Node, about 512 MiB. Every export or batch that etalon can write is within it. */
   text: constants.MAX_STRING_LENGTH,
-  /** Bytes that are only hashed. */
+  /**
+   * File that is only hashed. A text file, such as an export, may have about 512 MiB.
+   * @limit bytes: `cli/unreadable`
+   */
   binary: 2048 * MIB - 1,
 } as const
 

@@ -20,6 +20,7 @@ export function recordText(text: string, hasSignature = false): string {
   return isFile ? read(text) : text
 }
 
+/** Length from which an argument cannot be the name of a file. */
 const PATH_LENGTH_MAX = 4_096
 /** A binary message doubles in hexadecimal. */
 const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)

@@ -5,6 +5,7 @@ type Row = readonly [string, string]
 
 /** Names of fields that hold a time in ms since 1970, unless the number is too small for one. */
 const IS_TIME = /(Ms|since|until)$/
+/** Smallest number that is shown as a time in ms: September 2001. */
 const TIME_MIN = 1e12
 
 /**

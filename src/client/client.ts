@@ -60,6 +60,10 @@ export interface ReadOptions {
   readonly minHeight?: Height
 }
 
+/**
+ * Default validity of a transaction of the SDK, or three quarters of `dedupWindowMs` if that is less.
+ * @limit ms: `transaction/expired`
+ */
 const VALIDITY_MS = 45_000
 
 /**

@@ -18,7 +18,10 @@ export interface Environment {
   readonly clock?: ClientClock
 }
 
-/** Time for which a client waits for one replica, ms. */
+/**
+ * Default time for which the SDK waits for one replica.
+ * @limit ms: It tries the next replica.
+ */
 export const DEFAULT_TIMEOUT_MS = 8_000
 
 export const machineClock: ClientClock = {

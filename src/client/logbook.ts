@@ -82,7 +82,10 @@ export async function* listLog(
 }
 
 const FORMAT = 'etalon-log-export-1'
-/** Maximum number of entries per export. */
+/**
+ * Entries in one export of the logbook.
+ * @limit entries: The SDK throws a `RangeError`. Export a shorter period.
+ */
 export const EXPORT_ENTRIES_MAX = 100_000
 
 /**

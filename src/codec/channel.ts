@@ -45,9 +45,15 @@ export interface ChannelAnswer {
   readonly views?: readonly ViewLink[]
 }
 
-/** Maximum size of one message of the channel in either direction, bytes. */
+/**
+ * Message of a channel, in either direction.
+ * @limit bytes: The channel is closed.
+ */
 export const CHANNEL_MESSAGE_BYTES_MAX = 4 * 1024 * 1024
-/** Maximum number of transactions per message. */
+/**
+ * Transactions in one message of a channel.
+ * @limit transactions: The channel is closed.
+ */
 export const CHANNEL_SUBMISSIONS_MAX = 4_096
 
 export function encodeChannelRequest(submissions: readonly ChannelSubmission[]): Uint8Array {

@@ -10,7 +10,10 @@ import { decodeWire, encodeWire, wire } from './wire.js'
  * byte is the version, the rest a compressed message.
  */
 
-/** Digits that the largest QR code holds, at its lowest error correction. */
+/**
+ * Receipt as a QR code: the capacity of the largest code at its lowest error correction.
+ * @limit digits: The receipt has no QR code.
+ */
 export const RECEIPT_CODE_DIGITS_MAX = 7_089
 /** Maximum size of the message, bytes. A hostile code can expand to a thousand times its size. */
 export const RECEIPT_CODE_MESSAGE_BYTES_MAX = 64 * 1024

@@ -11,7 +11,10 @@ export type RecoveryStatement = Pick<ViewLink, 'view' | 'sealed'> & {
   readonly recovery: { readonly reason: string; readonly timeMs: number }
 }
 
-/** Maximum length of the reason, characters. */
+/**
+ * Reason in the statement of a recovery.
+ * @limit characters: The statement is invalid.
+ */
 export const RECOVERY_REASON_LENGTH_MAX = 1_000
 
 const SIGNATURE_TAG = utf8('etalon/recovery-signature/1\0')

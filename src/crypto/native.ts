@@ -13,7 +13,9 @@ import type { CryptoSuite } from './suite.js'
 
 type SodiumNative = typeof sodiumNative
 
+/** Longest input that is hashed in one call, without a `Hash` object. */
 const SMALL_HASH_BYTES_MAX = 1_024
+/** Imported keys of each curve that are kept. The oldest is imported again when it is needed. */
 const KEY_CACHE_SIZE = 4096
 
 const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')

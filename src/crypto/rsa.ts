@@ -12,8 +12,15 @@ export interface RsaScheme {
   readonly hash: 'sha256' | 'sha384' | 'sha512'
 }
 
-/** Bounds of the modulus, bytes: 2048 to 4096 bits. */
+/**
+ * Shortest RSA modulus of an instrument: 2,048 bits.
+ * @limit bytes: The key is refused.
+ */
 export const RSA_BYTES_MIN = 256
+/**
+ * Longest RSA modulus of an instrument: 4,096 bits.
+ * @limit bytes: The key is refused.
+ */
 export const RSA_BYTES_MAX = 512
 
 const EXPONENT = 65_537n

@@ -16,6 +16,10 @@ export interface JsonNumber {
 /** Members of an object. */
 export type JsonObject = ReadonlyMap<string, JsonText>
 
+/**
+ * Nesting of JSON in a record.
+ * @limit levels: `pki/bad-record`
+ */
 export const JSON_TEXT_DEPTH_MAX = 8
 
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y

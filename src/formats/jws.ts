@@ -42,6 +42,10 @@ const SCHEMES: Readonly<Record<string, Jws['scheme']>> = {
   Ed25519: undefined,
 }
 
+/**
+ * Header of a JWS.
+ * @limit characters: `pki/bad-record`
+ */
 const JWS_HEADER_LENGTH_MAX = 1024
 
 export function parseJws(text: string): Jws | Problem {

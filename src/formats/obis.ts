@@ -22,6 +22,10 @@ export interface Obis {
   readonly f: number
 }
 
+/**
+ * OBIS code.
+ * @limit characters: `pki/bad-record`
+ */
 export const OBIS_LENGTH_MAX = 24
 
 const DECIMAL = /^(\d{1,3})-(\d{1,3}|b):(\d{1,3})\.(\d{1,3})\.(\d{1,3}|e)(?:[*.](\d{1,3}|FF))?$/

@@ -10,6 +10,10 @@ import type { ClockState, Reading } from './reading.js'
  * cannot be interpreted becomes a note, because it does not affect the signature.
  */
 
+/**
+ * Readings of an OCMF record.
+ * @limit readings: The rest is not read (`partly-unreadable`).
+ */
 export const OCMF_READINGS_MAX = 512
 
 const INHERITED_FIELDS = ['TM', 'TX', 'ST', 'EF', 'RI', 'RU']

@@ -35,7 +35,10 @@ export type RsaKey = {
 
 export type PublicKey = CurveKey | RsaKey
 
-/** Maximum length of a key in any form, characters. An RSA key of 4096 bits has 1,100 in hexadecimal. */
+/**
+ * Public key in any form. An RSA key of 4,096 bits has 1,100 characters in hexadecimal.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const PEM_LENGTH_MAX = 1_500
 
 const LABELLED = /^-----BEGIN PUBLIC KEY-----([^-]*)-----END PUBLIC KEY-----$/

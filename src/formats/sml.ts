@@ -9,8 +9,15 @@ import type { Problem } from './problem.js'
 /** `undefined`: an optional value that is absent. Texts are bytes, because meters put binary data into them. */
 export type SmlValue = undefined | boolean | bigint | Uint8Array | readonly SmlValue[]
 
-/** Maximum length of a file in bytes. A list of a household meter has fewer than 1,000. */
+/**
+ * SML file. A list of a household meter has fewer than 1,000 bytes.
+ * @limit bytes: The record is not read.
+ */
 export const SML_BYTES_MAX = 16_384
+/**
+ * Nesting of an SML file.
+ * @limit levels: The record is not read.
+ */
 export const SML_DEPTH_MAX = 12
 
 const ESCAPE = fromHex('1b1b1b1b') as Uint8Array

@@ -10,16 +10,25 @@ export type { Problem } from './problem.js'
  * exponent is an integer, a decimal fraction (`0.5`) or a fraction with an underscore (`1_2`).
  */
 
-/** Maximum length of a unit, characters. */
+/**
+ * D-SI unit.
+ * @limit characters: The unit is invalid.
+ */
 export const UNIT_LENGTH_MAX = 256
-/** Maximum number of factors in a unit. */
+/**
+ * Factors of a unit.
+ * @limit factors: The unit is invalid.
+ */
 export const UNIT_FACTORS_MAX = 16
 /**
  * Exponents are multiples of one twelfth, so that they remain integers. This covers roots up to the fourth, and the
  * sixth.
  */
 export const EXPONENT_PARTS = 12
-/** Largest absolute exponent. */
+/**
+ * Exponent of a factor, in either direction.
+ * @limit as an exponent: The unit is invalid.
+ */
 export const EXPONENT_MAX = 12
 
 /** Exponents of the seven base units in twelfths. Units of dimension one (`\one`, `\radian`, `\bit`) have none. */

@@ -16,7 +16,15 @@ export interface XmlElement {
   readonly span: readonly [start: number, end: number]
 }
 
+/**
+ * Nesting of a record or container in XML.
+ * @limit levels: It is not read.
+ */
 export const XML_TEXT_DEPTH_MAX = 16
+/**
+ * Elements of a record or container in XML.
+ * @limit elements: It is not read.
+ */
 export const XML_TEXT_ELEMENTS_MAX = 20_000
 
 interface OpenElement {

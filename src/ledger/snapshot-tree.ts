@@ -13,6 +13,7 @@ type Sha256 = CryptoSuite['sha256']
  * manifest long ones.
  */
 const PAGES_PER_CHUNK_FACTOR = 2
+/** Further pages that a manifest may need for such chains. */
 const CHAIN_PAGES_MAX = 1_024
 
 export interface FoldedChunks {

@@ -11,7 +11,7 @@ import { StateTree } from './state-tree.js'
 
 /** Levels of pages whose sizes are counted in one pass: 16^4 subtrees. */
 const PASS_PAGES = 4
-/** Maximum number of tree pages kept in memory while chunks are looked up. */
+/** Memory for tree pages while chunks are looked up. */
 const CACHE_BYTES_MAX = 1024 * 1024
 /** Rows read at once. */
 const ROWS_PER_STEP = 1_000

@@ -15,6 +15,7 @@ type Sha256 = CryptoSuite['sha256']
 export const STATE_KEY_BYTES_MAX = 512
 
 const HEX = '0123456789abcdef'
+/** Memory for pages of the tree. Evicted pages are read from disk again. */
 const CACHE_BYTES_MAX = 32 * 1024 * 1024
 
 export interface StateTreeOptions {

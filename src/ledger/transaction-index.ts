@@ -21,7 +21,9 @@ export interface IndexSizes {
   readonly mergeBits: number
 }
 
+/** Transactions that are indexed in memory before they are written as a run of pages. */
 const INDEXED_TRANSACTIONS_MAX = 8_192
+/** The same limit in blocks. It bounds the blocks that a start must read. */
 const INDEXED_BLOCKS_MAX = 4_096
 
 const DEFAULT_SIZES: IndexSizes = {

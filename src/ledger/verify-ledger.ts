@@ -20,7 +20,10 @@ import { StateTree } from './state-tree.js'
 import { type Databases, type LedgerLocation, reading, storageOf } from './storage.js'
 import { TransactionIndex } from './transaction-index.js'
 
-/** Maximum number of listed problems. For a ruined ledger the first ones suffice. */
+/**
+ * Problems that the verification of a ledger lists. For a ruined ledger the first ones suffice.
+ * @limit problems: Further ones are only counted.
+ */
 export const PROBLEMS_MAX = 1000
 
 /** State rows added to the rebuilt tree at once. */

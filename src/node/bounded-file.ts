@@ -5,7 +5,10 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
 const MIB = 1024 * 1024
 const CHUNK_BYTES = 64 * 1024
 
-/** Limit of a config, a genesis, a key file, a token or a passphrase. */
+/**
+ * File with a config, genesis, key, token or passphrase.
+ * @limit bytes: `config/unreadable` or `keys/unreadable`
+ */
 export const SETUP_FILE_BYTES_MAX = 16 * MIB
 
 export class TooLarge extends Error {

@@ -8,6 +8,7 @@ import { EtalonError } from '../base/errors.js'
 
 /** 128 MiB and about half a second for each guess. */
 const SCRYPT = { N: 2 ** 17, r: 8, p: 1 } as const
+/** Memory that scrypt may use to derive a key from a passphrase. */
 const MEMORY_BYTES_MAX = 256 * 1024 * 1024
 const TAG_BYTES = 16
 

@@ -39,7 +39,10 @@ export interface ReplicaKeys {
   readonly transportSeed: Uint8Array
 }
 
-/** Maximum number of consensus keys in a key file, besides the oldest one. */
+/**
+ * Consensus keys in a key file, besides the oldest one.
+ * @limit keys: `keys/invalid`
+ */
 const CONSENSUS_KEYS_MAX = 64
 
 const Hex32 = Type.String({ pattern: '^[0-9a-f]{64}$' })

@@ -1,4 +1,7 @@
-/** Bytes of lines that wait for a slow reader. */
+/**
+ * Log lines that wait for a slow reader.
+ * @limit bytes: The oldest are dropped and counted.
+ */
 export const LOG_BACKLOG_BYTES_MAX = 1024 * 1024
 /** Interval between attempts to write to an output that takes nothing. */
 const LOG_RETRY_MS = 50

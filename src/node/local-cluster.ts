@@ -310,6 +310,7 @@ export async function claimPorts(first: number, count: number): Promise<boolean>
 /** Below the ephemeral port range, so that no outgoing connection takes the port of a stopped replica. */
 const PORTS_FROM = 12_000
 const PORTS_TO = 32_000
+/** Failed attempts after which the search for free ports ends. */
 const PORT_TRIES_MAX = 1_000
 
 /**

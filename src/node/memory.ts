@@ -2,7 +2,10 @@ import { totalmem } from 'node:os'
 
 const MIB = 1024 * 1024
 
-/** Memory that a replica needs under overload, with its mapped files. See docs/performance.md. */
+/**
+ * Least memory for a replica under overload, with its mapped files.
+ * @limit bytes: The log and `doctor` warn.
+ */
 export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB
 /** Memory that is set aside for each thread that verifies signatures. */
 const WORKER_MEMORY_BYTES = 64 * MIB

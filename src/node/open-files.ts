@@ -12,9 +12,19 @@ export interface OpenFiles {
 const RESERVED = 320
 /** LevelDB keeps at least 74 files of each of the two databases open. */
 const LEDGER_MIN = 148
+/** Most tables of LevelDB that stay open. */
 const LEDGER_MAX = 1_000
+/** Fewest connections of clients with which a replica starts. */
 const API_MIN = 64
+/**
+ * Connections of clients, or fewer with a low `ulimit -n`. One address gets half of them.
+ * @limit connections: The connection is closed. Behind a trusted proxy: `replica/busy`
+ */
 const API_MAX = 8_192
+/**
+ * Lowest limit of open files (`ulimit -n`).
+ * @limit files: `system/too-few-files`
+ */
 export const OPEN_FILES_MIN = RESERVED + LEDGER_MIN + API_MIN
 
 /**

@@ -5,6 +5,7 @@ import { json } from 'node:stream/consumers'
 import type { NodeConfig } from './config.js'
 import { readRunNote } from './run-note.js'
 
+/** Time after which `etalon doctor` counts the local replica as not answering, ms. */
 const OWN_STATUS_MS_MAX = 8_000
 
 /** Addresses at which a server is reached that listens on all of them. */

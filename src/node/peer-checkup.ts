@@ -15,6 +15,7 @@ import { DEFAULTS } from './config-defaults.js'
 import { readReplicaKeys } from './keystore.js'
 import { currentKeyFile } from './writable-keys.js'
 
+/** Time after which `etalon doctor` counts an address as not reachable, ms. */
 const CONNECT_MS_MAX = 3_000
 
 const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} }

@@ -1,19 +1,39 @@
 /**
  * Bounds of the protocol, equal for all replicas. Anything beyond them is rejected. Names end with their unit.
- * docs/reference/limits.md explains each bound; a test keeps page and table consistent.
+ * docs/reference/limits.md is generated from the comments with a limit tag, here and elsewhere.
  */
 export const LIMITS = {
-  /** Replicas in a view. */
+  /**
+   * Replicas in a view.
+   * @limit replicas: The genesis or the change of the view is refused.
+   */
   replicasMax: 100,
-  /** W, the number of open instances. */
+  /** W, the number of open heights. It also bounds the headers between a block and its certificate in a proof. */
   windowMax: 64,
-  /** An encoded transaction. */
+  /**
+   * Size of an encoded transaction.
+   * @limit bytes: `transaction/too-large`
+   */
   transactionBytesMax: 64 * 1024,
-  /** Arguments of a transaction, UTF-8 JSON. */
+  /**
+   * Arguments of a transaction, as JSON in UTF-8.
+   * @limit bytes: `transaction/malformed`
+   */
   argsBytesMax: 48 * 1024,
+  /**
+   * Shortest nonce of a transaction.
+   * @limit bytes: `transaction/malformed`
+   */
   nonceBytesMin: 8,
+  /**
+   * Longest nonce of a transaction.
+   * @limit bytes: `transaction/malformed`
+   */
   nonceBytesMax: 32,
-  /** Organization, client, contract and method names. */
+  /**
+   * Name of an organization, client, contract or method.
+   * @limit characters: `transaction/malformed`
+   */
   nameLengthMax: 64,
   /** Transactions of a batch. */
   batchTransactionsMax: 512,
@@ -29,7 +49,10 @@ export const LIMITS = {
   fetchBlocksMax: 64,
   /** Size at which the answer to a pull is cut; the requester asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
-  /** Chunks of one snapshot. */
+  /**
+   * Chunks of one snapshot. A chunk has up to 1 MiB of state.
+   * @limit chunks: The snapshot is not served.
+   */
   snapshotChunksMax: 65_536,
   /** Size of state rows, in bytes, above which a subtree is split into several chunks. A single row may be larger. */
   snapshotChunkBytesMax: 1024 * 1024,

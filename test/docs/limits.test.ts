@@ -1,60 +1,63 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_PARAMETERS } from '../../src/codec/genesis.js'
-import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
-import { LIMITS } from '../../src/types/index.js'
+import { ERRORS } from '../../src/base/error-catalogue.js'
+import { RUNTIME_REFUSALS } from '../../src/contracts/engine/describe.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+
+interface Generator {
+  limitsPage(): string
+  limitsOf(file: string, text: string): readonly object[]
+}
+
+const { limitsOf, limitsPage }: Generator = await import(
+  new URL('../../scripts/reference-limits.mjs', import.meta.url).href
+)
 
 const page = readFileSync('docs/reference/limits.md', 'utf8')
 
-/** Bounds by their form: constants in capitals whose name ends in what is bounded. Commands and tools are not part of a replica. */
-const BOUND = /^(?:export )?const ([A-Z][A-Z0-9_]*_(?:MAX|MIN|MS|FULL|SIZE|TICKS|PER_LANE|FACTOR|BYTES))\b/gm
-const OUTSIDE =
-  /^(cli|sim|codec\/generated)\/|^node\/(local-cluster|link-relay|signature-frame)\.ts$|^p2p\/(keys|tls\/certificate)\.ts$/
+/** A constant with MAX or MIN in its name, and the line above it. */
+const BOUND = /(?<=^(.*)\n)(?:export )?const ([A-Z0-9_]+_(?:MAX|MIN)(?:_[A-Z]+)*)\b/gm
+const EXEMPT = /^(consensus|sim|sealed|codec\/generated)\//
 
-const sources = readdirSync('src', { recursive: true, encoding: 'utf8' })
-  .filter((file) => file.endsWith('.ts'))
-  .map((file) => ({ file, text: readFileSync(join('src', file), 'utf8') }))
+const uncommented = (source: string): string[] =>
+  [...source.matchAll(BOUND)].flatMap(([, above = '', name = '']) => (above.endsWith('*/') ? [] : name))
 
-function boundsOf(source: string): string[] {
-  return [...source.matchAll(BOUND)].map(([, name]) => name ?? '')
-}
+describe('a bound in the source', () => {
+  it('has a doc comment', () => {
+    const files = readdirSync('src', { recursive: true, encoding: 'utf8' })
+    const missing = files
+      .filter((file) => file.endsWith('.ts') && !EXEMPT.test(file))
+      .flatMap((file) => uncommented(readFileSync(join('src', file), 'utf8')).map((name) => `${file}: ${name}`))
+    expect(missing).toEqual([])
+  })
 
-function unlisted(names: readonly string[]): string[] {
-  return names.filter((name) => !page.includes(`\`${name}\``))
-}
+  it('is reported if only its neighbour has a comment', () => {
+    expect(uncommented('/** Rows. */\nconst ROWS_MIN = 1\nexport const ROWS_MAX = 7\n')).toEqual(['ROWS_MAX'])
+  })
+})
 
 describe('docs/reference/limits.md', () => {
-  it('lists every bound that the source names', () => {
-    const names = sources.filter(({ file }) => !OUTSIDE.test(file)).flatMap(({ text }) => boundsOf(text))
-    expect(names.length).toBeGreaterThan(40)
-    expect(unlisted(names)).toEqual([])
+  it('is what `npm run codegen` writes', () => {
+    expect(page).toBe(limitsPage())
   })
 
-  it('lists the bounds of the protocol, the transport and the network', () => {
-    const names = [...Object.keys(LIMITS), ...Object.keys(DEFAULT_LIMITS), ...Object.keys(DEFAULT_PARAMETERS)]
-    expect(unlisted(names)).toEqual([])
+  it('names only error codes that exist', () => {
+    const catalogues = [ERRORS, RUNTIME_REFUSALS, ...BUILT_IN_CONTRACTS.map(({ refusals }) => refusals)]
+    const codes = [...page.matchAll(/`([a-z]+\/[a-z-]+)`/g)].map(([, code]) => String(code))
+    expect(codes.length).toBeGreaterThan(50)
+    expect(codes.filter((code) => !catalogues.some((catalogue) => code in catalogue))).toEqual([])
   })
 
-  it('gives the numbers of the protocol as they are', () => {
-    for (const [name, value] of Object.entries(LIMITS)) {
-      const row = page.split('\n').find((line) => line.startsWith('|') && line.includes(`\`${name}\``)) ?? ''
-      const shown = [`${value / 1_048_576} MiB`, `${value / 1_024} KiB`, `${value}`, value.toLocaleString('en')]
-      expect(
-        shown.some((text) => row.includes(text)),
-        `${name} is ${value}, the page says: ${row}`,
-      ).toBe(true)
-    }
+  it('takes the value from the constant, and the text from its comment', () => {
+    const source = 'const KIB = 1_024\n/**\n * Size of a page.\n * @limit bytes: It is cut.\n */\nconst PAGE = 3 * KIB'
+    expect(limitsOf('a.ts', source)).toEqual([
+      { file: 'a.ts', meaning: 'Size of a page.', limit: '3 KiB', beyond: 'It is cut.' },
+    ])
   })
 
-  it('lists no bound that the source lacks', () => {
-    const rows = page.split('\n').filter((line) => line.startsWith('| `'))
-    const names = rows.flatMap((row) => row.split('|')[1]?.match(/\b[A-Z][A-Z0-9]*_[A-Z0-9_]+\b/g) ?? [])
-    expect(names.length).toBeGreaterThan(40)
-    expect(names.filter((name) => !sources.some(({ text }) => text.includes(name)))).toEqual([])
-  })
-
-  it('would notice a bound that is not listed', () => {
-    expect(unlisted(boundsOf('const PLANTED_BYTES_MAX = 7'))).toEqual(['PLANTED_BYTES_MAX'])
+  it('is not generated if a tag would be lost', () => {
+    expect(() => limitsOf('a.ts', '/** Size. @limit It is cut. */\nconst PAGE = 3')).toThrow('malformed')
+    expect(() => limitsOf('a.ts', '/** Size. @limit bytes: It is cut. */\nfunction page() {}')).toThrow('misplaced')
   })
 })

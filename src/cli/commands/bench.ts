@@ -6,7 +6,9 @@ import { printResult, readDuration, readInteger, say, usage } from '../output.js
 import { submittingClient } from '../submit-call.js'
 import { card } from '../table.js'
 
+/** Largest value of `--clients`. */
 const CLIENTS_MAX = 10_000
+/** Largest value of `--length`, characters. */
 const PAYLOAD_LENGTH_MAX = 10_000
 
 /** Measures the throughput and the latency that a running network offers to one client process. */

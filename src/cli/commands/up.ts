@@ -8,9 +8,11 @@ import { DemoWorld } from '../demo-world.js'
 import { readGenesisFile } from '../files.js'
 import { failUnless, printJson, readDuration, readInteger, say } from '../output.js'
 
+/** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
 /** The demo needs organizations of all roles, also if only some of them run a replica. */
 const ORGANIZATIONS_MIN = 4
+/** Highest TCP port. */
 const PORT_MAX = 65_535
 const REPORT_MS = 5_000
 /** Default API port, used if the range is free, so that the examples work as written. */

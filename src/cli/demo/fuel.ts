@@ -25,6 +25,7 @@ const VEHICLE_DEVIATION = 0.03
 const REFUEL_DEVIATION = 0.04
 
 const TANK_MICROLITRE = 60_000_000
+/** Smallest refuel. The largest is twice as large. */
 const VOLUME_MICROLITRE_MIN = 20_000_000
 const SAMPLES = 31
 

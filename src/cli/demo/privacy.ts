@@ -7,6 +7,7 @@ import type { Scene, Stage } from './stage.js'
 const HOUSES = 6
 /** Smallest cohort that the default settings permit. */
 const COHORT_MIN = 5
+/** Largest reading of a household. */
 const READING_WATT_HOUR_MAX = 10_000
 
 /** The sum of a street is published without the reading of any house. A second cohort is still open. */

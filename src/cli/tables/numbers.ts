@@ -2,7 +2,10 @@
 
 export type DecimalMark = '.' | ','
 
-/** Characters of a cell that can be a number or a date. */
+/**
+ * Cell of a table with a number or a date.
+ * @limit characters: The cell counts as text.
+ */
 export const VALUE_LENGTH_MAX = 64
 
 const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i

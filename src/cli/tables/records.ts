@@ -7,10 +7,25 @@ import { readingsOf } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
 
+/**
+ * File with a table.
+ * @limit bytes: `cli/unreadable`
+ */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
+/**
+ * Lines of a table.
+ * @limit lines: `cli/bad-table`
+ */
 export const TABLE_LINES_MAX = 500_000
+/**
+ * Line of a table.
+ * @limit characters: `cli/bad-table`
+ */
 export const LINE_LENGTH_MAX = 65_536
-/** Filled lines at the start of a file in which separator and header are looked for. */
+/**
+ * Filled lines at the start of a table that are searched for separator and header.
+ * @limit lines: The header is not found.
+ */
 export const HEAD_LINES_MAX = 100
 
 export interface Row {

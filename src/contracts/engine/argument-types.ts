@@ -19,7 +19,10 @@ export const PublicKey = {
   publicKey: Type.String({ minLength: 64, maxLength: 66, pattern: '^[0-9a-f]+$' }),
 }
 
-/** Maximum number of entries on one page of a list. */
+/**
+ * Entries on one page of a list.
+ * @limit entries: Request the next page.
+ */
 export const PAGE_MAX = 100
 /** Number of entries on one page of a list. */
 export const Limit = Type.Integer({ minimum: 1, maximum: PAGE_MAX })

@@ -5,6 +5,10 @@ import { LIMITS } from '../../types/index.js'
 import { numberProblem } from './canonical.js'
 import { shown } from './schema.js'
 
+/**
+ * Nesting of the arguments of a call.
+ * @limit levels: `runtime/invalid-arguments`
+ */
 export const ARGS_DEPTH_MAX = 8
 
 export type Parsed = { readonly value: unknown } | { readonly problem: string }

@@ -3,11 +3,20 @@ import type { StateChange, StateReader } from '../../ports.js'
 import { compareUtf8, encodeCanonical } from './canonical.js'
 import type { Json, StateView } from './contract.js'
 
-/** Maximum length of a key in UTF-8 bytes, including the name of the contract. */
+/**
+ * Key of the state in UTF-8, with the name of the contract.
+ * @limit bytes: `runtime/contract-fault`
+ */
 export const STATE_KEY_BYTES_MAX = 512
-/** Maximum number of characters in the canonical JSON of one value. */
+/**
+ * Value of the state, as canonical JSON.
+ * @limit characters: `runtime/contract-fault`
+ */
 export const STATE_VALUE_LENGTH_MAX = 65_536
-/** Maximum number of keys that one transaction may change. */
+/**
+ * Keys that one transaction changes.
+ * @limit keys: `runtime/contract-fault`
+ */
 export const STATE_CHANGES_MAX = 256
 
 /**

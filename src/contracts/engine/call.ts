@@ -15,11 +15,20 @@ import type {
 import type { Entry } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
 
-/** Maximum number of events that one transaction may emit. */
+/**
+ * Events of one transaction.
+ * @limit events: `runtime/contract-fault`
+ */
 export const EVENTS_MAX = 64
-/** Maximum number of characters in the canonical JSON of one result or event. */
+/**
+ * Result or event, as canonical JSON.
+ * @limit characters: `runtime/contract-fault`
+ */
 export const OUTPUT_LENGTH_MAX = 65_536
-/** Maximum number of characters in the text of a refusal. The rest is cut off. */
+/**
+ * Text of a refusal.
+ * @limit characters: The rest is cut off.
+ */
 export const DETAIL_LENGTH_MAX = 512
 
 /**

@@ -6,7 +6,10 @@ import type { Json } from './contract.js'
  * and safe integers as the only numbers. Every value has exactly one encoding.
  */
 
-/** Maximum depth of nesting. */
+/**
+ * Nesting of a value, result or event.
+ * @limit levels: `runtime/contract-fault`
+ */
 export const JSON_DEPTH_MAX = 32
 
 /** The value has no canonical encoding. In a result of a contract this is a bug of the contract. */

@@ -4,17 +4,35 @@ import { cell, table } from '../engine/table.js'
 
 /** State of the contract. Dispensers are numbered within their region, vehicles within the network. */
 
-/** Maximum number of dispensers in one region. The cost of an analysis limits it. */
+/**
+ * Dispensers of one region. The cost of an analysis limits them.
+ * @limit dispensers: `fuel/region-full`
+ */
 export const REGION_DISPENSERS_MAX = 192
-/** Maximum number of organizations that enroll vehicles. */
+/**
+ * Organizations that enroll vehicles.
+ * @limit organizations: `fuel/too-many-enrollers`
+ */
 export const ENROLLERS_MAX = 64
-/** Maximum number of unsettled refuels of one vehicle. */
+/**
+ * Unsettled refuels of one vehicle.
+ * @limit refuels: `fuel/too-many-open`
+ */
 export const OPEN_REFUELS_MAX = 4
-/** Maximum number of dispensers for which a vehicle can vote in one window. */
+/**
+ * Dispensers for which a vehicle votes in one window.
+ * @limit dispensers: The reading does not count (`many-visits`).
+ */
 export const VISITS_MAX = 32
-/** Maximum number of readings on one page. */
+/**
+ * Readings on one page of a dispenser.
+ * @limit readings: The next page begins.
+ */
 export const PAGE_READINGS_MAX = 32
-/** Maximum number of pages of readings per dispenser. A new page replaces the oldest one. */
+/**
+ * Pages of readings of one dispenser.
+ * @limit pages: The newest page replaces the oldest.
+ */
 export const PAGES_MAX = 16
 /** Dispensers in one roster. */
 export const ROSTER_SIZE = 64

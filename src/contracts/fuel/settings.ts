@@ -1,7 +1,10 @@
 import type { ContractSettings } from '../engine/contract.js'
 import { object, type Static, Type } from '../engine/type.js'
 
-/** Countries with limits. */
+/**
+ * Countries with limits.
+ * @limit countries: The settings are refused.
+ */
 const COUNTRIES_MAX = 64
 /** Milliseconds. */
 const DAY = 86_400_000

@@ -3,10 +3,25 @@ import { PROPOSAL_BOUND_RANGES } from '../../types/proposal-bounds.js'
 import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.js'
 import { object, Type } from '../engine/type.js'
 
-/** Maximum number of characters for the settings of a contract in a proposal. */
+/**
+ * Settings of a contract in a proposal.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const PARAMETERS_LENGTH_MAX = 16_384
+/**
+ * Addresses of a replica in a proposal.
+ * @limit addresses: `runtime/invalid-arguments`
+ */
 const ADDRESSES_MAX = 2
+/**
+ * Address of a replica in a proposal.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 const ADDRESS_LENGTH_MAX = 128
+/**
+ * Full name of an organization.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 const ORGANIZATION_NAME_LENGTH_MAX = 200
 
 export const ProposalId = Type.Integer({ minimum: 0, maximum: 99_999_999 })

@@ -22,7 +22,10 @@ import {
   views,
 } from './records.js'
 
-/** Maximum number of approved versions of one contract. */
+/**
+ * Approved versions of one contract.
+ * @limit versions: `governance/bad-version`
+ */
 export const VERSIONS_MAX = 64
 
 export type ChangeRefusal =

@@ -13,6 +13,7 @@ import { type MemberRecord, members, organizations } from './records.js'
 
 const METHOD = 'did:etalon:'
 const NETWORK_LENGTH = 64
+/** Length of the DID of a member with the longest names, characters. */
 const DID_LENGTH_MAX = METHOD.length + NETWORK_LENGTH + 2 * (1 + LIMITS.nameLengthMax)
 const CONTEXT = ['https://www.w3.org/ns/did/v1', 'https://w3id.org/security/multikey/v1'] as const
 const IDENTIFIER = /^did:etalon:([0-9a-f]{64}):([a-z0-9][a-z0-9._-]*)(?::([a-z0-9][a-z0-9._-]*))?$/

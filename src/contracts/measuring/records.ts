@@ -52,7 +52,10 @@ export type SystemRecord = {
  */
 export type LogRecord = Moment & { readonly counter: number; readonly last: string }
 
-/** Maximum number of approvals that are recorded for a version. */
+/**
+ * Approvals of one version.
+ * @limit approvals: `measuring/already-approved`
+ */
 export const APPROVALS_MAX = 100
 
 export const softwareVersions = table<SoftwareRecord, [software: string, version: string]>('software')

@@ -3,14 +3,40 @@ import { object, type Static, Type } from '../engine/type.js'
 
 /** Inputs and parameters of the algorithms: integers in named units. */
 
+/**
+ * Passages of one measurement of speed.
+ * @limit passages: `runtime/invalid-arguments`
+ */
 export const PASSAGES_MAX = 16
+/**
+ * Axles of one brake test.
+ * @limit axles: `runtime/invalid-arguments`
+ */
 export const AXLES_MAX = 8
+/**
+ * Tariffs for energy.
+ * @limit tariffs: `runtime/invalid-arguments`
+ */
 export const TARIFFS_MAX = 8
+/**
+ * Time bands of the tariffs.
+ * @limit bands: `runtime/invalid-arguments`
+ */
 export const BANDS_MAX = 32
+/**
+ * Offsets of the local time from UTC.
+ * @limit offsets: `runtime/invalid-arguments`
+ */
 export const OFFSETS_MAX = 32
-/** Quarter hours of the longest month: October has one hour more where summer time ends. */
+/**
+ * Intervals of one measurement of energy: the quarter hours of an October in which summer time ends.
+ * @limit intervals: `runtime/invalid-arguments`
+ */
 export const INTERVALS_MAX = 2_980
-/** Times of sensors. 104 days in nanoseconds fit into an integer. */
+/**
+ * Time of a sensor. About 104 days fit into an integer.
+ * @limit ns: `runtime/invalid-arguments`
+ */
 export const SENSOR_NANOSECOND_MAX = Number.MAX_SAFE_INTEGER
 
 const upTo = (maximum: number, minimum = 0) => Type.Integer({ minimum, maximum })

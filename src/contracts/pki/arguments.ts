@@ -8,10 +8,25 @@ import { object, Type } from '../engine/type.js'
 
 /** Longest base64 of a signature: DER on P-521, 139 bytes. */
 export const SIGNATURE_LENGTH_MAX = 188
+/**
+ * Reason for a change of status.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const REASON_LENGTH_MAX = 128
-/** Maximum number of keys of one instrument over its whole life. */
+/**
+ * Keys of one instrument over its whole life.
+ * @limit keys: `pki/too-many-keys`
+ */
 export const KEYS_MAX = 16
+/**
+ * Seals of one instrument.
+ * @limit seals: `runtime/invalid-arguments`
+ */
 export const SEALS_MAX = 8
+/**
+ * Number of a seal.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const SEAL_LENGTH_MAX = 32
 
 export const Instrument = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })

@@ -29,11 +29,14 @@ import { instruments, keyOwners } from './records.js'
  */
 
 /**
- * Maximum number of events of one instrument. An entry has about 400 characters at most, like a key, so the record
- * stays below the limit for a value of the state.
+ * Events of one instrument. Each has up to about 400 characters, and all must fit into one value of the state.
+ * @limit events: `pki/history-full`
  */
 export const HISTORY_MAX = 120
-/** Number of events that are reserved for revocations. */
+/**
+ * Last events of an instrument, which are reserved for revocations.
+ * @limit events: `pki/history-full`
+ */
 export const REVOCATIONS_RESERVE_MAX = 32
 
 type Context<R extends string> = Pick<MethodContext<R>, 'state' | 'refuse' | 'height' | 'timeMs' | 'caller' | 'crypto'>

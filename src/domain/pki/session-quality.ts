@@ -21,7 +21,10 @@ export interface SessionBefore {
 
 export const NOTHING_BEFORE: SessionBefore = { registers: [], isOpen: false }
 
-/** Maximum number of registers that are remembered between records. */
+/**
+ * Registers whose last values are compared with later records.
+ * @limit registers: The oldest are forgotten.
+ */
 export const REGISTERS_MAX = 8
 
 /** Letters that end a transaction: regularly, locally, remotely, aborted, by power failure (OCMF, table 7). */

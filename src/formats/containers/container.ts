@@ -15,11 +15,20 @@ import { xmlRecords } from './xml.js'
 
 export type { ContainedRecord }
 
-/** Maximum length of a container, characters. */
+/**
+ * Length of a container.
+ * @limit characters: The container is not read.
+ */
 export const CONTAINER_LENGTH_MAX = 4_194_304
-/** Maximum number of records in a container. */
+/**
+ * Records in a container.
+ * @limit records: The container is not read.
+ */
 export const CONTAINER_RECORDS_MAX = 1_000
-/** Maximum number of containers and encodings around a record. Base64 in XML in base64 in OCPP 1.6 has five. */
+/**
+ * Containers and encodings around a record. Base64 in XML in base64 in OCPP 1.6 has five.
+ * @limit levels: Deeper records are not found.
+ */
 export const CONTAINER_DEPTH_MAX = 8
 
 type Contents = readonly Content[] | Problem

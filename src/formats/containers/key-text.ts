@@ -2,7 +2,10 @@ import { fromBase64, fromUtf8 } from '../../base/bytes.js'
 import { isProblem, type Problem } from '../problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../public-key.js'
 
-/** Maximum length of a key with its separators and the text around it, characters. */
+/**
+ * Public key with its separators and the text around it.
+ * @limit characters: The key is not read.
+ */
 export const KEY_TEXT_LENGTH_MAX = 16_384
 
 /**

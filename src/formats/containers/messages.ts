@@ -9,7 +9,10 @@ import { type Content, type Found, guess, unnamed } from './found.js'
  * JSON, any string may be a record.
  */
 
-/** Levels of a message that are searched. A record lies in the seventh at most. */
+/**
+ * Nesting of a message in JSON. In known messages, a record lies at most seven levels deep.
+ * @limit levels: Deeper records are not found.
+ */
 export const MESSAGE_DEPTH_MAX = 16
 
 type Members = Readonly<Record<string, unknown>>

@@ -52,7 +52,10 @@ export interface MeterRecord {
   readonly isStrict: boolean
 }
 
-/** Maximum length of a record, characters. It is the maximum of `signedMeterData` in OCPP 2.1. */
+/**
+ * Signed record: the maximum of `signedMeterData` in OCPP 2.1.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const RECORD_LENGTH_MAX = 32_768
 
 /** Fields that most records have in common. */

@@ -19,6 +19,7 @@ type Kind = (typeof KINDS)[number]
 const CODES = Object.fromEntries(KINDS.map((kind, code) => [kind, code])) as Readonly<Record<Kind, number>>
 
 const HEADER_BYTES = 8
+/** Highest number of a stream. Each side uses half of the numbers, and then opens no more streams on the connection. */
 const STREAM_NUMBER_MAX = 0xff_ffff
 /** Maximum number of messages other than data that wait for a full connection. Credit limits the data. */
 export const UNSENT_CONTROLS_MAX = 1_024

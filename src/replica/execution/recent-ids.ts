@@ -1,5 +1,6 @@
 import type { Digest, TimeMs } from '../../types/index.js'
 
+/** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
 const SLOTS_MIN = 1 << 12
 /** Hexadecimal digits of an id in one slot. 48 bits fit a number exactly. */
 const PREFIX_DIGITS = 12

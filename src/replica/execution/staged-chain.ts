@@ -24,10 +24,9 @@ const CHANGES_KEPT_MAX = 64
 /** The changes of a block are not kept if they are larger. Short transactions can rewrite long values. */
 const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
 
-/**
- * Maximum size of one write to the ledger, in blocks and bytes. A run exceeds it only to reach a certificate (rule N7).
- */
+/** Blocks of one write to the ledger. A run exceeds it only to reach a certificate (rule N7). */
 const RUN_BLOCKS_MAX = 64
+/** The same limit in bytes of bodies and state changes. */
 const RUN_BYTES_MAX = 16 * 1024 * 1024
 /** After a write has begun, final blocks gather for this time, so that they share the next one, ms (rule N7). */
 const RUN_GATHER_MS = 200

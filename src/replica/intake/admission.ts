@@ -1,16 +1,23 @@
 import type { Clock } from '../../ports.js'
 import type { Digest } from '../../types/index.js'
 
-/** Maximum number of transactions whose outcome clients await here. */
+/**
+ * Transactions whose outcome clients await at one replica.
+ * @limit transactions: `replica/busy`
+ */
 export const WAITING_MAX = 32_768
 /** Number of waiting transactions that is accepted at any speed, so that a burst after a quiet time is accepted. */
 const WAITING_MIN = 1_024
-/** Maximum time that a new transaction would wait behind the others, ms. */
+/**
+ * Time that a new transaction would wait behind the others.
+ * @limit ms: `replica/busy`
+ */
 const QUEUE_MS_MAX = 500
 /** Minimum period of a measurement of the speed, ms. */
 const PERIOD_MS_MIN = 500
-/** Shortest and longest time after which a refused client may retry, ms. */
+/** Shortest time after which a refused client may retry, ms. */
 const RETRY_MS_MIN = 250
+/** Longest time after which a refused client may retry, ms. */
 const RETRY_MS_MAX = 2_000
 
 /** Share of the queue for new transactions while refused ones are to return. The rest is for those. */

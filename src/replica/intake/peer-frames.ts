@@ -30,8 +30,11 @@ import type { BatchStore } from './batch-store.js'
 import type { Ingress } from './ingress.js'
 import type { PeerBudgets } from './peer-budgets.js'
 
-/** Maximum number and size of the envelopes that are kept per peer for the next view (rule V3). */
+/**
+ * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
+ */
 const NEXT_VIEW_ENVELOPES_MAX = 64
+/** The same limit in bytes. */
 const NEXT_VIEW_BYTES_MAX = 256 * 1024
 
 export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'transport'> {

@@ -3,7 +3,10 @@ import { sortNumbers } from '../../base/sort-numbers.js'
 import type { Clock, Counters, Logger } from '../../ports.js'
 import type { ReplicaId, TimeMs } from '../../types/index.js'
 
-/** Difference to the clocks of the peers from which the operator is warned, ms. */
+/**
+ * Difference between the local clock and those of most peers.
+ * @limit ms: The log warns. From `clockDriftMsMax` on, the replica is not healthy.
+ */
 export const CLOCK_WARN_MS = 1_000
 /** Time for which a sample counts, ms. */
 const CLOCK_SAMPLE_MS = 30_000

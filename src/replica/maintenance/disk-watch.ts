@@ -1,7 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Counters, Disk, Logger } from '../../ports.js'
 
-/** Default free disk space below which clients are refused, bytes. */
+/**
+ * Least free disk space, unless `diskFreeBytesMin` sets another.
+ * @limit bytes: `replica/disk-full`
+ */
 export const FREE_BYTES_MIN = 256 * 1024 * 1024
 
 /** Interval at which a replica that halted on a full disk checks for free space, ms. */

@@ -10,8 +10,9 @@ import type { LedgerCareOptions, ScrubStatus } from '../options.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import { openWhole, snapshotFirstHeight } from '../transfer/snapshot-window.js'
 
-/** Maximum number of blocks per pruning step, and of postponements while blocks wait for execution. */
+/** Maximum number of blocks per pruning step. */
 const PRUNE_STEP_BLOCKS_MAX = 32
+/** Number of times in a row that a step may be postponed while blocks wait for execution. */
 const PUT_OFF_MAX = 20
 /** Rows that one scrub step reads. */
 const SCRUB_ROWS_MAX = 200

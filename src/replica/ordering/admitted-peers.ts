@@ -3,7 +3,10 @@ import type { ReplicaInfo } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
 import { expulsionOf } from '../expulsion.js'
 
-/** Maximum number of former members that are served, newest first. */
+/**
+ * Former members of the view that are still served.
+ * @limit replicas: Those that left first cannot connect.
+ */
 const FORMER_PEERS_MAX = 32
 
 /**

@@ -1,8 +1,15 @@
 import type { Counters, Logger } from '../../ports.js'
 import type { Evidence } from '../../types/index.js'
 
+/**
+ * Evidence that a replica keeps.
+ * @limit pieces: The oldest is dropped.
+ */
 const EVIDENCE_MAX = 64
-/** Limit per replica, so that evidence against one does not displace that against others. */
+/**
+ * Evidence against one replica, which therefore cannot displace that against others.
+ * @limit pieces: Further evidence is only counted.
+ */
 const EVIDENCE_PER_REPLICA_MAX = 8
 
 /** Proofs of misbehaviour, newest last. */

@@ -5,6 +5,7 @@ import type { ReplicaId } from '../../types/index.js'
 
 /** Time for which a round trip counts, ms. */
 const SAMPLES_MS = 30_000
+/** Number of latest round trips per peer that count. */
 const SAMPLES_MAX = 16
 /** Minimum interval between two pings, ms. */
 const PING_MS = 3_000

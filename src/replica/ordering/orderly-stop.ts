@@ -2,7 +2,7 @@ import { encodeLogRecord } from '../../codec/wal.js'
 import { quorumOf } from '../../consensus/index.js'
 import type { ReplicaParts } from '../wiring.js'
 
-/** Longest time that a resigning leader waits for the next regency, and the interval at which it checks, ms. */
+/** Longest time that a resigning leader waits for the next regency, ms. */
 const HAND_OVER_MS_MAX = 1_000
 const HAND_OVER_POLL_MS = 5
 

@@ -1,7 +1,8 @@
 import type { Clock } from '../../ports.js'
 
-/** Number of latest receipts that count, and the time for which they do, ms. */
+/** Number of latest receipts that count. */
 const SAMPLES_MAX = 1_024
+/** Time for which a receipt counts, ms. */
 const SAMPLES_MS = 60_000
 
 /** Time from the submission of a transaction to its receipt, ms. */

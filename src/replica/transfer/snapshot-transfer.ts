@@ -11,10 +11,11 @@ import { SnapshotPeers } from './snapshot-peers.js'
 /** Time after which a peer that does not answer a pull is skipped, ms. */
 const PULL_MS_MAX = 5_000
 /**
- * A pull is late after this multiple of another free peer's last answer time, and after this minimum, ms. Then another
- * peer is asked as well (rule T6).
+ * A request is late after this multiple of another free peer's last answer time. Then that peer is asked too (rule
+ * T6).
  */
 const LATE_FACTOR = 4
+/** Time before which no request is late, ms. */
 const LATE_MS_MIN = 1_000
 /** Time to wait for a manifest, ms. The first request makes the peer read its whole state. */
 const MANIFEST_MS_MAX = 60_000
@@ -23,7 +24,10 @@ const MANIFEST_MS_MAX = 60_000
  * slow on purpose. The time doubles with each change, so that a large snapshot completes too.
  */
 const JOB_MS_MIN = 30_000
-/** Maximum number of pending pulls, each from another peer. */
+/**
+ * Maximum number of pending requests, each to another peer. With the limit of a frame, it bounds the memory of a
+ * transfer.
+ */
 const PULLS_MAX = 4
 /** Maximum number of chunks per pull. The answer is limited by `fetchReplyBytesMax` too. */
 const CHUNKS_PER_PULL_MAX = 16

@@ -80,8 +80,15 @@ export function signatureFlawOf(identifier: AlgorithmIdentifier): string | undef
   return `is signed with ${hash === undefined ? `the unsupported algorithm ${algorithm}` : `the weak hash ${hash}`}`
 }
 
-/** Sizes that give 112 bits of security (NIST SP 800-57). */
+/**
+ * Shortest RSA or DSA key: 112 bits of security (NIST SP 800-57).
+ * @limit bits: The signer is not trusted.
+ */
 const MODULUS_BITS_MIN = 2048
+/**
+ * Smallest curve: 112 bits of security.
+ * @limit bits: The signer is not trusted.
+ */
 const CURVE_BITS_MIN = 224
 
 /** Returns why a public key is too weak. */

@@ -6,11 +6,20 @@ import { type Profile, profileOf } from './x509.js'
 /** The signer comes first and a trust anchor last. Each certificate is signed by the next one. */
 export type Chain = readonly Profile[]
 
-/** Maximum length of a chain. */
+/**
+ * Length of a chain.
+ * @limit certificates: The signer is not trusted.
+ */
 const CHAIN_MAX = 8
-/** Maximum number of different certificates that are taken from a signature. */
+/**
+ * X.509 certificates in a signed container.
+ * @limit certificates: Further ones are not used.
+ */
 const CERTIFICATES_MAX = 100
-/** Maximum number of issuers that one search tries. CAs that certify each other form exponentially many chains. */
+/**
+ * Issuers that one search tries. CAs that certify each other form exponentially many chains.
+ * @limit issuers: The signer is not trusted.
+ */
 const LINKS_MAX = 1000
 
 export interface Search {

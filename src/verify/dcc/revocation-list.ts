@@ -43,7 +43,10 @@ interface Entry {
   readonly sinceMs: number
 }
 
-/** Maximum number of ASN.1 values in a list. An entry has 3 to 12. */
+/**
+ * ASN.1 values in a revocation list. An entry has 3 to 12.
+ * @limit values: `dcc/bad-trust-file`
+ */
 const VALUES_MAX = 500_000
 
 const EXPIRED_CERTS_ON_CRL = '2.5.29.60'

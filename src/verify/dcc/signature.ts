@@ -17,9 +17,15 @@ import {
 
 /** Verifies the XML signature of a certificate (W3C XML Signature, on which XAdES builds). */
 
-/** Maximum number of certificates in one signature. */
+/**
+ * X.509 certificates in an XML signature.
+ * @limit certificates: Further ones are not used.
+ */
 const CERTIFICATES_MAX = 16
-/** Maximum number of references in one signature. Each takes a pass over the document. */
+/**
+ * References in an XML signature. Each takes a pass over the document.
+ * @limit references: The signature is not checked.
+ */
 const REFERENCES_MAX = 8
 const XADES = 'http://uri.etsi.org/01903/v1.3.2#'
 

@@ -1,6 +1,9 @@
 import { EtalonError } from '../../base/errors.js'
 
-/** Limit of a file, which has room for the longest XML text in a signed container in PEM. */
+/**
+ * File of a certificate. It has room for the longest XML text in a signed container in PEM.
+ * @limit bytes: `dcc/too-large`
+ */
 export const CERTIFICATE_BYTES_MAX = 16 * 1024 * 1024
 
 export const certificateTooLarge = (name: string): EtalonError =>

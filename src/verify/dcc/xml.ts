@@ -8,13 +8,35 @@ import { xmlText } from './xml-encoding.js'
  * so that reading and verification cannot disagree.
  */
 
-/** A certificate may contain documents in base64. */
+/**
+ * XML text, which may contain documents in base64.
+ * @limit bytes: `dcc/too-large`
+ */
 export const XML_BYTES_MAX = 8 * 1024 * 1024
+/**
+ * Nesting of the XML.
+ * @limit levels: `dcc/too-complex`
+ */
 export const XML_DEPTH_MAX = 64
+/**
+ * Elements of the XML.
+ * @limit elements: `dcc/too-complex`
+ */
 export const XML_ELEMENTS_MAX = 200_000
+/**
+ * Length of a tag.
+ * @limit characters: `dcc/not-xml`
+ */
 export const XML_TAG_LENGTH_MAX = 65_536
-/** Canonicalization sorts attributes and compares declarations, so its time grows with the square of their number. */
+/**
+ * Attributes of an element. Canonicalization takes quadratic time in their number.
+ * @limit attributes: `dcc/too-complex`
+ */
 export const XML_ATTRIBUTES_MAX = 128
+/**
+ * Namespaces in scope. Canonicalization takes quadratic time in their number.
+ * @limit declarations: `dcc/too-complex`
+ */
 export const XML_NAMESPACES_MAX = 64
 
 /** The text is decoded before it is guarded, so the parser must not decode it in another way. */

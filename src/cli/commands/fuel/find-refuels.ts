@@ -2,10 +2,17 @@ import type { Sample } from './log.js'
 
 /** Finds the refuels among the levels of a log. */
 
-/** Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much. */
+/**
+ * Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much.
+ * @limit of the tank: A smaller refuel is not found in a log.
+ */
 export const RISE_SHARE_MIN = 0.1
-/** Samples on each side of a refuel. The contract counts a reading from 31 samples on. */
+/**
+ * Fewest samples on each side of a refuel in a log.
+ * @limit samples: The refuel is not found.
+ */
 export const SIDE_SAMPLES_MIN = 3
+/** Most samples that are used on each side of a refuel. The contract counts a reading from this number on. */
 export const SIDE_SAMPLES_MAX = 31
 /** Samples on each side over which a rise must last if the fuel sloshes. */
 const LASTING_SAMPLES = 300

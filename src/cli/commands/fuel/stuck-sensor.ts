@@ -7,8 +7,9 @@ import type { Refuel } from './find-refuels.js'
 import type { Log, Sample } from './log.js'
 
 /**
- * Distance over which a level sensor may show one value, km. A car with a tank of 50 L burns about 3 L on the way, and
- * the sensors of OBD resolve 0.2 L.
+ * Distance over which a level sensor may show one value, km. A car with a tank of 50 L burns about 3 L on the way,
+ * and the sensors of OBD resolve 0.2 L.
+ * @limit km: `cli/bad-arguments`
  */
 export const STUCK_KM_MAX = 50
 

@@ -6,7 +6,10 @@ import type { Log, Sample } from './log.js'
 
 /** The times of a log, and the order of its samples. */
 
-/** How far the dates of a log may step back, as clocks do at the end of summer time. */
+/**
+ * How far the dates of a log may step back, as clocks do at the end of summer time.
+ * @limit ms: `cli/bad-table`
+ */
 export const STEP_BACK_MS_MAX = 3_600_000
 
 export interface Timeline {

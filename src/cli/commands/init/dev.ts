@@ -7,6 +7,7 @@ import { genesisSummary } from '../../genesis-text.js'
 import { printResult, readInteger, usage } from '../../output.js'
 import { columns, indent } from '../../table.js'
 
+/** Most replicas of a network for development. */
 const REPLICAS_MAX = 31
 
 /** Creates all files of a development network, including all private keys. */

@@ -13,6 +13,7 @@ import { checkName, publicPartOfReplica } from '../../public-part.js'
 import { readRoles } from '../../roles.js'
 import { columns, indent } from '../../table.js'
 
+/** Largest value of `--replica-id`. */
 const REPLICA_ID_MAX = 999_999_999
 
 const declared = command('organization')

@@ -74,6 +74,7 @@ function chainOf({ subject, category }: ChainOptions): LogChain {
   throw usage('no entries selected', 'Use --subject or --category.')
 }
 
+/** Largest value of `--limit`. */
 const LIMIT_MAX = 100_000
 
 export const list = chained('list')

@@ -119,6 +119,7 @@ export const identify = reading('identify')
     )
   })
 
+/** Largest value of `--limit`. */
 const LIMIT_MAX = 100_000
 
 export const showLog = reading('log')

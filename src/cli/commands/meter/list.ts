@@ -3,6 +3,7 @@ import { printResult, readInteger, say } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
 import { columns } from '../../table.js'
 
+/** Largest value of `--limit`: one page of the query. */
 const LIMIT_MAX = 100
 
 /** Lists the registered instruments. */

@@ -10,6 +10,7 @@ import { columns } from '../../table.js'
 import { readPeriod } from '../../times.js'
 import { INSTRUMENT } from './options.js'
 
+/** Largest value of `--limit`. */
 const LIMIT_MAX = 100_000
 
 /** Lists the anchored records of an instrument. */

@@ -17,7 +17,9 @@ const proposing = (name: string) =>
     .option('--title <text>', 'title for the voters (default: a summary of the change)')
     .option('--expires <duration>', 'voting period, up to 90d', '7d')
 
+/** Largest id of a replica in a proposal. */
 const REPLICA_MAX = 99_999_999
+/** Characters after which a generated title is cut. */
 const TITLE_LENGTH_MAX = 200
 
 async function submitProposal(

@@ -137,6 +137,7 @@ const auditRow = ({ height, timeMs, organization, member, event, data }: AuditEn
   dataText(organization, member, data),
 ]
 
+/** Characters after which a shown value is cut. */
 const VALUE_LENGTH_MAX = 24
 
 /**

@@ -16,6 +16,7 @@ import {
   reportedReleases,
 } from '../../version-warnings.js'
 
+/** Largest number of a proposal. */
 const PROPOSAL_MAX = 99_999_999
 
 const readProposal = (text: string): number => readInteger('the number of the proposal', text, 0, PROPOSAL_MAX)

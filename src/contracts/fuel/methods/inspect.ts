@@ -15,7 +15,10 @@ import {
 } from '../records.js'
 import { limitsOf, type Settings } from '../settings.js'
 
-/** Largest error of an inspection: half of the volume in either direction. */
+/**
+ * Error that an inspection finds, in either direction.
+ * @limit ppm: `runtime/invalid-arguments`
+ */
 const ERROR_PPM_MAX = 500_000
 
 export const inspect = defineMethod({

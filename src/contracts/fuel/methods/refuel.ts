@@ -13,7 +13,10 @@ import { dispensers, OPEN_REFUELS_MAX, type RefuelRecord, refuels, type VehicleR
 import type { Settings } from '../settings.js'
 import { lnRatioPpm } from '../statistics/integers.js'
 
-/** Larger deviations are cut to this value. They only show that something is wrong. */
+/**
+ * Deviation of a reading, in either direction. A larger one only shows that something is wrong.
+ * @limit ppm: It is clipped.
+ */
 const LOG_RATIO_PPM_MAX = 300_000
 
 export const commit = defineMethod({

@@ -35,8 +35,9 @@ export interface FitRules extends WeightRules {
 /** Number of solutions with new weights. */
 const ROUNDS = 5
 const PRIOR_READINGS = 100
-/** Range of standard deviations, ppm. */
+/** Smallest estimate of a standard deviation, ppm. */
 const NOISE_PPM_MIN = 3_000
+/** Largest estimate of a standard deviation, ppm. */
 const NOISE_PPM_MAX = 200_000
 /** Fixed point of the ratio of variances. */
 const RATIO_ONE = 1_024

@@ -15,21 +15,35 @@ import {
   register,
 } from '../records.js'
 
-/** Maximum number of changes in one proposal. */
+/**
+ * Changes in one proposal.
+ * @limit changes: `runtime/invalid-arguments`
+ */
 export const CHANGES_MAX = 8
 /**
- * Maximum numbers of open proposals: of one organization, and of all organizations without a replica together. The
- * latter cannot use up the room of the voters.
+ * Open proposals of one organization.
+ * @limit proposals: `governance/too-many-open`
  */
 export const OPEN_PROPOSALS_PER_ORGANIZATION_MAX = 4
+/**
+ * Open proposals of all organizations without a replica, which therefore cannot crowd out the voters.
+ * @limit proposals: `governance/too-many-open`
+ */
 export const OPEN_PROPOSALS_OF_OTHERS_MAX = 16
 /**
- * Maximum numbers of replicas that open proposals would add or give a new key: those of one organization, and all
- * together. They are kept in one value of the state.
+ * Replicas that the open proposals of one organization would add or give a new key.
+ * @limit replicas: `governance/too-many-open`
  */
 export const CANDIDATES_PER_ORGANIZATION_MAX = 8
+/**
+ * Replicas that all open proposals would add or give a new key. They share one value of the state.
+ * @limit replicas: `governance/too-many-open`
+ */
 export const CANDIDATES_MAX = 96
-/** Longest duration of a proposal, ms. */
+/**
+ * Time for which a proposal is open.
+ * @limit ms: `governance/bad-expiry`
+ */
 export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 
 type Context = MethodContext<string, string>

@@ -11,13 +11,30 @@ import {
   type DccRecord,
 } from '../records.js'
 
-/** Maximum number of calibrated items in one certificate. */
+/**
+ * Calibrated items of one certificate.
+ * @limit items: `runtime/invalid-arguments`
+ */
 export const DCC_ITEMS_MAX = 1_000
+/**
+ * Identifications of one item.
+ * @limit identifications: `runtime/invalid-arguments`
+ */
 export const DCC_IDENTIFICATIONS_MAX = 16
+/**
+ * Name in a certificate.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const DCC_TEXT_LENGTH_MAX = 512
-/** Maximum length of an identifier. Together with the name of its organization, it must fit into a key of the state. */
+/**
+ * Identifier of a certificate. With the name of its organization, it must fit into a key of the state.
+ * @limit bytes: `logbook/dcc-long-identifier`
+ */
 export const DCC_IDENTIFIER_BYTES_MAX = 400
-/** Maximum number of earlier, revoked files of one identifier. */
+/**
+ * Revoked files of one identifier.
+ * @limit files: `logbook/dcc-replaced-too-often`
+ */
 export const DCC_REPLACED_MAX = 32
 /** Cost units of a call. Even a short one may rewrite a record of 64 KiB. */
 const DCC_COST = 32

@@ -7,12 +7,24 @@ import { hashText } from '../../engine/text.js'
 import { object, type Static, Type } from '../../engine/type.js'
 import { categories, subjects } from '../records.js'
 
+/**
+ * Payload of an entry.
+ * @limit characters: `runtime/invalid-arguments`
+ */
 export const PAYLOAD_LENGTH_MAX = 4096
+/**
+ * References of an entry.
+ * @limit references: `runtime/invalid-arguments`
+ */
 export const REFERENCES_MAX = 16
+/**
+ * Quantities of an entry.
+ * @limit quantities: `runtime/invalid-arguments`
+ */
 export const QUANTITIES_MAX = 16
 /**
- * Maximum number of characters in the subject of a listed entry. With up to four bytes each, they fit into a key of the
- * state.
+ * Subject of a listed entry. With up to four bytes per character, it fits into a key of the state.
+ * @limit characters: `runtime/invalid-arguments`
  */
 export const SUBJECT_LENGTH_MAX = 96
 

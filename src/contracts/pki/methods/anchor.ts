@@ -16,7 +16,10 @@ import { SIGNATURE_COST } from '../measuring-key.js'
 import { lastCounters, recordChains } from '../records.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 
-/** Maximum number of records in one batch. */
+/**
+ * Records in one anchored batch.
+ * @limit records: `runtime/invalid-arguments`
+ */
 export const BATCH_RECORDS_MAX = 1_048_576
 
 export const anchor = defineMethod({

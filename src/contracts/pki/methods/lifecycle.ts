@@ -5,7 +5,10 @@ import { object, Type } from '../../engine/type.js'
 import { Instrument, KeyNumber, Reason } from '../arguments.js'
 import { entryOf, isParty, loadInstrument, loadKey, pastTime, store } from '../instrument.js'
 
-/** Maximum number of revocations of one key. Each one must set an earlier time. */
+/**
+ * Revocations of one key. Each one must set an earlier time.
+ * @limit revocations: `pki/already-revoked`
+ */
 export const REVOCATIONS_MAX = 8
 
 /** Without `key` the whole instrument is affected. */

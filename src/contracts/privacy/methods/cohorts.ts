@@ -10,7 +10,15 @@ import { type CohortRecord, cohorts, contributions, paillierKeys } from '../reco
 import { CHECK_COST, type Settings, spendCheck } from '../settings.js'
 import { ModuloN, ModuloNSquared } from './keys.js'
 
+/**
+ * Size of a cohort.
+ * @limit contributions: `runtime/invalid-arguments`
+ */
 export const COHORT_SIZE_MAX = 1_000_000
+/**
+ * Value of one contribution.
+ * @limit in the unit of the cohort: `runtime/invalid-arguments`
+ */
 export const VALUE_MAX = 1_000_000_000_000
 
 export const Cohort = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })

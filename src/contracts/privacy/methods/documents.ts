@@ -4,9 +4,20 @@ import { defineMethod } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { type DocumentRecord, documents, holdersOf, isErased, recipientKeys } from '../records.js'
 
-/** Maximum number of Base64 characters of a ciphertext on the ledger. Longer ones must be stored elsewhere. */
+/**
+ * Ciphertext of a document on the ledger, in base64.
+ * @limit characters: Store it elsewhere. The ledger keeps its hash.
+ */
 export const CIPHERTEXT_LENGTH_MAX = 32_768
+/**
+ * Recipients of a document.
+ * @limit recipients: `runtime/invalid-arguments`
+ */
 export const RECIPIENTS_MAX = 16
+/**
+ * Fields of a document.
+ * @limit fields: `runtime/invalid-arguments`
+ */
 export const FIELDS_MAX = 1_024
 
 export const DocumentName = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })

@@ -16,7 +16,10 @@ import { isTime, prefer } from './stamps.js'
 
 /** The values of interval data: their column, their unit, and their exact energy. */
 
-/** Energy of one interval, as the contract bounds it. */
+/**
+ * Energy of one interval, as the contract bounds it.
+ * @limit W h: `cli/bad-table`
+ */
 const WATT_HOURS_MAX = 1_000_000_000n
 
 /** Watts or watt hours in each unit. A power is the mean over its interval. */

@@ -1,0 +1,136 @@
+// Generates docs/reference/limits.md from the constants whose doc comment has a tag `@limit UNIT: what happens beyond it`.
+import { readdirSync, readFileSync } from 'node:fs'
+import { runInNewContext } from 'node:vm'
+import ts from 'typescript'
+import { DEFAULT_PARAMETERS } from '../dist/src/codec/genesis.js'
+import { newestVersions } from '../dist/src/contracts/engine/next-version.js'
+import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
+import { defaultBudgets } from '../dist/src/replica/intake/peer-budgets.js'
+
+const SOURCES = new URL('../src/', import.meta.url)
+
+const HEADER = `# Limits
+
+These are the limits that an operator, a client or a contract can reach. [Errors](errors.md) explains the codes. The genesis sets further limits, the
+[network parameters](configuration.md#network-parameters). \`npm run codegen\` generates this page from the code.`
+
+/** A limit belongs to the first section that matches its file. */
+const SECTIONS = [
+  ['Transactions and networks', /^types\//],
+  ['API and SDK', /^(api|client)\/|^codec\/(channel|receipt-code)/],
+  ['Replica', /^(replica|node|ledger|p2p)\/|^codec\/recovery/],
+  ['Any contract', /^contracts\/engine\//],
+  ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
+  ['Formats', /^(formats|sealed|crypto|domain)\//],
+  ['Calibration certificates', /^verify\/dcc\//],
+  ['Files and tables of the command line', /^cli\//],
+]
+
+/** Comments for constants of src/sealed, whose files never change. */
+const SEALED = {
+  DECIMAL_LENGTH_MAX: 'Decimal number. @limit characters: The number is invalid.',
+  DECIMAL_EXPONENT_MAX: 'Exponent after `e`, in either direction. @limit as an exponent: The number is invalid.',
+}
+
+/** Larger units, largest first. */
+const MULTIPLES = {
+  bytes: { MiB: 1_048_576, KiB: 1_024 },
+  ms: { days: 86_400_000, min: 60_000, s: 1_000 },
+}
+
+function amount(value, unit) {
+  const fits = ([, size]) => value % size === 0
+  const [name, size] = Object.entries(MULTIPLES[unit] ?? {}).find(fits) ?? [unit, 1]
+  return `${(value / size).toLocaleString('en')} ${name}`
+}
+
+function commentOf(node) {
+  const comment = node.getFullText().slice(0, node.getLeadingTriviaWidth())
+  const [, text = ''] = /.*\/\*\*(.*?)\*\/\s*$/s.exec(comment) ?? []
+  return text.replace(/\s*\n\s*\*?\s*/g, ' ').trim()
+}
+
+/**
+ * Returns the limits of one source file. A value may be computed from other constants of the same file.
+ * @throws if a tag is malformed, or is not at a constant or at a property of one
+ */
+export function limitsOf(file, text) {
+  const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true)
+  const constants = source.statements.filter(ts.isVariableStatement).map((node) => {
+    const [{ name, initializer }] = node.declarationList.declarations
+    return {
+      node,
+      name,
+      initializer: initializer && ts.isAsExpression(initializer) ? initializer.expression : initializer,
+    }
+  })
+  const properties = constants.flatMap(({ initializer }) =>
+    (initializer?.properties ?? []).map((node) => ({ node, name: node.name, initializer: node.initializer })),
+  )
+  const scope = {}
+  const evaluate = (expression) => runInNewContext(expression.getText(), scope)
+  for (const { name, initializer } of constants) {
+    Object.defineProperty(scope, name.getText(), { get: () => evaluate(initializer) })
+  }
+  const limits = [...constants, ...properties].flatMap(({ node, name, initializer }) => {
+    const comment = (file.startsWith('sealed/') ? SEALED[name?.getText()] : commentOf(node)) ?? ''
+    const [, meaning, unit, beyond] = /^(.+) @limit ([^:]+): (.+)$/.exec(comment) ?? []
+    return meaning === undefined ? [] : [{ file, meaning, limit: amount(Number(evaluate(initializer)), unit), beyond }]
+  })
+  if (limits.length < text.split('@limit').length - 1) throw new Error(`${file}: a @limit is malformed or misplaced`)
+  return limits
+}
+
+const table = (columns, rows) =>
+  [columns, columns.map(() => '---'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n')
+
+function sections() {
+  const limits = readdirSync(SOURCES, { recursive: true })
+    .filter((file) => file.endsWith('.ts'))
+    .sort()
+    .map((file) => [file, readFileSync(new URL(file, SOURCES), 'utf8')])
+    .filter(([file, text]) => file.startsWith('sealed/') || text.includes('@limit'))
+    .flatMap(([file, text]) => limitsOf(file, text))
+  const rows = new Map(SECTIONS.map(([title]) => [title, []]))
+  for (const { file, meaning, limit, beyond } of limits) {
+    const [title] = SECTIONS.find(([, files]) => files.test(file)) ?? []
+    if (title === undefined) throw new Error(`${file}: no section of limits.md matches this file`)
+    rows.get(title).push([meaning.replace(/\.$/, ''), limit, beyond])
+  }
+  return [...rows]
+    .filter(([, cells]) => cells.length > 0)
+    .map(([title, cells]) => `## ${title}\n\n${table(['what', 'limit', 'beyond the limit'], cells)}`)
+}
+
+function costs() {
+  const methods = newestVersions(BUILT_IN_CONTRACTS).flatMap((contract) =>
+    Object.entries(contract.methods).map(([name, { cost = 1 }]) => ({ name: `\`${contract.name}.${name}\``, cost })),
+  )
+  const rows = [...new Set(methods.map(({ cost }) => cost))]
+    .filter((cost) => cost > 1)
+    .sort((a, b) => b - a)
+    .map((cost) => [methods.flatMap((it) => (it.cost === cost ? it.name : [])).join(', '), cost.toLocaleString('en')])
+  return `## Costs of methods
+
+A block executes at most \`proposalCostMax\` cost units, and skips further transactions with \`transaction/over-cost\`. A method that costs more cannot be
+called. The methods of \`governance\` cost 1, so that no bound can prevent the vote that changes it.
+
+${table(['methods', 'cost units'], [...rows, ['all others', '1']])}`
+}
+
+function budgets() {
+  const { perSecond, burstSeconds } = defaultBudgets(4, DEFAULT_PARAMETERS.window)
+  const rows = Object.entries(perSecond).map(([name, { checks, bytes }]) => [
+    `\`${name}\``,
+    checks.toLocaleString('en'),
+    amount(bytes, 'bytes'),
+  ])
+  return `## Budget of a peer
+
+These budgets hold per second, with four replicas and the default window. The checks grow with both. A peer can save up ${burstSeconds} seconds. Beyond that,
+the replica pauses reading from it, which \`etalon_peers_total{kind="paused.CLASS"}\` counts.
+
+${table(['class', 'signature checks', 'bytes'], rows)}`
+}
+
+export const limitsPage = () => `${[HEADER, ...sections(), costs(), budgets()].join('\n\n')}\n`
