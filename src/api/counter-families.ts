@@ -35,7 +35,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   sendRefused: 'Messages that could not be sent to a peer',
   'signatures-checked': 'Signatures of replicas checked',
   'signatures-made': 'Signatures made with the consensus key',
-  snapshot: 'Parts of snapshots that were pulled, and how transfers ended',
+  snapshot: 'Parts of snapshots that were fetched, and how transfers ended',
   submissions: 'Transactions that clients submitted here',
   transactions: 'Transactions in final blocks',
   'twins-noticed': 'Times at which another process with the key of a replica was noticed',

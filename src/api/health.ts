@@ -33,7 +33,7 @@ export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
     {
       schema: {
         summary:
-          'Returns 200 while the replica works, is not far behind, and sees enough voting replicas to finalize blocks, otherwise 503',
+          'Returns 200 while the replica works, is not far behind, and sees enough voting replicas for a quorum, otherwise 503',
       },
     },
     async (_request, reply) => {

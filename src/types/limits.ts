@@ -50,7 +50,7 @@ export const LIMITS = {
   /** Size at which the answer to a pull is cut; the requester asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
-   * Chunks of one snapshot. A chunk has up to 1 MiB of state.
+   * Chunks of one snapshot, each with up to 1 MiB of state.
    * @limit chunks: The snapshot is not served.
    */
   snapshotChunksMax: 65_536,
