@@ -9,7 +9,7 @@ const FLOORS = [
   ['replica'],
   ['client', 'api', 'node', 'sim'],
   ['format-2'],
-  ['verify'],
+  ['verify', 'demo'],
   ['cli'],
 ]
 

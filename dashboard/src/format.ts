@@ -17,12 +17,14 @@ const shortClock = new Intl.DateTimeFormat(language, {
   ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' },
   ...zone,
 })
+const date = new Intl.DateTimeFormat(language, { dateStyle: 'medium', ...zone })
 const zoneName = new Intl.DateTimeFormat(language, { timeZoneName: 'short', ...zone })
 const relative = new Intl.RelativeTimeFormat(language, { numeric: 'always', style: 'narrow' })
 const compact = new Intl.NumberFormat(language, { notation: 'compact', maximumSignificantDigits: 2 })
 const percents = new Intl.NumberFormat(language, { minimumFractionDigits: 2, maximumFractionDigits: 2 })
 const gigabytes = new Intl.NumberFormat(language, { style: 'unit', unit: 'gigabyte', maximumSignificantDigits: 3 })
 const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 1 })
+const values = new Intl.NumberFormat(language, { maximumSignificantDigits: 15 })
 
 /** Fields of records may contain times that no date can represent. */
 export const formatTime = (ms: number): string =>
@@ -31,10 +33,21 @@ export const formatTime = (ms: number): string =>
 /** For example "04:13:10". */
 export const formatClock = (ms: number): string => shortClock.format(ms)
 
+export const formatDate = (ms: number): string => date.format(ms)
+
+/** Returns the time of a clock on a day such as "2026-11-25", in the chosen zone, or `undefined` for any other text. */
+export function timeOnDay(day: string | undefined, clockText: string): number | undefined {
+  const ms = Date.parse(`${day}T${clockText}${currentClock() === 'utc' ? 'Z' : ''}`)
+  return Number.isNaN(ms) ? undefined : ms
+}
+
 const zoneOf = (ms: number): string =>
   zoneName.formatToParts(ms).find(({ type }) => type === 'timeZoneName')?.value ?? ''
 
 export const formatNumber = (value: number): string => numbers.format(value)
+
+/** Formats a measured value with all its digits. */
+export const formatValue = (value: number): string => values.format(value)
 
 /** For example "120 GB". */
 export const formatBytes = (bytes: number): string => gigabytes.format(bytes / 1e9)

@@ -5,6 +5,8 @@ import { READER } from './session.js'
 import { t } from './texts.js'
 
 const STATUS_MS = 2_000
+/** A replica that hangs or is cut off refuses no connection, so only this time shows that it is gone. */
+const STATUS_TIMEOUT_MS = 5_000
 const BLOCKS_KEPT = 300
 
 /** Loads data when `key` changes. */
@@ -92,24 +94,31 @@ async function followBlocks(signal: AbortSignal, onBlock: (block: BlockEvent) =>
 export interface Live {
   readonly status?: Status
   readonly isReachable: boolean
+  /** When `status` arrived. */
+  readonly answeredMs: number
   /** The newest final blocks, newest first. */
   readonly blocks: readonly BlockEvent[]
 }
 
 /** Follows the status of the replica and its final blocks. Reconnects by itself. */
 export function useLive(): Live {
-  const [status, setStatus] = useState<Status>()
+  const [answer, setAnswer] = useState<Pick<Live, 'status' | 'answeredMs'>>({ answeredMs: 0 })
+  const isAsking = useRef(false)
   const [isReachable, setReachable] = useState(true)
   const [blocks, setBlocks] = useState<readonly BlockEvent[]>([])
 
   useEvery(STATUS_MS, () => {
-    get<Status>('status').then(
-      (newest) => {
-        setStatus(newest)
+    if (isAsking.current) return
+    isAsking.current = true
+    get<Status>('status', { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) })
+      .then((status) => {
+        setAnswer({ status, answeredMs: Date.now() })
         setReachable(true)
-      },
-      () => setReachable(false),
-    )
+      })
+      .catch(() => setReachable(false))
+      .finally(() => {
+        isAsking.current = false
+      })
   })
 
   useEffect(() => {
@@ -126,5 +135,5 @@ export function useLive(): Live {
     return () => connection.abort()
   }, [])
 
-  return { ...(status === undefined ? {} : { status }), isReachable, blocks }
+  return { ...answer, isReachable, blocks }
 }

@@ -108,10 +108,10 @@ export interface Block {
       readonly signatures: readonly { readonly replica: number }[]
     }
   }
-  readonly receipts: readonly { readonly transaction: string; readonly status: string; readonly code: string }[]
 }
 
-export const get = async <T>(path: string): Promise<T> => (await request(`/v1/${path}`)).json()
+export const get = async <T>(path: string, init?: RequestInit): Promise<T> =>
+  (await request(`/v1/${path}`, init)).json()
 
 export interface Entry<T> {
   readonly key: string

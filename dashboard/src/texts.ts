@@ -20,6 +20,7 @@ const TEXTS = {
   mandatory: ['required', 'nötig', 'obrigatório'],
   answers: ['Answers', 'Antworten', 'Respostas'],
   answer: ['Answer', 'Antwort', 'Resposta'],
+  menu: ['Menu', 'Menü', 'Menu'],
   searchLabel: [
     'Search: transaction, height or instrument',
     'Suche: Transaktion, Höhe oder Messgerät',
@@ -70,6 +71,11 @@ const TEXTS = {
     'This replica does not answer. The page retries by itself.',
     'Diese Replik antwortet nicht. Die Seite versucht es selbst wieder.',
     'Esta réplica não responde. A página volta a tentar.',
+  ],
+  outdated: [
+    'Its last answer came at {time}. Everything below may be out of date.',
+    'Ihre letzte Antwort kam am {time}. Alles Folgende kann veraltet sein.',
+    'A última resposta chegou em {time}. Tudo o que se segue pode estar desatualizado.',
   ],
   finalizing: [
     'Blocks become final. {voting} of {members} replicas vote; {needed} are needed.',
@@ -226,6 +232,17 @@ const TEXTS = {
   hash: ['Hash', 'Hash', 'Hash'],
   previous: ['Previous block', 'Vorheriger Block', 'Bloco anterior'],
   next: ['Next block', 'Nächster Block', 'Bloco seguinte'],
+  blocksNote: [
+    'Instrument and submitter come from the events of a transaction. Some events name neither.',
+    'Messgerät und Einreicher stammen aus den Ereignissen einer Transaktion. Manche Ereignisse nennen beides nicht.',
+    'O instrumento e o remetente vêm dos eventos de uma transação. Alguns eventos não os indicam.',
+  ],
+  submitter: ['Submitted by', 'Eingereicht von', 'Enviada por'],
+  blocksSearched: [
+    'Blocks {from} to {to} were searched.',
+    'Die Blöcke {from} bis {to} wurden durchsucht.',
+    'Foram pesquisados os blocos {from} a {to}.',
+  ],
   olderBlocks: ['Older blocks', 'Ältere Blöcke', 'Blocos mais antigos'],
   newestBlocks: ['Newest blocks', 'Neueste Blöcke', 'Blocos mais recentes'],
   verifying: ['Your browser checks the receipt …', 'Ihr Browser prüft den Beleg …', 'O navegador verifica o recibo …'],
@@ -506,9 +523,26 @@ const TEXTS = {
   reading: ['Reading', 'Messwert', 'Leitura'],
   readings: ['Readings', 'Messwerte', 'Leituras'],
   readingsNote: [
-    'Your browser verifies each record. They form a chain, so none can be missing between them.',
-    'Ihr Browser prüft jeden Datensatz. Sie bilden eine Kette, daher kann dazwischen keiner fehlen.',
-    'O navegador verifica cada registo. Formam uma cadeia, por isso nenhum pode faltar entre eles.',
+    'Your browser verifies each record. They form a chain, so the replica cannot leave one out.',
+    'Ihr Browser prüft jeden Datensatz. Sie bilden eine Kette, daher kann die Replik keinen auslassen.',
+    'O navegador verifica cada registo. Formam uma cadeia, por isso a réplica não pode omitir nenhum.',
+  ],
+  firstDay: ['Anchored from', 'Verankert ab', 'Ancoradas desde'],
+  lastDay: ['Anchored until', 'Verankert bis', 'Ancoradas até'],
+  chartOf: [
+    'Readings of {series}: {count}, from {first} to {last}',
+    'Messwerte von {series}: {count}, von {first} bis {last}',
+    'Leituras de {series}: {count}, de {first} a {last}',
+  ],
+  chartNote: [
+    'The readings of the table below, at the times when they were anchored.',
+    'Die Messwerte der Tabelle unten, zu den Zeiten ihrer Verankerung.',
+    'As leituras da tabela abaixo, nos momentos em que foram ancoradas.',
+  ],
+  searching: [
+    'Your browser verifies records: {count} so far …',
+    'Ihr Browser prüft Datensätze: bisher {count} …',
+    'O navegador verifica registos: {count} até agora …',
   ],
   noQuantity: [
     'The record contains no quantity.',
@@ -567,6 +601,7 @@ const TEXTS = {
   all: ['all', 'alle', 'todas'],
   more: ['Show more', 'Mehr anzeigen', 'Mostrar mais'],
   nothing: ['Nothing is registered yet.', 'Noch ist nichts registriert.', 'Ainda não há registos.'],
+  noMatch: ['Nothing matches this search.', 'Zu dieser Suche passt nichts.', 'Nada corresponde a esta pesquisa.'],
   proposals: ['Proposals', 'Vorschläge', 'Propostas'],
   views: ['Views', 'Sichten', 'Vistas'],
   query: ['Query', 'Abfrage', 'Consulta'],
@@ -830,6 +865,13 @@ const TEXTS = {
   entriesOf: ['Entries of {name}', 'Einträge von {name}', 'Registos de {name}'],
   textInEntries: ['Search in the entries below', 'Suche in den Einträgen unten', 'Procurar nos registos abaixo'],
   quantities: ['Quantities', 'Messgrößen', 'Grandezas'],
+  entryText: ['Text', 'Text', 'Texto'],
+  howToRead: ['How to read it', 'So lesen Sie ihn', 'Como o ler'],
+  entryTextNote: [
+    'The text may name people, so only members read it, at the replica of their own organization. For a file, the ledger has only the hash.',
+    'Der Text kann Personen nennen. Daher lesen ihn nur Mitglieder, bei der Replik ihrer eigenen Organisation. Von einer Datei enthält das Register nur den Hash.',
+    'O texto pode identificar pessoas, por isso só os membros o leem, na réplica da sua própria organização. De um ficheiro, o registo só tem o hash.',
+  ],
   payloadHash: ['Hash of the text', 'Hash des Textes', 'Hash do texto'],
   certificates: ['Calibration certificates', 'Kalibrierzertifikate', 'Certificados de calibração'],
   certificatesNote: [
@@ -867,6 +909,21 @@ const TEXTS = {
   expires: ['Expires', 'Läuft ab', 'Expira'],
   votesFor: ['For', 'Dafür', 'A favor'],
   votesAgainst: ['Against', 'Dagegen', 'Contra'],
+  approvalsNeeded: [
+    'Approvals: {given} of {needed} needed. Not voted yet: {others}.',
+    'Zustimmungen: {given} von {needed} nötigen. Noch nicht abgestimmt: {others}.',
+    'Aprovações: {given} de {needed} necessárias. Ainda não votaram: {others}.',
+  ],
+  proposalWaits: [
+    'It has enough approvals, and waits until its replicas are ready.',
+    'Er hat genug Zustimmungen und wartet, bis seine Repliken bereit sind.',
+    'Tem aprovações suficientes e espera que as suas réplicas estejam prontas.',
+  ],
+  proposalExpired: [
+    'It has expired, and takes no more votes.',
+    'Er ist abgelaufen und nimmt keine Stimmen mehr an.',
+    'Expirou e já não aceita votos.',
+  ],
   proposalOpen: ['open', 'offen', 'aberta'],
   proposalApproved: ['approved', 'angenommen', 'aprovada'],
   proposalRejected: ['rejected', 'abgelehnt', 'rejeitada'],

@@ -4,9 +4,9 @@ import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { DemoWorld } from '../../dist/src/cli/demo-world.js'
+import { DemoWorld } from '../../dist/src/demo/world.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
-import { Processes } from '../support/processes.js'
+import { eventually, Processes } from '../support/processes.js'
 
 const PAGES = [
   ...['overview', 'blocks', 'block/1', 'instruments', 'organizations', 'contracts', 'api'],
@@ -14,18 +14,30 @@ const PAGES = [
 ]
 const BUNDLE_BYTES_MAX = 200 * 1024
 const WAIT_MS = 120_000
+const NO_MATCH = 'Nothing matches this search.'
 
 let processes: Processes
 let demo: DemoWorld
 let browser: Browser
+const demoProblems: string[] = []
 
 beforeAll(async () => {
   if (!isInstalled) return
   processes = await Processes.start(1, { organizations: 4 })
-  demo = new DemoWorld(processes.cluster, 1)
-  demo.start()
-  browser = await launchBrowser()
+  demo = startDemo()
+  const launched = launchBrowser()
+  // All tests see a demo that was interrupted among the refuels, and then started again.
+  await eventually(() => demo.transactions > 100, 'the first refuels')
+  await demo.stop()
+  demo = startDemo()
+  browser = await launched
 })
+
+function startDemo(): DemoWorld {
+  const started = new DemoWorld(processes.cluster, (problem) => demoProblems.push(problem))
+  started.start()
+  return started
+}
 
 afterAll(async () => {
   await browser?.close()
@@ -86,7 +98,7 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its
   await page.close()
 })
 
-test.skipIf(!isInstalled)('the page about fuel finds the cheating dispenser, and repeats the analysis', async () => {
+test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, and repeats the analysis', async () => {
   const page = await open('fuel')
   await page
     .getByText('Your browser repeated the analysis and found the same evidence as this replica reports.')
@@ -101,6 +113,16 @@ test.skipIf(!isInstalled)('the page about fuel finds the cheating dispenser, and
   expect(page.url()).toMatch(/#\/fuel\?dispenser=market-2&verdict=suspect$/)
   await ranking.getByRole('link', { name: 'Proof' }).click()
   await page.getByText('Your browser checked the record against the state').waitFor()
+
+  // The region with the suspect is also the first by name, so the replica now lists it last.
+  await page.route('**/v1/entries?prefix=fuel%2Fregions*', async (route) => {
+    const response = await route.fetch()
+    await route.fulfill({ response, json: { entries: (await response.json()).entries.toReversed() } })
+  })
+  await page.getByRole('link', { name: 'Fuel' }).click()
+  const regions = page.getByRole('region', { name: 'Regions' })
+  expect(await regions.locator('[aria-current]').textContent()).toBe('north')
+  expect(await regions.getByRole('link').first().textContent()).toBe('south')
   await page.close()
 })
 
@@ -119,7 +141,7 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   await page.close()
 })
 
-test.skipIf(!isInstalled)('the page about the logbook finds entries by subject, category and text', async () => {
+test.skipIf(!isInstalled)('the page about the logbook finds entries, and says how to read their text', async () => {
   const page = await open('logbook')
   await page.getByText('DCC-26-0017').waitFor()
   await page.getByLabel('Search: start of the name').fill('weigh')
@@ -129,6 +151,21 @@ test.skipIf(!isInstalled)('the page about the logbook finds entries by subject, 
   await calibrations.nth(3).waitFor()
   await page.getByLabel('Search in the entries below').fill('20000 kg')
   await expect.poll(() => calibrations.count(), { timeout: WAIT_MS }).toBe(2)
+  await page.getByLabel('Search in the entries below').fill('30000 kg')
+  await page.getByText(NO_MATCH).waitFor()
+  await page.getByLabel('Search: start of the name').fill('thermometer')
+  await page.getByText(NO_MATCH).nth(1).waitFor()
+  expect(await page.getByText('Nothing is registered yet.').count()).toBe(0)
+
+  await page.goto(`${processes.url(0)}/#/logbook?name=scale-1`)
+  const repair = page.getByRole('row').filter({ hasText: 'repair' })
+  await repair.getByText('How to read it').click()
+  const command = (await repair.getByText('etalon tx content').textContent()) ?? ''
+  const [, transaction = ''] = /^etalon tx content (\w{64}) --key FILE$/.exec(command) ?? []
+  expect((await processes.client(0).content(transaction)).args).toMatchObject({ payload: 'load cell replaced' })
+  await repair.getByRole('link', { name: 'Proof' }).click()
+  await page.getByText('Your browser checked this receipt').waitFor()
+  expect(await page.getByText(command).isVisible()).toBe(true)
   await page.close()
 })
 
@@ -136,16 +173,21 @@ test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it 
   const page = await open('governance?status=approved')
   const bookmarks = page.getByLabel('Bookmarks')
   page.once('dialog', (dialog) => void dialog.accept('What was approved'))
-  await bookmarks.selectOption('Save this page …')
+  const menu = page.getByRole('button', { name: 'Menu' })
+  await menu.click()
+  await Promise.all([page.waitForEvent('load'), bookmarks.selectOption('Save this page …')])
   await page.getByRole('link', { name: 'Blocks' }).click()
+  await menu.click()
   await bookmarks.selectOption('What was approved')
   await page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' }).waitFor()
   expect(page.url()).toMatch(/#\/governance\?status=approved$/)
   await page.close()
 })
 
-test.skipIf(!isInstalled)('the page about governance links each vote to its transaction', async () => {
-  const page = await open('governance?status=approved')
+test.skipIf(!isInstalled)('the page about governance shows missing votes, and links the given ones', async () => {
+  const page = await open('governance')
+  await page.getByText('Approvals: 0 of 1 needed. Not voted yet: nmi.').waitFor()
+  expect(await page.getByText('Approvals: ').count()).toBe(1)
   const proposal = page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' })
   await proposal.getByRole('link', { name: 'nmi' }).click()
   await page.getByText('Event governance/voted').waitFor()
@@ -156,6 +198,118 @@ test.skipIf(!isInstalled)('the page about privacy lets the browser check a sum',
   const page = await open('privacy')
   await page.getByRole('link', { name: 'Check the sum' }).click()
   await page.getByText(/Your browser checked the sum of street-7: [0-9]+ W h from 6 meters/).waitFor()
+  await page.close()
+})
+
+test.skipIf(!isInstalled)('a demo that is started again continues, and repeats nothing', async () => {
+  const keys = async (prefix: string): Promise<readonly string[]> => {
+    const { entries } = await (await fetch(`${processes.url(0)}/v1/entries?prefix=${prefix}`)).json()
+    return entries.map(({ key }: { readonly key: string }) => key.slice(prefix.length))
+  }
+  await eventually(async () => (await keys('privacy/cohorts/')).length === 2, 'the last scene')
+  await demo.stop()
+  demo = startDemo()
+  await eventually(() => demo.lastReceipt !== undefined, 'a reading')
+  expect(demo.lastReceipt?.result).toMatchObject({ previous: expect.any(Number) })
+  expect((await keys('pki/instruments/')).map((id) => id.replace(/-\w{6}-/, '-'))).toEqual([
+    ...['house-1', 'house-2', 'house-3', 'house-4', 'house-5', 'house-6'],
+    ...['meter-1', 'meter-2', 'meter-3', 'meter-4'],
+  ])
+  expect(await keys('fuel/regions/')).toEqual(['north', 'south'])
+  expect(await keys('governance/proposals/')).toHaveLength(3)
+  expect(demoProblems).toEqual([])
+})
+
+test.skipIf(!isInstalled)(
+  'an instrument shows a chart of the readings of a period, and findings in words',
+  async () => {
+    const page = await open('instruments')
+    await page.getByRole('link', { name: /^meter-.*-4$/ }).click()
+    const chart = page.getByRole('img', { name: /^Readings of 1-0:1.8.0\*255 \(W h\)/ })
+    await chart.locator('canvas').waitFor()
+    const rows = page.getByRole('region', { name: 'Readings' }).locator('tbody tr')
+    const values = await rows.locator('[data-label=Reading]').allTextContents()
+    expect(await chart.getAttribute('aria-label')).toContain(
+      `: ${values.length}, from ${values.at(-1)} to ${values[0]}`,
+    )
+    await rows.getByText('Records with counters before this one are missing.').first().waitFor()
+    const day = (await rows.locator('time').first().getAttribute('datetime'))?.slice(0, 10) ?? ''
+    for (const [from, to, expected] of [
+      ['2999-01-01', '', page.getByText(NO_MATCH)],
+      [day, day, chart],
+      ['', '2020-01-01', page.getByText(NO_MATCH)],
+    ] as const) {
+      await page.getByLabel('Anchored from').fill(from)
+      await page.getByLabel('Anchored until').fill(to)
+      await expected.waitFor()
+    }
+    expect(page.url()).toMatch(/\?to=2020-01-01$/)
+    await page.close()
+  },
+)
+
+test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filters by them', async () => {
+  const page = await open('blocks/60')
+  const column = (name: string) => page.locator(`td[data-label="${name}"]`)
+  await page.getByLabel('Submitted by').fill('maker')
+  await page.getByLabel('Event').fill('pki/proposed')
+  const submitters = () => column('Submitted by').allTextContents()
+  await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['maker', 'maker', 'maker', 'maker'])
+  const [instrument = ''] = await column('Instrument').allTextContents()
+  expect(instrument).toMatch(/^meter-\w{6}-4$/)
+  await page.getByLabel('Instrument', { exact: true }).fill(instrument)
+  await page.getByLabel('Event').fill('pki/endorsed')
+  await page.getByText(NO_MATCH).waitFor()
+  await page.getByLabel('Submitted by').fill('')
+  await expect.poll(submitters, { timeout: WAIT_MS }).toEqual(['notified'])
+  await column('Height').getByRole('link').click()
+  const row = page.getByRole('region', { name: 'Transactions' }).getByRole('row').nth(1)
+  expect(await row.textContent()).toMatch(new RegExp(`executedpki/endorsed.*${instrument}notified$`))
+  await page.close()
+})
+
+test.skipIf(!isInstalled)('no page stays green while its replica does not answer', async () => {
+  const page = await open('overview')
+  const green = () =>
+    page.evaluate(() => {
+      const probe = document.body.appendChild(Object.assign(document.createElement('i'), { className: 'mark good' }))
+      const colour = getComputedStyle(probe).backgroundColor
+      probe.remove()
+      const styles = Array.from(document.querySelectorAll('main *'), (element) => getComputedStyle(element))
+      return styles.filter((style) => [style.backgroundColor, style.borderLeftColor].includes(colour)).length
+    })
+  await page.getByText('Blocks become final').waitFor()
+  expect(await green()).toBeGreaterThan(0)
+  // A replica that hangs, for a page whose time-outs pass at once.
+  await page.route('**/v1/status', () => undefined)
+  await page.evaluate(() => {
+    const { timeout } = AbortSignal
+    AbortSignal.timeout = (ms) => timeout.call(AbortSignal, ms / 100)
+  })
+  const alert = page.getByRole('alert').filter({ hasText: 'This replica does not answer' })
+  await alert.waitFor()
+  expect(await green()).toBe(0)
+  expect(await page.getByRole('region', { name: 'Replicas' }).textContent()).toContain('nmiunknown')
+  await page.getByRole('link', { name: 'Governance' }).click()
+  await page.getByRole('cell', { name: 'approved' }).first().waitFor()
+  expect([await alert.count(), await green()]).toEqual([1, 0])
+  await page.close()
+})
+
+test.skipIf(!isInstalled)('the header is one row at any width, and its menu leads to every page', async () => {
+  const page = await open('')
+  await page.getByText('Not proven').waitFor()
+  for (const width of [1_440, 1_024, 700, 320]) {
+    await page.setViewportSize({ width, height: 800 })
+    const header = await page.locator('header').evaluate((it) => [it.clientHeight < 64, it.scrollWidth])
+    expect(header).toEqual([true, width])
+  }
+  await page.getByRole('button', { name: 'Menu' }).click()
+  const links = page.getByRole('navigation', { name: 'Menu' }).getByRole('link')
+  expect(await links.count()).toBe(11)
+  await links.getByText('Organizations').click()
+  await page.getByRole('heading', { name: 'Organizations' }).waitFor()
+  expect(await links.count()).toBe(0)
   await page.close()
 })
 

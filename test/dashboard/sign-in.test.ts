@@ -84,6 +84,7 @@ describe.skipIf(!isInstalled)('under a path prefix, at a replica that lets only 
     await following
     proxy.closeAllConnections()
     await expectToRead(page)
+    await page.getByRole('button', { name: 'Menu' }).click()
     await page.getByRole('button', { name: 'Sign out' }).click()
     await page.getByRole('heading', { name: 'Sign in' }).waitFor()
     expect(await page.evaluate('sessionStorage.length + localStorage.length')).toBe(0)

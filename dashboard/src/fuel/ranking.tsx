@@ -65,7 +65,13 @@ export function Ranking({ data }: { readonly data: RegionData }) {
         <Choice name="verdict" label={t('verdict')} options={VERDICTS.map((verdict) => [verdict, t(verdict)])} />
         <TextFilter name="text" label={t('dispenserOrStation')} />
       </div>
-      <Table label={t('ranking')} rows={rows} keyOf={({ dispenser }) => dispenser} columns={columns} />
+      <Table
+        label={t('ranking')}
+        rows={rows}
+        isFiltered={data.ranking.length > 0}
+        keyOf={({ dispenser }) => dispenser}
+        columns={columns}
+      />
     </>
   )
 }

@@ -1,7 +1,9 @@
 import { formatTime, short } from '../format.js'
-import { useData } from '../live.js'
+import { loadBlocks, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Loaded } from '../parts/loaded.js'
+import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
+import { type Column, Table } from '../parts/table.js'
 import { type Block, get } from '../replica.js'
 import { t } from '../texts.js'
 
@@ -14,7 +16,24 @@ export function BlockPage({ height }: { readonly height: string }) {
   )
 }
 
+const COLUMNS: readonly Column<Transaction>[] = [
+  {
+    title: t('transaction'),
+    cell: ({ id }) => (
+      <a href={`#/transaction/${id}`}>
+        <code title={id}>{short(id)}</code>
+      </a>
+    ),
+  },
+  { title: t('outcome'), cell: ({ status, code }) => `${t(status === 'done' ? 'done' : 'refused')} ${code}`.trim() },
+  { title: t('events'), cell: ({ events }) => events.map(({ name }) => name).join(', ') || '–' },
+  { title: t('instrument'), cell: (transaction) => <SubjectLink of={subjectOf(transaction)} /> },
+  { title: t('submitter'), cell: (transaction) => submitterOf(transaction) ?? '–' },
+]
+
 function Content({ block }: { readonly block: Block }) {
+  // Only the stream has the events of a block.
+  const streamed = useData(() => loadBlocks(block.height, block.height), block.height)
   return (
     <>
       <nav class="steps" aria-label={t('blocks')}>
@@ -34,16 +53,11 @@ function Content({ block }: { readonly block: Block }) {
         </div>
       </dl>
       <h3>{t('transactions')}</h3>
-      <ul>
-        {block.receipts.map(({ transaction, status, code }) => (
-          <li key={transaction}>
-            <a href={`#/transaction/${transaction}`}>
-              <code>{short(transaction)}</code>
-            </a>{' '}
-            {t(status === 'done' ? 'done' : 'refused')} {code}
-          </li>
-        ))}
-      </ul>
+      <Loaded of={streamed}>
+        {([found]) => (
+          <Table label={t('transactions')} rows={found?.transactions ?? []} keyOf={({ id }) => id} columns={COLUMNS} />
+        )}
+      </Loaded>
     </>
   )
 }

@@ -1,83 +1,155 @@
+import type { ComponentChildren } from 'preact'
+import { type Filters, useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, loadBlocks, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
+import { contains, TextFilter } from '../parts/filters.js'
 import { Loaded } from '../parts/loaded.js'
+import { SubjectLink, subjectOf, submitterOf, type Transaction } from '../parts/parties.js'
 import { type Column, Table } from '../parts/table.js'
 import { type BlockEvent, get, type Status } from '../replica.js'
 import { t } from '../texts.js'
 
 const ROWS_MAX = 100
-/** Blocks that a download requests at once. */
+/** Transactions that the row of a block lists. */
+const LISTED_MAX = 3
+/** Blocks that a search or a download requests at once. */
 const LOADED_BLOCKS = 500
 
+const isSearch = ({ event, instrument, submitter }: Filters): boolean =>
+  (event ?? instrument ?? submitter) !== undefined
+
 /** The newest blocks, as they become final. */
-export const BlocksPage = ({ live }: { readonly live: Live }) => <Blocks blocks={live.blocks.slice(0, ROWS_MAX)} />
+export const BlocksPage = ({ live }: { readonly live: Live }) => (
+  <Explorer>
+    <Blocks blocks={live.blocks} />
+  </Explorer>
+)
 
 /** The blocks below a height. */
 export function OlderBlocksPage({ below }: { readonly below: number }) {
-  const older = useData(() => loadBlocks(Math.max(1, below - ROWS_MAX), below - 1), below)
+  const { filters } = useAddress()
+  const from = Math.max(1, below - (isSearch(filters) ? LOADED_BLOCKS : ROWS_MAX))
+  const older = useData(() => loadBlocks(from, below - 1), `${from} ${below}`)
   return (
     <>
       <p>
-        <a href="#/blocks">{t('newestBlocks')}</a>
+        <a href={withFilters('#/blocks', filters)}>{t('newestBlocks')}</a>
       </p>
-      <Loaded of={older}>{(blocks) => <Blocks blocks={blocks} below={below} />}</Loaded>
+      <Explorer>
+        <Loaded of={older}>{(blocks) => <Blocks blocks={blocks} below={below} />}</Loaded>
+      </Explorer>
     </>
   )
 }
+
+const withFilters = (path: string, filters: Filters): string =>
+  isSearch(filters) ? `${path}?${new URLSearchParams(filters)}` : path
+
+const Explorer = ({ children }: { readonly children: ComponentChildren }) => (
+  <Card title={t('blocks')} note={t('blocksNote')}>
+    <div class="query">
+      <TextFilter name="event" label={t('eventName')} />
+      <TextFilter name="instrument" label={t('instrument')} />
+      <TextFilter name="submitter" label={t('submitter')} />
+    </div>
+    {children}
+  </Card>
+)
+
+/** One line for each of the first transactions of a block. */
+function Lines(properties: {
+  readonly of: BlockEvent
+  readonly line: (transaction: Transaction) => ComponentChildren
+}) {
+  const { of, line } = properties
+  return (
+    <ul class="lines">
+      {of.transactions.slice(0, LISTED_MAX).map((transaction) => (
+        <li key={transaction.id}>{line(transaction)}</li>
+      ))}
+    </ul>
+  )
+}
+
+const distinct = (names: readonly (string | undefined)[]): string => [...new Set(names)].filter(Boolean).join(', ')
 
 const COLUMNS: readonly Column<BlockEvent>[] = [
   { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
   { title: t('time'), cell: ({ timeMs }) => <Time ms={timeMs} /> },
   {
     title: t('transactions'),
-    cell: ({ transactions }) => <Transactions of={transactions} />,
+    cell: (block) => (
+      <>
+        <Lines
+          of={block}
+          line={({ id, code, events }) => <a href={`#/transaction/${id}`}>{events[0]?.name ?? (code || short(id))}</a>}
+        />
+        {block.transactions.length > LISTED_MAX ? `+ ${block.transactions.length - LISTED_MAX}` : ''}
+      </>
+    ),
     csv: ({ transactions }) => ({
       [t('transactions')]: transactions.length,
       [t('transactionIds')]: transactions.map(({ id }) => id).join(' '),
     }),
   },
+  {
+    title: t('instrument'),
+    cell: (block) => <Lines of={block} line={(transaction) => <SubjectLink of={subjectOf(transaction)} />} />,
+    csv: ({ transactions }) => ({ [t('instrument')]: distinct(transactions.map((it) => subjectOf(it)?.name)) }),
+  },
+  {
+    title: t('submitter'),
+    cell: (block) => <Lines of={block} line={(transaction) => submitterOf(transaction) ?? '–'} />,
+    csv: ({ transactions }) => ({ [t('submitter')]: distinct(transactions.map(submitterOf)) }),
+  },
 ]
 
-const Transactions = ({ of }: { readonly of: BlockEvent['transactions'] }) => (
-  <>
-    {of.slice(0, 3).map(({ id, events }) => (
-      <a key={id} class="transaction" href={`#/transaction/${id}`}>
-        {events[0]?.name ?? short(id)}
-      </a>
-    ))}
-    {of.length > 3 ? `+ ${of.length - 3}` : ''}
-  </>
-)
+/** Returns the blocks that have matching transactions, with only these. */
+function matching(blocks: readonly BlockEvent[], filters: Filters): readonly BlockEvent[] {
+  if (!isSearch(filters)) return blocks
+  const isMatch = (transaction: Transaction): boolean =>
+    contains(filters.event, transaction.code, ...transaction.events.map(({ name }) => name)) &&
+    contains(filters.instrument, subjectOf(transaction)?.name) &&
+    contains(filters.submitter, submitterOf(transaction))
+  return blocks
+    .map((block) => ({ ...block, transactions: block.transactions.filter(isMatch) }))
+    .filter(({ transactions }) => transactions.length > 0)
+}
 
-/** Iterates over all blocks below a height, newest first. @throws Error at the first one that is pruned */
-async function* allBlocks(below: number): AsyncGenerator<BlockEvent> {
+/** Iterates over all matching blocks below a height, newest first. @throws Error at the first one that is pruned */
+async function* allBlocks(below: number, filters: Filters): AsyncGenerator<BlockEvent> {
   for (let to = Math.min(below - 1, (await get<Status>('status')).finalized); to >= 1; to -= LOADED_BLOCKS) {
     const from = Math.max(1, to - LOADED_BLOCKS + 1)
     const blocks = await loadBlocks(from, to)
-    yield* blocks
+    yield* matching(blocks, filters)
     if (blocks.length <= to - from) throw new Error(t('blocksPruned', { height: to - blocks.length }))
   }
 }
 
 function Blocks(properties: { readonly blocks: readonly BlockEvent[]; readonly below?: number }) {
   const { blocks, below = Number.POSITIVE_INFINITY } = properties
-  const oldest = blocks.at(-1)?.height ?? 1
+  const { filters } = useAddress()
+  const rows = matching(blocks, filters).slice(0, ROWS_MAX)
+  const oldest = (rows.length === ROWS_MAX ? rows : blocks).at(-1)?.height ?? 1
+  const isFiltered = isSearch(filters) && blocks.length > 0
   return (
-    <Card title={t('blocks')}>
+    <>
       <Table
         label={t('blocks')}
-        rows={blocks}
+        rows={rows}
+        isFiltered={isFiltered}
         keyOf={({ height }) => height}
         columns={COLUMNS}
-        all={() => allBlocks(below)}
+        all={() => allBlocks(below, filters)}
       />
+      {isFiltered ? <p class="note">{t('blocksSearched', { from: oldest, to: blocks[0]?.height })}</p> : null}
       {oldest > 1 ? (
         <p>
-          <a href={`#/blocks/${oldest}`}>{t('olderBlocks')}</a>
+          <a href={withFilters(`#/blocks/${oldest}`, filters)}>{t('olderBlocks')}</a>
         </p>
       ) : null}
-    </Card>
+    </>
   )
 }

@@ -22,7 +22,7 @@ export function FuelPage() {
   return (
     <Loaded of={regions}>
       {(rows) => {
-        const chosen = rows.find(({ region }) => region.region === filters.region) ?? rows[0]
+        const chosen = rows.find(({ region }) => region.region === filters.region) ?? mostSuspect(rows)
         return (
           <>
             <Card title={t('regions')} note={t('regionsNote')}>
@@ -34,6 +34,12 @@ export function FuelPage() {
       }}
     </Loaded>
   )
+}
+
+/** Returns the region with the most suspects. One that is analysed comes before one that is not. */
+function mostSuspect(rows: readonly RegionRow[]): RegionRow | undefined {
+  const suspects = ({ analysis }: RegionRow): number => analysis?.suspects ?? -1
+  return rows.toSorted((a, b) => suspects(b) - suspects(a))[0]
 }
 
 function Regions(properties: { readonly rows: readonly RegionRow[]; readonly chosen: RegionRow | undefined }) {

@@ -10,6 +10,7 @@ import {
 } from '../../../src/contracts/governance/records.js'
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
 import type { Genesis } from '../../../src/types/genesis.js'
+import { quorumOf } from '../../../src/types/quorum.js'
 import { useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'
@@ -88,20 +89,28 @@ interface Voted {
   readonly proposal: ProposalRecord
   /** Transactions of the votes, by organization. */
   readonly votes: ReadonlyMap<string, string>
+  /** Organizations whose votes count today. */
+  readonly voters: readonly string[]
+}
+
+async function loadVoters(): Promise<readonly string[]> {
+  const { value } = await query<ViewRecord>('governance', 'view', {})
+  return [...new Set(value.replicas.map(({ organization }) => organization))]
 }
 
 /** Combines proposals with the transactions of their votes, which the log of changes contains. */
 async function loadProposals(): Promise<readonly Voted[]> {
-  const [proposals, log] = await Promise.all([
+  const [proposals, log, voters] = await Promise.all([
     entries<ProposalRecord>('governance/proposals/'),
     entries<AuditEntry>('governance/audit/'),
+    loadVoters(),
   ])
   const voted = log.map(({ value }) => value).filter(({ event }) => event === 'governance/voted')
   const votesOn = (id: number) => voted.filter(({ data }) => (data as { readonly proposal: number }).proposal === id)
   return proposals
     .map(({ value: proposal }) => {
       const votes = votesOn(proposal.id).map(({ organization, transaction }) => [organization, transaction] as const)
-      return { proposal, votes: new Map(votes) }
+      return { proposal, votes: new Map(votes), voters }
     })
     .reverse()
 }
@@ -120,7 +129,12 @@ const PROPOSALS: readonly Column<Voted>[] = [
   { title: t('status'), cell: ({ proposal }) => <Status of={proposal.status} /> },
   {
     title: t('votesFor'),
-    cell: ({ proposal, votes }) => <Votes of={proposal.approvals} votes={votes} />,
+    cell: (voted) => (
+      <>
+        <Votes of={voted.proposal.approvals} votes={voted.votes} />
+        {voted.proposal.status === 'open' ? <small class="note">{neededText(voted)}</small> : null}
+      </>
+    ),
     csv: ({ proposal }) => ({ [t('votesFor')]: proposal.approvals.join(', ') }),
   },
   {
@@ -148,6 +162,16 @@ const Status = ({ of }: { readonly of: ProposalStatus }) => (
   <Mark isGood={of === 'open' ? undefined : of === 'approved'}>{t(STATUS_TEXTS[of])}</Mark>
 )
 
+/** Says what an open proposal still needs. */
+function neededText({ proposal: { approvals, rejections, expiresMs }, voters }: Voted): string {
+  if (expiresMs < Date.now()) return t('proposalExpired')
+  const needed = quorumOf(voters.length).votes
+  const given = voters.filter((voter) => approvals.includes(voter)).length
+  if (given >= needed) return t('proposalWaits')
+  const others = voters.filter((voter) => !approvals.includes(voter) && !rejections.includes(voter))
+  return t('approvalsNeeded', { given, needed, others: others.join(', ') || '–' })
+}
+
 function Votes({ of, votes }: { readonly of: readonly string[]; readonly votes: Voted['votes'] }) {
   if (of.length === 0) return <>–</>
   const links = of.map((organization) => {
@@ -167,7 +191,8 @@ function Proposals() {
   const proposals = useCurrent(loadProposals, '')
   const isShown = ({ status }: ProposalRecord): boolean => (filters.status ?? status) === status
   async function* allProposals(): AsyncGenerator<Voted> {
-    for await (const proposal of allValues('governance/proposals/', isShown)) yield { proposal, votes: new Map() }
+    for await (const proposal of allValues('governance/proposals/', isShown))
+      yield { proposal, votes: new Map(), voters: [] }
   }
   return (
     <Card title={t('proposals')} note={t('proposalsNote')}>
@@ -182,6 +207,7 @@ function Proposals() {
         {(all) => (
           <Table
             label={t('proposals')}
+            isFiltered={all.length > 0}
             rows={all.filter(({ proposal }) => isShown(proposal))}
             keyOf={({ proposal }) => proposal.id}
             columns={PROPOSALS}

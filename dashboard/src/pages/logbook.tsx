@@ -9,6 +9,7 @@ import { short } from '../format.js'
 import { Card } from '../parts/card.js'
 import { Count, quantityFields, stateColumn, Time, transactionColumn } from '../parts/cells.js'
 import { Chained } from '../parts/chained.js'
+import { EntryText } from '../parts/entry-text.js'
 import { contains, TextFilter } from '../parts/filters.js'
 import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
@@ -83,6 +84,7 @@ function ChainTable(properties: {
   readonly name: string | undefined
 }) {
   const { by, prefix, chains, name } = properties
+  const { filters } = useAddress()
   const named = useNamedPrefix(prefix)
   const columns: readonly Column<Entry<ChainRecord>>[] = [
     {
@@ -103,6 +105,7 @@ function ChainTable(properties: {
   return (
     <Table
       label={t(CHAINS[by])}
+      isFiltered={filters.start !== undefined}
       rows={chains}
       keyOf={({ key }) => key}
       columns={columns}
@@ -141,6 +144,7 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
       <Chained
         label={t('entriesOf', { name })}
         source={(client) => listLog(client, { by, name })}
+        filter={filters.text}
         isShown={({ data }) =>
           contains(filters.text, data.category, data.subject, data.organization, quantitiesOf(data))
         }
@@ -157,7 +161,19 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
             cell: ({ data }) => quantitiesOf(data) || '–',
             csv: ({ data }) => numberedFields(data),
           },
-          { title: t('payloadHash'), cell: ({ data }) => <Hash value={data.payloadHash} /> },
+          {
+            title: t('entryText'),
+            cell: ({ data, receipt }) =>
+              typeof data.payloadHash === 'string' ? (
+                <details class="plain">
+                  <summary>{t('howToRead')}</summary>
+                  <EntryText hash={data.payloadHash} transaction={receipt.transaction} />
+                </details>
+              ) : (
+                '–'
+              ),
+            csv: ({ data }) => ({ [t('payloadHash')]: String(data.payloadHash ?? '') }),
+          },
           transactionColumn(t('proof')),
         ]}
       />

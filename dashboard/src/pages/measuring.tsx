@@ -77,6 +77,7 @@ function Software() {
         {(found) => (
           <Table
             label={t('softwareRegistry')}
+            isFiltered={found.length > 0}
             rows={found.map(({ value }) => value).filter(isShown)}
             keyOf={({ software, version }) => `${software} ${version}`}
             columns={SOFTWARE}
@@ -90,6 +91,7 @@ function Software() {
 
 function Systems(properties: { readonly records: readonly SystemRecord[]; readonly chosen: string | undefined }) {
   const { records, chosen } = properties
+  const { filters } = useAddress()
   const named = useNamedPrefix('measuring/systems/')
   const columns: readonly Column<SystemRecord>[] = [
     {
@@ -108,6 +110,7 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
   return (
     <Table
       label={t('systems')}
+      isFiltered={filters.start !== undefined}
       rows={records}
       keyOf={({ system }) => system}
       columns={columns}

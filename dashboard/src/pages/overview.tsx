@@ -24,14 +24,14 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   const members = membersOf(status)
   return (
     <>
-      <Headline live={live} status={status} members={members.length} />
+      {isReachable ? <Headline live={live} status={status} members={members.length} /> : null}
       <MissingVersions status={status} />
       <Figures status={status} blocks={blocks} members={members} />
       <Card title={t('rate')}>
         <Throughput blocks={blocks} />
       </Card>
       <Card title={t('replicas')} note={t('replicasNote', { ...status })}>
-        <Replicas status={status} members={members} />
+        <Replicas status={status} members={members} isKnown={isReachable} />
       </Card>
       {members.length < 2 ? null : (
         <Card title={t('roundTrips')} note={t('roundTripsNote', { ...status })}>
@@ -56,9 +56,8 @@ function Headline(properties: { readonly live: Live; readonly status: Status; re
   const { voting, votesNeeded: needed, quorum, problem, advice, health } = status
   const values = { voting, needed, members }
   const isIdle = Date.now() - (live.blocks[0]?.timeMs ?? 0) > IDLE_MS
-  const [kind, text] = !live.isReachable
-    ? ['bad', t('unreachable')]
-    : health !== 'running' || problem !== undefined
+  const [kind, text] =
+    health !== 'running' || problem !== undefined
       ? ['bad', t('halted', { problem: problem ?? health })]
       : quorum !== 'present'
         ? ['bad', t('stalled', values)]
@@ -85,11 +84,13 @@ function Throughput({ blocks }: { readonly blocks: readonly BlockEvent[] }) {
   const start = Math.max(end - CHART_SECONDS, Math.min(end, ...counts.keys()))
   // The current second is not over yet.
   const seconds = Array.from({ length: end - start }, (_, i) => start + i)
+  const values = seconds.map((second) => counts.get(second) ?? 0)
   return (
     <Chart
-      label={t('rate')}
+      kind="rate"
+      label={`${t('rate')}: ${values.at(-1) ?? 0}`}
       timesMs={seconds.map((second) => second * 1_000)}
-      values={seconds.map((second) => counts.get(second) ?? 0)}
+      values={values}
     />
   )
 }
@@ -109,14 +110,19 @@ function silenceText({ peers }: Status, { replica, why, until }: SilentMember, t
   return until === undefined ? reason : `${reason} ${t('untilHeight', { height: until })}`
 }
 
-function Replicas({ status, members }: { readonly status: Status; readonly members: readonly Member[] }) {
+function Replicas(properties: {
+  readonly status: Status
+  readonly members: readonly Member[]
+  readonly isKnown: boolean
+}) {
+  const { status, members, isKnown } = properties
   const peerOf = ({ replica }: Member) => status.peers.find((peer) => peer.replica === replica)
   const columns: readonly Column<Member>[] = [
     { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
     {
       title: t('state'),
-      cell: (member) => <Voting status={status} member={member} />,
-      csv: (member) => ({ [t('state')]: savedState(status, member) }),
+      cell: (member) => (isKnown ? <Voting status={status} member={member} /> : <Mark>{t('unknown')}</Mark>),
+      csv: (member) => ({ [t('state')]: isKnown ? savedState(status, member) : t('unknown') }),
     },
     { title: t('height'), cell: (member) => <Count of={(peerOf(member) ?? status).finalized ?? 0} /> },
     {

@@ -35,6 +35,7 @@ export function PrivacyPage() {
             <>
               <Table
                 label={t('cohorts')}
+                isFiltered={filters.start !== undefined}
                 rows={found.map(({ value }) => value)}
                 keyOf={({ cohort }) => cohort}
                 columns={COHORTS}

@@ -1,62 +1,104 @@
-import { useEffect, useRef, useState } from 'preact/hooks'
+import type { ComponentChildren } from 'preact'
+import { useEffect, useState } from 'preact/hooks'
 import type { EtalonClient } from '../../../src/client/client.js'
 import type { ChainedEvent } from '../../../src/client/event-chain.js'
+import { formatNumber } from '../format.js'
 import { verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
-import { Loaded } from './loaded.js'
 import { type Column, Table } from './table.js'
 
 const PAGE = 10
+/** Verified events after which a search shows what it has found so far. */
+const PROGRESS_EVERY = 25
 
-/** Events of a chain, newest first. The browser verifies each of them when it is shown. */
-export function Chained<Event extends ChainedEvent>(properties: {
-  readonly label: string
+interface Selection<Event> {
   readonly source: (client: EtalonClient) => AsyncGenerator<Event>
-  readonly columns: readonly Column<Event>[]
-  /** Hides loaded events. */
+  /** Describes the search, if there is one. Another text starts another search. */
+  readonly filter?: string | undefined
   readonly isShown?: (event: Event) => boolean
-}) {
-  const { label, source, columns, isShown = () => true } = properties
-  const events = useRef<AsyncGenerator<Event>>()
-  const [state, setState] = useState<{ readonly data?: readonly Event[]; readonly error?: string }>({})
-  const [hasMore, setHasMore] = useState(false)
-  const load = async (): Promise<void> => {
-    const page: Event[] = []
-    try {
-      events.current ??= source(await verifyingClient())
-      while (page.length < PAGE) {
-        const { value, done } = await events.current.next()
-        if (done === true) break
-        page.push(value)
-      }
-      setState(({ data = [] }) => ({ data: [...data, ...page] }))
-      setHasMore(page.length === PAGE)
-    } catch (error) {
-      setState({ error: String((error as Error).message) })
+  /** Events that are shown at first, and added on request. */
+  readonly page?: number
+}
+
+interface Found<Event> {
+  readonly events: readonly Event[]
+  readonly verified: number
+  readonly state: 'searching' | 'paused' | 'complete'
+  readonly error?: string
+  /** Continues a paused search. */
+  readonly resume?: () => void
+}
+
+/** Follows a chain backwards until a page of events matches. */
+function useSearch<Event>({ source, filter, isShown = () => true, page = PAGE }: Selection<Event>): Found<Event> {
+  const [found, setFound] = useState<Found<Event>>({ events: [], verified: 0, state: 'searching' })
+  useEffect(() => {
+    let isCurrent = true
+    let verified = 0
+    const events: Event[] = []
+    const show = (state: Found<Event>['state'], more: Partial<Found<Event>> = {}): void => {
+      if (isCurrent) setFound({ events: [...events], verified, state, ...more })
     }
-  }
+    const search = async (): Promise<void> => {
+      show('searching')
+      for await (const event of source(await verifyingClient())) {
+        if (!isCurrent) return
+        verified += 1
+        if (isShown(event) && events.push(event) % page === 0) {
+          await new Promise<void>((resume) => show('paused', { resume }))
+          show('searching')
+        } else if (verified % PROGRESS_EVERY === 0) show('searching')
+      }
+      show('complete')
+    }
+    search().catch((error: Error) => show('complete', { error: String(error.message) }))
+    return () => {
+      isCurrent = false
+    }
+  }, [filter])
+  return found
+}
+
+/** Events of a chain, newest first. The browser verifies each of them. */
+export function Chained<Event extends ChainedEvent>(
+  properties: Selection<Event> & {
+    readonly label: string
+    readonly columns: readonly Column<Event>[]
+    /** Shown above the table. */
+    readonly summary?: (events: readonly Event[]) => ComponentChildren
+  },
+) {
+  const { label, source, columns, filter, isShown = () => true, summary } = properties
+  const { events, verified, state, error, resume } = useSearch(properties)
   async function* all(): AsyncGenerator<Event> {
     for await (const event of source(await verifyingClient())) if (isShown(event)) yield event
   }
-  useEffect(() => void load(), [])
+  if (error !== undefined) {
+    return (
+      <p class="problem" role="alert">
+        {error}
+      </p>
+    )
+  }
   return (
-    <Loaded of={state}>
-      {(loaded) => (
-        <>
-          <Table
-            label={label}
-            rows={loaded.filter(isShown)}
-            keyOf={({ receipt }) => receipt.transaction}
-            columns={columns}
-            all={all}
-          />
-          {hasMore ? (
-            <button type="button" onClick={() => void load()}>
-              {t('more')}
-            </button>
-          ) : null}
-        </>
+    <>
+      {summary?.(events)}
+      {events.length === 0 && state === 'searching' ? null : (
+        <Table
+          label={label}
+          rows={events}
+          isFiltered={filter !== undefined}
+          keyOf={({ receipt }) => receipt.transaction}
+          columns={columns}
+          all={all}
+        />
       )}
-    </Loaded>
+      {state === 'searching' ? <p class="note">{t('searching', { count: formatNumber(verified) })}</p> : null}
+      {state === 'paused' ? (
+        <button type="button" onClick={resume}>
+          {t('more')}
+        </button>
+      ) : null}
+    </>
   )
 }

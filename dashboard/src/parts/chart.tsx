@@ -1,18 +1,28 @@
 import { useEffect, useRef } from 'preact/hooks'
 import UPlot from 'uplot'
-import { formatClock } from '../format.js'
+import { currentClock, formatClock, formatDate, formatValue } from '../format.js'
 
-const HEIGHT = 160
+const HEIGHTS = { rate: 160, readings: 240 }
 /** Width of a time on the axis. */
-const LABEL_WIDTH = 56
+const LABEL_WIDTH = 72
+const DIGIT_WIDTH = 8
 
-/** A live series of values over time. */
+/** Returns the times of an axis. The first time of each day has its date below it. */
+function timeLabels(seconds: readonly number[]): string[] {
+  const dates = seconds.map((second) => formatDate(second * 1_000))
+  return seconds.map((second, at) => `${formatClock(second * 1_000)}\n${dates[at] === dates[at - 1] ? '' : dates[at]}`)
+}
+
+/** Values over time, oldest first. A rate is an area above zero, and readings are points on a line. */
 export function Chart(properties: {
+  readonly kind: keyof typeof HEIGHTS
+  /** What the chart shows, for readers who cannot see it. */
   readonly label: string
   readonly timesMs: readonly number[]
   readonly values: readonly number[]
 }) {
-  const { label, timesMs, values } = properties
+  const { kind, label, timesMs, values } = properties
+  const height = HEIGHTS[kind]
   const place = useRef<HTMLDivElement>(null)
   const plot = useRef<UPlot>()
 
@@ -24,38 +34,43 @@ export function Chart(properties: {
     const made = new UPlot(
       {
         width: target.clientWidth,
-        height: HEIGHT,
+        height,
         // The labels at both ends reach beyond the plot.
         padding: [null, LABEL_WIDTH / 2, null, null],
         legend: { show: false },
         cursor: { y: false },
+        ...(currentClock() === 'utc' ? { tzDate: (second) => UPlot.tzDate(new Date(second * 1_000), 'Etc/UTC') } : {}),
         axes: [
+          { ...axis, size: 44, space: 1.25 * LABEL_WIDTH, values: (_, seconds) => timeLabels(seconds) },
           {
             ...axis,
-            size: 30,
-            space: 1.5 * LABEL_WIDTH,
-            values: (_, seconds) => seconds.map((s) => formatClock(s * 1_000)),
+            values: (_, ticks) => ticks.map(formatValue),
+            size: (_, labels) => DIGIT_WIDTH * (2 + Math.max(3, ...(labels ?? []).map(({ length }) => length))),
           },
-          { ...axis, size: 40 },
         ],
-        scales: { y: { range: (_, _min, max) => [0, Math.max(1, max)] } },
-        series: [{}, { label, stroke: colour('--accent'), fill: colour('--accent-pale'), points: { show: false } }],
+        scales: kind === 'rate' ? { y: { range: (_, _min, max) => [0, Math.max(1, max)] } } : {},
+        series: [
+          {},
+          kind === 'rate'
+            ? { stroke: colour('--accent'), fill: colour('--accent-pale'), points: { show: false } }
+            : { stroke: colour('--accent'), points: { show: true, fill: colour('--accent') } },
+        ],
       },
       [[], []],
       target,
     )
     plot.current = made
-    const observer = new ResizeObserver(() => made.setSize({ width: target.clientWidth, height: HEIGHT }))
+    const observer = new ResizeObserver(() => made.setSize({ width: target.clientWidth, height }))
     observer.observe(target)
     return () => {
       observer.disconnect()
       made.destroy()
     }
-  }, [label])
+  }, [kind])
 
   useEffect(() => {
     plot.current?.setData([timesMs.map((ms) => ms / 1_000), [...values]])
   }, [timesMs, values])
 
-  return <div ref={place} class="chart" role="img" aria-label={`${label}: ${values.at(-1) ?? 0}`} />
+  return <div ref={place} class="chart" role="img" aria-label={label} />
 }

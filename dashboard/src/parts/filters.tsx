@@ -24,14 +24,15 @@ export function Choice(properties: {
   )
 }
 
-/** A text that is part of the address. */
-export function TextFilter({ name, label }: { readonly name: string; readonly label: string }) {
+/** A text or a day that is part of the address. */
+export function TextFilter(properties: { readonly name: string; readonly label: string; readonly type?: 'date' }) {
+  const { name, label, type = 'search' } = properties
   const { filters } = useAddress()
   return (
     <label>
       {label}
       <input
-        type="search"
+        type={type}
         value={filters[name] ?? ''}
         onInput={({ currentTarget }) => setFilters({ [name]: currentTarget.value })}
       />

@@ -9,7 +9,9 @@ import { formatTime } from '../format.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
 import { ProofCode } from './codes.js'
+import { EntryText } from './entry-text.js'
 import { Fields } from './fields.js'
+import { Findings } from './findings.js'
 import { KeyVerdict } from './key-verdict.js'
 import { StateProof } from './links.js'
 import { Saved } from './saved.js'
@@ -40,6 +42,7 @@ export function Receipt(checked: CheckedReceipt) {
   return (
     <>
       <Reading {...checked} />
+      <Entry receipt={receipt} />
       <Card title={t('provenTitle')}>
         <ul>
           <li>{t('proven1', { height, time: formatTime(timeMs) })}</li>
@@ -74,6 +77,18 @@ export function Receipt(checked: CheckedReceipt) {
   )
 }
 
+/** How to read the text of a logbook entry, if the transaction made one. */
+function Entry({ receipt: { events, transaction } }: Pick<CheckedReceipt, 'receipt'>) {
+  const entry = events.find(({ name }) => name === 'logbook/recorded' || name === 'logbook/appended')
+  const { payloadHash } = (entry?.data ?? {}) as { readonly payloadHash?: string | null }
+  if (typeof payloadHash !== 'string') return null
+  return (
+    <Card title={t('entryText')}>
+      <EntryText hash={payloadHash} transaction={transaction} />
+    </Card>
+  )
+}
+
 interface Anchored {
   readonly quantity: QuantityText | null
   readonly counter: number
@@ -85,7 +100,10 @@ interface Anchored {
 function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
   const anchored = receipt.events.find(({ name }) => name === 'pki/anchored')
   if (anchored === undefined || receipt.status !== 'done') return null
-  const { instrument } = anchored.data as { readonly instrument: string }
+  const { instrument, findings } = anchored.data as {
+    readonly instrument: string
+    readonly findings?: readonly string[]
+  }
   const { quantity, counter, cryptographic, legal } = receipt.result as Anchored
   return (
     <Card title={t('reading')}>
@@ -105,6 +123,7 @@ function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
           [t('counter'), counter],
           [t('signature'), cryptographic.verdict],
           [t('keyAtThatTime'), <KeyVerdict key="key" legal={current?.legal ?? legal} />],
+          [t('findings'), <Findings key="findings" of={findings} />],
           ...(isAlone ? [] : [[t('keys'), <StateProof key="keys" of={instrumentStateKey(instrument)} />] as const]),
         ]}
       />

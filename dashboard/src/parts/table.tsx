@@ -21,12 +21,14 @@ interface Content<T> {
 export function Table<T>(
   properties: Content<T> & {
     readonly label: string
+    /** Whether a search selected the rows, so that others may exist. */
+    readonly isFiltered?: boolean
     /** Loads all rows for the CSV file, if `rows` may be only some of them. */
     readonly all?: () => AsyncIterable<T>
   },
 ) {
-  const { label, all, ...content } = properties
-  if (content.rows.length === 0) return <p class="note">{t('nothing')}</p>
+  const { label, isFiltered = false, all, ...content } = properties
+  if (content.rows.length === 0) return <p class="note">{t(isFiltered ? 'noMatch' : 'nothing')}</p>
   async function* source() {
     for await (const row of all?.() ?? content.rows) {
       yield content.columns.map(({ title, cell, csv }) => csv?.(row) ?? { [title]: textOf(cell(row)) })

@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { refuseFormat2 } from '../../codec/format-2.js'
+import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
-import { DemoWorld } from '../demo-world.js'
 import { readGenesisFile } from '../files.js'
 import { failUnless, printJson, readDuration, readInteger, say } from '../output.js'
 
@@ -66,7 +66,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   const started = await cluster.start()
   const restarted = Math.max(...started.map(({ finalizedAtStart }) => finalizedAtStart))
   welcome(cluster, started, options, restarted)
-  const demo = options.demo ? new DemoWorld(cluster, 1) : undefined
+  const demo = options.demo ? new DemoWorld(cluster, say) : undefined
   demo?.start()
   const receiptPath = join(options.data, 'last-receipt.json')
   const report = setInterval(() => {
@@ -82,7 +82,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   const result = {
     replicas: started.length,
     finalizedHeight,
-    transactions: demo?.finalized ?? 0,
+    transactions: demo?.transactions ?? 0,
     divergent,
     restarted,
     dashboard: started[0]?.url ?? null,
@@ -135,5 +135,5 @@ function endOf(forMs: number | undefined): Promise<void> {
 async function reportHeights(cluster: LocalCluster, demo: DemoWorld | undefined): Promise<void> {
   const heights = await Promise.all(cluster.running().map(({ url }) => finalizedHeight(url)))
   const shown = heights.map((height) => height ?? 'down').join(' ')
-  say(`finalized heights ${shown}${demo === undefined ? '' : `, ${demo.finalized} transactions proven`}`)
+  say(`finalized heights ${shown}${demo === undefined ? '' : `, ${demo.transactions} transactions proven`}`)
 }

@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto'
-import { toHex } from '../../base/bytes.js'
-import type { Random } from '../../base/random.js'
-import { commitArguments, commitReading, type MemberKey, revealArguments } from '../../client/index.js'
-import { nativeSuite } from '../../crypto/native.js'
-import { ed25519PublicKey } from '../../crypto/native-keys.js'
-import { createSigner } from '../../node/signer.js'
+import { setTimeout } from 'node:timers/promises'
+import { toHex } from '../base/bytes.js'
+import type { Random } from '../base/random.js'
+import { commitArguments, commitReading, type MemberKey, revealArguments } from '../client/index.js'
+import { nativeSuite } from '../crypto/native.js'
+import { ed25519PublicKey } from '../crypto/native-keys.js'
+import { createSigner } from '../node/signer.js'
 import type { Scene, Stage } from './stage.js'
 
 /** Stations of the region that is analysed, and of one where an inspection found a short measure. */
@@ -39,11 +40,12 @@ interface Vehicle {
 
 /** A region where one of eight dispensers delivers less than it declares. The vehicles find it. */
 export const fuelScene: Scene = {
-  last: 'fuel/analyses/north',
+  name: 'fuel',
+  mark: 'fuel/regions/south',
   async play(stage) {
-    const [, failing] = await openRegion(stage, stage.name('south'), INSPECTED_STATIONS)
+    const [, failing] = await openRegion(stage, 'south', INSPECTED_STATIONS)
     await inspect(stage, failing as string, -21_000)
-    const region = stage.name('north')
+    const region = 'north'
     const dispensers = await openRegion(stage, region, STATIONS)
     const cheating = dispensers.at(-1) as string
     await inspect(stage, dispensers[0] as string, 1_200)
@@ -57,8 +59,8 @@ export const fuelScene: Scene = {
         // Some dispensers have few customers, so their estimates are less certain.
         else if (!stage.random.chance(number / 10)) await refuel(stage, vehicle, dispenser, round + 1, 0)
       })
-      await Promise.all(refuels)
-      await new Promise((resolve) => setTimeout(resolve, PAUSE_MS))
+      await allFinished(refuels)
+      await stage.step('pause', () => setTimeout(PAUSE_MS))
     }
     await stage.submit('notified', 'fuel', 'analyse', { region })
   },
@@ -68,7 +70,7 @@ export const fuelScene: Scene = {
 async function openRegion(stage: Stage, region: string, stations: readonly string[]): Promise<readonly string[]> {
   await stage.submit('nmi', 'fuel', 'openRegion', { region, country: 'br' })
   const dispensers: string[] = []
-  for (const station of stations.map((name) => stage.name(name))) {
+  for (const station of stations) {
     await stage.submit('utility', 'fuel', 'registerStation', { station, region })
     for (let number = 1; number <= DISPENSERS_PER_STATION; number++) {
       const dispenser = `${station}-${number}`
@@ -91,16 +93,16 @@ const inspect = (stage: Stage, dispenser: string, errorPpm: number) =>
 function enroll(stage: Stage): Promise<readonly Vehicle[]> {
   const vehicles = ENROLLERS.flatMap((organization) =>
     Array.from({ length: VEHICLES_PER_ENROLLER }, async (_, i) => {
-      const id = stage.name(`car-${organization}-${i + 1}`)
-      const seed = randomBytes(32)
+      const id = `car-${organization}-${i + 1}`
+      const bias = VEHICLE_DEVIATION * normal(stage.random)
+      const seed = Buffer.from(await stage.step('key', () => toHex(randomBytes(32))), 'hex')
       const publicKey = toHex(ed25519PublicKey(seed))
       const vehicle = { vehicle: id, tankMicrolitre: TANK_MICROLITRE, sensorClass: 'obd', key: publicKey } as const
-      const bias = VEHICLE_DEVIATION * normal(stage.random)
-      await stage.submit(organization, 'fuel', 'registerVehicle', vehicle)
+      await stage.step(id, (submit) => submit(organization, 'fuel', 'registerVehicle', vehicle))
       return { id, organization, key: { keyType: 'ed25519', publicKey, ...createSigner(seed) } as const, bias }
     }),
   )
-  return Promise.all(vehicles)
+  return allFinished(vehicles)
 }
 
 /** The vehicle commits to its reading, the dispenser declares the volume, and the vehicle reveals the reading. */
@@ -111,9 +113,17 @@ async function refuel(stage: Stage, vehicle: Vehicle, dispenser: string, sequenc
   const reading = { vehicle: vehicle.id, dispenser, sequence, volumeMicrolitre, samples: SAMPLES, stationary: true }
   const opening = commitReading(nativeSuite, reading)
   const { commitment } = opening
-  await stage.submit(vehicle.organization, 'fuel', 'commit', await commitArguments(opening, vehicle.key))
-  await stage.submit('utility', 'fuel', 'declare', { dispenser, commitment, volumeMicrolitre: declared })
-  await stage.submit(vehicle.organization, 'fuel', 'reveal', revealArguments(opening))
+  await stage.step(`refuel of ${vehicle.id} at ${dispenser}`, async (submit) => {
+    await submit(vehicle.organization, 'fuel', 'commit', await commitArguments(opening, vehicle.key))
+    await submit('utility', 'fuel', 'declare', { dispenser, commitment, volumeMicrolitre: declared })
+    await submit(vehicle.organization, 'fuel', 'reveal', revealArguments(opening))
+  })
+}
+
+/** As `Promise.all`, but also after an error no step is still running. */
+async function allFinished<T>(steps: readonly Promise<T>[]): Promise<readonly T[]> {
+  await Promise.allSettled(steps)
+  return Promise.all(steps)
 }
 
 /** Returns a value that is close to the standard normal distribution: a sum of twelve uniform ones. */

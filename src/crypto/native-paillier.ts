@@ -1,5 +1,5 @@
 import { generatePrime } from 'node:crypto'
-import { modulusProblem, PAILLIER_BITS, type PaillierSecret } from '../crypto/paillier.js'
+import { modulusProblem, PAILLIER_BITS, type PaillierSecret } from './paillier.js'
 
 const makePrime = (): Promise<bigint> =>
   new Promise((resolve, reject) => {

@@ -41,10 +41,11 @@ const RAW_DATA_FILE = 'brake-test.json'
 
 /** A brake tester whose first software passes a car with weak brakes. The corrected version does not. */
 export const measuringScene: Scene = {
-  last: 'measuring/software/brake-tester/2.0.0',
+  name: 'measuring',
+  mark: 'measuring/software/brake-tester/',
   async play(stage) {
-    const software = stage.name('brake-tester')
-    const system = stage.name('lane-3')
+    const software = 'brake-tester'
+    const system = 'lane-3'
     await release(stage, { software, version: '1.0.0', algorithm: 'brake-1' })
     await stage.submit('utility', 'measuring', 'register', { system, software })
     const measure = (version: string, inputs: object) =>

@@ -1,4 +1,4 @@
-import type { MethodArgs } from '../../client/index.js'
+import type { MethodArgs } from '../client/index.js'
 import type { Scene, Stage } from './stage.js'
 
 const WEEK_MS = 7 * 24 * 3_600_000
@@ -9,7 +9,8 @@ const ANALYSIS_MS = 5_000
  * The organizations decide on roles and settings that the other scenes need. A third proposal stays open.
  */
 export const governanceScene: Scene = {
-  last: 'governance/proposals/00000002',
+  name: 'governance',
+  mark: 'governance/proposals/',
   async play(stage) {
     const voters = await votersOf(stage)
     const settings = await stage.clientOf('nmi').query('fuel', 'parameters', {})

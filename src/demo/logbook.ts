@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto'
-import type { MethodArgs } from '../../client/index.js'
+import type { MethodArgs } from '../client/index.js'
 import type { Scene } from './stage.js'
 
 type Entry = MethodArgs<'logbook', 'record'>
@@ -25,10 +25,11 @@ const ENTRIES: readonly (readonly [organization: string, entry: Entry])[] = [
 
 /** The life of two scales, and the calibration certificate of one. */
 export const logbookScene: Scene = {
-  last: 'logbook/dcc/notified/DCC-26-0017',
+  name: 'logbook',
+  mark: 'logbook/subjects/scale-1',
   async play(stage) {
     for (const [organization, entry] of ENTRIES) await stage.submit(organization, 'logbook', 'record', entry)
-    const identifier = stage.name('DCC-26-0017')
+    const identifier = 'DCC-26-0017'
     const today = new Date().toISOString().slice(0, 10)
     await stage.submit('notified', 'logbook', 'registerDcc', {
       identifier,

@@ -1,0 +1,14 @@
+import { t } from '../texts.js'
+
+/** Says how to read the text of a logbook entry. Its receipt has only the hash, because the text may name people. */
+export const EntryText = ({ hash, transaction }: { readonly hash: string; readonly transaction: string }) => (
+  <div class="entry-text">
+    <p>{t('entryTextNote')}</p>
+    <p>
+      <code>etalon tx content {transaction} --key FILE</code>
+    </p>
+    <p class="note">
+      {t('payloadHash')}: <code>{hash}</code>
+    </p>
+  </div>
+)

@@ -1,0 +1,109 @@
+import { RECORD_FINDINGS, type RecordFinding } from '../../../src/domain/pki/findings/findings.js'
+import { currentLanguage } from '../texts.js'
+
+/** The English sentences are those of the command line. */
+const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readonly pt: string }>> = {
+  'counter-gap': {
+    de: 'Datensätze mit Zählern vor diesem fehlen.',
+    pt: 'Faltam registos com contadores anteriores a este.',
+  },
+  'counter-not-new': {
+    de: 'Der Zähler ist nicht größer als der des vorigen Datensatzes.',
+    pt: 'O contador não é maior do que o do registo anterior.',
+  },
+  'counter-not-signed': {
+    de: 'Die Unterschrift deckt den Zähler nicht ab.',
+    pt: 'A assinatura não abrange o contador.',
+  },
+  'time-not-signed': { de: 'Die Unterschrift deckt keine Zeit ab.', pt: 'A assinatura não abrange nenhuma hora.' },
+  'clock-not-synchronized': {
+    de: 'Die Uhr des Messgeräts war nicht synchronisiert.',
+    pt: 'O relógio do instrumento não estava sincronizado.',
+  },
+  'time-in-future': {
+    de: 'Die Zeit des Datensatzes ist der des Netzes voraus.',
+    pt: 'A hora do registo está adiantada em relação à rede.',
+  },
+  'time-backwards': {
+    de: 'Eine Zeit liegt vor einer früheren, in diesem Datensatz oder in denen davor.',
+    pt: 'Uma hora é anterior a outra já indicada, neste registo ou nos anteriores.',
+  },
+  'clock-changed': {
+    de: 'Die Uhr wurde gestellt, während sie eine Dauer maß. Die Zeiten sind daher nicht vergleichbar.',
+    pt: 'O relógio foi acertado enquanto media uma duração, por isso as horas não são comparáveis.',
+  },
+  'serial-differs': {
+    de: 'Der Datensatz enthält andere Seriennummern als die des Messgeräts.',
+    pt: 'O registo contém números de série diferentes do número do instrumento.',
+  },
+  'serial-missing': {
+    de: 'Der Datensatz enthält keine Seriennummer, obwohl für das Messgerät eine registriert ist.',
+    pt: 'O registo não contém número de série, embora o instrumento tenha um registado.',
+  },
+  'meter-not-good': {
+    de: 'Der Datensatz meldet einen Fehler des Messgeräts oder nicht abrechenbare Größen.',
+    pt: 'O registo indica um erro do instrumento ou grandezas que não podem ser faturadas.',
+  },
+  'value-decreasing': {
+    de: 'Ein Zählwerk, das nur steigen kann, ist gesunken, im Datensatz oder seit dem letzten.',
+    pt: 'Um totalizador que só pode aumentar diminuiu, neste registo ou desde o último.',
+  },
+  'register-changed': {
+    de: 'Ein Vorgang endet mit einem anderen Zählwerk oder einer anderen Einheit, als er begann.',
+    pt: 'Uma transação termina com um totalizador ou uma unidade diferente da inicial.',
+  },
+  'begin-missing': {
+    de: 'Ein Vorgang endet, dessen Beginn nicht bekannt ist.',
+    pt: 'Termina uma transação cujo início não é conhecido.',
+  },
+  'end-missing': {
+    de: 'Ein Vorgang begann, dessen Ende nicht bekannt ist.',
+    pt: 'Começou uma transação cujo fim não é conhecido.',
+  },
+  'unit-unknown': { de: 'Ein Wert hat eine unbekannte Einheit.', pt: 'Um valor tem uma unidade desconhecida.' },
+  'quantity-unreadable': {
+    de: 'Die Nachricht enthält einen Wert, der keine gültige D-SI-Größe ist, oder eine ungültige OBIS-Kennzahl.',
+    pt: 'A mensagem contém um valor que não é uma grandeza D-SI válida, ou um código OBIS inválido.',
+  },
+  'partly-unreadable': {
+    de: 'Ein Teil des Datensatzes ist nicht lesbar. Die Unterschrift deckt ihn ab.',
+    pt: 'Uma parte do registo não pode ser interpretada. A assinatura abrange-a.',
+  },
+  'version-unknown': {
+    de: 'Der Datensatz nennt eine andere Hauptversion seines Formats. Seine Bedeutung kann abweichen.',
+    pt: 'O registo indica outra versão principal do seu formato. O significado pode ser diferente.',
+  },
+  'signature-not-der': {
+    de: 'Die Unterschrift stimmt, ist aber nicht in DER kodiert, wie das Format es verlangt.',
+    pt: 'A assinatura está certa, mas não na codificação DER que o formato exige.',
+  },
+  'weak-curve': {
+    de: 'Die Kurve des Schlüssels bietet weniger als 112 Bit Sicherheit.',
+    pt: 'A curva da chave oferece menos de 112 bits de segurança.',
+  },
+  'zone-not-signed': {
+    de: 'Die Unterschrift deckt die Ortszeit ab, aber nicht ihre Zeitzone.',
+    pt: 'A assinatura abrange a hora local, mas não o seu fuso horário.',
+  },
+}
+
+/** A later version of the contract may report a finding that this page knows only by its code. */
+function sentenceOf(code: string): string {
+  if (!Object.hasOwn(RECORD_FINDINGS, code)) return code
+  const language = currentLanguage()
+  return language === 'en' ? RECORD_FINDINGS[code as RecordFinding] : TRANSLATIONS[code as RecordFinding][language]
+}
+
+/** The findings on a record, in words. */
+export function Findings({ of = [] }: { readonly of: readonly string[] | undefined }) {
+  if (of.length === 0) return <>–</>
+  return (
+    <ul class="lines">
+      {of.map((code) => (
+        <li key={code} title={code}>
+          {sentenceOf(code)}
+        </li>
+      ))}
+    </ul>
+  )
+}

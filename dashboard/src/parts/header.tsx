@@ -1,0 +1,118 @@
+import type { JSX } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
+import { CLOCKS, type Clock, chooseClock, currentClock } from '../format.js'
+import { READER, signOut } from '../session.js'
+import { chooseLanguage, currentLanguage, LANGUAGES, type Language, type TextKey, t } from '../texts.js'
+import { Bookmarks } from './bookmarks.js'
+
+/** The row of the header shows as many of these pages as fit. */
+const MAIN_PAGES = [
+  'overview',
+  'blocks',
+  'instruments',
+  'fuel',
+  'measuring',
+  'logbook',
+  'privacy',
+  'governance',
+] as const
+const ALL_PAGES = [...MAIN_PAGES, 'organizations', 'contracts', 'api'] as const
+
+/** One row at any width. Its menu has all pages and the reader's choices. */
+export function Header({ network, page }: { readonly network: string | undefined; readonly page: string }) {
+  const menu = useRef<HTMLDivElement>(null)
+  const close = (): void => menu.current?.hidePopover()
+  useEffect(() => {
+    addEventListener('hashchange', close)
+    return () => removeEventListener('hashchange', close)
+  }, [])
+  const link = (name: TextKey) => (
+    <a key={name} href={`#/${name}`} aria-current={name === page ? 'page' : undefined} onClick={close}>
+      {t(name)}
+    </a>
+  )
+  return (
+    <header>
+      <a class="brand" href="#/overview">
+        <img src="icon.svg" alt="" width="28" height="28" />
+        <span>
+          etalon <small>{network}</small>
+        </span>
+      </a>
+      <nav aria-label="etalon">{MAIN_PAGES.map(link)}</nav>
+      <Search />
+      <button type="button" popovertarget="menu">
+        {t('menu')}
+      </button>
+      <div ref={menu} id="menu" class="menu" popover="auto">
+        <nav aria-label={t('menu')}>{ALL_PAGES.map(link)}</nav>
+        <Bookmarks />
+        <ClockChoice />
+        <LanguageChoice />
+        {READER === undefined ? null : (
+          <button type="button" onClick={signOut}>
+            {t('signOut')}
+          </button>
+        )}
+      </div>
+    </header>
+  )
+}
+
+/** Opens a transaction by its id, a block by its height, or else an instrument. */
+function addressOf(text: string): string {
+  if (/^[0-9a-f]{64}$/i.test(text)) return `#/transaction/${text.toLowerCase()}`
+  return /^[0-9]{1,15}$/.test(text) ? `#/block/${text}` : `#/instrument/${encodeURIComponent(text)}`
+}
+
+function Search() {
+  const search = (event: JSX.TargetedSubmitEvent<HTMLFormElement>): void => {
+    event.preventDefault()
+    const text = String(new FormData(event.currentTarget).get('text')).trim()
+    if (text !== '') location.hash = addressOf(text)
+  }
+  return (
+    <search>
+      <form onSubmit={search}>
+        <input
+          name="text"
+          type="search"
+          placeholder={t('searchLabel')}
+          aria-label={t('searchLabel')}
+        />
+      </form>
+    </search>
+  )
+}
+
+function ClockChoice() {
+  return (
+    <select
+      aria-label={t('clock')}
+      value={currentClock()}
+      onChange={({ currentTarget }) => chooseClock(currentTarget.value as Clock)}
+    >
+      {CLOCKS.map((clock) => (
+        <option key={clock} value={clock}>
+          {t(clock)}
+        </option>
+      ))}
+    </select>
+  )
+}
+
+function LanguageChoice() {
+  return (
+    <select
+      aria-label={t('language')}
+      value={currentLanguage()}
+      onChange={({ currentTarget }) => chooseLanguage(currentTarget.value as Language)}
+    >
+      {LANGUAGES.map((language) => (
+        <option key={language} value={language}>
+          {language.toUpperCase()}
+        </option>
+      ))}
+    </select>
+  )
+}

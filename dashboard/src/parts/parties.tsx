@@ -1,0 +1,32 @@
+import type { BlockEvent } from '../replica.js'
+
+/** Who submitted a transaction, and what it is about, as far as its events say. */
+
+export type Transaction = BlockEvent['transactions'][number]
+
+/** Only the meaning of fields in the events of these contracts is known. */
+const BUILT_IN = /^(fuel|governance|identity|logbook|measuring|pki|privacy)\//
+
+function fieldOf({ events }: Transaction, ...fields: readonly string[]): string | undefined {
+  return events
+    .filter(({ name }) => BUILT_IN.test(name))
+    .flatMap(({ data }) => fields.map((field) => (data as Readonly<Record<string, unknown>> | null)?.[field]))
+    .find((value) => typeof value === 'string')
+}
+
+export const submitterOf = (transaction: Transaction): string | undefined => fieldOf(transaction, 'organization')
+
+export interface Subject {
+  readonly name: string
+  /** Whether it is an instrument of `pki`, and not a dispenser, a measuring system or a subject of the logbook. */
+  readonly hasPage: boolean
+}
+
+export function subjectOf(transaction: Transaction): Subject | undefined {
+  const instrument = fieldOf(transaction, 'instrument', 'meter')
+  const name = instrument ?? fieldOf(transaction, 'dispenser', 'system', 'subject')
+  return name === undefined ? undefined : { name, hasPage: instrument !== undefined }
+}
+
+export const SubjectLink = ({ of }: { readonly of: Subject | undefined }) =>
+  of?.hasPage === true ? <a href={`#/instrument/${encodeURIComponent(of.name)}`}>{of.name}</a> : <>{of?.name ?? '–'}</>
