@@ -74,12 +74,7 @@ function Search() {
   return (
     <search>
       <form onSubmit={search}>
-        <input
-          name="text"
-          type="search"
-          placeholder={t('searchLabel')}
-          aria-label={t('searchLabel')}
-        />
+        <input name="text" type="search" placeholder={t('searchLabel')} aria-label={t('searchLabel')} />
       </form>
     </search>
   )
