@@ -76,7 +76,7 @@ export interface SignatureVerifier {
 
 /**
  * Traffic classes, one stream each, so that none blocks another: `consensus` (votes and proposals, small), `batch`
- * (transactions, large) and `transfer` (pulls, blocks and status).
+ * (transactions, large) and `transfer` (fetches, blocks and status).
  */
 export type TrafficClass = 'consensus' | 'batch' | 'transfer'
 
@@ -192,7 +192,7 @@ export interface LedgerSnapshot {
   close(): Promise<void>
 }
 
-/** The part of a peer's snapshot that was pulled so far. It survives restarts and does not affect the ledger. */
+/** The part of a peer's snapshot that was fetched so far. It survives restarts and does not affect the ledger. */
 export interface SnapshotStaging {
   /** Root of the state that the chunks form, or `undefined` if they do not form one. */
   rootOf(chunks: readonly ChunkRoot[]): Digest | undefined
@@ -284,7 +284,7 @@ export interface Ledger extends StateReader {
    * ledger until it is done. No block may be appended in the meantime.
    * @param first first height of the blocks in the snapshot
    */
-  install(manifest: SnapshotManifest, first: Height): Promise<void>
+  adopt(manifest: SnapshotManifest, first: Height): Promise<void>
   /** Removes bodies, receipts and index pages below a height. Headers and certificates remain. */
   prune(below: Height): Promise<void>
   /** Checks the next rows in key order, and starts over at the end. */

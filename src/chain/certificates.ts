@@ -66,9 +66,9 @@ export function finalityProblem(
 
 /** Returns whether a certificate names this header. Does not verify signatures. */
 export const isCertificateOf = (
-  { cid, digest, header: hash }: FinalityCertificate,
+  { cid: height, digest, header: hash }: FinalityCertificate,
   { header, hash: own }: SealedHeader,
-): boolean => cid === header.height && digest === header.value && hash === own
+): boolean => height === header.height && digest === header.value && hash === own
 
 /**
  * Explains why a header does not lead to the certificate that is to prove it final (rule N6). Returns nothing if it

@@ -163,5 +163,5 @@ function readJson({ value }: ProvenRecord): Readonly<Record<string, unknown>> {
 }
 
 /** Explains why a certificate of the old view above the base is void. */
-export const leftBehind = (cid: Height, view: number, base: Height): string =>
-  `block ${cid} was certified by view ${view} but the recovery at height ${base} left it behind`
+export const leftBehind = (height: Height, view: number, base: Height): string =>
+  `block ${height} was certified by view ${view} but the recovery at height ${base} left it behind`

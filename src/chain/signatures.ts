@@ -6,7 +6,7 @@ import type { Batch, Digest, Transaction, ViewId } from '../types/index.js'
 
 /** Returns the bytes that the author of a batch signs. */
 export const batchStatement = (networkId: Uint8Array, view: ViewId, digest: Digest): Uint8Array =>
-  statementBytes(networkId, { view, kind: 'batch', regency: 0, cid: 0, digest })
+  statementBytes(networkId, { view, kind: 'batch', regency: 0, height: 0, digest })
 
 /**
  * Finds a transaction that the author of a batch must not vouch for. A replica vouches only for clients of its own

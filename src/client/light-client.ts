@@ -178,10 +178,10 @@ export class LightClient {
   }
 
   /** Returns the view that certifies a height, as far as this client knows. */
-  #viewOf({ view: id, cid }: FinalityCertificate): KnownView | undefined {
+  #viewOf({ view: id, cid: height }: FinalityCertificate): KnownView | undefined {
     const view = this.#views[id]
     const next = this.#views[id + 1]
-    return view !== undefined && cid >= view.from && cid < (next?.from ?? cid + 1) ? view : undefined
+    return view !== undefined && height >= view.from && height < (next?.from ?? height + 1) ? view : undefined
   }
 
   /**
@@ -195,10 +195,10 @@ export class LightClient {
   }
 
   #certificateProblem(certificate: FinalityCertificate): string | undefined {
-    const { cid, kind, view, regency, signatures } = certificate
+    const { cid: height, kind, view, regency, signatures } = certificate
     const signers = signatures.map(({ replica, signature }) => `${replica}:${toHex(signature)}`)
     // The cache key covers the whole certificate, so a modified certificate is verified again.
-    const fingerprint = [cid, kind, view, regency, ...signers].join()
+    const fingerprint = [height, kind, view, regency, ...signers].join()
     if (this.#checked.get(certificate.header) === fingerprint) return undefined
     const known = this.#viewOf(certificate)
     if (known === undefined) return this.#unknown(certificate)
@@ -210,11 +210,11 @@ export class LightClient {
     return problem
   }
 
-  #unknown({ view, cid }: FinalityCertificate): string {
+  #unknown({ view, cid: height }: FinalityCertificate): string {
     const recovery = this.#views[view + 1]?.recovery
     const base = recovery?.sealed.header.height
-    if (base !== undefined && cid > base) return leftBehind(cid, view, base)
-    return `view ${view} is not known to certify height ${cid}`
+    if (base !== undefined && height > base) return leftBehind(height, view, base)
+    return `view ${view} is not known to certify height ${height}`
   }
 
   #remember(hash: Digest, fingerprint: string): void {

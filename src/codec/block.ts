@@ -95,14 +95,14 @@ export function encodeCertificate(certificate: Certificate): Uint8Array {
 export function certificateFromWire(carried: wire.Certificate.$Properties | null | undefined): Certificate | undefined {
   if (carried === null || carried === undefined) return undefined
   const digest = toDigest(carried.digest ?? new Uint8Array())
-  const { cid = 0, regency = 0, view = 0 } = carried as { cid?: number; regency?: number; view?: number }
-  if (digest === undefined || !isCount(cid) || !isCount(regency)) return undefined
+  const { cid: height = 0, regency = 0, view = 0 } = carried as { cid?: number; regency?: number; view?: number }
+  if (digest === undefined || !isCount(height) || !isCount(regency)) return undefined
   const signatures: ReplicaSignature[] = []
   for (const { replica, signature } of carried.signatures ?? []) {
     if (signatures.length >= LIMITS.replicasMax || signature?.length !== 64) return undefined
     signatures.push({ replica: replica ?? 0, signature: unpinned(signature) })
   }
-  const signed = { view, cid, regency, digest, signatures }
+  const signed = { view, cid: height, regency, digest, signatures }
   const kind = kindOfNumber(carried.kind ?? 0)
   const header = carried.header ?? new Uint8Array()
   if (kind === 'write') return header.length === 0 ? { kind, ...signed } : undefined

@@ -37,24 +37,28 @@ export interface CarriedMessage {
   readonly statement: Uint8Array
 }
 
-const REASONS: readonly StopReason[] = ['wish', 'barred', 'resign']
+const REASONS: readonly StopReason[] = ['unserved', 'barred', 'resign']
 
 /** Encodes the body of a message. */
 export function encodeMessageBody(message: Message): Uint8Array {
   switch (message.kind) {
     case 'write':
-      return encodeWire(wire.Vote, { cid: message.cid, regency: message.regency, digest: digestBytes(message.digest) })
+      return encodeWire(wire.Vote, {
+        height: message.height,
+        regency: message.regency,
+        digest: digestBytes(message.digest),
+      })
     case 'accept': {
       const { digest, header } = message
       return encodeWire(wire.Vote, {
-        cid: message.cid,
+        height: message.height,
         regency: message.regency,
         digest: digestBytes(digest),
         header: digestBytes(header),
       })
     }
     case 'propose':
-      return encodeWire(wire.Propose, { cid: message.cid, regency: message.regency, value: message.value.bytes })
+      return encodeWire(wire.Propose, { height: message.height, regency: message.regency, value: message.value.bytes })
     case 'stop': {
       const { regency, reason, start, number } = message
       return encodeWire(wire.Stop, { regency, reason: REASONS.indexOf(reason), start, number })
@@ -77,7 +81,7 @@ function encodeStopData({ regency, base, locks }: StopData): Uint8Array {
     baseRegency: base.regency,
     baseDigest: digestBytes(base.digest),
     baseHeader: digestBytes(base.header),
-    locks: locks.map((lock) => ({ cid: lock.cid, regency: lock.regency, digest: digestBytes(lock.digest) })),
+    locks: locks.map((lock) => ({ height: lock.height, regency: lock.regency, digest: digestBytes(lock.digest) })),
   })
 }
 
@@ -96,15 +100,15 @@ function statementOf(sha256: Sha256, view: ViewId, message: Message, body: Uint8
   const { kind, regency } = message
   switch (message.kind) {
     case 'write':
-      return { view, kind, regency, cid: message.cid, digest: message.digest }
+      return { view, kind, regency, height: message.height, digest: message.digest }
     case 'accept':
-      return { view, kind, regency, cid: message.cid, digest: message.digest, header: message.header }
+      return { view, kind, regency, height: message.height, digest: message.digest, header: message.header }
     case 'propose':
-      return { view, kind, regency, cid: message.cid, digest: message.value.digest }
+      return { view, kind, regency, height: message.height, digest: message.value.digest }
     case 'stop':
     case 'stop-data':
     case 'sync':
-      return { view, kind, regency, cid: 0, digest: bodyDigest(sha256, body) }
+      return { view, kind, regency, height: 0, digest: bodyDigest(sha256, body) }
   }
 }
 
@@ -175,20 +179,20 @@ function decodeBody(context: CodecContext, kind: MessageKind, body: Uint8Array):
 function decodeVote(kind: 'write' | 'accept', body: Uint8Array): Write | Accept | undefined {
   const carried = decodeWire(wire.Vote, body)
   const digest = carried === undefined ? undefined : toDigest(carried.digest)
-  if (carried === undefined || digest === undefined || !isCount(carried.cid) || !isCount(carried.regency))
+  if (carried === undefined || digest === undefined || !isCount(carried.height) || !isCount(carried.regency))
     return undefined
-  const { cid, regency } = carried
+  const { height, regency } = carried
   if (regency === 0) return undefined
-  if (kind === 'write') return carried.header.length === 0 ? { kind, cid, regency, digest } : undefined
+  if (kind === 'write') return carried.header.length === 0 ? { kind, height, regency, digest } : undefined
   const header = toDigest(carried.header)
-  return header && { kind, cid, regency, digest, header }
+  return header && { kind, height, regency, digest, header }
 }
 
 function decodePropose(context: CodecContext, body: Uint8Array): Propose | undefined {
   const carried = decodeWire(wire.Propose, body)
-  if (carried === undefined || !isCount(carried.cid) || !isCount(carried.regency)) return undefined
+  if (carried === undefined || !isCount(carried.height) || !isCount(carried.regency)) return undefined
   const value = decodeValue(context.sha256, carried.value)
-  return value && { kind: 'propose', cid: carried.cid, regency: carried.regency, value }
+  return value && { kind: 'propose', height: carried.height, regency: carried.regency, value }
 }
 
 function decodeStop(body: Uint8Array): Stop | undefined {
@@ -207,10 +211,10 @@ function decodeStopData(body: Uint8Array): StopData | undefined {
   if (carried.locks.length > LIMITS.windowMax) return undefined
   const locks: Lock[] = []
   for (const nested of carried.locks) {
-    const { cid = 0, regency = 0 } = nested as { cid?: number; regency?: number }
+    const { height = 0, regency = 0 } = nested as { height?: number; regency?: number }
     const digest = toDigest(nested.digest ?? new Uint8Array())
-    if (digest === undefined || !isCount(cid) || !isCount(regency)) return undefined
-    locks.push({ cid, regency, digest })
+    if (digest === undefined || !isCount(height) || !isCount(regency)) return undefined
+    locks.push({ height, regency, digest })
   }
   return { kind: 'stop-data', regency: carried.regency, base, locks }
 }

@@ -1,7 +1,7 @@
 import { concatBytes, utf8 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { integer, list, oneOf, record, text } from '../base/shape.js'
-import { type ConsensusId, type Digest, type Genesis, ROLES, type ViewId } from '../types/index.js'
+import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../types/index.js'
 import { digestBytes } from './statements.js'
 
 /**
@@ -74,7 +74,7 @@ export interface Format2Statement {
   readonly kind: keyof typeof KINDS
   readonly view: ViewId
   readonly regency: number
-  readonly cid: ConsensusId
+  readonly cid: Height
   /** Of the value (accept), the header (persist) or the batch. */
   readonly digest: Digest
 }

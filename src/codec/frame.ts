@@ -27,7 +27,7 @@ export interface Status extends PeerStatus {
   readonly oldest: Height
   /** Height of the newest snapshot that it serves; 0 if there is none. */
   readonly snapshot: Height
-  /** Certificate of `finalized`, for a replica that may believe only proofs; unverified. */
+  /** Certificate of `final`, for a replica that may believe only proofs; unverified. */
   readonly finality?: FinalityCertificate
   /** A number to echo at once, which measures the round trip. */
   readonly ping?: number
@@ -193,13 +193,13 @@ function statusToWire(status: Status): wire.Status.$Properties {
   return {
     view: status.view,
     regency: status.regency,
-    asked: status.asked,
+    requested: status.requested,
     executed: status.executed,
-    finalized: status.finalized,
+    final: status.final,
     oldest: status.oldest,
     snapshot: status.snapshot,
-    silent: ABSTENTIONS.indexOf(status.silent),
-    silentUntil: status.silentUntil,
+    abstention: ABSTENTIONS.indexOf(status.abstention),
+    abstainsUntil: status.abstainsUntil,
     awaitsSync: status.awaitsSync,
     roundTripMs: status.roundTripMs,
     ping: status.ping ?? null,
@@ -269,16 +269,28 @@ function decodeCompare(carried: wire.Compare.$Properties): Frame | undefined {
 }
 
 function decodeStatus(carried: wire.Status): Frame | undefined {
-  const { view, regency, asked, executed, finalized, oldest, snapshot } = carried
-  const { silentUntil, awaitsSync, roundTripMs, ping, instance } = carried
-  const counts = [view, regency, asked, executed, finalized, oldest, snapshot, silentUntil, roundTripMs, ping, instance]
+  const { view, regency, requested, executed, final, oldest, snapshot } = carried
+  const { abstainsUntil, awaitsSync, roundTripMs, ping, instance } = carried
+  const counts = [
+    view,
+    regency,
+    requested,
+    executed,
+    final,
+    oldest,
+    snapshot,
+    abstainsUntil,
+    roundTripMs,
+    ping,
+    instance,
+  ]
   if (!counts.every(isCount)) return undefined
   const lanes = decodeLanes(carried.lanes)
   const twins = decodeTwins(carried.twins)
   const roundTrips = decodeRoundTrips(carried.roundTrips)
   if (lanes === undefined || twins === undefined || roundTrips === undefined) return undefined
   const finality = finalityFromWire(carried.finality)
-  if (carried.finality && finality?.cid !== finalized) return undefined
+  if (carried.finality && finality?.cid !== final) return undefined
   const ready = decodeReady(carried.ready)
   if (carried.ready && ready === undefined) return undefined
   const release = carried.release ? releaseFromWire(carried.release) : undefined
@@ -286,12 +298,12 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
   const status: Writable<Status> = {
     view,
     regency,
-    asked,
+    requested,
     executed,
-    finalized,
+    final,
     oldest,
     snapshot,
-    silentUntil,
+    abstainsUntil,
     awaitsSync,
     roundTripMs,
     instance,
@@ -299,9 +311,9 @@ function decodeStatus(carried: wire.Status): Frame | undefined {
     twins,
     roundTrips,
   }
-  const silent = ABSTENTIONS[carried.silent]
+  const abstention = ABSTENTIONS[carried.abstention]
   if (ping !== 0) status.ping = ping
-  if (silent !== undefined) status.silent = silent
+  if (abstention !== undefined) status.abstention = abstention
   if (finality !== undefined) status.finality = finality
   if (ready !== undefined) status.ready = ready
   if (release !== undefined) status.release = release
@@ -349,7 +361,7 @@ function decodeRoundTrips(carried: wire.Status.$Properties['roundTrips']): reado
   return roundTrips
 }
 
-/** Maximum number of held batches that a pull of blocks names. */
+/** Maximum number of held batches that a fetch of blocks names. */
 export const FETCH_HELD_MAX = 1_024
 
 function decodeFetch(carried: wire.FetchRequest.$Properties): Frame | undefined {

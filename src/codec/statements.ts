@@ -4,7 +4,7 @@ import { NodeBuffer } from '../base/node-buffer.js'
 import { slabBytes } from '../base/slab.js'
 import { hashParts } from '../crypto/hash-parts.js'
 import type { CryptoSuite } from '../crypto/suite.js'
-import type { ConsensusId, Digest, MessageKind, Regency, ViewId } from '../types/index.js'
+import type { Digest, Height, MessageKind, Regency, ViewId } from '../types/index.js'
 
 /**
  * The exact bytes that are signed and hashed. Every statement starts with its own tag and includes the network id, so
@@ -39,17 +39,20 @@ export interface Statement {
   /** 0 if not applicable (batch). */
   readonly regency: Regency
   /** 0 if not applicable (stop, stop-data, sync, batch). */
-  readonly cid: ConsensusId
+  readonly height: Height
   readonly digest: Digest
   /** Hash of the header that an ACCEPT names. */
   readonly header?: Digest
 }
 
+/** The vote that the signers of a certificate signed. */
+export type CertifiedVote = Omit<Statement, 'height'> & { readonly cid: Height }
+
 /**
- * The bytes that a replica signs: tag, network id (32), view (u32), kind (u8), regency (u64), cid (u64), digest (32),
+ * The bytes that a replica signs: tag, network id (32), view (u32), kind (u8), regency (u64), height (u64), digest (32),
  * header hash (32, zero except for ACCEPT). Integers are big-endian.
  */
-export function statementBytes(networkId: Uint8Array, statement: Statement): Uint8Array {
+export function statementBytes(networkId: Uint8Array, statement: Statement | CertifiedVote): Uint8Array {
   const out = slabBytes(STATEMENT_LENGTH)
   let at = STATEMENT_TAG.length
   out.set(STATEMENT_TAG)
@@ -59,7 +62,7 @@ export function statementBytes(networkId: Uint8Array, statement: Statement): Uin
   out[at + 4] = kindNumber(statement.kind)
   at += 5
   writeInteger(out, at, 8, statement.regency)
-  writeInteger(out, at + 8, 8, statement.cid)
+  writeInteger(out, at + 8, 8, 'cid' in statement ? statement.cid : statement.height)
   out.set(digestBytes(statement.digest), at + 16)
   if (statement.header !== undefined) out.set(digestBytes(statement.header), at + 48)
   return out

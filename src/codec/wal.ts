@@ -28,7 +28,7 @@ export function encodeLogRecord(record: LogRecord): Uint8Array {
       })
     case 'mark': {
       const { regency, proposed, synced, height = 0 } = record
-      const writes = record.writes.map(({ cid, digest }) => ({ cid, digest: digestBytes(digest) }))
+      const writes = record.writes.map(({ height, digest }) => ({ height, digest: digestBytes(digest) }))
       return encodeWire(wire.WalRecord, { mark: { regency, writes, proposed, synced, height } })
     }
   }
@@ -70,8 +70,8 @@ function decodeLost(carried: wire.WalLost.$Properties): LogRecord | undefined {
 
 function decodeMark(carried: wire.WalMark.$Properties): LogRecord | undefined {
   const { regency = 0, proposed = 0, height = 0 } = carried as { regency?: number; proposed?: number; height?: number }
-  const writes = (carried.writes ?? []).map(({ cid, digest }) => ({
-    cid: (cid as number | null) ?? 0,
+  const writes = (carried.writes ?? []).map(({ height, digest }) => ({
+    height: (height as number | null) ?? 0,
     digest: toDigest(digest ?? new Uint8Array()) ?? '',
   }))
   if (writes.some(({ digest }) => digest === '') || ![regency, proposed, height].every(isCount)) return undefined

@@ -59,8 +59,8 @@ export function mayPromise(state: CoreState, regency: Regency): boolean {
   if (barredIn !== undefined && regency <= barredIn) return false
   // After an orderly stop, it may have accepted in this regency. In that case it had already sent its STOPDATA for the
   // regency, which stays valid.
-  for (const { accepted } of state.instances.values())
-    if (accepted !== undefined && accepted.regency >= regency) return false
+  for (const { ownAccept } of state.instances.values())
+    if (ownAccept !== undefined && ownAccept.regency >= regency) return false
   if (lost === undefined) return true
   const { bounds } = lost
   if (bounds === undefined || bounds.view !== state.options.view.id || regency <= bounds.regency) return false
@@ -95,8 +95,8 @@ export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status
   const { abstaining, members, options } = state
   if (!lacksBounds(abstaining) || status.view !== options.view.id || !members.has(from) || from === options.self) return
   const height = finality?.cid ?? 0
-  if (status.finalized !== height && status.finalized !== baseOf(options)) return
-  abstaining.answers.set(from, { height: status.finalized, asked: Math.max(status.asked, status.regency) })
+  if (status.final !== height && status.final !== baseOf(options)) return
+  abstaining.answers.set(from, { height: status.final, asked: Math.max(status.requested, status.regency) })
   abstaining.answersSinceMs ??= state.nowMs
   concludeAnswers(state, out)
 }

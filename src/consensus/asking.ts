@@ -44,9 +44,9 @@ export function onTold(state: CoreState, { from, messages }: Extract<Input, { ki
 
 /** Returns the ACCEPT of this replica in a certificate, if there is one. */
 function ownIn({ options }: CoreState, certificate: FinalityCertificate): Accept | undefined {
-  const { view, signatures, cid, regency, digest, header } = certificate
+  const { view, signatures, cid: height, regency, digest, header } = certificate
   if (view !== options.view.id || !signatures.some(({ replica }) => replica === options.self)) return undefined
-  return { kind: 'accept', cid, regency, digest, header }
+  return { kind: 'accept', height, regency, digest, header }
 }
 
 /** Returns whether a certificate holds a vote of this replica that its log lacks. */
@@ -109,7 +109,9 @@ function isKnown(state: CoreState, message: Accept | StopData): boolean {
   if (lost !== undefined && lost.bounds?.view !== options.view.id) return true
   const bounds = lost?.bounds
   if (message.kind === 'stop-data') return message.regency <= Math.max(bounds?.regency ?? 0, givenUp(state))
-  return message.cid <= (bounds?.height ?? 0) + (bounds === undefined ? 0 : 2 * options.window) || isOwn(state, message)
+  return (
+    message.height <= (bounds?.height ?? 0) + (bounds === undefined ? 0 : 2 * options.window) || isOwn(state, message)
+  )
 }
 
 /**
@@ -124,10 +126,10 @@ function givenUp({ begun, regency, abstaining }: CoreState): number {
  * Returns whether this replica remembers an ACCEPT. The ledger covers all ACCEPTs up to its tip. While this replica is
  * asking, only the ledger as of its start counts, because it did not vote for the blocks that it fetched since.
  */
-function isOwn(state: CoreState, { cid, regency, digest, header }: Accept): boolean {
+function isOwn(state: CoreState, { height, regency, digest, header }: Accept): boolean {
   const { begun, durable, instances, abstaining } = state
-  if (cid <= (abstaining.asking === undefined ? durable : begun.height)) return true
-  const own = instances.get(cid)?.accepted ?? begun.accepts.get(cid)
+  if (height <= (abstaining.asking === undefined ? durable : begun.height)) return true
+  const own = instances.get(height)?.ownAccept ?? begun.accepts.get(height)
   if (own === undefined || regency > own.regency) return false
   return regency < own.regency || (digest === own.digest && header === own.header)
 }

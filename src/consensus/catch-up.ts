@@ -22,7 +22,8 @@ export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status
   if (state.members.has(from) && status.view === state.options.view.id) {
     helpAlong(state, input, out)
     if (from === leader(state)) beginDuties(state)
-    if (status.silent === 'barred' || status.silent === 'lost') noteAbstainingPeer(state, from, status.silentUntil)
+    if (status.abstention === 'barred' || status.abstention === 'lost')
+      noteAbstainingPeer(state, from, status.abstainsUntil)
     onAnswer(state, input, out)
   }
   fetchBlocks(state, out)
@@ -53,7 +54,7 @@ export function noteSentBlocks(state: CoreState, { from, to }: Extract<Input, { 
 /** Returns the highest final height that a certificate proves or a peer claims. A claim only triggers a fetch. */
 function claimed(state: CoreState): number {
   let height = state.final
-  for (const status of state.peers.values()) height = Math.max(height, status.finalized)
+  for (const status of state.peers.values()) height = Math.max(height, status.final)
   return height
 }
 
@@ -76,7 +77,9 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   if (!farBehind && !stuck && !state.contradicted) return
   const from = executedFinal + 1
   const to = Math.min(target, from + LIMITS.fetchBlocksMax - 1)
-  const offering = [...state.peers].filter(([, { finalized, oldest = 1 }]) => finalized >= from && oldest <= from)
+  const offering = [...state.peers].filter(
+    ([, { final: finalized, oldest = 1 }]) => finalized >= from && oldest <= from,
+  )
   // One of f + 1 members is correct. Other peers may all belong to one organization.
   const members = offering.filter(([id]) => state.members.has(id))
   const ahead = members.length > state.quorum.f ? members : offering

@@ -1,4 +1,4 @@
-import type { ConsensusId, Digest } from '../types/index.js'
+import type { Digest, Height } from '../types/index.js'
 import type { ChangedExecution, Effect } from './interface.js'
 import type { CoreState, Instance } from './state.js'
 
@@ -9,8 +9,10 @@ import type { CoreState, Instance } from './state.js'
  */
 
 /** Returns the header of the block below an instance. Together with the value, it determines a correct execution. */
-export function headerBelow(state: CoreState, cid: ConsensusId): Digest | undefined {
-  return cid === state.durable + 1 ? state.durableCertificate?.header : state.instances.get(cid - 1)?.executed?.header
+export function headerBelow(state: CoreState, height: Height): Digest | undefined {
+  return height === state.durable + 1
+    ? state.durableCertificate?.header
+    : state.instances.get(height - 1)?.executed?.header
 }
 
 const supporters = ({ regency }: CoreState, { accepts, executed }: Instance): number =>
@@ -21,25 +23,25 @@ const needed = ({ quorum }: CoreState): number => quorum.n - quorum.votes + 1
 
 /** Returns whether this replica must not accept the header that it computes now. */
 export function isHeldBack(state: CoreState, instance: Instance): boolean {
-  const { accepted, executed } = instance
-  if (accepted === undefined || executed?.digest !== accepted.digest || executed.header === accepted.header)
+  const { ownAccept, executed } = instance
+  if (ownAccept === undefined || executed?.digest !== ownAccept.digest || executed.header === ownAccept.header)
     return false
   // A replica never accepts two headers in one regency, whatever the reason.
-  if (accepted.regency === state.regency) return true
-  if (accepted.previous !== headerBelow(state, instance.cid)) return false
-  const isFinal = instance.cid <= state.executedFinal
-  const isAbandoned = accepted.header === state.options.abandonedHeader
+  if (ownAccept.regency === state.regency) return true
+  if (ownAccept.previous !== headerBelow(state, instance.height)) return false
+  const isFinal = instance.height <= state.executedFinal
+  const isAbandoned = ownAccept.header === state.options.abandonedHeader
   return !isFinal && !isAbandoned && supporters(state, instance) < needed(state)
 }
 
 /** Returns the lowest height that is held back. The heights above depend on it. */
 export function changedExecution(state: CoreState): ChangedExecution | undefined {
   const instance = state.instances.get(state.executedFinal + 1)
-  const { accepted, executed } = instance ?? {}
-  if (instance === undefined || accepted === undefined || executed === undefined) return undefined
+  const { ownAccept, executed } = instance ?? {}
+  if (instance === undefined || ownAccept === undefined || executed === undefined) return undefined
   if (!isHeldBack(state, instance)) return undefined
-  const headers = { accepted: accepted.header, executed: executed.header }
-  return { height: instance.cid, ...headers, supporters: supporters(state, instance), needed: needed(state) }
+  const headers = { accepted: ownAccept.header, executed: executed.header }
+  return { height: instance.height, ...headers, supporters: supporters(state, instance), needed: needed(state) }
 }
 
 /**
@@ -48,8 +50,8 @@ export function changedExecution(state: CoreState): ChangedExecution | undefined
  */
 export function noteChangedExecution(state: CoreState, out: Effect[]): void {
   const change = changedExecution(state)
-  const accepted = change && state.instances.get(change.height)?.accepted
-  state.abstaining.changedIn = accepted?.regency === state.regency ? state.regency : undefined
+  const ownAccept = change && state.instances.get(change.height)?.ownAccept
+  state.abstaining.changedIn = ownAccept?.regency === state.regency ? state.regency : undefined
   if (change === undefined || state.reportedChange === change.executed) return
   state.reportedChange = change.executed
   out.push({ kind: 'execution-changed', change })

@@ -3,7 +3,7 @@ import { abstentionOf, needsRegency } from './abstention.js'
 import { isDutyNeglected, unshownMs } from './duty.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, windowTop } from './instances.js'
-import type { WishCause } from './interface.js'
+import type { RequestCause } from './interface.js'
 import { isTooSlow, judgePace } from './pace.js'
 import { headsAreWaiting } from './propose.js'
 import { baseOf, type CoreState, leads } from './state.js'
@@ -77,33 +77,33 @@ function isLeadersTurn(state: CoreState): boolean {
 
 export function nextUnproposed(state: CoreState): number {
   const { binding, instances, final, regency } = state
-  let cid = Math.max(binding.top, final) + 1
-  while (instances.get(cid)?.proposals.has(regency) === true) cid += 1
-  return cid
+  let height = Math.max(binding.top, final) + 1
+  while (instances.get(height)?.proposals.has(regency) === true) height += 1
+  return height
 }
 
 /** Returns the lowest height that is not final, if it is proposed or bound. */
 function lowestOpen(state: CoreState): number | undefined {
-  const cid = state.final + 1
-  const instance = state.instances.get(cid)
+  const height = state.final + 1
+  const instance = state.instances.get(height)
   if (state.phase !== 'normal' || instance === undefined) return undefined
   // After an orderly restart, a leader knows only the digest of its last proposals (rule D4).
-  const isOwn = leads(state) && instance.written?.regency === state.regency
-  return isOwn || eligibleDigest(state, instance) !== undefined ? cid : undefined
+  const isOwn = leads(state) && instance.ownWrite?.regency === state.regency
+  return isOwn || eligibleDigest(state, instance) !== undefined ? height : undefined
 }
 
 /** Updates the clocks. Called with every tick. */
 export function windClocks(state: CoreState): void {
   if (!isLeadersTurn(state)) state.turnSinceMs = undefined
   else state.turnSinceMs ??= state.patienceMs
-  const cid = lowestOpen(state)
-  if (cid === undefined) state.finish = undefined
-  else if (state.finish?.cid !== cid) state.finish = { cid, sinceMs: state.patienceMs }
+  const height = lowestOpen(state)
+  if (height === undefined) state.finish = undefined
+  else if (state.finish?.height !== height) state.finish = { height, sinceMs: state.patienceMs }
   judgePace(state)
 }
 
 /** Returns why this replica wants another leader now, or nothing. */
-export function causeToStop(state: CoreState): Exclude<WishCause, 'join'> | undefined {
+export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | undefined {
   const abstention = abstentionOf(state)
   if (abstention === 'barred' || needsRegency(state)) return 'barred'
   if (abstention !== undefined) return undefined

@@ -40,7 +40,8 @@ export function statusOf(state: CoreState): CoreStatus {
   const conflict = headerConflict(state)
   const changed = changedExecution(state)
   let executed = highestExecuted(state)
-  for (const { accepted, cid } of state.instances.values()) if (accepted !== undefined && cid > executed) executed = cid
+  for (const { ownAccept, height } of state.instances.values())
+    if (ownAccept !== undefined && height > executed) executed = height
   const status: Writable<CoreStatus> = {
     regency: state.regency,
     phase: state.phase,

@@ -13,9 +13,9 @@ export function contradicts(a: Message, b: Message): boolean {
 }
 
 const samePlace = (
-  a: { readonly cid: number; readonly regency: Regency },
-  b: { readonly cid: number; readonly regency: Regency },
-): boolean => a.cid === b.cid && a.regency === b.regency
+  a: { readonly height: number; readonly regency: Regency },
+  b: { readonly height: number; readonly regency: Regency },
+): boolean => a.height === b.height && a.regency === b.regency
 
 /** Reports an equivocating replica to all, and votes to replace it if it leads. */
 export function accuse(

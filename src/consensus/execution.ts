@@ -1,4 +1,4 @@
-import type { Accept, ConsensusId, Digest } from '../types/index.js'
+import type { Accept, Digest, Height } from '../types/index.js'
 import { mayVote } from './abstention.js'
 import { headerBelow, isHeldBack } from './changed-execution.js'
 import { acceptTop, isHeld } from './instances.js'
@@ -11,15 +11,15 @@ import { scheduleFetch } from './write.js'
  * above covers the height; the one prepared in the current regency; the one for which this replica sent WRITE, which
  * may still be replaced.
  */
-function targetOf(state: CoreState, { cid, certificate, lock, written }: Instance): Digest | undefined {
+function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Instance): Digest | undefined {
   const { final, phase, regency } = state
   if (certificate !== undefined) return certificate.digest
   // A certificate above covers this height, and its signers had a lock here. If it was another value, the headers will
   // show it.
-  if (cid < final && lock !== undefined) return lock.digest
+  if (height < final && lock !== undefined) return lock.digest
   if (phase !== 'normal') return undefined
   if (lock?.regency === regency) return lock.digest
-  return written?.regency === regency ? written.digest : undefined
+  return ownWrite?.regency === regency ? ownWrite.digest : undefined
 }
 
 /**
@@ -34,8 +34,8 @@ export const UNWRITTEN_MAX = 64
  */
 export function advanceExecution(state: CoreState, out: Effect[]): void {
   const top = state.durable + state.options.window + UNWRITTEN_MAX
-  for (let cid = state.executedFinal + 1; cid <= top; cid++) {
-    const instance = state.instances.get(cid)
+  for (let height = state.executedFinal + 1; height <= top; height++) {
+    const instance = state.instances.get(height)
     if (instance === undefined) return
     const target = targetOf(state, instance)
     const under = instance.executed?.digest ?? instance.executing?.digest
@@ -44,7 +44,7 @@ export function advanceExecution(state: CoreState, out: Effect[]): void {
       continue
     }
     if (under === target) continue
-    if (under !== undefined) dropExecuted(state, cid)
+    if (under !== undefined) dropExecuted(state, height)
     const value = instance.values.get(target)
     if (!isHeld(state, value)) {
       scheduleFetch(state, out)
@@ -52,14 +52,14 @@ export function advanceExecution(state: CoreState, out: Effect[]): void {
     }
     state.executionToken += 1
     instance.executing = { token: state.executionToken, digest: target }
-    out.push({ kind: 'execute', token: state.executionToken, cid, value })
+    out.push({ kind: 'execute', token: state.executionToken, height, value })
   }
 }
 
 /** Drops the results from a height on, because the value below changed. */
-export function dropExecuted(state: CoreState, from: ConsensusId): void {
+export function dropExecuted(state: CoreState, from: Height): void {
   for (const instance of state.instances.values()) {
-    if (instance.cid < from) continue
+    if (instance.height < from) continue
     instance.executed = undefined
     instance.executing = undefined
   }
@@ -82,18 +82,18 @@ export function advanceAccept(state: CoreState, out: Effect[]): void {
   const { regency, phase } = state
   if (phase !== 'normal' || !mayVote(state)) return
   let highest: Instance | undefined
-  for (let cid = state.durable + 1; cid <= acceptTop(state); cid++) {
-    const instance = state.instances.get(cid)
+  for (let height = state.durable + 1; height <= acceptTop(state); height++) {
+    const instance = state.instances.get(height)
     if (instance === undefined) break
     if (isHeldBack(state, instance)) break
-    if (instance.accepted?.regency === regency) continue
+    if (instance.ownAccept?.regency === regency) continue
     const executed = acceptable(state, instance)
     const value = executed && instance.values.get(executed.digest)
     const { lock } = instance
     if (executed === undefined || lock === undefined || !isHeld(state, value)) break
     const { digest, header } = executed
-    const previous = headerBelow(state, cid)
-    instance.accepted = { regency, digest, header, previous, lock }
+    const previous = headerBelow(state, height)
+    instance.ownAccept = { regency, digest, header, previous, lock }
     const below = previous === undefined ? {} : { previous }
     persist(out, { kind: 'accept', prepared: lock, value: value.bytes, header, ...below })
     highest = instance
@@ -103,10 +103,10 @@ export function advanceAccept(state: CoreState, out: Effect[]): void {
 }
 
 /** Returns the ACCEPT to send again, if execution still produces its header. */
-export function acceptMessage({ cid, accepted, executed }: Instance): Accept | undefined {
-  if (accepted === undefined || executed?.header !== accepted.header) return undefined
-  const { regency, digest, header } = accepted
-  return { kind: 'accept', cid, regency, digest, header }
+export function acceptMessage({ height, ownAccept, executed }: Instance): Accept | undefined {
+  if (ownAccept === undefined || executed?.header !== ownAccept.header) return undefined
+  const { regency, digest, header } = ownAccept
+  return { kind: 'accept', height, regency, digest, header }
 }
 
 function acceptable(state: CoreState, { lock, executed, certificate }: Instance): ExecutedHeight | undefined {

@@ -14,20 +14,20 @@ const TIMES_KEPT_WINDOWS = 4
  * @returns whether it is new
  */
 export function noteCertificate(state: CoreState, certificate: FinalityCertificate): boolean {
-  const { cid } = certificate
-  if (cid <= state.durable) return false
-  const isNewest = cid > state.final
+  const { cid: height } = certificate
+  if (height <= state.durable) return false
+  const isNewest = height > state.final
   if (isNewest) {
-    const oldest = cid - TIMES_KEPT_WINDOWS * state.options.window
-    for (let height = Math.max(state.final + 1, oldest); height <= cid; height++) {
-      state.finalMs.set(height, state.nowMs)
+    const oldest = height - TIMES_KEPT_WINDOWS * state.options.window
+    for (let at = Math.max(state.final + 1, oldest); at <= height; at++) {
+      state.finalMs.set(at, state.nowMs)
     }
     for (const height of state.finalMs.keys()) if (height < oldest) state.finalMs.delete(height)
     state.certificate = certificate
-    state.final = cid
+    state.final = height
   }
-  if (!inReach(state, cid)) return isNewest
-  const instance = instanceAt(state, cid)
+  if (!inReach(state, height)) return isNewest
+  const instance = instanceAt(state, height)
   if (instance.certificate !== undefined) return isNewest
   instance.certificate = certificate
   instance.newsMs = state.nowMs
@@ -39,8 +39,8 @@ export function advanceFinal(state: CoreState, out: Effect[]): void {
   const run: ExecutedHeight[] = []
   let reached = 0
   let certificate: FinalityCertificate | undefined
-  for (let cid = state.executedFinal + 1; ; cid++) {
-    const instance = state.instances.get(cid)
+  for (let height = state.executedFinal + 1; ; height++) {
+    const instance = state.instances.get(height)
     if (instance?.executed === undefined) break
     run.push(instance.executed)
     if (instance.certificate === undefined) continue
@@ -84,9 +84,9 @@ function noteLatency(state: CoreState, { height, digest }: ExecutedHeight): void
 }
 
 /** Records final blocks that came from a peer and were executed here. */
-export function noteInstalled(
+export function noteAdopted(
   state: CoreState,
-  { blocks, certificate, kept }: Extract<Input, { kind: 'installed' }>,
+  { blocks, certificate, kept }: Extract<Input, { kind: 'adopted' }>,
   dropAbove: (from: Height) => void,
 ): void {
   if (!kept) dropAbove((blocks.at(-1)?.height ?? state.executedFinal) + 1)
@@ -109,7 +109,7 @@ export function noteWritten(state: CoreState, certificate: FinalityCertificate, 
   state.durable = certificate.cid
   state.durableCertificate = certificate
   noteFinalWithLedger(state, certificate)
-  for (const cid of state.instances.keys()) if (cid <= state.durable) state.instances.delete(cid)
+  for (const height of state.instances.keys()) if (height <= state.durable) state.instances.delete(height)
   const digests = state.pool
     .behind(state.heads)
     .map(({ digest }) => digest)
@@ -129,8 +129,8 @@ function noteFinalWithLedger(state: CoreState, certificate: FinalityCertificate)
 }
 
 /** Returns whether a height became final so long ago that a new vote for it must be a repetition. */
-export function isLongFinal(state: CoreState, cid: Height, afterMs: number): boolean {
-  if (cid > state.final) return false
-  const sinceMs = state.finalMs.get(cid)
+export function isLongFinal(state: CoreState, height: Height, afterMs: number): boolean {
+  if (height > state.final) return false
+  const sinceMs = state.finalMs.get(height)
   return sinceMs === undefined || state.nowMs - sinceMs >= afterMs
 }

@@ -1,4 +1,4 @@
-import type { ConsensusId, Digest, Height, ReplicaId } from '../types/index.js'
+import type { Digest, Height, ReplicaId } from '../types/index.js'
 import { changedExecution } from './changed-execution.js'
 import { instanceAt } from './instances.js'
 import type { CoreState } from './state.js'
@@ -41,9 +41,9 @@ export function headerConflict(state: CoreState): HeaderConflict | undefined {
  * Returns whether replicas computed different headers from one value. Then no quorum of equal ACCEPTs can form, or the
  * others agree on another header than this replica's (rule N8). No leader is to blame for that.
  */
-export function headersDiffer(state: CoreState, cid: ConsensusId): boolean {
+export function headersDiffer(state: CoreState, height: Height): boolean {
   const { quorum, regency } = state
-  const { accepts, lock, executed } = instanceAt(state, cid)
+  const { accepts, lock, executed } = instanceAt(state, height)
   if (lock?.regency !== regency) return false
   const choices = accepts.choices(regency).filter(({ digest }) => digest === lock.digest)
   const voted = choices.reduce((sum, { count }) => sum + count, 0)
@@ -55,6 +55,6 @@ export function headersDiffer(state: CoreState, cid: ConsensusId): boolean {
 }
 
 /** Returns whether differing headers keep a height from becoming final. No leader is to blame for that. */
-export function isDisputed(state: CoreState, cid: ConsensusId): boolean {
-  return headersDiffer(state, cid) || changedExecution(state)?.height === cid
+export function isDisputed(state: CoreState, height: Height): boolean {
+  return headersDiffer(state, height) || changedExecution(state)?.height === height
 }

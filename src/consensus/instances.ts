@@ -1,34 +1,34 @@
-import type { ConsensusId, Digest, Regency, Value } from '../types/index.js'
+import type { Digest, Height, Regency, Value } from '../types/index.js'
 import type { CoreState, Instance } from './state.js'
 import { VoteTable } from './votes.js'
 
 /** Returns the highest instance in which this replica proposes, writes and locks (rule N2), within the view. */
-export function windowTop({ executedFinal, options, lastHeight }: CoreState): ConsensusId {
+export function windowTop({ executedFinal, options, lastHeight }: CoreState): Height {
   return Math.min(executedFinal + options.window, lastHeight ?? Number.POSITIVE_INFINITY)
 }
 
 /** Returns the highest instance that this replica accepts, counted from the durable height (rule N5). */
-export function acceptTop({ durable, options, lastHeight }: CoreState): ConsensusId {
+export function acceptTop({ durable, options, lastHeight }: CoreState): Height {
   return Math.min(durable + options.window, lastHeight ?? Number.POSITIVE_INFINITY)
 }
 
 /** Returns whether messages of an instance are kept. A peer that is ahead may already be in it. */
-export function inReach(state: CoreState, cid: ConsensusId): boolean {
-  if (cid <= state.durable || cid > state.executedFinal + 2 * state.options.window) return false
-  return state.lastHeight === undefined || cid <= state.lastHeight
+export function inReach(state: CoreState, height: Height): boolean {
+  if (height <= state.durable || height > state.executedFinal + 2 * state.options.window) return false
+  return state.lastHeight === undefined || height <= state.lastHeight
 }
 
-export function instanceAt(state: CoreState, cid: ConsensusId): Instance {
-  const known = state.instances.get(cid)
+export function instanceAt(state: CoreState, height: Height): Instance {
+  const known = state.instances.get(height)
   if (known !== undefined) return known
   const instance: Instance = {
-    cid,
+    height,
     proposals: new Map(),
     values: new Map(),
     writes: new VoteTable(),
     accepts: new VoteTable(),
-    written: undefined,
-    accepted: undefined,
+    ownWrite: undefined,
+    ownAccept: undefined,
     lock: undefined,
     certificate: undefined,
     executed: undefined,
@@ -37,13 +37,13 @@ export function instanceAt(state: CoreState, cid: ConsensusId): Instance {
     resentMs: state.nowMs,
     resends: 0,
   }
-  state.instances.set(cid, instance)
+  state.instances.set(height, instance)
   return instance
 }
 
 /** Returns the instances above the durable height, ascending. */
 export function openInstances(state: CoreState): readonly Instance[] {
-  return [...state.instances.values()].sort((a, b) => a.cid - b.cid)
+  return [...state.instances.values()].sort((a, b) => a.height - b.height)
 }
 
 /** Returns whether the value and all its batches are available. */
@@ -64,9 +64,9 @@ export function isNamed(state: CoreState, digest: Digest): boolean {
  * an idle network no block ends their instances, so a leader could otherwise pin more batches in each of its regencies.
  */
 export function forgetProposals(instance: Instance, below: Regency): void {
-  const { proposals, values, written, lock, accepted, certificate, executed, executing } = instance
+  const { proposals, values, ownWrite, lock, ownAccept, certificate, executed, executing } = instance
   for (const regency of proposals.keys()) if (regency < below) proposals.delete(regency)
-  const users = [written, lock, accepted, certificate, executed, executing, ...proposals.values()]
+  const users = [ownWrite, lock, ownAccept, certificate, executed, executing, ...proposals.values()]
   for (const digest of values.keys()) if (!users.some((user) => user?.digest === digest)) values.delete(digest)
 }
 
@@ -74,11 +74,12 @@ export function forgetProposals(instance: Instance, below: Regency): void {
  * Returns the digest for which this replica may send WRITE in the current regency: the bound one, or else the leader's
  * proposal.
  */
-export function eligibleDigest(state: CoreState, { cid, proposals }: Instance): Digest | undefined {
+export function eligibleDigest(state: CoreState, { height, proposals }: Instance): Digest | undefined {
   const { binding, regency } = state
-  if (cid <= binding.base) return undefined
-  if (cid <= binding.top) return binding.digests.get(cid)
+  if (height <= binding.base) return undefined
+  if (height <= binding.top) return binding.digests.get(height)
   return proposals.get(regency)?.digest
 }
 
-export const isBound = ({ binding }: CoreState, cid: ConsensusId): boolean => cid > binding.base && cid <= binding.top
+export const isBound = ({ binding }: CoreState, height: Height): boolean =>
+  height > binding.base && height <= binding.top

@@ -3,7 +3,6 @@ import type {
   Accept,
   Batch,
   Certificate,
-  ConsensusId,
   Digest,
   Evidence,
   FinalityCertificate,
@@ -51,7 +50,7 @@ export interface ExecutedHeight {
  * Why a replica requests another leader. The request ends with its cause (rule R2). `join`: others request it, with
  * unknown reasons.
  */
-export type WishCause =
+export type RequestCause =
   /** Work waits, and the leader proposes nothing. */
   | 'turn'
   /** A proposed height does not become final. */
@@ -78,7 +77,7 @@ export type WishCause =
 export type Input =
   | { readonly kind: 'message'; readonly message: Verified<Signed<Message>> }
   | { readonly kind: 'batch'; readonly batch: Verified<Batch>; readonly cost: number }
-  /** A pulled value. Its digest was computed from the received bytes. */
+  /** A fetched value. Its digest was computed from the received bytes. */
   | { readonly kind: 'value'; readonly value: Value }
   | { readonly kind: 'certificate'; readonly certificate: Verified<Certificate> }
   /** STOPs of a quorum, forwarded by a replica that installed the regency. */
@@ -103,9 +102,9 @@ export type Input =
   /** Measurements of this replica: the (Q - 1)-th smallest round trip, and the time for a full proposal, ms. */
   | { readonly kind: 'measured'; readonly roundTripMs: number; readonly proposalMs: number }
   /** A peer sent a vote for a height that no longer needs votes. */
-  | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly cid: ConsensusId }
-  /** A peer pulls batches. */
-  | { readonly kind: 'pulled'; readonly from: ReplicaId; readonly batches: readonly Digest[] }
+  | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly height: Height }
+  /** A peer fetches batches. */
+  | { readonly kind: 'fetched'; readonly from: ReplicaId; readonly batches: readonly Digest[] }
   /** A peer answered a request for blocks, up to this height. The answer may end below the requested one. */
   | { readonly kind: 'sent-blocks'; readonly from: ReplicaId; readonly to: Height }
   /** A value was executed speculatively. `token` identifies the request. */
@@ -115,7 +114,7 @@ export type Input =
    * @param kept whether the speculative blocks above stay valid
    */
   | {
-      readonly kind: 'installed'
+      readonly kind: 'adopted'
       readonly blocks: readonly ExecutedHeight[]
       readonly certificate: Verified<FinalityCertificate>
       readonly kept: boolean
@@ -154,7 +153,7 @@ export type Effect =
   /** This replica signed a message that its log lacks (rules T1 and T5). */
   | { readonly kind: 'unknown-vote'; readonly message: Accept | StopData }
   /** Executes the value on the block below. Earlier results for this height and those above are void. */
-  | { readonly kind: 'execute'; readonly token: number; readonly cid: ConsensusId; readonly value: Value }
+  | { readonly kind: 'execute'; readonly token: number; readonly height: Height; readonly value: Value }
   /** The block is final as executed here, with all blocks below. */
   | { readonly kind: 'final'; readonly certificate: FinalityCertificate }
   | { readonly kind: 'set-timer'; readonly timer: Timer; readonly afterMs: number }
@@ -166,7 +165,7 @@ export type Effect =
       readonly kind: 'regency-installed'
       readonly regency: Regency
       readonly leader: ReplicaId
-      readonly cause?: WishCause
+      readonly cause?: RequestCause
     }
   | { readonly kind: 'misbehaviour'; readonly evidence: Evidence }
   /** This replica accepted another header for a value than it computes now (rule D3). */
@@ -213,7 +212,7 @@ export interface CoreTimings {
   readonly lateMsMax: number
   /** Maximum of the doubled timeouts, ms. */
   readonly timeoutMsMax: number
-  /** Time after which missing batches of a proposal are pulled, ms. */
+  /** Time after which missing batches of a proposal are fetched, ms. */
   readonly fetchAfterMs: number
   /** Time that a leader with open instances waits for a fuller proposal, ms. */
   readonly proposeAfterMs: number

@@ -25,13 +25,13 @@ export function headsBelow(
   let complete = true
   let next = state.executedFinal + 1
   for (const instance of openInstances(state)) {
-    const { cid, executed } = instance
-    if (cid <= state.executedFinal || cid >= below) continue
-    if (cid !== next) complete = false
-    next = cid + 1
+    const { height, executed } = instance
+    if (height <= state.executedFinal || height >= below) continue
+    if (height !== next) complete = false
+    next = height + 1
     const digest = instance.certificate?.digest ?? eligibleDigest(state, instance)
     // A value that was executed in an older regency, and is neither bound nor proposed again, has no effect.
-    if (executed !== undefined && (cid <= state.final || executed.digest === digest)) {
+    if (executed !== undefined && (height <= state.final || executed.digest === digest)) {
       for (const { lane, incarnation, number } of executed.heads) heads.set(lane, { incarnation, number })
       continue
     }

@@ -1,4 +1,4 @@
-import type { Accept, Certificate, ConsensusId, Propose, ReplicaId, Signed, Vote, Write } from '../types/index.js'
+import type { Accept, Certificate, Height, Propose, ReplicaId, Signed, Vote, Write } from '../types/index.js'
 import { noteOwnIn } from './asking.js'
 import { fetchBlocks } from './catch-up.js'
 import { noteChangedExecution } from './changed-execution.js'
@@ -10,7 +10,7 @@ import { inReach, instanceAt, openInstances, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { propose } from './propose.js'
 import { leaderOf } from './quorum.js'
-import { enterByCertificate, reviewWish } from './regency.js'
+import { enterByCertificate, reviewRequest } from './regency.js'
 import type { CoreState, Instance } from './state.js'
 import { trySync } from './stop-data.js'
 import { certificateOf, choiceOf } from './votes.js'
@@ -27,16 +27,16 @@ const REGENCIES_AHEAD_MAX = 2
 const DRIFT_MS_MAX = 60_000
 
 /**
- * Handles PROPOSE: at most one per (cid, regency), and only from that regency's leader. `tryWrite` decides whether this
+ * Handles PROPOSE: at most one per (height, regency), and only from that regency's leader. `tryWrite` decides whether this
  * replica votes for it.
  * @returns whether the instance may advance
  */
 export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect[]): boolean {
-  const { cid, regency, value } = signed.message
+  const { height, regency, value } = signed.message
   const { options } = state
-  if (!inReach(state, cid) || regency < state.regency || regency > state.regency + REGENCIES_AHEAD_MAX) return false
+  if (!inReach(state, height) || regency < state.regency || regency > state.regency + REGENCIES_AHEAD_MAX) return false
   if (signed.sender !== leaderOf(options.view, regency)) return false
-  const instance = instanceAt(state, cid)
+  const instance = instanceAt(state, height)
   const timely = isTimely(state, value.timestampMs)
   const earlier = instance.proposals.get(regency)
   if (earlier !== undefined) {
@@ -48,7 +48,7 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
   }
   instance.newsMs = state.nowMs
   // A proposal above a gap brings no progress, so it earns the leader no time.
-  if (regency === state.regency && cid === nextUnproposed(state)) noteProposal(state)
+  if (regency === state.regency && height === nextUnproposed(state)) noteProposal(state)
   instance.proposals.set(regency, { digest: value.digest, carried: signed.bytes, timely })
   instance.values.set(value.digest, value)
   for (const digest of value.batches) {
@@ -68,22 +68,22 @@ function isTimely(state: CoreState, timestampMs: number): boolean {
 }
 
 export function onWrite(state: CoreState, signed: Signed<Write>, out: Effect[]): void {
-  const { cid } = signed.message
-  if (!inReach(state, cid)) return
-  const instance = instanceAt(state, cid)
+  const { height } = signed.message
+  if (!inReach(state, height)) return
+  const instance = instanceAt(state, height)
   if (!isNew(state, instance, instance.writes.add(signed), signed, out)) return
   if (tryPrepare(state, instance, choiceOf(signed.message))) advance(state, out)
 }
 
 export function onAccept(state: CoreState, signed: Signed<Accept>, out: Effect[]): void {
-  const { cid } = signed.message
-  if (!inReach(state, cid)) return
-  const instance = instanceAt(state, cid)
+  const { height } = signed.message
+  if (!inReach(state, height)) return
+  const instance = instanceAt(state, height)
   if (!isNew(state, instance, instance.accepts.add(signed), signed, out)) return
   const { view } = state.options
-  const certificate = certificateOf(instance.accepts, view.id, cid, choiceOf(signed.message), state.quorum.votes)
+  const certificate = certificateOf(instance.accepts, view.id, height, choiceOf(signed.message), state.quorum.votes)
   if (certificate !== undefined) onCertificate(state, certificate, out)
-  else if (instance.accepted !== undefined && instance.accepted.regency < state.regency) advance(state, out)
+  else if (instance.ownAccept !== undefined && instance.ownAccept.regency < state.regency) advance(state, out)
 }
 
 function isNew(
@@ -95,7 +95,7 @@ function isNew(
 ): boolean {
   if (outcome.kind === 'conflict') {
     accuseVoter(state, outcome.earlier, signed, out)
-    reviewWish(state, out)
+    reviewRequest(state, out)
   }
   if (outcome.kind === 'added' && signed.sender !== state.options.self) {
     instance.newsMs = state.nowMs
@@ -108,9 +108,9 @@ function isNew(
  * Returns whether a vote is useful. After a quorum, a vote is useful only as evidence: if it contradicts a known vote.
  */
 export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Accept): boolean {
-  const { cid, regency } = vote
-  if (!inReach(state, cid) || cid <= state.final) return false
-  const instance = state.instances.get(cid)
+  const { height, regency } = vote
+  if (!inReach(state, height) || height <= state.final) return false
+  const instance = state.instances.get(height)
   if (instance === undefined) return true
   if (vote.kind === 'accept') return instance.certificate === undefined
   const isPrepared = instance.lock?.regency === regency && instance.lock.digest === vote.digest
@@ -118,10 +118,11 @@ export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Acc
 }
 
 /** Answers a repeated vote for a final height with the certificate (rule L6). */
-export function answer(state: CoreState, from: ReplicaId, cid: ConsensusId, out: Effect[]): void {
+export function answer(state: CoreState, from: ReplicaId, height: Height, out: Effect[]): void {
   const pauseMs = resendAfterMs(state)
   const answeredMs = state.answeredMs.get(from) ?? Number.NEGATIVE_INFINITY
-  if (state.certificate === undefined || !isLongFinal(state, cid, pauseMs) || state.nowMs - answeredMs < pauseMs) return
+  if (state.certificate === undefined || !isLongFinal(state, height, pauseMs) || state.nowMs - answeredMs < pauseMs)
+    return
   state.answeredMs.set(from, state.nowMs)
   out.push({ kind: 'send-certificate', to: [from], certificate: state.certificate })
 }
@@ -129,9 +130,10 @@ export function answer(state: CoreState, from: ReplicaId, cid: ConsensusId, out:
 export function onCertificate(state: CoreState, certificate: Certificate, out: Effect[]): void {
   if (certificate.view !== state.options.view.id) return
   if (certificate.kind === 'write') {
-    const { cid, regency } = certificate
-    if (state.phase !== 'normal' || regency !== state.regency || cid > windowTop(state) || !inReach(state, cid)) return
-    const instance = instanceAt(state, cid)
+    const { cid: height, regency } = certificate
+    if (state.phase !== 'normal' || regency !== state.regency || height > windowTop(state) || !inReach(state, height))
+      return
+    const instance = instanceAt(state, height)
     if (instance.lock !== undefined && instance.lock.regency >= regency) return
     instance.lock = certificate
     advance(state, out)
@@ -145,8 +147,8 @@ export function onCertificate(state: CoreState, certificate: Certificate, out: E
   fetchBlocks(state, out)
 }
 
-export function advanceAt(state: CoreState, cid: ConsensusId, out: Effect[]): void {
-  const instance = state.instances.get(cid)
+export function advanceAt(state: CoreState, height: Height, out: Effect[]): void {
+  const instance = state.instances.get(height)
   if (instance === undefined) return
   tryWrite(state, instance, out)
   advanceExecution(state, out)
@@ -167,7 +169,7 @@ export function advance(state: CoreState, out: Effect[]): void {
   advanceExecution(state, out)
   noteChangedExecution(state, out)
   advanceAccept(state, out)
-  if (state.leaderAtFault !== undefined) reviewWish(state, out)
+  if (state.leaderAtFault !== undefined) reviewRequest(state, out)
   if (state.executedFinal !== before) noteProposal(state)
   propose(state, out)
 }

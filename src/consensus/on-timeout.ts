@@ -10,7 +10,7 @@ import { dropDead, handOver } from './hand-over.js'
 import { eligibleDigest, openInstances } from './instances.js'
 import type { Effect, Timer } from './interface.js'
 import { propose } from './propose.js'
-import { reviewWish } from './regency.js'
+import { reviewRequest } from './regency.js'
 import { periods } from './rest.js'
 import { type CoreState, type Instance, leader, leads, others, peersInTurn } from './state.js'
 import { sendStopData, trySync, wantedLocks } from './stop-data.js'
@@ -56,7 +56,7 @@ function onTick(state: CoreState, out: Effect[]): void {
   noteUnshown(state)
   askOthers(state, out)
   concludeAnswers(state, out)
-  reviewWish(state, out)
+  reviewRequest(state, out)
   if (state.phase === 'syncing') resendStopData(state, out)
   else for (const instance of openInstances(state)) resend(state, instance, out)
   handOver(state, out)
@@ -70,7 +70,7 @@ function onTick(state: CoreState, out: Effect[]): void {
 
 /** Resends messages for an instance that has had no news for a while, because any message may be lost (rule L6). */
 function resend(state: CoreState, instance: Instance, out: Effect[]): void {
-  if (instance.cid <= state.final) return
+  if (instance.height <= state.final) return
   const pauseMs = resendAfterMs(state) * 2 ** Math.min(instance.resends, DOUBLINGS_MAX)
   if (state.nowMs - Math.max(instance.newsMs, instance.resentMs) < pauseMs) return
   instance.resentMs = state.nowMs
@@ -78,18 +78,18 @@ function resend(state: CoreState, instance: Instance, out: Effect[]): void {
   if (eligibleDigest(state, instance) !== undefined) scheduleFetch(state, out)
   if (!mayVote(state)) return
   for (const message of ownMessages(state, instance)) out.push({ kind: 'send', to: 'view', message })
-  if (instance.cid === state.final + 1 && instance.resends > 1) relayOthers(state, instance, out)
+  if (instance.height === state.final + 1 && instance.resends > 1) relayOthers(state, instance, out)
 }
 
 function ownMessages(state: CoreState, instance: Instance): readonly Message[] {
-  const { cid, written, accepted } = instance
+  const { height, ownWrite, ownAccept } = instance
   const { regency } = state
   const messages: Message[] = []
   const proposal = instance.proposals.get(regency)
   const value = proposal === undefined ? undefined : instance.values.get(proposal.digest)
-  if (leads(state) && value !== undefined) messages.push({ kind: 'propose', cid, regency, value })
-  if (written?.regency === regency) messages.push({ kind: 'write', cid, regency, digest: written.digest })
-  const accept = accepted?.regency === regency ? acceptMessage(instance) : undefined
+  if (leads(state) && value !== undefined) messages.push({ kind: 'propose', height, regency, value })
+  if (ownWrite?.regency === regency) messages.push({ kind: 'write', height, regency, digest: ownWrite.digest })
+  const accept = ownAccept?.regency === regency ? acceptMessage(instance) : undefined
   if (accept !== undefined) messages.push(accept)
   return messages
 }
@@ -121,14 +121,14 @@ export function sendStatus(state: CoreState, out: Effect[]): void {
     status: {
       view: state.options.view.id,
       regency: state.regency,
-      asked: askedRegency(state),
+      requested: askedRegency(state),
       executed: highestExecuted(state),
-      finalized: state.executedFinal,
-      silentUntil: abstention === undefined ? 0 : abstainsUntil(state),
+      final: state.executedFinal,
+      abstainsUntil: abstention === undefined ? 0 : abstainsUntil(state),
       awaitsSync: state.phase === 'syncing',
       lanes: state.pool.heldVector(state.heads),
       roundTripMs: Math.round(state.roundTripMs),
-      ...(abstention === undefined ? {} : { silent: abstention }),
+      ...(abstention === undefined ? {} : { abstention: abstention }),
     },
   })
 }
@@ -150,20 +150,20 @@ function missing(state: CoreState): { readonly batches: readonly Digest[]; reado
     for (const batch of value?.batches ?? []) if (!state.pool.has(batch)) batches.add(batch)
   }
   for (const instance of state.instances.values()) {
-    if (instance.cid <= state.executedFinal) continue
+    if (instance.height <= state.executedFinal) continue
     need(instance, eligibleDigest(state, instance))
     need(instance, instance.certificate?.digest)
     if (instance.lock?.regency === state.regency) need(instance, instance.lock.digest)
   }
-  for (const lock of wantedLocks(state)) need(state.instances.get(lock.cid), lock.digest)
+  for (const lock of wantedLocks(state)) need(state.instances.get(lock.height), lock.digest)
   const { fetchItemsMax } = LIMITS
   return { batches: [...batches].slice(0, fetchItemsMax), values: [...values].slice(0, fetchItemsMax) }
 }
 
-/** Pulls missing data from one peer at a time, and after 2 R from another one. Small values are pulled from two. */
+/** Fetches missing data from one peer at a time, and after 2 R from another one. Small values are fetched from two. */
 function fetchMissing(state: CoreState, out: Effect[]): void {
   const { batches, values } = missing(state)
-  for (const digest of state.pulls.keys()) if (!batches.includes(digest)) state.pulls.delete(digest)
+  for (const digest of state.tries.keys()) if (!batches.includes(digest)) state.tries.delete(digest)
   if (batches.length + values.length === 0) return
   state.fetchTimerSet = true
   const againMs = Math.max(state.options.timings.fetchAfterMs, 2 * roundTripMs(state))
@@ -184,10 +184,10 @@ function holdersOf(state: CoreState, batches: readonly Digest[]): ReadonlyMap<Re
   const byPeer = new Map<ReplicaId, Digest[]>()
   for (const digest of batches) {
     const holders = likelyHolders(state, digest)
-    const tries = state.pulls.get(digest) ?? 0
+    const tries = state.tries.get(digest) ?? 0
     const from = holders[tries % Math.max(1, holders.length)]
     if (from === undefined) continue
-    state.pulls.set(digest, tries + 1)
+    state.tries.set(digest, tries + 1)
     byPeer.set(from, [...(byPeer.get(from) ?? []), digest])
   }
   return byPeer
@@ -195,7 +195,7 @@ function holdersOf(state: CoreState, batches: readonly Digest[]): ReadonlyMap<Re
 
 /**
  * Returns the peers to ask for a batch, likely holders first. The leader comes first, because it named the batch and
- * judges its author by the pulls (rule L5). Members that voted for a value with the batch hold it, so they come next.
+ * judges its author by the fetches (rule L5). Members that voted for a value with the batch hold it, so they come next.
  * Held vectors do not help: a proposal names digests, and without the batch its lane is unknown.
  */
 function likelyHolders(state: CoreState, digest: Digest): readonly ReplicaId[] {

@@ -1,4 +1,4 @@
-import type { ConsensusId } from '../types/index.js'
+import type { Height } from '../types/index.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, instanceAt } from './instances.js'
 import { punctualMs } from './punctual.js'
@@ -23,15 +23,15 @@ const scale = ({ pace, timeoutScale }: CoreState): number => pace.scale * timeou
 const turnPaceMs = (state: CoreState): number => scale(state) * punctualMs(state)
 
 /** Time after which the lowest open height is late, ms. Longer for a full block. */
-function finishPaceMs(state: CoreState, cid: ConsensusId): number {
+function finishPaceMs(state: CoreState, height: Height): number {
   const { agreedRoundTripMs, options, proposalMs } = state
-  const costMs = shareOfFull(state, cid) * proposalMs
+  const costMs = shareOfFull(state, height) * proposalMs
   return scale(state) * Math.max(options.timings.paceFinishMs, 8 * agreedRoundTripMs + 4 * costMs)
 }
 
 /** Returns the share of the transaction limit that the proposal of a height uses. Ignores missing batches. */
-function shareOfFull(state: CoreState, cid: ConsensusId): number {
-  const instance = instanceAt(state, cid)
+function shareOfFull(state: CoreState, height: Height): number {
+  const instance = instanceAt(state, height)
   const digest = eligibleDigest(state, instance)
   const batches = digest === undefined ? [] : (instance.values.get(digest)?.batches ?? [])
   const transactions = batches.reduce((sum, batch) => sum + (state.pool.get(batch)?.transactions ?? 0), 0)
@@ -43,9 +43,9 @@ function isLate(state: CoreState): boolean {
   const { finish, patienceMs, phase, regencyServed, turnSinceMs } = state
   if (phase !== 'normal' || !regencyServed || leads(state)) return false
   if (turnSinceMs !== undefined && patienceMs - turnSinceMs > turnPaceMs(state)) return true
-  if (finish === undefined || patienceMs - finish.sinceMs <= finishPaceMs(state, finish.cid)) return false
+  if (finish === undefined || patienceMs - finish.sinceMs <= finishPaceMs(state, finish.height)) return false
   // If headers differ, no leader can make the height final (rule N8).
-  return !isDisputed(state, finish.cid)
+  return !isDisputed(state, finish.height)
 }
 
 /** Counts the time since the last call as late or punctual. Called with every tick. */

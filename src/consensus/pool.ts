@@ -16,8 +16,8 @@ export interface PooledBatch extends LanePlace {
   /** Number of times that it was sent to others again, and the time of the last one. */
   handed: number
   handedMs: number
-  /** Members that pulled it from this replica, which named it as leader (rule L5). */
-  readonly pulledBy: Set<ReplicaId>
+  /** Members that fetched it from this replica, which named it as leader (rule L5). */
+  readonly fetchedBy: Set<ReplicaId>
 }
 
 export type Heads = ReadonlyMap<ReplicaId, LanePlace>
@@ -84,7 +84,7 @@ export class BatchPool {
       proposedIn: 0,
       handed: 0,
       handedMs: nowMs,
-      pulledBy: new Set(),
+      fetchedBy: new Set(),
     }
     lane.batches.add(pooled)
     if (!lane.places.has(keyOf(pooled))) lane.places.set(keyOf(pooled), pooled)

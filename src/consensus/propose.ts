@@ -127,21 +127,21 @@ function gatherMs(state: CoreState): number {
 
 function proposeNext(state: CoreState, out: Effect[]): void {
   const { options, regency } = state
-  const cid = state.nextFree
+  const height = state.nextFree
   const chosen = choose(state)
   for (const batch of chosen) batch.proposedIn = regency
   state.lastProposal = { atMs: state.nowMs, transactions: chosen.reduce((sum, batch) => sum + batch.transactions, 0) }
-  state.nextFree = cid + 1
+  state.nextFree = height + 1
   state.proposeAtMs = undefined
   const digests: Digest[] = chosen.map(({ digest }) => digest)
   const value = options.makeValue(state.wallMs, digests)
-  const instance = instanceAt(state, cid)
+  const instance = instanceAt(state, height)
   instance.proposals.set(regency, { digest: value.digest, timely: true })
   instance.values.set(value.digest, value)
-  instance.written = { regency, digest: value.digest }
+  instance.ownWrite = { regency, digest: value.digest }
   logRegency(state, out)
-  out.push({ kind: 'send', to: 'view', message: { kind: 'propose', cid, regency, value } })
-  out.push({ kind: 'send', to: 'view', message: { kind: 'write', cid, regency, digest: value.digest } })
+  out.push({ kind: 'send', to: 'view', message: { kind: 'propose', height, regency, value } })
+  out.push({ kind: 'send', to: 'view', message: { kind: 'write', height, regency, digest: value.digest } })
 }
 
 /**

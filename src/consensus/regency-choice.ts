@@ -1,7 +1,6 @@
 import type {
   Base,
   Certificate,
-  ConsensusId,
   Digest,
   FinalityCertificate,
   Height,
@@ -31,9 +30,9 @@ export interface RegencyChoice {
   /** Certificate of the base. Absent for the height below the view, which needs no proof in it. */
   readonly certificate?: FinalityCertificate
   /** Highest instance that must be proposed again. Equals `base` if there is none. */
-  readonly top: ConsensusId
+  readonly top: Height
   /** Digest of each instance above `base`, up to `top`. */
-  readonly bindings: ReadonlyMap<ConsensusId, Digest>
+  readonly bindings: ReadonlyMap<Height, Digest>
 }
 
 /** Explains why the form of a STOPDATA is invalid. Returns nothing if it is valid. Does not verify its claims. */
@@ -47,10 +46,10 @@ export function stopDataProblem(
   if (base.height > viewBase && (base.regency < 1 || base.regency >= regency)) return `base of regency ${base.regency}`
   let previous = base.height
   for (const lock of locks) {
-    if (lock.cid <= previous) return `lock ${lock.cid}: not ascending above the base`
-    if (lock.cid > base.height + window) return `lock ${lock.cid}: beyond the window`
-    if (lock.regency < 1 || lock.regency >= regency) return `lock ${lock.cid}: regency ${lock.regency}`
-    previous = lock.cid
+    if (lock.height <= previous) return `lock ${lock.height}: not ascending above the base`
+    if (lock.height > base.height + window) return `lock ${lock.height}: beyond the window`
+    if (lock.regency < 1 || lock.regency >= regency) return `lock ${lock.height}: regency ${lock.regency}`
+    previous = lock.height
   }
   return undefined
 }
@@ -62,9 +61,9 @@ export const provesBase = (certificate: Certificate, { height, digest, header }:
   certificate.header === header &&
   certificate.digest === digest
 
-export const provesLock = (certificate: Certificate, { cid, regency, digest }: Lock): boolean =>
+export const provesLock = (certificate: Certificate, { height, regency, digest }: Lock): boolean =>
   certificate.kind === 'write' &&
-  certificate.cid === cid &&
+  certificate.cid === height &&
   certificate.regency === regency &&
   certificate.digest === digest
 
@@ -88,16 +87,16 @@ export function chooseForRegency(
   const certificate = baseProof(stopData, proofs, base)
   if (base >= firstHeight && certificate === undefined) return `base ${base} is not proven`
   const highest = highestLocks(stopData, base)
-  const bindings = new Map<ConsensusId, Digest>()
-  for (const [cid, candidates] of highest) {
+  const bindings = new Map<Height, Digest>()
+  for (const [height, candidates] of highest) {
     const proof = proofs.find((one) => candidates.some((lock) => provesLock(one, lock)))
-    if (proof === undefined) return `lock ${cid} of regency ${candidates[0]?.regency} is not proven`
-    bindings.set(cid, proof.digest)
+    if (proof === undefined) return `lock ${height} of regency ${candidates[0]?.regency} is not proven`
+    bindings.set(height, proof.digest)
   }
   // A replica that accepted a height has locks for all heights below. So nothing above a gap was decided.
   let top = base
   while (bindings.has(top + 1)) top += 1
-  for (const cid of bindings.keys()) if (cid > top) bindings.delete(cid)
+  for (const height of bindings.keys()) if (height > top) bindings.delete(height)
   return { base, top, bindings, ...(certificate === undefined ? {} : { certificate }) }
 }
 
@@ -112,13 +111,13 @@ function baseProof(
 }
 
 /** Returns the locks of the highest regency for each height above the base. */
-function highestLocks(stopData: readonly StopData[], base: Height): ReadonlyMap<ConsensusId, readonly Lock[]> {
-  const highest = new Map<ConsensusId, Lock[]>()
+function highestLocks(stopData: readonly StopData[], base: Height): ReadonlyMap<Height, readonly Lock[]> {
+  const highest = new Map<Height, Lock[]>()
   for (const lock of stopData.flatMap(({ locks }) => locks)) {
-    if (lock.cid <= base) continue
-    const others = highest.get(lock.cid) ?? []
+    if (lock.height <= base) continue
+    const others = highest.get(lock.height) ?? []
     const regency: Regency = others[0]?.regency ?? 0
-    if (lock.regency > regency) highest.set(lock.cid, [lock])
+    if (lock.regency > regency) highest.set(lock.height, [lock])
     else if (lock.regency === regency) others.push(lock)
   }
   return highest

@@ -5,7 +5,7 @@ import { forgetProposals } from './instances.js'
 import type { Effect, Input } from './interface.js'
 import { beginPace } from './pace.js'
 import { leaderOf } from './quorum.js'
-import { type CoreState, leader, leads, persist, type Wish } from './state.js'
+import { type CoreState, leader, leads, persist, type RegencyRequest } from './state.js'
 import { sendStopData } from './stop-data.js'
 
 /** Period of STOPs, in resend periods, and the number of periods for which a STOP stays valid (rule R2). */
@@ -24,20 +24,20 @@ const stopPeriodMs = (state: CoreState): number =>
 /**
  * Requests another leader while there is a reason, and withdraws the request when the reason ends (rules R1 and R2).
  */
-export function reviewWish(state: CoreState, out: Effect[]): void {
-  const wish = wanted(state)
-  const before = state.wish
-  state.wish = wish
-  if (wish === undefined) {
+export function reviewRequest(state: CoreState, out: Effect[]): void {
+  const request = wanted(state)
+  const before = state.request
+  state.request = request
+  if (request === undefined) {
     if (before !== undefined && before.regency > state.regency) sendStop(state, 0, out)
     return
   }
-  const resigns = wish.cause === 'resign' && before?.cause !== 'resign'
-  const isNew = before === undefined || before.regency !== wish.regency || resigns
-  if (isNew || state.nowMs - state.lastStopMs >= stopPeriodMs(state)) sendStop(state, wish.regency, out)
+  const resigns = request.cause === 'resign' && before?.cause !== 'resign'
+  const isNew = before === undefined || before.regency !== request.regency || resigns
+  if (isNew || state.nowMs - state.lastStopMs >= stopPeriodMs(state)) sendStop(state, request.regency, out)
 }
 
-function wanted(state: CoreState): Wish | undefined {
+function wanted(state: CoreState): RegencyRequest | undefined {
   // A later STOP with another reason would withdraw the resignation.
   if (state.resigns && leads(state)) return { regency: state.regency + 1, cause: 'resign' }
   const cause = causeToStop(state)
@@ -64,14 +64,14 @@ function sendStop(state: CoreState, regency: Regency, out: Effect[]): void {
     state.asked = regency
     persist(out, { kind: 'stop', regency })
   }
-  const reason = regency > 0 ? reasonOf(state) : 'wish'
+  const reason = regency > 0 ? reasonOf(state) : 'unserved'
   const { start } = state.options
   out.push({ kind: 'send', to: 'view', message: { kind: 'stop', regency, reason, start, number: nextNumber(state) } })
 }
 
 function reasonOf(state: CoreState): StopReason {
-  if (state.wish?.cause === 'resign') return 'resign'
-  return abstentionOf(state) === 'barred' || state.wish?.cause === 'barred' ? 'barred' : 'wish'
+  if (state.request?.cause === 'resign') return 'resign'
+  return abstentionOf(state) === 'barred' || state.request?.cause === 'barred' ? 'barred' : 'unserved'
 }
 
 /** Resigns as leader before an orderly stop, so that the others need not wait for a timeout (rule D4). */
@@ -79,7 +79,7 @@ export function resign(state: CoreState, out: Effect[]): void {
   const abstention = abstentionOf(state)
   if ((abstention !== undefined && abstention !== 'asking') || state.quorum.n === 1) return
   state.resigns = true
-  reviewWish(state, out)
+  reviewRequest(state, out)
 }
 
 /** Returns the valid STOPs that request a higher regency than the current one. */
@@ -101,7 +101,7 @@ function joinable(state: CoreState): Regency {
   const stops = freshStops(state)
   if (stops.length === 0) return 0
   const asked = descending(stops)[quorum.join - 1] ?? 0
-  const leaving = stops.filter(({ message }) => message.reason !== 'wish')
+  const leaving = stops.filter(({ message }) => message.reason !== 'unserved')
   const isLeaderLeaving = leaving.some(({ sender }) => sender === leader(state))
   // A height whose headers differ can become final only in another regency, after a replica has changed its release
   // (rule D3).
@@ -122,7 +122,7 @@ function joinable(state: CoreState): Regency {
 function grant(state: CoreState, { sender, message }: Signed<Stop>): void {
   const { final, grantedMs, nowMs, peers } = state
   const status = peers.get(sender)
-  const isLevel = status?.silent === 'lost' && status.silentUntil > 0 && status.silentUntil < final
+  const isLevel = status?.abstention === 'lost' && status.abstainsUntil > 0 && status.abstainsUntil < final
   if (message.reason !== 'barred' || !isLevel || !hasHadItsTurn(state)) return
   if (nowMs - (grantedMs.get(sender) ?? Number.NEGATIVE_INFINITY) >= GRANT_AGAIN_MS) grantedMs.set(sender, nowMs)
 }
@@ -155,7 +155,7 @@ export function onStop(state: CoreState, signed: Signed<Stop>, out: Effect[]): v
   const stops = freshStops(state)
   const installed = descending(stops)[state.quorum.votes - 1] ?? 0
   if (installed > state.regency) installRegency(state, installed, stops, out)
-  else reviewWish(state, out)
+  else reviewRequest(state, out)
 }
 
 /** Handles forwarded STOPs (rule R3). A quorum installs its regency, even if the STOPs are old. */
@@ -174,8 +174,8 @@ export function onInstallation(
  * @param stops the STOPs that installed it, if known
  */
 export function regencyInstalled(state: CoreState, regency: Regency, stops: readonly Signed<Stop>[] = []): Effect {
-  const own = state.wish?.cause
-  const stated = stops.map(({ message }) => message.reason).find((reason) => reason !== 'wish')
+  const own = state.request?.cause
+  const stated = stops.map(({ message }) => message.reason).find((reason) => reason !== 'unserved')
   const cause = own === undefined || own === 'join' ? (stated ?? own) : own
   const leader = leaderOf(state.options.view, regency)
   return { kind: 'regency-installed', regency, leader, ...(cause === undefined ? {} : { cause }) }
@@ -202,7 +202,7 @@ export function enterRegency(state: CoreState, regency: Regency, phase: 'normal'
     beginPace(state)
     state.installedBy = []
     state.regencyLogged = false
-    state.wish = undefined
+    state.request = undefined
     state.syncedBefore = false
     state.nextFree = state.final + 1
     // The SYNC may bind proposals of the regency that ends. Keeping them saves a request.

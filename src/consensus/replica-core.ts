@@ -22,7 +22,7 @@ import { agreeOnRoundTrip, passTime } from './clocks.js'
 import { type CoreStatus, statusOf } from './core-status.js'
 import { onEvidence } from './evidence.js'
 import { dropExecuted, noteExecuted } from './execution.js'
-import { noteInstalled, noteWritten } from './finality.js'
+import { noteAdopted, noteWritten } from './finality.js'
 import { handOver } from './hand-over.js'
 import { eligibleDigest, inReach, instanceAt, isNamed } from './instances.js'
 import type { CoreOptions, Effect, Input, Now, Restored, WalRecord } from './interface.js'
@@ -31,9 +31,9 @@ import { advance, advanceAt, answer, onAccept, onCertificate, onPropose, onWrite
 import { onTimeout } from './on-timeout.js'
 import { propose } from './propose.js'
 import { leaderOf } from './quorum.js'
-import { enterByCertificate, onInstallation, onStop, resign, reviewWish } from './regency.js'
+import { enterByCertificate, onInstallation, onStop, resign, reviewRequest } from './regency.js'
 import { durableRecords, type Mark, markOf, restore } from './restore.js'
-import { onPulled, withoutStanding } from './standing.js'
+import { onFetched, withoutStanding } from './standing.js'
 import { type CoreState, type Instance, leader } from './state.js'
 import { onStopData, sendStopData, wantedLocks } from './stop-data.js'
 import { onSync } from './sync.js'
@@ -77,7 +77,7 @@ export class ReplicaCore {
     return statusOf(this.#state)
   }
 
-  /** Returns a value of an open instance, for a peer that pulls it. */
+  /** Returns a value of an open instance, for a peer that fetches it. */
   value(digest: Digest): Value | undefined {
     for (const { values } of this.#state.instances.values()) {
       const value = values.get(digest)
@@ -117,7 +117,7 @@ export class ReplicaCore {
       case 'accept':
         return wantsVote(state, sender, message)
       case 'propose':
-        return message.regency >= state.regency && inReach(state, message.cid)
+        return message.regency >= state.regency && inReach(state, message.height)
       case 'stop-data':
         return message.regency >= state.regency && leaderOf(state.options.view, message.regency) === state.options.self
       case 'sync':
@@ -135,8 +135,8 @@ export class ReplicaCore {
   /** Returns the batches that the ACCEPTs of a compacted log need. */
   liveBatches(): ReadonlySet<Digest> {
     const live = new Set<Digest>()
-    for (const { accepted, values } of this.#state.instances.values()) {
-      const value = accepted && values.get(accepted.digest)
+    for (const { ownAccept, values } of this.#state.instances.values()) {
+      const value = ownAccept && values.get(ownAccept.digest)
       for (const digest of value?.batches ?? []) live.add(digest)
     }
     return live
@@ -187,7 +187,7 @@ function take(state: CoreState, input: Input, out: Effect[]): void {
       break
     case 'evidence':
       onEvidence(state, input, out)
-      reviewWish(state, out)
+      reviewRequest(state, out)
       break
     case 'status':
       if (input.finality !== undefined && input.finality.view === state.options.view.id) {
@@ -211,10 +211,10 @@ function take(state: CoreState, input: Input, out: Effect[]): void {
       agreeOnRoundTrip(state)
       break
     case 'outdated':
-      answer(state, input.from, input.cid, out)
+      answer(state, input.from, input.height, out)
       break
-    case 'pulled':
-      onPulled(state, input.from, input.batches)
+    case 'fetched':
+      onFetched(state, input.from, input.batches)
       break
     case 'sent-blocks':
       noteSentBlocks(state, input)
@@ -222,8 +222,8 @@ function take(state: CoreState, input: Input, out: Effect[]): void {
     case 'executed':
       if (noteExecuted(state, input)) advance(state, out)
       break
-    case 'installed':
-      onInstalled(state, input, out)
+    case 'adopted':
+      onAdopted(state, input, out)
       break
     case 'written':
       noteWritten(state, input.certificate, out)
@@ -254,8 +254,8 @@ function onMessage(state: CoreState, signed: Signed<Message>, out: Effect[]): vo
   switch (signed.message.kind) {
     case 'propose': {
       const goesOn = onPropose(state, signed as Signed<Propose>, out)
-      if (goesOn) advanceAt(state, signed.message.cid, out)
-      if (state.leaderAtFault !== undefined) reviewWish(state, out)
+      if (goesOn) advanceAt(state, signed.message.height, out)
+      if (state.leaderAtFault !== undefined) reviewRequest(state, out)
       break
     }
     case 'write':
@@ -278,9 +278,9 @@ function onMessage(state: CoreState, signed: Signed<Message>, out: Effect[]): vo
   }
 }
 
-function onInstalled(state: CoreState, input: Extract<Input, { kind: 'installed' }>, out: Effect[]): void {
+function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>, out: Effect[]): void {
   noteOwnIn(state, input.certificate, out)
-  noteInstalled(state, input, (from) => dropExecuted(state, from))
+  noteAdopted(state, input, (from) => dropExecuted(state, from))
   enterByCertificate(state, input.certificate.regency, out)
   advance(state, out)
   fetchBlocks(state, out)
@@ -322,8 +322,8 @@ function onValue(state: CoreState, value: Value, out: Effect[]): void {
   for (const instance of state.instances.values()) {
     if (names(state, instance, value.digest)) instance.values.set(value.digest, value)
   }
-  for (const { cid, digest } of wantedLocks(state)) {
-    if (digest === value.digest) instanceAt(state, cid).values.set(digest, value)
+  for (const { height, digest } of wantedLocks(state)) {
+    if (digest === value.digest) instanceAt(state, height).values.set(digest, value)
   }
   advance(state, out)
 }

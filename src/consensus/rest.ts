@@ -12,7 +12,7 @@ const REST_STATUS_MS = 2_000
  */
 function isResting(state: CoreState): boolean {
   if (state.nowMs - state.lastAdvanceMs < REST_AFTER_MS || state.phase !== 'normal') return false
-  if (state.wish !== undefined || abstentionOf(state) !== undefined) return false
+  if (state.request !== undefined || abstentionOf(state) !== undefined) return false
   return state.pool.size === 0 && state.instances.size === 0
 }
 

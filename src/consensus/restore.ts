@@ -1,4 +1,4 @@
-import type { ConsensusId, WalRecord } from '../types/index.js'
+import type { Height, WalRecord } from '../types/index.js'
 import { abstentionOf } from './abstention.js'
 import { beginAsking } from './asking.js'
 import { instanceAt, openInstances } from './instances.js'
@@ -33,8 +33,10 @@ export function restore(options: CoreOptions, restored: Restored): CoreState {
   return state
 }
 
-const acceptsOf = ({ instances }: CoreState): ReadonlyMap<ConsensusId, OwnAccept> =>
-  new Map([...instances.values()].flatMap(({ cid, accepted }) => (accepted === undefined ? [] : [[cid, accepted]])))
+const acceptsOf = ({ instances }: CoreState): ReadonlyMap<Height, OwnAccept> =>
+  new Map(
+    [...instances.values()].flatMap(({ height, ownAccept }) => (ownAccept === undefined ? [] : [[height, ownAccept]])),
+  )
 
 function apply(state: CoreState, record: WalRecord): void {
   switch (record.kind) {
@@ -59,11 +61,11 @@ function apply(state: CoreState, record: WalRecord): void {
 
 function applyAccept(state: CoreState, record: Extract<WalRecord, { kind: 'accept' }>): void {
   const { prepared, value, header, previous } = record
-  const { cid, regency, digest } = prepared
-  if (cid <= state.durable) return
-  const instance = instanceAt(state, cid)
-  if (instance.accepted !== undefined && instance.accepted.regency > regency) return
-  instance.accepted = { regency, digest, header, previous, lock: prepared }
+  const { cid: height, regency, digest } = prepared
+  if (height <= state.durable) return
+  const instance = instanceAt(state, height)
+  if (instance.ownAccept !== undefined && instance.ownAccept.regency > regency) return
+  instance.ownAccept = { regency, digest, header, previous, lock: prepared }
   instance.lock = prepared
   const decoded = state.options.readValue(value)
   if (decoded?.digest === digest) instance.values.set(digest, decoded)
@@ -73,8 +75,8 @@ function applyMark(state: CoreState, mark: Mark): void {
   const { regency, writes, proposed, synced } = mark
   state.mark = mark
   state.regency = Math.max(state.regency, regency)
-  for (const { cid, digest } of writes) {
-    if (cid > state.durable) instanceAt(state, cid).written = { regency, digest }
+  for (const { height, digest } of writes) {
+    if (height > state.durable) instanceAt(state, height).ownWrite = { regency, digest }
   }
   state.nextFree = Math.max(state.nextFree, proposed + 1)
   state.syncedBefore = synced
@@ -89,8 +91,8 @@ export function markOf(state: CoreState): Mark | undefined {
   // A replica that still asks has not voted since its start.
   if (abstention !== undefined && abstention !== 'asking') return undefined
   const { regency } = state
-  const writes = openInstances(state).flatMap(({ cid, written }) =>
-    written?.regency === regency ? [{ cid, digest: written.digest }] : [],
+  const writes = openInstances(state).flatMap(({ height, ownWrite }) =>
+    ownWrite?.regency === regency ? [{ height, digest: ownWrite.digest }] : [],
   )
   const proposed = leads(state) ? state.nextFree - 1 : 0
   const synced = leads(state) && (state.sync !== undefined || state.syncedBefore)
@@ -112,10 +114,10 @@ export function durableRecords(state: CoreState): readonly WalRecord[] {
   const isSpoken = state.regencyLogged || abstaining.barredIn !== undefined || mark !== undefined
   if (isSpoken) records.push({ kind: 'regency', regency })
   if (asked > 0) records.push({ kind: 'stop', regency: asked })
-  for (const { accepted, values } of openInstances(state)) {
-    if (accepted === undefined) continue
-    const value = values.get(accepted.digest)?.bytes ?? new Uint8Array()
-    const { header, lock, previous } = accepted
+  for (const { ownAccept, values } of openInstances(state)) {
+    if (ownAccept === undefined) continue
+    const value = values.get(ownAccept.digest)?.bytes ?? new Uint8Array()
+    const { header, lock, previous } = ownAccept
     records.push({ kind: 'accept', prepared: lock, value, header, ...(previous === undefined ? {} : { previous }) })
   }
   if (mark !== undefined) records.push(mark)

@@ -5,12 +5,12 @@ import { punctualMs } from './punctual.js'
 import { type CoreState, leads } from './state.js'
 
 /**
- * The standing of a lane (rule L5). A leader counts the named batches that others had to pull. A lane with many of them
+ * The standing of a lane (rule L5). A leader counts the named batches that others had to fetch. A lane with many of them
  * loses its standing for a while: the leader forwards its batches itself, and names them only when a quorum holds them.
  * Otherwise an author that sends its batches only to the leader would delay every block that names one.
  */
 
-/** Excess of pulled batches over others at which a lane loses its standing. */
+/** Excess of fetched batches over others at which a lane loses its standing. */
 const STRIKES_MAX = 3
 /** Duration of the first loss, ms. It doubles with each further loss, up to eight times. */
 const LOST_MS = 60_000
@@ -18,21 +18,21 @@ const LOST_DOUBLINGS_MAX = 3
 /** Time with standing after which losses are forgotten, ms. */
 const CLEAN_MS = 600_000
 
-/** Counts pulls of batches that this leader named in the current regency. */
-export function onPulled(state: CoreState, from: ReplicaId, batches: readonly Digest[]): void {
+/** Counts fetches of batches that this leader named in the current regency. */
+export function onFetched(state: CoreState, from: ReplicaId, batches: readonly Digest[]): void {
   const { members, options, pool, regency } = state
   if (!leads(state) || from === options.self || !members.has(from)) return
   for (const digest of batches) {
     const batch = pool.get(digest)
     const counts = batch !== undefined && batch.proposedIn === regency && batch.lane !== options.self
-    if (!counts || batch.lane === from || batch.pulledBy.has(from)) continue
-    batch.pulledBy.add(from)
-    if (isPulled(state, batch)) strike(state, batch.lane)
+    if (!counts || batch.lane === from || batch.fetchedBy.has(from)) continue
+    batch.fetchedBy.add(from)
+    if (isFetched(state, batch)) strike(state, batch.lane)
   }
 }
 
-/** f + 1 members pulled the batch, so at least one of them is correct. */
-const isPulled = ({ quorum }: CoreState, { pulledBy }: PooledBatch): boolean => pulledBy.size === quorum.f + 1
+/** f + 1 members fetched the batch, so at least one of them is correct. */
+const isFetched = ({ quorum }: CoreState, { fetchedBy }: PooledBatch): boolean => fetchedBy.size === quorum.f + 1
 
 function strike(state: CoreState, lane: ReplicaId): void {
   const standing = state.standings.get(lane) ?? { strikes: 0, lostUntilMs: Number.NEGATIVE_INFINITY, losses: 0 }
@@ -46,11 +46,11 @@ function strike(state: CoreState, lane: ReplicaId): void {
   standing.strikes = 0
 }
 
-/** Credits the author if a named batch leaves the pool and nobody had to pull it. */
-export function noteTaken(state: CoreState, { lane, proposedIn, pulledBy }: PooledBatch): void {
+/** Credits the author if a named batch leaves the pool and nobody had to fetch it. */
+export function noteTaken(state: CoreState, { lane, proposedIn, fetchedBy }: PooledBatch): void {
   const standing = state.standings.get(lane)
   if (standing === undefined || !leads(state) || proposedIn !== state.regency) return
-  if (pulledBy.size <= state.quorum.f) standing.strikes = Math.max(0, standing.strikes - 1)
+  if (fetchedBy.size <= state.quorum.f) standing.strikes = Math.max(0, standing.strikes - 1)
 }
 
 /**

@@ -1,6 +1,5 @@
 import type {
   Accept,
-  ConsensusId,
   Digest,
   FinalityCertificate,
   Height,
@@ -19,7 +18,7 @@ import type {
   WalRecord,
   Write,
 } from '../types/index.js'
-import type { CoreOptions, Effect, ExecutedHeight, WishCause } from './interface.js'
+import type { CoreOptions, Effect, ExecutedHeight, RequestCause } from './interface.js'
 import { BatchPool } from './pool.js'
 import { leaderOf, type Quorum, quorumOf } from './quorum.js'
 import type { VoteTable } from './votes.js'
@@ -48,15 +47,15 @@ export interface Proposal {
 
 /** An open instance. */
 export interface Instance {
-  readonly cid: ConsensusId
+  readonly height: Height
   /** The first proposal of each regency. */
   readonly proposals: Map<Regency, Proposal>
-  /** Values by digest: proposed, pulled or restored. */
+  /** Values by digest: proposed, fetched or restored. */
   readonly values: Map<Digest, Value>
   readonly writes: VoteTable<Write>
   readonly accepts: VoteTable<Accept>
-  written: OwnWrite | undefined
-  accepted: OwnAccept | undefined
+  ownWrite: OwnWrite | undefined
+  ownAccept: OwnAccept | undefined
   /** The lock: the prepared certificate of the highest regency. */
   lock: PreparedCertificate | undefined
   /** Decides this height and all below. */
@@ -74,9 +73,9 @@ export interface Instance {
 /** `syncing`: the regency is installed, and its SYNC is missing. */
 export type Phase = 'normal' | 'syncing'
 
-export interface Wish {
+export interface RegencyRequest {
   readonly regency: Regency
-  readonly cause: WishCause
+  readonly cause: RequestCause
 }
 
 /** A STOP of another replica, with its time of arrival. */
@@ -109,7 +108,7 @@ export interface AbstentionCauses {
   barHeight: Height | undefined
 }
 
-/** How often a lane made others pull its batches, as the leader sees it (rule L5). */
+/** How often a lane made others fetch its batches, as the leader sees it (rule L5). */
 export interface Standing {
   strikes: number
   lostUntilMs: number
@@ -119,8 +118,8 @@ export interface Standing {
 /** Values that a SYNC binds in the current regency. */
 export interface Binding {
   readonly base: Height
-  readonly top: ConsensusId
-  readonly digests: ReadonlyMap<ConsensusId, Digest>
+  readonly top: Height
+  readonly digests: ReadonlyMap<Height, Digest>
 }
 
 /** Service of the leader to a lane since it owes the lane a batch (rule L3). */
@@ -147,7 +146,7 @@ export interface Begun {
   /** Highest regency in the log or in the certificate at the tip. This replica may have sent STOPDATA up to it. */
   readonly regency: Regency
   /** ACCEPTs above the height. */
-  readonly accepts: ReadonlyMap<ConsensusId, OwnAccept>
+  readonly accepts: ReadonlyMap<Height, OwnAccept>
 }
 
 export interface CoreState {
@@ -155,7 +154,7 @@ export interface CoreState {
   readonly quorum: Quorum
   readonly members: ReadonlySet<ReplicaId>
   readonly pool: BatchPool
-  readonly instances: Map<ConsensusId, Instance>
+  readonly instances: Map<Height, Instance>
   readonly peers: Map<ReplicaId, PeerStatus>
   readonly abstaining: AbstentionCauses
   /** Own votes at the start (rule T1). */
@@ -181,7 +180,7 @@ export interface CoreState {
   /** Highest regency that this replica requested. */
   asked: Regency
   stopNumber: number
-  wish: Wish | undefined
+  request: RegencyRequest | undefined
   /** This leader resigned before an orderly stop (rule D4). */
   resigns: boolean
   lastStopMs: number
@@ -222,12 +221,12 @@ export interface CoreState {
   reportedChange: Digest | undefined
 
   /** Next instance in which this replica proposes as leader. */
-  nextFree: ConsensusId
+  nextFree: Height
   /** The next proposal begins with the lane after this one. */
   lanePointer: ReplicaId
   /** On the patience clock: start of the wait for a proposal, and for the lowest open height to become final. */
   turnSinceMs: number | undefined
-  finish: { readonly cid: ConsensusId; readonly sinceMs: number } | undefined
+  finish: { readonly height: Height; readonly sinceMs: number } | undefined
   readonly duties: Map<ReplicaId, Duty>
   /** On the patience clock, by lane: time since which the leader has not reported a batch that this replica holds. */
   readonly unshown: Map<ReplicaId, number>
@@ -254,11 +253,11 @@ export interface CoreState {
   /** End of the wait for a fuller proposal. */
   proposeAtMs: number | undefined
   fetchTimerSet: boolean
-  /** Number of pulls so far, for the choice of the next peer. */
+  /** Number of fetches so far, for the choice of the next peer. */
   fetches: number
-  /** Number of pulls of each missing batch. */
-  readonly pulls: Map<Digest, number>
-  /** Standing of lanes whose batches others had to pull, as the leader sees it (rule L5). */
+  /** Number of fetches of each missing batch. */
+  readonly tries: Map<Digest, number>
+  /** Standing of lanes whose batches others had to fetch, as the leader sees it (rule L5). */
   readonly standings: Map<ReplicaId, Standing>
   /** Times at which votes were answered with a certificate, by peer. */
   readonly answeredMs: Map<ReplicaId, number>
@@ -300,7 +299,7 @@ export function initialState(options: CoreOptions, height: Height): CoreState {
     mark: undefined,
     asked: 0,
     stopNumber: 0,
-    wish: undefined,
+    request: undefined,
     resigns: false,
     lastStopMs: Number.NEGATIVE_INFINITY,
     stops: new Map(),
@@ -343,7 +342,7 @@ export function initialState(options: CoreOptions, height: Height): CoreState {
     proposeAtMs: undefined,
     fetchTimerSet: false,
     fetches: 0,
-    pulls: new Map(),
+    tries: new Map(),
     standings: new Map(),
     answeredMs: new Map(),
     emptyUntil: new Map(),

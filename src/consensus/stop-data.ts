@@ -25,7 +25,7 @@ export function sendStopData(state: CoreState, out: Effect[]): void {
       digest: durableCertificate?.digest ?? NO_DIGEST,
       header: durableCertificate?.header ?? NO_DIGEST,
     },
-    locks: locked.map(({ cid, regency: of, digest }): Lock => ({ cid, regency: of, digest })),
+    locks: locked.map(({ cid: height, regency: of, digest }): Lock => ({ height, regency: of, digest })),
   }
   state.lastStopDataMs = state.nowMs
   const proofs: readonly Certificate[] = durableCertificate === undefined ? locked : [durableCertificate, ...locked]
@@ -36,8 +36,8 @@ export function sendStopData(state: CoreState, out: Effect[]): void {
 function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
   const { durable, instances, options } = state
   const locks: PreparedCertificate[] = []
-  for (let cid = durable + 1; cid <= durable + options.window; cid++) {
-    const instance = instances.get(cid)
+  for (let height = durable + 1; height <= durable + options.window; height++) {
+    const instance = instances.get(height)
     const lock = instance && lockWithData(state, instance)
     if (lock !== undefined) locks.push(lock)
   }
@@ -45,8 +45,8 @@ function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
 }
 
 /** Returns the newest lock whose data this replica holds. The data of an accepted lock is on its disk. */
-function lockWithData(state: CoreState, { lock, accepted, values }: Instance): PreparedCertificate | undefined {
-  return [lock, accepted?.lock].find(
+function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): PreparedCertificate | undefined {
+  return [lock, ownAccept?.lock].find(
     (one) => one !== undefined && one.regency < state.regency && isHeld(state, values.get(one.digest)),
   )
 }
@@ -80,10 +80,10 @@ export function wantedLocks(state: CoreState): readonly Lock[] {
     .filter((lock) => !isLockHeld(state, lock))
 }
 
-function isLockHeld(state: CoreState, { cid, digest }: Lock): boolean {
+function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
   // The base of this leader is its durable height, and its own STOPDATA is always included.
-  if (cid <= state.durable) return true
-  const instance: Instance | undefined = state.instances.get(cid)
+  if (height <= state.durable) return true
+  const instance: Instance | undefined = state.instances.get(height)
   return isHeld(state, instance?.values.get(digest))
 }
 

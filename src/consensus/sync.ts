@@ -69,8 +69,8 @@ function open(state: CoreState, message: Sync, choice: RegencyChoice, out: Effec
 
 /** Batches of bound values count as proposed. */
 function markBound(state: CoreState): void {
-  for (const [cid, digest] of state.binding.digests) {
-    for (const name of state.instances.get(cid)?.values.get(digest)?.batches ?? []) {
+  for (const [height, digest] of state.binding.digests) {
+    for (const name of state.instances.get(height)?.values.get(digest)?.batches ?? []) {
       const batch = state.pool.get(name)
       if (batch !== undefined) batch.proposedIn = state.regency
     }

@@ -1,8 +1,8 @@
 import type {
   Accept,
   Certificate,
-  ConsensusId,
   Digest,
+  Height,
   Regency,
   ReplicaId,
   ReplicaSignature,
@@ -107,13 +107,13 @@ export class VoteTable<V extends Vote> {
 export function certificateOf(
   votes: VoteTable<Write> | VoteTable<Accept>,
   view: ViewId,
-  cid: ConsensusId,
+  height: Height,
   choice: Choice,
   quorum: number,
 ): Certificate | undefined {
   const signatures = votes.signatures(choice, quorum)
   if (signatures === undefined) return undefined
   const { regency, digest, header } = choice
-  const signed = { view, cid, regency, digest, signatures }
+  const signed = { view, cid: height, regency, digest, signatures }
   return header === undefined ? { kind: 'write', ...signed } : { kind: 'accept', ...signed, header }
 }

@@ -12,9 +12,9 @@ import { type Choice, certificateOf } from './votes.js'
  */
 export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): void {
   const { regency, phase } = state
-  const { cid, written, certificate } = instance
-  if (phase !== 'normal' || cid <= state.final || cid > windowTop(state)) return
-  if (written !== undefined && written.regency >= regency) return
+  const { height, ownWrite, certificate } = instance
+  if (phase !== 'normal' || height <= state.final || height > windowTop(state)) return
+  if (ownWrite !== undefined && ownWrite.regency >= regency) return
   const digest = eligibleDigest(state, instance)
   if (digest === undefined || !mayVote(state)) return
   if (certificate !== undefined && certificate.digest !== digest) return
@@ -23,10 +23,10 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
     scheduleFetch(state, out)
     return
   }
-  if (!isBound(state, cid) && !isAcceptable(state, instance, value)) return
-  instance.written = { regency, digest }
+  if (!isBound(state, height) && !isAcceptable(state, instance, value)) return
+  instance.ownWrite = { regency, digest }
   logRegency(state, out)
-  out.push({ kind: 'send', to: 'view', message: { kind: 'write', cid, regency, digest } })
+  out.push({ kind: 'send', to: 'view', message: { kind: 'write', height, regency, digest } })
 }
 
 /** Logs the regency before the first WRITE, PROPOSE or SYNC in it. */
@@ -65,9 +65,9 @@ export function isWithinBounds({ pool, options }: CoreState, { batches }: Value)
 }
 
 /** At least one named batch must continue its lane, as far as this replica can tell. */
-function hasLiveBatch(state: CoreState, { cid }: Instance, value: Value): boolean {
+function hasLiveBatch(state: CoreState, { height }: Instance, value: Value): boolean {
   if (value.batches.length === 0) return true
-  const { heads, complete } = headsBelow(state, cid)
+  const { heads, complete } = headsBelow(state, height)
   return !complete || takeBatches(state, heads, value) > 0
 }
 
@@ -76,10 +76,10 @@ function hasLiveBatch(state: CoreState, { cid }: Instance, value: Value): boolea
  * without its SYNC make no lock: they could displace a lower lock that the STOPDATA must name.
  */
 export function tryPrepare(state: CoreState, instance: Instance, choice: Choice): boolean {
-  const { cid, lock, writes } = instance
-  if (state.phase !== 'normal' || choice.regency !== state.regency || cid > windowTop(state)) return false
+  const { height, lock, writes } = instance
+  if (state.phase !== 'normal' || choice.regency !== state.regency || height > windowTop(state)) return false
   if (lock !== undefined && lock.regency >= choice.regency) return false
-  const certificate = certificateOf(writes, state.options.view.id, cid, choice, state.quorum.votes)
+  const certificate = certificateOf(writes, state.options.view.id, height, choice, state.quorum.votes)
   if (certificate?.kind !== 'write') return false
   instance.lock = certificate
   return true
@@ -93,7 +93,7 @@ export function prepareEarly(state: CoreState, instance: Instance): void {
   }
 }
 
-/** The batches of a proposal often arrive shortly after it, so they are pulled only after a delay. */
+/** The batches of a proposal often arrive shortly after it, so they are fetched only after a delay. */
 export function scheduleFetch(state: CoreState, out: Effect[]): void {
   if (state.fetchTimerSet) return
   state.fetchTimerSet = true

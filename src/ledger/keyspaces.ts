@@ -10,7 +10,7 @@ const PREFIXES = {
   /**
    * name -> `format`: u32 format version, network id (32); `tip`: u64 height, header hash (32); `oldest`: u64 first
    * height whose whole block is held, u64 first height whose header is held (both 1 if absent); `install`: u64 first
-   * height of the blocks and the encoded manifest of a snapshot that is being installed, otherwise absent; `views`:
+   * height of the blocks and the encoded manifest of a snapshot that is being adopted, otherwise absent; `views`:
    * encoded view links that came with a snapshot; `recoveries`: encoded links to views that began by a recovery; `index`:
    * list of the runs of the transaction index (index-runs.ts), absent before the first one.
    */
@@ -40,16 +40,16 @@ const PREFIXES = {
   tree: 't',
   /** SHA-256 of a state key, as in the tree (32) -> the key. Used to find the rows of a subtree. */
   stateHash: 'k',
-  /** path ':' slot in hexadecimal, of a chunk of a snapshot that is being pulled -> encoded StateChunk. */
+  /** path ':' slot in hexadecimal, of a chunk of a snapshot that is being fetched -> encoded StateChunk. */
   chunk: 'c',
-  /** height -> encoded WholeBlock of a snapshot that is being pulled. */
-  pulled: 'p',
+  /** height -> encoded WholeBlock of a snapshot that is being fetched. */
+  fetched: 'p',
 } as const
 
 export type KeySpace = keyof typeof PREFIXES
 
 /** Key spaces whose keys are a height. */
-export type HeightSpace = 'header' | 'content' | 'certificate' | 'pulled'
+export type HeightSpace = 'header' | 'content' | 'certificate' | 'fetched'
 
 export const KEY_SPACES = Object.keys(PREFIXES) as readonly KeySpace[]
 
@@ -177,7 +177,7 @@ export function describeKey(key: Buffer): KeyDescription {
     case 'tree':
       return { space, text: key.length === 1 ? 'tree root page' : `tree page ${keyText(key)}` }
     case 'chunk':
-      return { space, text: `pulled chunk ${keyText(key)}` }
+      return { space, text: `fetched chunk ${keyText(key)}` }
     case 'stateHash':
       return { space, text: `state hash row ${toHex(key.subarray(1))}` }
     case 'index': {
@@ -189,7 +189,7 @@ export function describeKey(key: Buffer): KeyDescription {
     case 'header':
     case 'content':
     case 'certificate':
-    case 'pulled': {
+    case 'fetched': {
       if (key.length !== 1 + HEIGHT_LENGTH) return { space, text: `${space} row ${toHex(key)}` }
       const height = readHeight(key, 1)
       return { space, text: `${space} row at height ${height}`, height }

@@ -24,16 +24,16 @@ import {
   type SealedHeader,
   type ViewLink,
 } from '../types/index.js'
+import { adoptSnapshot } from './adopt-snapshot.js'
 import { BlockStore, missing, type Oldest, putRow, transactionsOf } from './block-store.js'
 import { Cache } from './cache.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
 import { corrupt } from './corrupt.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
-import { installSnapshot } from './install-snapshot.js'
+import { FetchedSnapshot } from './fetched-snapshot.js'
 import { keyText, metaKey, stateHashKey, stateKey, statePrefixRange, treeKey } from './keyspaces.js'
 import { pruneBlocks } from './prune.js'
-import { PulledSnapshot } from './pulled-snapshot.js'
 import { Recent } from './recent.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
@@ -101,7 +101,7 @@ export class LevelLedger implements Ledger {
   readonly #sync: boolean
   readonly #sha256: CryptoSuite['sha256']
   readonly #blocks: BlockStore
-  readonly staging: PulledSnapshot
+  readonly staging: FetchedSnapshot
   readonly #scrubber: Scrubber
   readonly #treeCache: { readonly cacheBytesMax?: number }
   readonly #indexSizes: IndexSizes | undefined
@@ -117,7 +117,7 @@ export class LevelLedger implements Ledger {
   readonly #turns = new Turns()
   /** Rows as of the tip: the main database itself, unless blocks or a peer's snapshot are being written. */
   #reader: RowReader
-  #isInstalling = false
+  #isAdopting = false
   /** After a failed write, the content of the disk is unknown. */
   #broken: EtalonError | undefined
 
@@ -130,7 +130,7 @@ export class LevelLedger implements Ledger {
     this.#sync = sync
     this.#sha256 = sha256
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
-    this.staging = new PulledSnapshot(database, sha256, this.#turns)
+    this.staging = new FetchedSnapshot(database, sha256, this.#turns)
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, sha256, {
@@ -371,23 +371,23 @@ export class LevelLedger implements Ledger {
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
-  install(manifest: SnapshotManifest, first: Height): Promise<void> {
+  adopt(manifest: SnapshotManifest, first: Height): Promise<void> {
     return this.#inTurn(async () => {
       const { sealed, finality } = manifest
       const { height } = sealed.header
       assert(height > this.#tip.header.height, `a snapshot of height ${height} is not above the tip`)
       assert(first >= 1 && first <= height, `the blocks of a snapshot begin at ${first}`)
       assert(isCertificateOf(finality, sealed), 'a snapshot comes without the certificate of its height')
-      await this.#written(this.#install(manifest, first))
+      await this.#written(this.#adopt(manifest, first))
     })
   }
 
-  async #install(manifest: SnapshotManifest, first: Height): Promise<void> {
+  async #adopt(manifest: SnapshotManifest, first: Height): Promise<void> {
     const before = this.#databases.checkpoint()
     this.#reader = await before.open()
-    this.#isInstalling = true
+    this.#isAdopting = true
     await this.#turns.readsEnded()
-    await installSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes)
+    await adoptSnapshot(this.#databases, this.#sha256, { manifest, first }, this.#indexSizes)
     this.#startFrom(manifest.sealed, first)
     await this.#turns.readsEnded()
     await before.close()
@@ -401,7 +401,7 @@ export class LevelLedger implements Ledger {
     this.#headers = new Recent(RECENT_BLOCKS_MAX)
     this.#certificates = new Recent(RECENT_BLOCKS_MAX)
     this.#reader = this.#database
-    this.#isInstalling = false
+    this.#isAdopting = false
     this.#tree = this.#treeOf(sealed)
     this.#values = valueCache()
     this.#index = this.#indexUpTo(sealed)
@@ -423,7 +423,7 @@ export class LevelLedger implements Ledger {
   }
 
   async scrub(rows: number): Promise<ScrubStep> {
-    if (this.#isInstalling) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
+    if (this.#isAdopting) return { rows: 0, wrapped: false, damage: [], repaired: 0 }
     const step = await this.#turns.read(this.#scrubber.step(rows))
     const { unread } = this.#index
     if (unread !== undefined) step.damage.push({ height: unread, detail: missing('content', unread).message })

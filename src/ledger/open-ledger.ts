@@ -5,11 +5,11 @@ import { EMPTY_HASH } from '../crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { Logger, StateChange } from '../ports.js'
 import type { Digest, Height, SealedHeader } from '../types/index.js'
+import { adoptSnapshot, interruptedAdoption } from './adopt-snapshot.js'
 import { BlockStore, missing, putRow, type Tip } from './block-store.js'
 import { checkBlock } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'
-import { installSnapshot, interruptedInstallation } from './install-snapshot.js'
 import { metaKey, treeKey } from './keyspaces.js'
 import { LevelLedger, putState } from './ledger.js'
 import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.js'
@@ -99,10 +99,10 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   }
   if (marked === undefined) await storage.markCreated(networkId)
 
-  const interrupted = interruptedInstallation(database, sha256)
+  const interrupted = interruptedAdoption(database, sha256)
   if (interrupted !== undefined) {
-    logger?.warn({ height: interrupted.manifest.sealed.header.height }, 'finishing the installation of a snapshot')
-    await installSnapshot(databases, sha256, interrupted, indexSizes)
+    logger?.warn({ height: interrupted.manifest.sealed.header.height }, 'finishing the adoption of a snapshot')
+    await adoptSnapshot(databases, sha256, interrupted, indexSizes)
   }
   const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)

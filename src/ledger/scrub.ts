@@ -101,7 +101,7 @@ class ScrubCheck {
       case 'content':
       // These rows are verified again when they are used.
       case 'chunk':
-      case 'pulled':
+      case 'fetched':
         return
       case 'index':
         this.#indexed(this.#index().rowProblem(key))

@@ -5,13 +5,13 @@ import { EMPTY_HASH, stateKeyHash } from '../crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type { StateChange, StateReader } from '../ports.js'
 import type { BlockRecord, FinalityCertificate, Height, SealedHeader, ViewLink } from '../types/index.js'
+import { interruptedAdoption } from './adopt-snapshot.js'
 import { BlockStore, type Oldest } from './block-store.js'
 import { type BlockCheck, checkBlock, endsView, type Problem } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import { Coverage } from './coverage.js'
 import type { Database } from './database.js'
 import { countEntries } from './index-page.js'
-import { interruptedInstallation } from './install-snapshot.js'
 import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey } from './keyspaces.js'
 import { readFormat } from './ledger-format.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recoveries.js'
@@ -128,8 +128,8 @@ class Verification {
     const rows = await this.#checksums()
     const oldest = this.#attempt(() => this.#blocks.oldest()) ?? { block: 1, header: 1 }
     this.#attempt(() => {
-      const interrupted = interruptedInstallation(this.#database, this.#options.suite.sha256)
-      if (interrupted !== undefined) throw corrupt('a snapshot is half installed; the next start finishes that.')
+      const interrupted = interruptedAdoption(this.#database, this.#options.suite.sha256)
+      if (interrupted !== undefined) throw corrupt('a snapshot is half adopted; the next start finishes that.')
     })
     this.#attempt(() => this.#options.onState?.({ get: (key) => readRow(this.#database, stateKey(key)) }))
     this.#recoveries()

@@ -14,7 +14,7 @@ export class BlockClock {
 
   /** Takes an event of the replica. @returns the blocks that are written now, by height */
   observe(event: ReplicaEvent, now: number): ReadonlyMap<Height, BlockTimes> {
-    if (event.kind === 'effect' && event.effect.kind === 'execute') this.#note(event.effect.cid, { executing: now })
+    if (event.kind === 'effect' && event.effect.kind === 'execute') this.#note(event.effect.height, { executing: now })
     else if (event.kind === 'input' && event.input.kind === 'executed') {
       const { height } = event.input.block
       this.#note(height, { ...this.#blocks.get(height), executed: now })

@@ -43,7 +43,7 @@ export type Report = (event: ReplicaEvent) => void
 
 /** A new base, from which the replica starts over. */
 export type NewBase =
-  /** A pulled and verified snapshot. `first` is the height of the lowest block that came with it. */
+  /** A fetched and verified snapshot. `first` is the height of the lowest block that came with it. */
   | { readonly kind: 'snapshot'; readonly manifest: SnapshotManifest; readonly first: Height }
   /** A valid statement that replaces the current view (rule T3). */
   | { readonly kind: 'recovery'; readonly link: RecoveryLink }

@@ -28,7 +28,7 @@ export { leftBehindError, type ViewInForce, ViewSchedule } from './ordering/view
 export { type RecoveredViewRecord, recoveryChanges } from './recovery/recovery-changes.js'
 export { Replica } from './replica.js'
 export { STATUS_MS_MAX } from './status/peer-statuses.js'
-export { installReplies, snapshotReplies } from './transfer/carried-snapshot.js'
+export { adoptReplies, snapshotReplies } from './transfer/carried-snapshot.js'
 export type { SnapshotSummary } from './transfer/snapshot-server.js'
 export { snapshotFirstHeight } from './transfer/snapshot-window.js'
 export { viewLinks } from './transfer/view-links.js'

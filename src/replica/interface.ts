@@ -73,7 +73,7 @@ export interface ReplicaStatus extends CoreStatus {
   readonly oldest: Height
   /** Height of the newest snapshot served here; 0 if there is none. */
   readonly snapshot: Height
-  /** Height of the snapshot that is being pulled. */
+  /** Height of the snapshot that is being fetched. */
   readonly pulling?: Height
   readonly scrub: ScrubStatus
   /**

@@ -54,7 +54,7 @@ export type FrameClass = (typeof FRAME_CLASSES)[number]
 export interface Spending {
   /** Signature checks. */
   readonly checks: number
-  /** Bytes read from the peer, or sent to it in answer to a pull. */
+  /** Bytes read from the peer, or sent to it in answer to a fetch. */
   readonly bytes: number
 }
 

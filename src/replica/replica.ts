@@ -23,7 +23,7 @@ import { type PeerSummary, peersOf } from './status/peer-summary.js'
 import { changedError, problemText } from './status/problem-text.js'
 import { type Releases, releasesOf } from './status/releases.js'
 import { networkOf, statusOf } from './status/replica-status.js'
-import { installSnapshot } from './transfer/install-snapshot.js'
+import { adoptSnapshot } from './transfer/adopt-snapshot.js'
 import type { SnapshotSummary } from './transfer/snapshot-server.js'
 import { type ReplicaParts, wire } from './wiring.js'
 
@@ -220,7 +220,7 @@ export class Replica implements ReplicaInterface {
     const isLast = block.sealed.header.height === views.lastHeight()
     if (isLast && cores.changing === undefined) cores.beginChange('view')
     submissions.skipped(skipped)
-    submissions.finalized(block)
+    submissions.onFinal(block)
     this.#announce(block)
     if (changed || snapshots.isDue(block.sealed.header.height)) chain.flush()
     if (!changed) return
@@ -243,7 +243,7 @@ export class Replica implements ReplicaInterface {
 
   async #rebase(base: NewBase): Promise<void> {
     if (base.kind === 'recovery') await replaceView(this.#parts, base.link)
-    else this.#announce(await installSnapshot(this.#parts, base.manifest, base.first))
+    else this.#announce(await adoptSnapshot(this.#parts, base.manifest, base.first))
   }
 
   #halt(cause: unknown): void {

@@ -1,4 +1,4 @@
-import type { ConsensusId, Regency, Signed } from '../types/index.js'
+import type { Height, Regency, Signed } from '../types/index.js'
 import type { Fault } from './fault.js'
 import type { SimNetwork } from './network.js'
 import type { Scheduler } from './scheduler.js'
@@ -15,7 +15,7 @@ export class Ambush {
   readonly #note: (text: string) => void
   #armed: Fault | undefined
   #healed = true
-  #struck: { readonly cid: ConsensusId; readonly regency: Regency } = { cid: 0, regency: 0 }
+  #struck: { readonly height: Height; readonly regency: Regency } = { height: 0, regency: 0 }
 
   constructor(network: SimNetwork, scheduler: Scheduler, note: (text: string) => void) {
     this.#network = network
@@ -44,15 +44,15 @@ export class Ambush {
     const fault = this.#armed
     if (fault === undefined || (message.kind !== 'write' && message.kind !== 'accept')) return
     if ((message.kind === 'accept') !== (fault.parameters.accept === 1)) return
-    const { cid, regency } = message
-    if (regency <= this.#struck.regency && cid <= this.#struck.cid) return
+    const { height, regency } = message
+    if (regency <= this.#struck.regency && height <= this.#struck.height) return
     this.#armed = undefined
     this.#healed = false
     const [target = 0] = fault.targets
-    this.#note(`sprung on r${target} by ${message.kind.toUpperCase()} ${cid}@${regency}`)
+    this.#note(`sprung on r${target} by ${message.kind.toUpperCase()} ${height}@${regency}`)
     this.#network.heal()
     this.#network.cutAllBut(target)
-    const struck = { cid, regency }
+    const struck = { height, regency }
     this.#struck = struck
     this.#scheduler.after(fault.parameters.holdMs ?? 0, () => {
       // Another ambush or a heal happened in the meantime.

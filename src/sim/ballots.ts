@@ -15,23 +15,28 @@ export class Ballots {
    * Adds an ACCEPT with a valid signature.
    * @returns the header that it decides
    */
-  note(sender: ReplicaId, view: number, { cid, regency, digest, header }: Accept, votes: number): Digest | undefined {
-    const place = `${view} ${cid}@${regency} ${digest} ${header}`
-    const known = this.#voters.get(place) ?? { height: cid, replicas: new Set() }
+  note(
+    sender: ReplicaId,
+    view: number,
+    { height, regency, digest, header }: Accept,
+    votes: number,
+  ): Digest | undefined {
+    const place = `${view} ${height}@${regency} ${digest} ${header}`
+    const known = this.#voters.get(place) ?? { height, replicas: new Set() }
     if (known.replicas.has(sender)) return undefined
     this.#voters.set(place, known)
     known.replicas.add(sender)
-    this.#forget(cid)
+    this.#forget(height)
     return known.replicas.size === votes ? header : undefined
   }
 
-  #forget(cid: Height): void {
-    if (cid <= this.#newest) return
-    this.#newest = cid
+  #forget(newest: Height): void {
+    if (newest <= this.#newest) return
+    this.#newest = newest
     // An adversary can name any height, so heights far above are removed too.
     if (this.#voters.size < 4 * HEIGHTS_MAX) return
     for (const [place, { height }] of this.#voters) {
-      if (height < cid - HEIGHTS_MAX) this.#voters.delete(place)
+      if (height < newest - HEIGHTS_MAX) this.#voters.delete(place)
     }
   }
 }

@@ -60,8 +60,8 @@ export class Blackout {
     if (fault === undefined || message.kind !== 'accept') return
     const { depth = 2, holdMs = 0, thaw = 0 } = fault.parameters
     const [lone = 0] = fault.targets
-    const isNew = message.cid > this.#accepted
-    if (isNew) this.#accepted = message.cid
+    const isNew = message.height > this.#accepted
+    if (isNew) this.#accepted = message.height
     if (!(this.#isThawed ? isNew : this.#isRipe(lone, depth))) return
     if (thaw === 1 && !this.#isThawed) {
       this.#isThawed = true

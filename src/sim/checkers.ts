@@ -2,7 +2,7 @@ import { equalBytes, toHex } from '../base/bytes.js'
 import { verifyCertificate } from '../chain/index.js'
 import { decodeBlockBody, decodeReceipt, decodeValue } from '../codec/block.js'
 import { networkIdOf } from '../codec/genesis.js'
-import { headerHash, type Statement, statementBytes } from '../codec/statements.js'
+import { type CertifiedVote, headerHash, type Statement, statementBytes } from '../codec/statements.js'
 import { type CarriedBatch, decodeBatch, isRefused } from '../codec/transaction.js'
 import { UNWRITTEN_MAX } from '../consensus/execution.js'
 import { quorumOf } from '../consensus/index.js'
@@ -138,8 +138,8 @@ export class ChainCheck {
       below = above
     }
     if (headers.length > LIMITS.windowMax) return `${headers.length} headers lead up to the certificate of ${height}`
-    const { cid, digest, header, view } = certificate
-    if (cid !== below.header.height || digest !== below.header.value || header !== this.#hash(below))
+    const { digest, header, view } = certificate
+    if (certificate.cid !== below.header.height || digest !== below.header.value || header !== this.#hash(below))
       return `block ${height} has another's certificate`
     if (view !== this.#views.at(height).view.id) return `block ${height} has a certificate of view ${view}`
     return this.certificateProblem(certificate)
@@ -157,13 +157,14 @@ export class ChainCheck {
 
   /** Checks that each signer is a member of the view of its height, and that the signers form a quorum. */
   votesNeeded({ sender, view, message, signature }: Signed<Accept>): number | undefined {
-    const { view: known } = this.#views.at(message.cid)
+    const { view: known } = this.#views.at(message.height)
     if (known.id !== view || !this.#isSigned(sender, { ...message, view }, signature)) return undefined
     return quorumOf(known.replicas.length).votes
   }
 
-  #isSigned(replica: number, statement: Statement, signature: Uint8Array): boolean {
-    const key = this.#views.at(statement.cid).members.get(replica)?.consensusKey
+  #isSigned(replica: number, statement: Statement | CertifiedVote, signature: Uint8Array): boolean {
+    const height = 'cid' in statement ? statement.cid : statement.height
+    const key = this.#views.at(height).members.get(replica)?.consensusKey
     return key !== undefined && this.#suite.verifyEd25519(key, statementBytes(this.#networkId, statement), signature)
   }
 
@@ -213,7 +214,7 @@ export interface Bounds {
 export function boundsOf(n: number, window: number, laneBatchesMax: number, waitingMax: number): Bounds {
   // A batch beyond its lane's bound is kept only while an open instance names it.
   const named = 3 * window * VALUE_BATCHES_MAX
-  // Blocks that were executed but not written, including those of the last pull, and two windows above the final and
+  // Blocks that were executed but not written, including those of the last fetch, and two windows above the final and
   // executed height.
   const openInstances = 3 * window + UNWRITTEN_MAX + LIMITS.fetchBlocksMax
   const pendingBatches = n * laneBatchesMax + named

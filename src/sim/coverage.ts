@@ -38,7 +38,7 @@ export class Coverage {
     if (message.kind === 'stop-data') {
       const { base, locks, regency } = message
       const regencies = new Set(locks.map((lock) => lock.regency))
-      const isGapped = locks.some(({ cid }, at) => cid !== base.height + 1 + at)
+      const isGapped = locks.some(({ height }, at) => height !== base.height + 1 + at)
       const others = base.regency !== 0 && base.regency !== regency - 1 ? ' old base' : ''
       const text = `locks ${bucket(locks.length)} of ${regencies.size}${isGapped ? ' gapped' : ''}${others}`
       this.#locks.set(machine.address, text)

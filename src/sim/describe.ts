@@ -21,8 +21,8 @@ function describe(frame: Frame): string {
     case 'batch':
       return describeBatch(frame.bytes)
     case 'status': {
-      const { regency, asked, executed, finalized, silent } = frame.status
-      return `STATUS regency ${regency} asked ${asked} executed ${executed} finalized ${finalized} ${silent ?? ''}`
+      const { regency, requested, executed, final, abstention } = frame.status
+      return `STATUS regency ${regency} requested ${requested} executed ${executed} final ${final} ${abstention ?? ''}`
     }
     case 'fetch': {
       const { batches, values, fromHeight, toHeight } = frame.request
@@ -62,8 +62,8 @@ function describeBatch(bytes: Uint8Array): string {
   return `BATCH ${lane}/${incarnation}/${number} of ${transactions.length} transactions`
 }
 
-const describeCertificate = ({ kind, cid, regency, digest }: Certificate): string =>
-  `${kind} ${cid}@${regency} ${short(digest)}`
+const describeCertificate = ({ kind, cid: height, regency, digest }: Certificate): string =>
+  `${kind} ${height}@${regency} ${short(digest)}`
 
 function describeEnvelope(bytes: Uint8Array): string {
   const carried = decodeEnvelope(CODEC, bytes)
@@ -73,17 +73,17 @@ function describeEnvelope(bytes: Uint8Array): string {
 export function describeMessage(message: Message): string {
   switch (message.kind) {
     case 'propose': {
-      const { cid, regency, value } = message
-      return `PROPOSE cid ${cid} regency ${regency} value ${short(value.digest)} of ${value.batches.length} batches`
+      const { height, regency, value } = message
+      return `PROPOSE height ${height} regency ${regency} value ${short(value.digest)} of ${value.batches.length} batches`
     }
     case 'write':
-      return `WRITE cid ${message.cid} regency ${message.regency} ${short(message.digest)}`
+      return `WRITE height ${message.height} regency ${message.regency} ${short(message.digest)}`
     case 'accept':
-      return `ACCEPT cid ${message.cid} regency ${message.regency} ${short(message.digest)} header ${short(message.header)}`
+      return `ACCEPT height ${message.height} regency ${message.regency} ${short(message.digest)} header ${short(message.header)}`
     case 'stop':
       return `STOP regency ${message.regency} ${message.reason} ${message.start}.${message.number}`
     case 'stop-data': {
-      const locks = message.locks.map(({ cid, regency }) => `${cid}@${regency}`).join(' ')
+      const locks = message.locks.map(({ height, regency }) => `${height}@${regency}`).join(' ')
       const { height, regency } = message.base
       return `STOPDATA regency ${message.regency} base ${height}@${regency} locks [${locks}]`
     }

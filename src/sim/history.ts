@@ -40,7 +40,7 @@ const LAST_REST_MS = 75_000
  * Windows of heights after which a replica with lost votes must vote again: two by rule T2, and a margin for it to
  * learn of them.
  */
-const SILENT_WINDOWS_MAX = 5
+const ABSTAINING_WINDOWS_MAX = 5
 /** Number of transactions that open many instances, and the time between them, ms. */
 const STREAM_TRANSACTIONS = 24
 const STREAM_PAUSE_MS = 60
@@ -214,10 +214,10 @@ export class History {
     const { world } = this
     this.#reconfiguration.stop()
     await this.#heal()
-    await this.#outlastSilence()
+    await this.#outlastAbstention()
     await world.scheduler.runUntil(world.scheduler.nowMs + LAST_REST_MS, this.#failed)
-    for (const { address } of this.#silent()) {
-      world.violate('stuck', address, `it has no votes again after blocks of ${SILENT_WINDOWS_MAX} windows`)
+    for (const { address } of this.#abstaining()) {
+      world.violate('stuck', address, `it has no votes again after blocks of ${ABSTAINING_WINDOWS_MAX} windows`)
     }
     if (this.#failed()) return
     await this.#checkLeftovers()
@@ -269,7 +269,7 @@ export class History {
   }
 
   /** Machines that abstain because their earlier votes are lost, or may be. */
-  #silent(): readonly Machine[] {
+  #abstaining(): readonly Machine[] {
     return this.world.machines.filter((machine) => {
       const silent = machine.running?.replica.status().silent
       return !isByzantine(machine) && (silent === 'lost' || silent === 'barred')
@@ -277,9 +277,9 @@ export class History {
   }
 
   /** Finalizes enough heights that no vote from before the loss of a disk can matter. */
-  async #outlastSilence(): Promise<void> {
-    const last = this.#agreement.height + SILENT_WINDOWS_MAX * this.world.genesis.parameters.window
-    while (!this.#failed() && this.#silent().length > 0 && this.#agreement.height < last) await this.#heal()
+  async #outlastAbstention(): Promise<void> {
+    const last = this.#agreement.height + ABSTAINING_WINDOWS_MAX * this.world.genesis.parameters.window
+    while (!this.#failed() && this.#abstaining().length > 0 && this.#agreement.height < last) await this.#heal()
   }
 
   #onWritten(machine: Machine, { height, hash, transactions }: SeenBlock): void {
@@ -308,7 +308,7 @@ export class History {
     if (message.kind !== 'accept') return
     const votes = this.#chain.votesNeeded({ ...signed, message })
     const header = votes && this.#ballots.note(sender, view, message, votes)
-    if (header) this.#report('agreement', machine, this.#agreement.check(message.cid, header))
+    if (header) this.#report('agreement', machine, this.#agreement.check(message.height, header))
   }
 
   /** A receipt must belong to the agreed block and carry its proof. */

@@ -34,7 +34,7 @@ export class ObservedLedger implements Ledger {
   recover = (link: ViewLink) => this.#ledger.recover(link)
   whole = (height: Height) => this.#ledger.whole(height)
   snapshot = () => this.#ledger.snapshot()
-  install = (manifest: SnapshotManifest, first: Height) => this.#ledger.install(manifest, first)
+  adopt = (manifest: SnapshotManifest, first: Height) => this.#ledger.adopt(manifest, first)
   prune = (below: Height) => this.#ledger.prune(below)
   scrub = (rows: number) => this.#ledger.scrub(rows)
   repair = (height: Height, block: WholeBlock) => this.#ledger.repair(height, block)

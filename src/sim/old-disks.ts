@@ -21,7 +21,7 @@ export function oldDiskOf(machine: Machine, { height }: Backup, machines: readon
   const holders = machines.filter((other) => {
     if (other === machine || other.running === undefined || isByzantine(other)) return false
     const accept = other.running.replica.votesHeld(machine.id).accept
-    return accept !== undefined && height !== undefined && accept.message.cid > height + window
+    return accept !== undefined && height !== undefined && accept.message.height > height + window
   })
   const views = holders.map(({ running }) => running?.context.views.current.view)
   const n = views[0]?.replicas.length ?? 0

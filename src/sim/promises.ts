@@ -1,6 +1,6 @@
 import { toHex } from '../base/bytes.js'
 import type { Sha256 } from '../codec/statements.js'
-import type { Accept, ConsensusId, Digest, Regency, Signed, Stop, StopData, Sync, ViewId } from '../types/index.js'
+import type { Accept, Digest, Height, Regency, Signed, Stop, StopData, Sync, ViewId } from '../types/index.js'
 import type { Problem } from './checkers.js'
 import type { Address } from './network.js'
 
@@ -13,7 +13,7 @@ interface Said {
   /** The message for each key that allows only one. */
   readonly words: Map<string, string>
   /** The highest instance that its ACCEPTs of a regency cover. Each ACCEPT includes every open height below. */
-  readonly accepted: Map<Regency, ConsensusId>
+  readonly accepted: Map<Regency, Height>
   /** Regency of its newest STOPDATA. It has given up those below. */
   left: Regency
 }
@@ -21,7 +21,7 @@ interface Said {
 /**
  * The promises on which agreement rests, checked against every message that a correct replica sends, whether or not
  * harm results (Cachin, "Yet Another Visit to Paxos", 2011; Sousa and Bessani, EDCC 2012; consensus.md). A replica
- * sends one WRITE, one PROPOSE and one ACCEPT, header included, per (cid, regency), and one SYNC per regency. After
+ * sends one WRITE, one PROPOSE and one ACCEPT, header included, per (height, regency), and one SYNC per regency. After
  * STOPDATA it sends nothing for a lower regency. Its STOPDATA names a lock for every height above its base that its
  * ACCEPTs cover, of their regency or a higher one. A STOP does not bind it.
  *
@@ -42,11 +42,11 @@ export class Promises {
     const { kind, regency } = message
     switch (message.kind) {
       case 'write':
-        return wordProblem(said, `${kind} ${message.cid}@${regency}`, message.digest, regency)
+        return wordProblem(said, `${kind} ${message.height}@${regency}`, message.digest, regency)
       case 'accept':
         return acceptProblem(said, message)
       case 'propose':
-        return wordProblem(said, `${kind} ${message.cid}@${regency}`, message.value.digest, regency)
+        return wordProblem(said, `${kind} ${message.height}@${regency}`, message.value.digest, regency)
       case 'sync':
         return wordProblem(said, `${kind} ${regency}`, this.#digestOf(message), regency)
       case 'stop':
@@ -73,11 +73,11 @@ export class Promises {
  * A replica votes and proposes only in the view that orders the height. @param orders the view of a height, as the
  * replica knows it
  */
-export function viewProblem({ view, message }: Signed, orders: (cid: ConsensusId) => ViewId): Problem {
+export function viewProblem({ view, message }: Signed, orders: (height: Height) => ViewId): Problem {
   const { kind } = message
   if (kind !== 'write' && kind !== 'accept' && kind !== 'propose') return undefined
-  const right = orders(message.cid)
-  return right === view ? undefined : `${kind} ${message.cid} in view ${view}, where view ${right} orders it`
+  const right = orders(message.height)
+  return right === view ? undefined : `${kind} ${message.height} in view ${view}, where view ${right} orders it`
 }
 
 /** Allows one message per key, and none below a promised regency. */
@@ -91,9 +91,9 @@ function wordProblem(said: Said, place: string, word: string, regency: Regency):
   return undefined
 }
 
-function acceptProblem(said: Said, { cid, regency, digest, header }: Accept): Problem {
-  const problem = wordProblem(said, `accept ${cid}@${regency}`, `${digest} ${header}`, regency)
-  if (problem === undefined) said.accepted.set(regency, Math.max(cid, said.accepted.get(regency) ?? 0))
+function acceptProblem(said: Said, { height, regency, digest, header }: Accept): Problem {
+  const problem = wordProblem(said, `accept ${height}@${regency}`, `${digest} ${header}`, regency)
+  if (problem === undefined) said.accepted.set(regency, Math.max(height, said.accepted.get(regency) ?? 0))
   return problem
 }
 
@@ -106,18 +106,18 @@ function stopDataProblem(said: Said, { regency, base, locks }: StopData, window:
   said.left = Math.max(said.left, regency)
   const place = `STOPDATA of regency ${regency} from ${base.height}`
   let below = base.height
-  for (const { cid, regency: prepared } of locks) {
-    if (cid <= below || cid > base.height + window) return `${place} names a lock of ${cid}`
-    if (prepared >= regency) return `${place} names a lock of ${cid}@${prepared}`
-    below = cid
+  for (const { height, regency: prepared } of locks) {
+    if (height <= below || height > base.height + window) return `${place} names a lock of ${height}`
+    if (prepared >= regency) return `${place} names a lock of ${height}@${prepared}`
+    below = height
   }
   for (const [accepted, highest] of said.accepted) {
     if (accepted >= regency) continue
-    for (let cid = base.height + 1; cid <= highest; cid++) {
-      const lock = locks.find((one) => one.cid === cid)
-      if (lock === undefined || lock.regency < accepted) return `${place} lacks the lock of ${cid}@${accepted}`
-      const other = lock.regency === accepted && isOther(said.words.get(`accept ${cid}@${accepted}`), lock.digest)
-      if (other) return `${place} names another lock of ${cid}@${accepted}`
+    for (let height = base.height + 1; height <= highest; height++) {
+      const lock = locks.find((one) => one.height === height)
+      if (lock === undefined || lock.regency < accepted) return `${place} lacks the lock of ${height}@${accepted}`
+      const other = lock.regency === accepted && isOther(said.words.get(`accept ${height}@${accepted}`), lock.digest)
+      if (other) return `${place} names another lock of ${height}@${accepted}`
     }
   }
   return undefined

@@ -250,7 +250,8 @@ export class World {
     // Relayed messages come from another replica.
     if (adversary !== undefined || forgetful || signed.sender !== id) return
     const views = running?.context.views
-    const problem = this.promises.check(from, signed) ?? (views && viewProblem(signed, (cid) => views.at(cid).view.id))
+    const problem =
+      this.promises.check(from, signed) ?? (views && viewProblem(signed, (height) => views.at(height).view.id))
     if (problem !== undefined) this.violate('broken-promise', from, problem)
   }
 

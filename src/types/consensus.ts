@@ -1,4 +1,4 @@
-import type { ConsensusId, Digest, Height, Regency, ReplicaId, TimeMs, ViewId } from './view.js'
+import type { Digest, Height, Regency, ReplicaId, TimeMs, ViewId } from './view.js'
 
 /** The two kinds of votes. A quorum of equal votes of one kind forms a certificate. */
 export type VoteKind = 'write' | 'accept'
@@ -11,7 +11,8 @@ export interface ReplicaSignature {
 
 interface SignedByQuorum {
   readonly view: ViewId
-  readonly cid: ConsensusId
+  /** The height. Programs know it by this name, BFT-SMaRt's "consensus id". */
+  readonly cid: Height
   readonly regency: Regency
   /** Digest of the value. */
   readonly digest: Digest
@@ -47,7 +48,7 @@ export interface Value {
 
 export interface Propose {
   readonly kind: 'propose'
-  readonly cid: ConsensusId
+  readonly height: Height
   readonly regency: Regency
   readonly value: Value
 }
@@ -55,7 +56,7 @@ export interface Propose {
 /** The first vote (rule N2a): the sender holds the value and its batches, verified. */
 export interface Write {
   readonly kind: 'write'
-  readonly cid: ConsensusId
+  readonly height: Height
   readonly regency: Regency
   readonly digest: Digest
 }
@@ -66,7 +67,7 @@ export interface Write {
  */
 export interface Accept {
   readonly kind: 'accept'
-  readonly cid: ConsensusId
+  readonly height: Height
   readonly regency: Regency
   readonly digest: Digest
   readonly header: Digest
@@ -75,10 +76,10 @@ export interface Accept {
 export type Vote = Write | Accept
 
 /**
- * Why a replica votes for another regency. `wish`: the leader does not serve the network. `barred`: the replica cannot
+ * Why a replica votes for another regency. `unserved`: the leader does not serve the network. `barred`: the replica cannot
  * vote in the current regency. `resign`: the leader is about to stop.
  */
-export type StopReason = 'wish' | 'barred' | 'resign'
+export type StopReason = 'unserved' | 'barred' | 'resign'
 
 /** A request for another leader (rules R1 and R2). It does not bind the sender. */
 export interface Stop {
@@ -108,7 +109,7 @@ export interface Base {
 
 /** A value that was prepared in a regency, for one height. */
 export interface Lock {
-  readonly cid: ConsensusId
+  readonly height: Height
   readonly regency: Regency
   readonly digest: Digest
 }
@@ -121,7 +122,7 @@ export interface StopData {
   readonly kind: 'stop-data'
   readonly regency: Regency
   readonly base: Base
-  /** Locks of the heights from base + 1 to base + W, ascending by cid; heights without a lock are left out. */
+  /** Locks of the heights from base + 1 to base + W, ascending; heights without a lock are left out. */
   readonly locks: readonly Lock[]
 }
 
@@ -192,9 +193,9 @@ export type WalRecord =
   | {
       readonly kind: 'mark'
       readonly regency: Regency
-      readonly writes: readonly { readonly cid: ConsensusId; readonly digest: Digest }[]
+      readonly writes: readonly { readonly height: Height; readonly digest: Digest }[]
       /** The highest instance proposed; 0 if there is none. */
-      readonly proposed: ConsensusId
+      readonly proposed: Height
       readonly synced: boolean
       /** Tip of the ledger. Absent in the logs of older versions. It binds no vote, but shows a ledger that lost blocks. */
       readonly height?: Height

@@ -43,11 +43,11 @@ export const LIMITS = {
   valueBatchesMax: 64,
   /** An encoded consensus message. The largest one is a SYNC of 100 replicas with a window of 64: 711 KiB. */
   envelopeBytesMax: 768 * 1024,
-  /** Batches or values of one pull. */
+  /** Batches or values of one fetch. */
   fetchItemsMax: 64,
-  /** Blocks of one pull. */
+  /** Blocks of one fetch. */
   fetchBlocksMax: 64,
-  /** Size at which the answer to a pull is cut; the requester asks for the rest. */
+  /** Size at which the answer to a fetch is cut; the requester asks for the rest. */
   fetchReplyBytesMax: 4 * 1024 * 1024,
   /**
    * Chunks of one snapshot, each with up to 1 MiB of state.

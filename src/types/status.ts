@@ -25,13 +25,13 @@ export interface PeerStatus {
   /** The installed regency. */
   readonly regency: Regency
   /** The highest regency that the replica requested or installed (rule T2). */
-  readonly asked: Regency
+  readonly requested: Regency
   /** Highest speculatively executed height. */
   readonly executed: Height
-  readonly finalized: Height
-  readonly silent?: Abstention
+  readonly final: Height
+  readonly abstention?: Abstention
   /** The replica votes again once a height above this one is final; 0 if unknown. */
-  readonly silentUntil: Height
+  readonly abstainsUntil: Height
   /** The replica has installed the regency but lacks its SYNC. */
   readonly awaitsSync: boolean
   readonly lanes: readonly HeldLane[]

@@ -7,11 +7,8 @@ export type ReplicaId = number
 /** Counts the configurations of the network, from 0. */
 export type ViewId = number
 
-/** Position in the ledger, equal to the id of the consensus instance that decided it. The genesis has height 0. */
+/** Position in the ledger. One consensus instance decides each. The genesis has height 0. */
 export type Height = number
-
-/** Consensus instance: the ledger slot that it decides. */
-export type ConsensusId = Height
 
 /** Counts leaders within a view, from 1. */
 export type Regency = number

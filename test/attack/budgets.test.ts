@@ -49,7 +49,7 @@ async function expectService(times = 3): Promise<void> {
 }
 
 const next = (): number => network.get(0).ledger.tip().header.height + 1
-const vote = (cid = next()): Message => ({ kind: 'write', cid, regency: 1, digest: DIGEST })
+const vote = (height = next()): Message => ({ kind: 'write', height, regency: 1, digest: DIGEST })
 const stranger = createSigner(testSeed('stranger'))
 
 /** A budget of one class that is small enough for a test to exhaust. */
@@ -71,7 +71,7 @@ describe('P1: a flooding peer', () => {
   it('has valid votes verified only within its budget', async () => {
     await begin(small('votes', { checks: 40 }))
     for (let i = 0; i < 2_000; i++)
-      attacker.say({ kind: 'stop', regency: 2, reason: 'wish', start: 1, number: i }, {}, 0)
+      attacker.say({ kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: i }, {}, 0)
     await until(() => count(0, 'peers.paused.votes') > 0, 'the pause')
     const checked = count(0, 'signatures-checked')
     expect(checked).toBeGreaterThan(0)
@@ -81,8 +81,8 @@ describe('P1: a flooding peer', () => {
   it('has the signatures of expensive STOPDATA certificates verified only within its budget', async () => {
     await begin(small('proofs', { checks: 100 }))
     // Two of three signatures are valid and the last is not, so all must be verified before the error is found.
-    const proofs = (cid: number): PreparedCertificate => {
-      const certificate = { kind: 'write', view: 0, cid, regency: 1, digest: DIGEST } as const
+    const proofs = (height: number): PreparedCertificate => {
+      const certificate = { kind: 'write', view: 0, cid: height, regency: 1, digest: DIGEST } as const
       const signatures = CORRECT.map((replica) => {
         const signer = replica === 2 ? stranger : replicaSigner(replica)
         return { replica, signature: attacker.vote(certificate, signer) }
@@ -94,7 +94,7 @@ describe('P1: a flooding peer', () => {
         kind: 'stop-data',
         regency: 5,
         base: { height: 0, regency: 0, digest: '00'.repeat(32), header: '00'.repeat(32) },
-        locks: [{ cid: i, regency: 1, digest: DIGEST }],
+        locks: [{ height: i, regency: 1, digest: DIGEST }],
       }
       attacker.say(message, { proofs: [proofs(i)] }, 1)
     }
@@ -104,7 +104,7 @@ describe('P1: a flooding peer', () => {
     expect(count(1, 'peers.checks.proofs')).toBeLessThanOrEqual(allowed(100) + 4)
   })
 
-  it('has its pulls answered only within its byte budget', async () => {
+  it('has its fetches answered only within its byte budget', async () => {
     const bytes = 32 * 1_024
     await begin(small('pulls', { bytes }))
     for (let i = 0; i < 20; i++) await network.append(0, `${i}`)
@@ -187,7 +187,7 @@ describe('P1: an invalid signature', () => {
     await begin()
     for (const sender of CORRECT) attacker.say(vote(), { sender })
     const stops = CORRECT.map((sender) => {
-      const stop = { kind: 'stop', regency: 2, reason: 'wish', start: 1, number: 9 } as const
+      const stop = { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 9 } as const
       return attacker.sign(stop, { sender }).bytes
     })
     attacker.send(encodeFrame({ kind: 'installation', stops }))

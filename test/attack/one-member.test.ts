@@ -16,18 +16,18 @@ async function decideWithoutOne(attack: ScriptedAttack, blocks: number, payloads
   const to = [0, 2]
   attack.world.network.cutOff([3])
   attack.onFrame = (_, message) => {
-    if (message?.kind === 'accept' && message.cid === blocks) attack.say(to, message)
+    if (message?.kind === 'accept' && message.height === blocks) attack.say(to, message)
   }
-  for (let cid = 1; cid <= blocks; cid++) {
-    const batches = [3, 2, 1, 0].map((below) => attack.batch(4 * cid - below, payloads))
+  for (let height = 1; height <= blocks; height++) {
+    const batches = [3, 2, 1, 0].map((below) => attack.batch(4 * height - below, payloads))
     const value = makeValue(
       sha256,
       attack.nowMs,
       batches.map(({ digest }) => digest),
     )
     for (const batch of batches) attack.send(to, batch)
-    attack.say(to, { kind: 'propose', cid, regency: 1, value })
-    attack.say(to, { kind: 'write', cid, regency: 1, digest: value.digest })
+    attack.say(to, { kind: 'propose', height, regency: 1, value })
+    attack.say(to, { kind: 'write', height, regency: 1, digest: value.digest })
     await attack.run(20)
   }
   await attack.run(300)
@@ -68,7 +68,7 @@ describe('one Byzantine member', () => {
     await attack.run(10_000)
     let number = 0
     for (const id of attack.correct) {
-      attack.claim([id], { silent: 'lost', silentUntil: 1 })
+      attack.claim([id], { abstention: 'lost', abstainsUntil: 1 })
       for (let i = 0; i < 10; i++) {
         attack.say(attack.correct, { kind: 'stop', regency: 15, reason: 'barred', start: 1, number: ++number })
         await attack.run(20)
@@ -80,8 +80,8 @@ describe('one Byzantine member', () => {
   it('L4: gains no time as leader by proposals above a gap', async () => {
     const attack = await new ScriptedAttack(1).start()
     attack.send(attack.correct, attack.batch(1))
-    for (let cid = 2; cid <= 5; cid++) {
-      attack.say(attack.correct, { kind: 'propose', cid, regency: 1, value: makeValue(sha256, attack.nowMs, []) })
+    for (let height = 2; height <= 5; height++) {
+      attack.say(attack.correct, { kind: 'propose', height, regency: 1, value: makeValue(sha256, attack.nowMs, []) })
       await attack.run(500)
     }
     expect(attack.status(0).regency).toBe(2)
@@ -137,7 +137,7 @@ describe('one Byzantine member', () => {
       attack.nowMs,
       batches.map(({ digest }) => digest),
     )
-    attack.say(attack.correct, { kind: 'propose', cid: 1, regency: 1, value })
+    attack.say(attack.correct, { kind: 'propose', height: 1, regency: 1, value })
     await attack.run(500)
     const { context, ledger } = attack.running(0)
     const verifier = { verify: async () => [], close: async () => undefined }
@@ -156,14 +156,14 @@ describe('one Byzantine member', () => {
 
   it('cannot pile up batches by naming them in proposals for a later regency', async () => {
     const attack = await new ScriptedAttack(3).start()
-    for (let cid = 1; cid <= 3; cid++) {
-      const batches = Array.from({ length: 64 }, (_, i) => attack.batch(100 * cid + i))
+    for (let height = 1; height <= 3; height++) {
+      const batches = Array.from({ length: 64 }, (_, i) => attack.batch(100 * height + i))
       const value = makeValue(
         sha256,
         attack.nowMs,
         batches.map(({ digest }) => digest),
       )
-      attack.say([0], { kind: 'propose', cid, regency: 3, value })
+      attack.say([0], { kind: 'propose', height, regency: 3, value })
       for (const batch of batches) attack.send([0], batch)
       await attack.run(100)
       expect(await attack.serves()).toBe(true)

@@ -11,7 +11,7 @@ import { InProcessNetwork, statusOf, until } from '../support/in-process.js'
 /** The attacker controls replica 3. */
 const CORRECT: readonly ReplicaId[] = [0, 1, 2]
 const DIGEST = 'ab'.repeat(32)
-const ACCEPT: Accept = { kind: 'accept', cid: 1_000, regency: 1, digest: DIGEST, header: DIGEST }
+const ACCEPT: Accept = { kind: 'accept', height: 1_000, regency: 1, digest: DIGEST, header: DIGEST }
 
 let network: InProcessNetwork
 let attacker: ByzantineMember
@@ -66,8 +66,10 @@ it.each([
   [
     'a WRITE with a valid signature',
     () =>
-      attacker.sign({ kind: 'write', cid: 1_000, regency: 1, digest: DIGEST }, { sender: 0, signer: replicaSigner(0) })
-        .bytes,
+      attacker.sign(
+        { kind: 'write', height: 1_000, regency: 1, digest: DIGEST },
+        { sender: 0, signer: replicaSigner(0) },
+      ).bytes,
     'unwanted-reply',
     0,
   ],
@@ -133,7 +135,7 @@ it('votes although one member reports a second process or claims several process
   expect(twins.every(({ instance }) => instance > 0)).toBe(true)
   for (let i = 0; i < 20; i++) {
     const named = twins.slice(0, 100)
-    const said = { ...statusOf({ finalized: 0 }), instance: 1 + (i % 2), twins: named }
+    const said = { ...statusOf({ final: 0 }), instance: 1 + (i % 2), twins: named }
     attacker.send(encodeFrame({ kind: 'status', status: said }), CORRECT, 'transfer')
   }
   // The member is the process that it claims to be.

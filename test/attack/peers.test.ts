@@ -84,7 +84,7 @@ async function level(id: ReplicaId): Promise<number> {
 const next = (): number => network.get(0).ledger.tip().header.height + 1
 const write = (changes: Partial<Extract<Message, { kind: 'write' }>> = {}): Message => ({
   kind: 'write',
-  cid: next(),
+  height: next(),
   regency: 1,
   digest: DIGEST,
   ...changes,
@@ -93,17 +93,17 @@ const write = (changes: Partial<Extract<Message, { kind: 'write' }>> = {}): Mess
 /** Signatures with the keys of all correct replicas, which none of the replicas made. */
 const forged = () => CORRECT.map((replica) => ({ replica, signature: new Uint8Array(64).fill(replica + 1) }))
 
-const forgedLock = (cid: number): PreparedCertificate => ({
+const forgedLock = (height: number): PreparedCertificate => ({
   kind: 'write',
   view: 0,
-  cid,
+  cid: height,
   regency: 1,
   digest: DIGEST,
   signatures: forged(),
 })
 
-const forgedFinality = (cid: number, digest = DIGEST, header = DIGEST): FinalityCertificate => ({
-  ...forgedLock(cid),
+const forgedFinality = (height: number, digest = DIGEST, header = DIGEST): FinalityCertificate => ({
+  ...forgedLock(height),
   kind: 'accept',
   digest,
   header,
@@ -112,7 +112,7 @@ const forgedFinality = (cid: number, digest = DIGEST, header = DIGEST): Finality
 /** No block is final, and no value is locked. */
 const NOWHERE: Base = { height: 0, regency: 0, digest: '00'.repeat(32), header: '00'.repeat(32) }
 const baseAt = (height: number): Base => ({ height, regency: 1, digest: DIGEST, header: DIGEST })
-const lockAt = (cid: number): Lock => ({ cid, regency: 1, digest: DIGEST })
+const lockAt = (height: number): Lock => ({ height, regency: 1, digest: DIGEST })
 const stopData = (regency: number, changes: Partial<StopData> = {}): StopData => ({
   kind: 'stop-data',
   regency,
@@ -198,7 +198,7 @@ describe('votes', () => {
   })
 
   it('for two headers of one value are evidence within one regency, but not across regencies', async () => {
-    const accept = { kind: 'accept', cid: next(), regency: 1, digest: DIGEST, header: DIGEST } as const
+    const accept = { kind: 'accept', height: next(), regency: 1, digest: DIGEST, header: DIGEST } as const
     attacker.say(accept)
     attacker.say({ ...accept, regency: 2, header: 'cd'.repeat(32) })
     attacker.say({ ...accept, header: 'ef'.repeat(32) })
@@ -223,10 +223,10 @@ describe('votes', () => {
 
   it('for slots far ahead do not open these slots', async () => {
     const before = network.get(0).replica.status().openInstances
-    for (let i = 0; i < 1_000; i++) attacker.say(write({ cid: FAR + i }), {}, 0)
-    attacker.say(write({ cid: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }), {}, 0)
+    for (let i = 0; i < 1_000; i++) attacker.say(write({ height: FAR + i }), {}, 0)
+    attacker.say(write({ height: Number.MAX_SAFE_INTEGER, regency: Number.MAX_SAFE_INTEGER }), {}, 0)
     attacker.fetch({ fromHeight: 1, toHeight: 1 }, 0)
-    attacker.say(write({ cid: 0 }), {}, 0)
+    attacker.say(write({ height: 0 }), {}, 0)
     // The counted message arrives after all those that are not counted.
     attacker.say(write(), { sender: 9 }, 0)
     await counted(0, 'rejected.unknown-sender')
@@ -238,18 +238,22 @@ describe('a leader', () => {
   const value = () => makeValue(sha256, Date.now(), [])
 
   it('is determined by the regency: a proposal by another replica gets no votes', async () => {
-    const cid = next()
-    attacker.say({ kind: 'propose', cid, regency: 1, value: value() })
-    attacker.say({ kind: 'propose', cid, regency: 1, value: value() }, { sender: 1 })
+    const height = next()
+    attacker.say({ kind: 'propose', height, regency: 1, value: value() })
+    attacker.say({ kind: 'propose', height, regency: 1, value: value() }, { sender: 1 })
     for (const id of CORRECT) await counted(id, 'rejected.bad-signature')
     const votes = attacker.inbox.filter(({ frame }) => frame.kind === 'envelope')
     expect(votes).toEqual([])
   })
 
   it('is exposed as equivocating by two proposals in its regency', async () => {
-    const cid = next()
-    const one = attacker.say({ kind: 'propose', cid, regency: 3, value: makeValue(sha256, Date.now(), []) }, {}, 0)
-    const two = attacker.say({ kind: 'propose', cid, regency: 3, value: makeValue(sha256, Date.now() + 1, []) }, {}, 0)
+    const height = next()
+    const one = attacker.say({ kind: 'propose', height, regency: 3, value: makeValue(sha256, Date.now(), []) }, {}, 0)
+    const two = attacker.say(
+      { kind: 'propose', height, regency: 3, value: makeValue(sha256, Date.now() + 1, []) },
+      {},
+      0,
+    )
     await counted(0, 'misbehaviour.equivocation')
     expect(plain(network.get(0).replica.evidence())).toEqual(
       plain([{ replica: 3, reason: 'equivocation', messages: [one.bytes, two.bytes] }]),
@@ -261,7 +265,7 @@ describe('a change of the regency', () => {
   const stop = (number: number, changes: Partial<Stop> = {}): Stop => ({
     kind: 'stop',
     regency: 2,
-    reason: 'wish',
+    reason: 'unserved',
     start: 1,
     number,
     ...changes,
@@ -276,7 +280,7 @@ describe('a change of the regency', () => {
   it('needs more than one replica that requests it, regardless of the reason', async () => {
     let number = 0
     for (const regency of [2, FAR, Number.MAX_SAFE_INTEGER]) {
-      for (const reason of ['wish', 'barred', 'resign'] as const) attacker.say(stop(++number, { regency, reason }))
+      for (const reason of ['unserved', 'barred', 'resign'] as const) attacker.say(stop(++number, { regency, reason }))
     }
     attacker.say(stop(Number.MAX_SAFE_INTEGER, { start: Number.MAX_SAFE_INTEGER }))
     await expectNoChange()
@@ -292,7 +296,7 @@ describe('a change of the regency', () => {
 
   it('is not triggered by invalid evidence', async () => {
     const { bytes: first } = attacker.say(write())
-    const { bytes: other } = attacker.sign(write({ cid: next() + 1 }))
+    const { bytes: other } = attacker.sign(write({ height: next() + 1 }))
     const { bytes: foreign } = attacker.sign(write({ digest: 'cd'.repeat(32) }), { sender: 1 })
     for (const second of [first, other]) attacker.send(encodeFrame({ kind: 'evidence', first, second }))
     attacker.send(encodeFrame({ kind: 'evidence', first: foreign, second: foreign }))
@@ -504,9 +508,9 @@ describe('pulls', () => {
     for (let i = 0; i < 1_000; i++) {
       const flood = makeValue(sha256, i + 1, [])
       attacker.reply({ values: [flood.bytes] }, 0)
-      attacker.say({ kind: 'propose', cid: next(), regency: 1, value: flood }, {}, 0)
+      attacker.say({ kind: 'propose', height: next(), regency: 1, value: flood }, {}, 0)
     }
-    // Correct peers add to them if a value is pulled from two of them.
+    // Correct peers add to them if a value is fetched from two of them.
     await until(() => network.get(0).counters.get('rejected.unwanted-reply') >= 1_000, 'all values are rejected')
     attacker.fetch({ values: [value.digest] }, 0)
     await until(() => attacker.replies().length > 0, 'the answer')
@@ -557,13 +561,19 @@ describe('pulls', () => {
   })
 
   it('succeed although a member claims heights that it does not have', async () => {
-    const status = statusOf({ finalized: FAR, snapshot: FAR })
+    const status = statusOf({ final: FAR, snapshot: FAR })
     for (let i = 0; i < 50; i++) attacker.send(encodeFrame({ kind: 'status', status }), [0, 1, 2], 'transfer')
     for (const status of [
-      statusOf({ view: 7, regency: FAR, asked: FAR, executed: 2, finalized: 3, oldest: FAR }),
-      statusOf({ regency: 0, executed: 9, finalized: Number.MAX_SAFE_INTEGER, oldest: 9, snapshot: 1 }),
-      statusOf({ finalized: 0, silent: 'lost', silentUntil: Number.MAX_SAFE_INTEGER, asked: FAR, awaitsSync: true }),
-      statusOf({ finalized: 0, roundTripMs: 1_000_000, lanes: [{ lane: 3, incarnation: FAR, number: FAR }] }),
+      statusOf({ view: 7, regency: FAR, requested: FAR, executed: 2, final: 3, oldest: FAR }),
+      statusOf({ regency: 0, executed: 9, final: Number.MAX_SAFE_INTEGER, oldest: 9, snapshot: 1 }),
+      statusOf({
+        final: 0,
+        abstention: 'lost',
+        abstainsUntil: Number.MAX_SAFE_INTEGER,
+        requested: FAR,
+        awaitsSync: true,
+      }),
+      statusOf({ final: 0, roundTripMs: 1_000_000, lanes: [{ lane: 3, incarnation: FAR, number: FAR }] }),
     ]) {
       attacker.send(encodeFrame({ kind: 'status', status }), [0, 1, 2], 'transfer')
     }
@@ -630,10 +640,10 @@ describe('a replica that lags', () => {
     const { blocks, height } = await lag()
     const [first = expect.fail(), second = expect.fail()] = blocks
     const certificate = first.certificate ?? expect.fail()
-    const { cid, digest, header, signatures } = certificate
+    const { digest, header, signatures } = certificate
     const { counters, ledger } = network.get(2)
     const before = ledger.tip().header.height
-    attacker.reply({ blocks: [{ ...first, certificate: forgedFinality(cid, digest, header) }] }, 2)
+    attacker.reply({ blocks: [{ ...first, certificate: forgedFinality(certificate.cid, digest, header) }] }, 2)
     attacker.reply({ blocks: [{ ...first, certificate: { ...certificate, signatures: signatures.slice(1) } }] }, 2)
     const [one = expect.fail()] = signatures
     attacker.reply({ blocks: [{ ...first, certificate: { ...certificate, signatures: [one, one, one] } }] }, 2)
@@ -657,8 +667,8 @@ describe('a replica that lags', () => {
     attacker.reply({ blocks: [otherwise, above, third] }, 2)
     attacker.reply({ blocks: [otherwise, { ...above, certificate: second.certificate ?? expect.fail() }] }, 2)
     await counted(2, 'rejected.bad-block', 3)
-    const { height: cid, value } = above.sealed.header
-    attacker.reply({ blocks: [otherwise, { ...above, certificate: forgedFinality(cid, value, above.sealed.hash) }] }, 2)
+    const { height: at, value } = above.sealed.header
+    attacker.reply({ blocks: [otherwise, { ...above, certificate: forgedFinality(at, value, above.sealed.hash) }] }, 2)
     await counted(2, 'rejected.bad-certificate')
     attacker.reply({ blocks: [first, second, third].map(withoutCertificate) }, 2)
     await nothingCame()

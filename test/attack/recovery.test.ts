@@ -189,8 +189,8 @@ describe('a recovery', () => {
     const outcome = await network.append(0, 'above the base')
     if (outcome.kind !== 'final') throw new Error('not final')
     const { sealed, finality } = outcome.block
-    const { cid } = finality.certificate
-    const message = `block ${cid} was certified by view 0 but the recovery at height ${base.header.height} left it behind`
+    const { cid: height } = finality.certificate
+    const message = `block ${height} was certified by view 0 but the recovery at height ${base.header.height} left it behind`
     expect(light.headerProblem(sealed, finality)).toBe(message)
     expect(new LightClient(network.genesis, nativeSuite).headerProblem(sealed, finality)).toBeUndefined()
   })

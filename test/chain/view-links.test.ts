@@ -21,9 +21,9 @@ const SEALED = sealHeader(sha256, {
   contracts: digestOf('contracts'),
   transactions: 0,
 })
-const { height: cid, value: digest } = SEALED.header
+const { height, value: digest } = SEALED.header
 const CERTIFICATE: FinalityCertificate = {
-  ...{ kind: 'accept', view: 0, cid, regency: 1, digest, header: SEALED.hash, signatures: [] },
+  ...{ kind: 'accept', view: 0, cid: height, regency: 1, digest, header: SEALED.hash, signatures: [] },
 }
 const LINK: ViewLink = { view: { id: 1, replicas }, sealed: SEALED, certificate: CERTIFICATE }
 

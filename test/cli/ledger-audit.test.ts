@@ -58,7 +58,7 @@ function forged(
 ) {
   const body = encodeBatchBody(lane, { incarnation: 1, number }, transactions)
   const digest = batchDigest(sha256, networkId, body)
-  const statement = statementBytes(networkId, { view: 0, kind: 'batch', regency: 0, cid: 0, digest })
+  const statement = statementBytes(networkId, { view: 0, kind: 'batch', regency: 0, height: 0, digest })
   const batch = encodeBatch(body, 0, createSigner(testSeed(`replica ${signer}`)).sign(statement))
   const value = makeValue(sha256, first.record.sealed.header.timeMs, [digest])
   const sealed = sealHeader(sha256, { ...first.record.sealed.header, value: value.digest, ...header })

@@ -119,7 +119,7 @@ describe('etalon recovery draft', () => {
 
   it('rejects two certified blocks of one height', async () => {
     const other = sealHeader(sha256, { ...base.header, value: makeValue(sha256, 1, []).digest })
-    const statement = { view: 0, kind: 'accept', regency: 1, cid: base.header.height } as const
+    const statement = { view: 0, kind: 'accept', regency: 1, height: base.header.height } as const
     const bytes = statementBytes(networkId, { ...statement, digest: other.header.value, header: other.hash })
     const signatures = [0, 1, 2].map((replica) => ({
       replica,

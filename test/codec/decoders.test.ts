@@ -57,7 +57,7 @@ const FRAMES: readonly Frame[] = [
   {
     kind: 'status',
     status: {
-      ...{ view: 1, regency: 3, asked: 4, executed: 44, finalized: 42, silent: 'barred', silentUntil: 58 },
+      ...{ view: 1, regency: 3, requested: 4, executed: 44, final: 42, abstention: 'barred', abstainsUntil: 58 },
       ...{ awaitsSync: true, roundTripMs: 37, oldest: 7, snapshot: 40, ping: 9, instance: 5 },
       twins: [{ replica: 1, instance: 5 }],
       roundTrips: [{ replica: 1, ms: 6 }],
@@ -70,7 +70,7 @@ const FRAMES: readonly Frame[] = [
 const LOG_RECORDS: readonly LogRecord[] = [
   { kind: 'accept', prepared: LOCK, value: Uint8Array.of(1), header: CERTIFICATE.header },
   { kind: 'lost', bounds: { view: 1, height: 42, regency: 3 } },
-  { kind: 'mark', regency: 3, writes: [{ cid: 43, digest: LOCK.digest }], proposed: 43, synced: true },
+  { kind: 'mark', regency: 3, writes: [{ height: 43, digest: LOCK.digest }], proposed: 43, synced: true },
 ]
 
 /** Every decoder of external bytes, with a complete input. */

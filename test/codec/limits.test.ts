@@ -248,7 +248,7 @@ describe('the limits of consensus messages', () => {
       return decodeEnvelope(CONTEXT, encodeEnvelope('stop', 0, 0, body, new Uint8Array(64)))?.signed.message
     }
     expect([0, 1, 2].map((reason) => (stop({ reason }) as { reason: string }).reason)).toEqual([
-      ...['wish', 'barred', 'resign'],
+      ...['unserved', 'barred', 'resign'],
     ])
     expect(stop({ reason: 3 })).toBeUndefined()
     expect(stop({ regency: 0, start: 0, number: 0 })).toBeDefined()
@@ -258,7 +258,7 @@ describe('the limits of consensus messages', () => {
   })
 
   it('apply to the locks of a STOPDATA and its certificates', () => {
-    const locks = (length: number) => many(length, (i) => ({ cid: i + 1, regency: 1, digest: digestOf(`${i}`) }))
+    const locks = (length: number) => many(length, (i) => ({ height: i + 1, regency: 1, digest: digestOf(`${i}`) }))
     const stopData = (length: number) =>
       decodeEnvelope(CONTEXT, signed(0, { ...STOP_DATA, locks: locks(length) }).bytes)
     expect(stopData(LIMITS.windowMax)).toBeDefined()
@@ -331,12 +331,12 @@ describe('the limits of consensus messages', () => {
     const ids = many(replicasMax, (i) => 2 ** 32 - replicasMax + i)
     // A Byzantine replica may attach certificates with more signers than a quorum.
     const signatures = ids.map((replica) => ({ replica, signature: new Uint8Array(64) }))
-    const locks = many(windowMax, (i) => ({ cid: large + 1 + i, regency: large, digest }))
+    const locks = many(windowMax, (i) => ({ height: large + 1 + i, regency: large, digest }))
     const base = { height: large, regency: large, digest, header: digest }
     const one = signed(0, { kind: 'stop-data', regency: large + 1, base, locks })
     const certificates = [
       finality(large, large, digest, digest),
-      ...locks.map(({ cid }) => prepared(cid, large, digest)),
+      ...locks.map(({ height }) => prepared(height, large, digest)),
     ]
     const { bytes } = signed(2, {
       kind: 'sync',
@@ -351,7 +351,7 @@ describe('the limits of consensus messages', () => {
 
   it('allow only STOPDATA without proofs inside a SYNC', () => {
     const sync = signed(2, { kind: 'sync', regency: 2, stopData: [], proofs: [] })
-    const write = signed(2, { kind: 'write', cid: 1, regency: 2, digest: digestOf('value') })
+    const write = signed(2, { kind: 'write', height: 1, regency: 2, digest: digestOf('value') })
     // Bytes that the encoder would omit.
     const { proofs: _, ...proven } = signed(2, STOP_DATA, PROOFS)
     for (const nested of [sync, write, proven]) {
@@ -363,8 +363,8 @@ describe('the limits of consensus messages', () => {
   it('require a regency in every vote, and a header in an ACCEPT only', () => {
     const digest = digestOf('value')
     const header = digestOf('header')
-    const accept = signed(0, { kind: 'accept', cid: 1, regency: 1, digest, header })
-    const write = signed(0, { kind: 'write', cid: 1, regency: 1, digest })
+    const accept = signed(0, { kind: 'accept', height: 1, regency: 1, digest, header })
+    const write = signed(0, { kind: 'write', height: 1, regency: 1, digest })
     for (const { bytes } of [accept, write]) expect(decodeEnvelope(CONTEXT, bytes)).toBeDefined()
     for (const message of [
       { ...accept.message, regency: 0 },
@@ -423,7 +423,7 @@ describe('the limits of frames and of the channel', () => {
         encodeFrame({
           kind: 'status',
           status: {
-            ...{ view: 0, regency: 1, asked: 1, executed: 0, finalized: 0, silentUntil: 0, awaitsSync: false },
+            ...{ view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false },
             ...{ roundTripMs: 0, oldest: 1, snapshot: 0, instance: 0 },
             twins: many(twins, (instance) => ({ replica: 0, instance })),
             roundTrips,

@@ -71,17 +71,17 @@ const stopData: fc.Arbitrary<StopData> = fc.record({
   kind: fc.constant('stop-data'),
   regency: count,
   base: fc.record({ height: count, regency: count, digest, header: digest }),
-  locks: fc.array(fc.record({ cid: count, regency: count, digest }), { maxLength: 3 }),
+  locks: fc.array(fc.record({ height: count, regency: count, digest }), { maxLength: 3 }),
 })
 
 const message: fc.Arbitrary<Message> = fc.oneof(
-  fc.record({ kind: fc.constant('write' as const), cid: count, regency, digest }),
-  fc.record({ kind: fc.constant('accept' as const), cid: count, regency, digest, header: digest }),
-  fc.record({ kind: fc.constant('propose' as const), cid: count, regency: count, value }),
+  fc.record({ kind: fc.constant('write' as const), height: count, regency, digest }),
+  fc.record({ kind: fc.constant('accept' as const), height: count, regency, digest, header: digest }),
+  fc.record({ kind: fc.constant('propose' as const), height: count, regency: count, value }),
   fc.record({
     kind: fc.constant('stop' as const),
     regency: count,
-    reason: fc.constantFrom('wish' as const, 'barred' as const, 'resign' as const),
+    reason: fc.constantFrom('unserved' as const, 'barred' as const, 'resign' as const),
     start: count,
     number: count,
   }),
@@ -145,17 +145,17 @@ const status: fc.Arbitrary<Status> = fc
     {
       view: u32,
       regency: count,
-      asked: count,
+      requested: count,
       executed: count,
-      finalized: count,
-      silent: fc.constantFrom(
+      final: count,
+      abstention: fc.constantFrom(
         'barred' as const,
         'lost' as const,
         'following' as const,
         'asking' as const,
         'twin' as const,
       ),
-      silentUntil: count,
+      abstainsUntil: count,
       awaitsSync: fc.boolean(),
       lanes: fc.array(fc.record({ lane: u32, incarnation: count, number: count }), { maxLength: 4 }),
       roundTripMs: u32,
@@ -172,12 +172,12 @@ const status: fc.Arbitrary<Status> = fc
     },
     {
       requiredKeys: [
-        ...(['view', 'regency', 'asked', 'executed', 'finalized', 'silentUntil', 'awaitsSync', 'lanes'] as const),
+        ...(['view', 'regency', 'requested', 'executed', 'final', 'abstainsUntil', 'awaitsSync', 'lanes'] as const),
         ...(['roundTripMs', 'oldest', 'snapshot', 'instance', 'twins', 'roundTrips'] as const),
       ],
     },
   )
-  .map((one) => (one.finality === undefined ? one : { ...one, finalized: one.finality.cid }) as Status)
+  .map((one) => (one.finality === undefined ? one : { ...one, final: one.finality.cid }) as Status)
 
 const frame: fc.Arbitrary<Frame> = fc.oneof(
   fc.record({
@@ -260,7 +260,7 @@ const logRecord: fc.Arbitrary<LogRecord> = fc.oneof(
     {
       kind: fc.constant('mark' as const),
       regency: count,
-      writes: fc.array(fc.record({ cid: count, digest }), { maxLength: 4 }),
+      writes: fc.array(fc.record({ height: count, digest }), { maxLength: 4 }),
       proposed: count,
       synced: fc.boolean(),
       height: count.filter((height) => height > 0),

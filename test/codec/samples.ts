@@ -80,14 +80,14 @@ export const VALUE = makeValue(sha256, 1_764_000_000_100, [digestOf('batch a'), 
 /** A value without batches still contains the clock of the leader. */
 export const EMPTY_VALUE = makeValue(sha256, 1_764_000_000_200, [])
 
-export const prepared = (cid: number, regency: number, digest: Digest): PreparedCertificate => ({
+export const prepared = (height: number, regency: number, digest: Digest): PreparedCertificate => ({
   kind: 'write',
-  ...{ view: 1, cid, regency, digest, signatures: SIGNATURES },
+  ...{ view: 1, cid: height, regency, digest, signatures: SIGNATURES },
 })
 
-export const finality = (cid: number, regency: number, digest: Digest, header: Digest): FinalityCertificate => ({
+export const finality = (height: number, regency: number, digest: Digest, header: Digest): FinalityCertificate => ({
   kind: 'accept',
-  ...{ view: 1, cid, regency, digest, header, signatures: SIGNATURES },
+  ...{ view: 1, cid: height, regency, digest, header, signatures: SIGNATURES },
 })
 
 export const STOP_DATA: StopData = {
@@ -95,8 +95,8 @@ export const STOP_DATA: StopData = {
   regency: 5,
   base: { height: 41, regency: 3, digest: digestOf('value 41'), header: digestOf('header 41') },
   locks: [
-    { cid: 42, regency: 3, digest: VALUE.digest },
-    { cid: 44, regency: 4, digest: EMPTY_VALUE.digest },
+    { height: 42, regency: 3, digest: VALUE.digest },
+    { height: 44, regency: 4, digest: EMPTY_VALUE.digest },
   ],
 }
 
@@ -125,14 +125,14 @@ export function signed<M extends Message>(sender: number, message: M, proofs: re
 }
 
 export const MESSAGES: Readonly<Record<string, Message>> = {
-  write: { kind: 'write', cid: 42, regency: 3, digest: VALUE.digest },
-  accept: { kind: 'accept', cid: 42, regency: 3, digest: VALUE.digest, header: digestOf('header 42') },
-  propose: { kind: 'propose', cid: 43, regency: 3, value: VALUE },
-  'propose an empty block': { kind: 'propose', cid: 43, regency: 3, value: EMPTY_VALUE },
-  stop: { kind: 'stop', regency: 4, reason: 'wish', start: 2, number: 7 },
+  write: { kind: 'write', height: 42, regency: 3, digest: VALUE.digest },
+  accept: { kind: 'accept', height: 42, regency: 3, digest: VALUE.digest, header: digestOf('header 42') },
+  propose: { kind: 'propose', height: 43, regency: 3, value: VALUE },
+  'propose an empty block': { kind: 'propose', height: 43, regency: 3, value: EMPTY_VALUE },
+  stop: { kind: 'stop', regency: 4, reason: 'unserved', start: 2, number: 7 },
   'stop of a barred replica': { kind: 'stop', regency: 4, reason: 'barred', start: 3, number: 1 },
   'stop of a leader that resigns': { kind: 'stop', regency: 4, reason: 'resign', start: 2, number: 1_000_000 },
-  'no wish': { kind: 'stop', regency: 0, reason: 'wish', start: 2, number: 8 },
+  'no wish': { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 8 },
   'stop-data': STOP_DATA,
   'stop-data at genesis': STOP_DATA_AT_GENESIS,
   sync: {

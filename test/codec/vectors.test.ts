@@ -79,11 +79,11 @@ const CERTIFICATES = {
 const STATUS: Status = {
   view: 1,
   regency: 3,
-  asked: 4,
+  requested: 4,
   executed: 44,
-  finalized: 42,
-  silent: 'barred',
-  silentUntil: 58,
+  final: 42,
+  abstention: 'barred',
+  abstainsUntil: 58,
   awaitsSync: true,
   lanes: [
     { lane: 0, incarnation: 1, number: 12 },
@@ -103,7 +103,7 @@ const TWINS = [
   { replica: 2, instance: 98_765_432_101_234 },
 ]
 const AT_THE_BEGINNING: Status = {
-  ...{ view: 0, regency: 1, asked: 1, executed: 0, finalized: 0, silentUntil: 0, awaitsSync: false, lanes: [] },
+  ...{ view: 0, regency: 1, requested: 1, executed: 0, final: 0, abstainsUntil: 0, awaitsSync: false, lanes: [] },
   ...{ roundTripMs: 0, oldest: 0, snapshot: 0, instance: 0, twins: [], roundTrips: [] },
 }
 const FETCH = { batches: [BATCH_DIGEST], values: [VALUE.digest], fromHeight: 43, toHeight: 50, held: [] }
@@ -114,8 +114,11 @@ const FRAMES: Readonly<Record<string, Frame>> = {
   envelope: { kind: 'envelope', bytes: signed(1, WRITE).bytes },
   batch: { kind: 'batch', bytes: BATCH },
   status: { kind: 'status', status: STATUS },
-  'status of a replica that lost its disk': { kind: 'status', status: { ...STATUS, silent: 'lost', silentUntil: 0 } },
-  'status of a replica that follows': { kind: 'status', status: { ...AT_THE_BEGINNING, silent: 'following' } },
+  'status of a replica that lost its disk': {
+    kind: 'status',
+    status: { ...STATUS, abstention: 'lost', abstainsUntil: 0 },
+  },
+  'status of a replica that follows': { kind: 'status', status: { ...AT_THE_BEGINNING, abstention: 'following' } },
   'status that names processes': {
     kind: 'status',
     status: { ...AT_THE_BEGINNING, instance: 123_456_789_012, twins: TWINS },
@@ -130,8 +133,8 @@ const FRAMES: Readonly<Record<string, Frame>> = {
       ],
     },
   },
-  'status of a replica that asks': { kind: 'status', status: { ...AT_THE_BEGINNING, silent: 'asking' } },
-  'status of a replica with a twin': { kind: 'status', status: { ...AT_THE_BEGINNING, silent: 'twin' } },
+  'status of a replica that asks': { kind: 'status', status: { ...AT_THE_BEGINNING, abstention: 'asking' } },
+  'status of a replica with a twin': { kind: 'status', status: { ...AT_THE_BEGINNING, abstention: 'twin' } },
   'status at the beginning': { kind: 'status', status: AT_THE_BEGINNING },
   fetch: { kind: 'fetch', request: FETCH },
   'fetch without held batches': { kind: 'fetch', request: { ...FETCH, held: [BATCH_DIGEST] } },
@@ -181,8 +184,8 @@ const RECORDS: Readonly<Record<string, LogRecord>> = {
     kind: 'mark',
     regency: 3,
     writes: [
-      { cid: 43, digest: VALUE.digest },
-      { cid: 44, digest: EMPTY_VALUE.digest },
+      { height: 43, digest: VALUE.digest },
+      { height: 44, digest: EMPTY_VALUE.digest },
     ],
     proposed: 44,
     synced: true,
@@ -326,12 +329,12 @@ describe('what is signed and hashed, byte for byte', () => {
     const messages = Object.entries(MESSAGES).map(
       ([name, message]) => [name, messageStatement(CONTEXT, 1, message, encodeMessageBody(message))] as const,
     )
-    const batch = statementBytes(NETWORK_ID, { view: 1, kind: 'batch', regency: 0, cid: 0, digest: BATCH_DIGEST })
+    const batch = statementBytes(NETWORK_ID, { view: 1, kind: 'batch', regency: 0, height: 0, digest: BATCH_DIGEST })
     const largest = statementBytes(NETWORK_ID, {
       view: 4_294_967_295,
       kind: 'accept',
       regency: Number.MAX_SAFE_INTEGER,
-      cid: Number.MAX_SAFE_INTEGER,
+      height: Number.MAX_SAFE_INTEGER,
       digest: 'ff'.repeat(32),
       header: 'ee'.repeat(32),
     })

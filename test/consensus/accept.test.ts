@@ -12,21 +12,21 @@ describe('N3: a prepared value', () => {
     one.giveBatch(1)
     one.propose(1)
     const { digest } = one.value(1)
-    one.giveFrom([0, 0, 0], { kind: 'write', cid: 1, regency: 1, digest })
-    one.give(1, { kind: 'write', cid: 1, regency: 1, digest: one.value(1, 3).digest })
-    expect(sent(one.give(3, { kind: 'write', cid: 1, regency: 1, digest }), 'accept')).toEqual([])
+    one.giveFrom([0, 0, 0], { kind: 'write', height: 1, regency: 1, digest })
+    one.give(1, { kind: 'write', height: 1, regency: 1, digest: one.value(1, 3).digest })
+    expect(sent(one.give(3, { kind: 'write', height: 1, regency: 1, digest }), 'accept')).toEqual([])
     const late = new OneReplica(SELF)
     late.giveBatch(1)
     late.propose(1)
-    late.giveFrom([0, 1], { kind: 'write', cid: 1, regency: 1, digest })
-    expect(sent(late.give(3, { kind: 'write', cid: 1, regency: 2, digest }), 'accept')).toEqual([])
-    expect(sent(late.give(3, { kind: 'write', cid: 1, regency: 1, digest }), 'accept')).toHaveLength(1)
+    late.giveFrom([0, 1], { kind: 'write', height: 1, regency: 1, digest })
+    expect(sent(late.give(3, { kind: 'write', height: 1, regency: 2, digest }), 'accept')).toEqual([])
+    expect(sent(late.give(3, { kind: 'write', height: 1, regency: 1, digest }), 'accept')).toHaveLength(1)
   })
 
   it('does not count two votes of one replica, and reports it', () => {
     const one = new OneReplica(SELF)
-    one.give(0, { kind: 'write', cid: 1, regency: 1, digest: one.value(1).digest })
-    const effects = one.give(0, { kind: 'write', cid: 1, regency: 1, digest: one.value(2).digest })
+    one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(1).digest })
+    const effects = one.give(0, { kind: 'write', height: 1, regency: 1, digest: one.value(2).digest })
     expect(effects).toMatchObject([{ kind: 'misbehaviour', evidence: { replica: 0, reason: 'equivocation' } }])
   })
 })
@@ -42,24 +42,24 @@ describe('N4: speculative execution', () => {
   it('runs in order, each height on the one below', () => {
     const one = new OneReplica(SELF)
     expect(all([...one.prepare(3), ...one.prepare(2)], 'execute')).toEqual([])
-    expect(all(one.prepare(1), 'execute').map(({ cid }) => cid)).toEqual([1, 2, 3])
+    expect(all(one.prepare(1), 'execute').map(({ height }) => height)).toEqual([1, 2, 3])
   })
 
   it('keeps a staged block over a regency change that binds its value, and all above it', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     one.prepare(2)
-    const locks = [1, 2].map((cid) => ({ cid, regency: 1, digest: one.value(cid).digest }))
+    const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
     const effects = one.changeTo(3, [
       [0, {}],
       [1, { locks }],
       [3, {}],
     ])
-    expect(sent(effects, 'write').map(({ cid }) => cid)).toEqual([1, 2])
+    expect(sent(effects, 'write').map(({ height }) => height)).toEqual([1, 2])
     expect(all(effects, 'execute')).toEqual([])
     expect(sent([...one.writes(1, one.value(1), 3), ...one.writes(2, one.value(2), 3)], 'accept')).toMatchObject([
-      { cid: 1, regency: 3 },
-      { cid: 2, regency: 3 },
+      { height: 1, regency: 3 },
+      { height: 2, regency: 3 },
     ])
   })
 
@@ -74,9 +74,11 @@ describe('N4: speculative execution', () => {
       [3, {}],
     ])
     const first = one.propose(1, one.value(1, 3), 3)
-    expect(all(first, 'execute').map(({ cid, value }) => [cid, value.digest])).toEqual([[1, one.value(1, 3).digest]])
+    expect(all(first, 'execute').map(({ height, value }) => [height, value.digest])).toEqual([
+      [1, one.value(1, 3).digest],
+    ])
     const second = one.propose(2, one.value(1), 3)
-    expect(all(second, 'execute').map(({ cid }) => cid)).toEqual([2])
+    expect(all(second, 'execute').map(({ height }) => height)).toEqual([2])
   })
 
   it('ignores the result of a superseded request', () => {
@@ -104,12 +106,12 @@ describe('N5: ACCEPT', () => {
     const value = one.value(1)
     const effects = one.prepare(1)
     expect(sent(effects, 'accept')).toEqual([
-      { kind: 'accept', cid: 1, regency: 1, digest: value.digest, header: headerOf('', value.digest) },
+      { kind: 'accept', height: 1, regency: 1, digest: value.digest, header: headerOf('', value.digest) },
     ])
     expect(placeOf(effects, 'accept', 'record')).toBeLessThan(placeOf(effects, 'accept', 'message'))
     expect(one.log.at(-1)).toMatchObject({
       kind: 'accept',
-      prepared: { cid: 1, regency: 1, digest: value.digest },
+      prepared: { height: 1, regency: 1, digest: value.digest },
       value: value.bytes,
       header: headerOf('', value.digest),
     })
@@ -134,13 +136,13 @@ describe('N5: ACCEPT', () => {
     one.giveBatch(1)
     one.propose(1)
     expect(sent(one.prepare(2), 'accept')).toEqual([])
-    expect(sent(one.writes(1), 'accept')).toMatchObject([{ cid: 2 }])
+    expect(sent(one.writes(1), 'accept')).toMatchObject([{ height: 2 }])
   })
 
   it('is cumulative: only the highest of several heights is sent, and all are in the log', () => {
     const one = new OneReplica(SELF)
-    for (const cid of [3, 2]) one.prepare(cid)
-    expect(sent(one.prepare(1), 'accept').map(({ cid }) => cid)).toEqual([3])
+    for (const height of [3, 2]) one.prepare(height)
+    expect(sent(one.prepare(1), 'accept').map(({ height }) => height)).toEqual([3])
     const logged = one.log.flatMap((record) => (record.kind === 'accept' ? [record.prepared.cid] : []))
     expect(logged).toEqual([1, 2, 3])
   })
@@ -149,7 +151,7 @@ describe('N5: ACCEPT', () => {
     const one = new OneReplica(SELF)
     one.prepare(2)
     one.prepare(1)
-    const again = sent(one.wait(300), 'accept').map(({ cid }) => cid)
+    const again = sent(one.wait(300), 'accept').map(({ height }) => height)
     expect(again).toContain(1)
     expect(again).toContain(2)
   })
@@ -158,7 +160,7 @@ describe('N5: ACCEPT', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const { digest } = one.value(1)
-    const locks = [{ cid: 1, regency: 1, digest }]
+    const locks = [{ height: 1, regency: 1, digest }]
     expect(
       sent(
         one.changeTo(3, [
@@ -169,7 +171,7 @@ describe('N5: ACCEPT', () => {
         'accept',
       ),
     ).toEqual([])
-    expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ cid: 1, regency: 3, digest }])
+    expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ height: 1, regency: 3, digest }])
   })
 
   it('stays within a window above the ledger, not above blocks that are final in memory only', () => {
@@ -177,7 +179,7 @@ describe('N5: ACCEPT', () => {
     one.decide(1)
     one.decide(2)
     expect(sent(one.prepare(3), 'accept')).toEqual([])
-    expect(sent(one.write(), 'accept')).toMatchObject([{ cid: 3 }])
+    expect(sent(one.write(), 'accept')).toMatchObject([{ height: 3 }])
   })
 
   it('never contradicts a known certificate', () => {
@@ -192,13 +194,13 @@ describe('N6: a certificate', () => {
     const one = new OneReplica(SELF)
     one.prepare(1)
     const { digest } = one.value(1)
-    const accept = { kind: 'accept', cid: 1, regency: 1, digest, header: one.header(1) } as const
+    const accept = { kind: 'accept', height: 1, regency: 1, digest, header: one.header(1) } as const
     one.give(0, accept)
     one.give(1, { ...accept, header: digestOf('another header') })
     expect(kinds(one.give(3, { ...accept, regency: 2 }))).not.toContain('final')
     expect(all(one.give(2, accept), 'final')).toEqual([])
     expect(all(one.give(3, { ...accept, regency: 1 }), 'final')).toMatchObject([
-      { certificate: { cid: 1, header: one.header(1) } },
+      { certificate: { height: 1, header: one.header(1) } },
     ])
   })
 
@@ -226,7 +228,7 @@ describe('N6: a certificate', () => {
     const other = one.value(1, 3)
     one.learn(finality(1, 3, other.digest, headerOf('', other.digest)))
     const effects = one.step({ kind: 'value', value: other })
-    expect(all(effects, 'execute')).toMatchObject([{ cid: 1, value: { digest: other.digest } }])
+    expect(all(effects, 'execute')).toMatchObject([{ height: 1, value: { digest: other.digest } }])
     expect(all(effects, 'final')).toHaveLength(1)
   })
 

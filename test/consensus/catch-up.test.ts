@@ -16,12 +16,12 @@ function install(one: OneReplica, from: number, to: number) {
     return { height, digest: digestOf(`value ${height}`), header: digestOf(`header ${height}`), heads: [] }
   })
   const certificate = finality(to, 1, digestOf(`value ${to}`), digestOf(`header ${to}`))
-  return one.step({ kind: 'installed', blocks, certificate: markVerified(certificate), kept: true })
+  return one.step({ kind: 'adopted', blocks, certificate: markVerified(certificate), kept: true })
 }
 
 it('requests the next blocks at once if a peer sent fewer than requested', () => {
   const one = new OneReplica(2)
-  expect(blocksAsked(one.hear(PEER, { finalized: 200 }))).toEqual([{ from: 1, to: LIMITS.fetchBlocksMax }])
+  expect(blocksAsked(one.hear(PEER, { final: 200 }))).toEqual([{ from: 1, to: LIMITS.fetchBlocksMax }])
   one.step({ kind: 'sent-blocks', from: PEER, to: 8 })
   expect(blocksAsked(install(one, 1, 4))).toEqual([])
   expect(blocksAsked(install(one, 5, 8))).toEqual([{ from: 9, to: 8 + LIMITS.fetchBlocksMax }])
@@ -29,14 +29,14 @@ it('requests the next blocks at once if a peer sent fewer than requested', () =>
 
 it('ignores the answers of peers that it did not ask', () => {
   const one = new OneReplica(2)
-  one.hear(PEER, { finalized: 200 })
+  one.hear(PEER, { final: 200 })
   one.step({ kind: 'sent-blocks', from: 3, to: 8 })
   expect(blocksAsked(install(one, 1, 8))).toEqual([])
 })
 
 it('asks no peer outside the view while f + 1 members offer the blocks', () => {
   const one = new OneReplica(2)
-  for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { finalized: 200 })
+  for (const peer of [0, 1, 10, 11, 12]) one.hear(peer, { final: 200 })
   const asked = all(one.wait(10_000), 'fetch').flatMap(({ from }) => from)
   expect(new Set(asked)).toEqual(new Set([0, 1]))
 })

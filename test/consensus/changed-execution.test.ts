@@ -29,7 +29,7 @@ function acceptedOld(): OneReplica {
   one.executes = false
   one.prepare(1)
   const effects = one.execute(one.executions.pop() ?? expect.fail(), OLD)
-  expect(sent(effects, 'accept')).toMatchObject([{ cid: 1, header: OLD }])
+  expect(sent(effects, 'accept')).toMatchObject([{ height: 1, header: OLD }])
   one.executes = true
   return one
 }
@@ -49,7 +49,7 @@ function enter(one: OneReplica, regency: number): Effect[] {
 }
 
 const support = (one: OneReplica, sender: number, header = NEW, regency = 3) =>
-  one.give(sender, { kind: 'accept', cid: 1, regency, digest: one.value(1).digest, header })
+  one.give(sender, { kind: 'accept', height: 1, regency, digest: one.value(1).digest, header })
 
 describe('D3: a replica whose execution changed', () => {
   it.each(['restart', 'stopAndRestart'] as const)('writes, but accepts only with the support of others: %s', (how) => {
@@ -60,7 +60,7 @@ describe('D3: a replica whose execution changed', () => {
     })
     expect(sent(one.wait(1_000), 'write')).not.toEqual([])
     expect(sent(support(one, 0), 'accept')).toEqual([])
-    expect(sent(support(one, 1), 'accept')).toMatchObject([{ cid: 1, regency: 3, header: NEW }])
+    expect(sent(support(one, 1), 'accept')).toMatchObject([{ height: 1, regency: 3, header: NEW }])
     expect(one.core.status().changedExecution).toBeUndefined()
   })
 
@@ -105,7 +105,7 @@ describe('D3: a replica whose execution changed', () => {
 
   it('does not report a change if the block below differs', () => {
     const one = new OneReplica(2)
-    for (const cid of [1, 2]) one.prepare(cid)
+    for (const height of [1, 2]) one.prepare(height)
     one.restart()
     one.giveBatches()
     const other = one.value(1, 3)
@@ -117,7 +117,7 @@ describe('D3: a replica whose execution changed', () => {
     ])
     one.step({ kind: 'value', value: other })
     const effects = [...one.writes(1, other, 3), ...one.writes(2, one.value(2), 3)]
-    expect(sent(effects, 'accept').map(({ cid }) => cid)).toEqual([1, 2])
+    expect(sent(effects, 'accept').map(({ height }) => height)).toEqual([1, 2])
   })
 })
 
@@ -143,7 +143,7 @@ describe('D3: after an orderly stop', () => {
     expect(one.core.status()).toMatchObject({ finalized: 1, regency: 1 })
     expect(one.core.status().silent).toBeUndefined()
     one.write()
-    expect(sent(one.prepare(2), 'accept')).toMatchObject([{ cid: 2, regency: 1 }])
+    expect(sent(one.prepare(2), 'accept')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
   it('is joined by the others at once while their headers differ, even if a quorum votes', () => {

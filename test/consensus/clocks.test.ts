@@ -80,7 +80,7 @@ describe('L4: the finish clock', () => {
 
   it('restarts when the lowest open height changes', () => {
     const one = new OneReplica(2)
-    for (let cid = 1; cid <= 3; cid++) one.prepare(cid)
+    for (let height = 1; height <= 3; height++) one.prepare(height)
     one.wait(finishMs - 200)
     one.accepts(1)
     isAbout(one.waitFor('stop', 5_000), finishMs)
@@ -129,13 +129,13 @@ describe('L4: doubled timeouts', () => {
     const one = new OneReplica(2, { timings: { ...DEFAULT_TIMINGS, lateMsMax: Number.POSITIVE_INFINITY } })
     for (const regency of [3, 5, 7, 9]) fail(one, regency)
     const waits: number[] = []
-    for (let cid = 1; cid <= 4; cid++) {
+    for (let height = 1; height <= 4; height++) {
       // The leader proposes and then stops: the finish clock runs.
-      one.giveBatch(cid)
-      one.propose(cid, one.value(cid), 9)
+      one.giveBatch(height)
+      one.propose(height, one.value(height), 9)
       waits.push(Math.floor(one.waitFor('stop', 60_000) / 1_000))
-      one.writes(cid, one.value(cid), 9)
-      one.accepts(cid, one.value(cid), 9)
+      one.writes(height, one.value(height), 9)
+      one.accepts(height, one.value(height), 9)
       one.write()
       one.wait(tickMs)
     }

@@ -498,7 +498,7 @@ export class Cluster {
   }
 
   #sendStatus(id: ReplicaId, { status }: Extract<Effect, { kind: 'send-status' }>): void {
-    const certificate = this.#blockAt(id, status.finalized)?.certificate
+    const certificate = this.#blockAt(id, status.final)?.certificate
     const finality = certificate === undefined ? {} : { finality: markVerified(certificate) }
     for (const to of this.#others(id, 'view')) {
       this.#post(id, to, undefined, () => this.step(to, { kind: 'status', from: id, status, ...finality }))
@@ -510,17 +510,17 @@ export class Cluster {
     return ledger[height - 1] ?? staged[height - ledger.length - 1]
   }
 
-  #execute(id: ReplicaId, { cid, value, token }: Extract<Effect, { kind: 'execute' }>): void {
+  #execute(id: ReplicaId, { height, value, token }: Extract<Effect, { kind: 'execute' }>): void {
     const node = this.node(id)
-    if (cid <= node.ledger.length) return
-    const known = this.#blockAt(id, cid)
+    if (height <= node.ledger.length) return
+    const known = this.#blockAt(id, height)
     if (known?.value.digest !== value.digest) {
-      if (cid <= node.final) return
-      node.staged.length = Math.min(node.staged.length, cid - node.ledger.length - 1)
-      if (cid !== node.ledger.length + node.staged.length + 1) return
+      if (height <= node.final) return
+      node.staged.length = Math.min(node.staged.length, height - node.ledger.length - 1)
+      if (height !== node.ledger.length + node.staged.length + 1) return
       node.staged.push(this.#blockOf(id, value))
     }
-    this.step(id, { kind: 'executed', token, block: this.#executedAt(id, cid) })
+    this.step(id, { kind: 'executed', token, block: this.#executedAt(id, height) })
   }
 
   #blockOf(id: ReplicaId, value: Value): TestBlock {
@@ -547,12 +547,13 @@ export class Cluster {
 
   #makeFinal(id: ReplicaId, certificate: FinalityCertificate): void {
     const node = this.node(id)
-    const { cid, header } = certificate
-    if (cid <= node.final) return
-    const block = this.#blockAt(id, cid)
-    if (block?.hash !== header) throw new Error(`replica ${id} calls ${header} final at ${cid} and has another block`)
+    const { cid: height, header } = certificate
+    if (height <= node.final) return
+    const block = this.#blockAt(id, height)
+    if (block?.hash !== header)
+      throw new Error(`replica ${id} calls ${header} final at ${height} and has another block`)
     block.certificate = certificate
-    node.final = cid
+    node.final = height
     this.#later(id, this.ledgerMs(id), () => this.#write(id))
   }
 
@@ -570,7 +571,7 @@ export class Cluster {
 
   #answer(from: ReplicaId, to: ReplicaId, what: Extract<Effect, { kind: 'fetch' }>['what']): void {
     const node = this.node(from)
-    if (what.batches.length > 0) this.step(from, { kind: 'pulled', from: to, batches: what.batches })
+    if (what.batches.length > 0) this.step(from, { kind: 'fetched', from: to, batches: what.batches })
     for (const digest of what.batches) {
       const batch = node.batches.get(digest)
       if (batch !== undefined) this.#deliverBatch(from, to, batch)
@@ -586,10 +587,10 @@ export class Cluster {
     const certificate = run.at(-1)?.certificate
     if (certificate === undefined) return
     const batches = new Map(node.batches)
-    this.#post(from, to, undefined, () => this.#install(to, first, run, batches, certificate))
+    this.#post(from, to, undefined, () => this.#adopt(to, first, run, batches, certificate))
   }
 
-  #install(
+  #adopt(
     id: ReplicaId,
     first: number,
     run: readonly TestBlock[],
@@ -615,7 +616,7 @@ export class Cluster {
     })
     this.#makeFinal(id, certificate)
     const blocks = needed.map((_, i) => this.#executedAt(id, from + i))
-    this.step(id, { kind: 'installed', blocks, certificate: markVerified(certificate), kept })
+    this.step(id, { kind: 'adopted', blocks, certificate: markVerified(certificate), kept })
   }
 
   /** Final blocks of a replica, written or not. */

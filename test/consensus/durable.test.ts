@@ -60,7 +60,7 @@ describe('D1: the log drops', () => {
     one.restart(0)
     one.giveBatches()
     const [message] = sent(one.stops(one.others, 3), 'stop-data')
-    expect(message).toMatchObject({ base: { height: 0 }, locks: [{ cid: 1, regency: 1 }] })
+    expect(message).toMatchObject({ base: { height: 0 }, locks: [{ height: 1, regency: 1 }] })
   })
 })
 
@@ -113,10 +113,10 @@ describe('D3: after a crash', () => {
     one.restart(1)
     const silent = () => one.core.status().silent
     // Two of the others are behind. Their answers alone would make H too low.
-    for (const id of [0, 1, 3]) one.hear(id, { finalized: 0 })
+    for (const id of [0, 1, 3]) one.hear(id, { final: 0 })
     expect(one.core.status().silentUntil).toBe(1 + 2 * one.options.window)
-    for (let cid = 2; cid <= 9; cid++) {
-      one.decide(cid)
+    for (let height = 2; height <= 9; height++) {
+      one.decide(height)
       one.write()
       expect(silent()).toBe('barred')
     }
@@ -137,7 +137,7 @@ describe('D4: an orderly stop', () => {
     one.giveBatch(1, 3)
     expect(sent(one.propose(1, one.value(1, 3)), 'write')).toEqual([])
     one.giveBatch(1, 1)
-    expect(sent(one.propose(2, one.value(1, 1)), 'write')).toMatchObject([{ cid: 2, regency: 1 }])
+    expect(sent(one.propose(2, one.value(1, 1)), 'write')).toMatchObject([{ height: 2, regency: 1 }])
   })
 
   it('keeps a leader from repeating a proposal, and lets it continue above once it has the old one back', () => {
@@ -150,7 +150,7 @@ describe('D4: an orderly stop', () => {
     leader.writes(1, value)
     expect(all(leader.wait(100), 'fetch')[0]?.what.values).toEqual([value.digest])
     const effects = [...leader.step({ kind: 'value', value }), ...leader.accepts(1, value), ...leader.wait(100)]
-    expect(sent(effects, 'propose')[0]).toMatchObject({ cid: 2, value: { batches: [testBatch(3, 1).digest] } })
+    expect(sent(effects, 'propose')[0]).toMatchObject({ height: 2, value: { batches: [testBatch(3, 1).digest] } })
   })
 
   it('lets a single replica request the next regency if its last proposal was lost with the process', () => {
@@ -235,8 +235,8 @@ describe('D4: an orderly stop', () => {
 
   it('permits no second STOPDATA for a regency in which it accepted, because its older locks are gone (R4)', () => {
     const one = new OneReplica(2)
-    for (const cid of [1, 2]) one.prepare(cid)
-    const locks = [1, 2].map((cid) => ({ cid, regency: 1, digest: one.value(cid).digest }))
+    for (const height of [1, 2]) one.prepare(height)
+    const locks = [1, 2].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
     one.changeTo(3, [
       [0, { locks }],
       [1, {}],
@@ -244,14 +244,14 @@ describe('D4: an orderly stop', () => {
     ])
     // Only the lower height is accepted again. A second STOPDATA would omit it, and that gap would free the height
     // above.
-    expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ cid: 1, regency: 3 }])
+    expect(sent(one.writes(1, one.value(1), 3), 'accept')).toMatchObject([{ height: 1, regency: 3 }])
     one.stopAndRestart()
     one.giveBatches()
     expect(one.core.status()).toMatchObject({ regency: 3, phase: 'syncing' })
     expect(sent(one.wait(1_500), 'stop-data')).toEqual([])
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toMatchObject([
-      { cid: 1, regency: 3 },
-      { cid: 2, regency: 1 },
+      { height: 1, regency: 3 },
+      { height: 2, regency: 1 },
     ])
   })
 
@@ -272,11 +272,11 @@ describe('D5: a compacted log', () => {
 
   it('has every lock above the durable height, the lowest one included', () => {
     const one = new OneReplica(2)
-    for (let cid = 1; cid <= 3; cid++) one.prepare(cid)
+    for (let height = 1; height <= 3; height++) one.prepare(height)
     compactAndRestart(one)
     const [message] = sent(one.stops(one.others, 3), 'stop-data')
-    expect(message?.locks.map(({ cid, digest }) => [cid, digest])).toEqual(
-      [1, 2, 3].map((cid) => [cid, one.value(cid).digest]),
+    expect(message?.locks.map(({ height, digest }) => [height, digest])).toEqual(
+      [1, 2, 3].map((height) => [height, one.value(height).digest]),
     )
   })
 
@@ -289,7 +289,7 @@ describe('D5: a compacted log', () => {
       [3, {}],
     ])
     compactAndRestart(one)
-    expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toMatchObject([{ cid: 1, regency: 1 }])
+    expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
   it('has the regency, and the request for another one', () => {
@@ -300,7 +300,7 @@ describe('D5: a compacted log', () => {
     compactAndRestart(one)
     expect(one.core.status()).toMatchObject({ regency: 3, silent: 'barred' })
     const [said] = all(one.wait(600), 'send-status')
-    expect(said?.status.asked).toBeGreaterThanOrEqual(4)
+    expect(said?.status.requested).toBeGreaterThanOrEqual(4)
   })
 
   it('has a STOP without any consequence (T2 needs it)', () => {
@@ -310,7 +310,7 @@ describe('D5: a compacted log', () => {
     one.log = [...one.core.durableRecords()]
     one.restart()
     expect(one.core.status()).toMatchObject({ regency: 1 })
-    expect(all(one.wait(600), 'send-status')[0]?.status.asked).toBe(2)
+    expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(2)
   })
 
   it('has the mark of an orderly stop while nothing was sent, and the bar of a crash', () => {
@@ -331,7 +331,7 @@ describe('D5: a compacted log', () => {
 
   it('has a bounded size, whatever the votes', () => {
     const one = new OneReplica(2)
-    for (let cid = 1; cid <= 500; cid++) one.prepare(cid)
+    for (let height = 1; height <= 500; height++) one.prepare(height)
     for (let regency = 2; regency <= 100; regency++) one.writes(1, one.value(regency), regency)
     expect(one.core.durableRecords().length).toBeLessThanOrEqual(3 + one.options.window)
     expect(one.core.status().openInstances).toBeLessThanOrEqual(2 * one.options.window)

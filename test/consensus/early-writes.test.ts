@@ -30,7 +30,7 @@ describe('N3: WRITEs of a later regency', () => {
     const one = follower()
     writes(one, 1)
     writes(one, 3)
-    expect(sent(one.stops(one.others, 2), 'stop-data')[0]?.locks).toMatchObject([{ cid: 1, regency: 1 }])
+    expect(sent(one.stops(one.others, 2), 'stop-data')[0]?.locks).toMatchObject([{ height: 1, regency: 1 }])
   })
 
   it('make a lock only after the SYNC of their regency has arrived', () => {
@@ -46,7 +46,7 @@ describe('N3: WRITEs of a later regency', () => {
       [2, {}],
       [3, {}],
     ])
-    expect(sent(effects, 'accept')).toMatchObject([{ cid: 1, regency: 2, digest }])
+    expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 2, digest }])
   })
 
   it('are never accepted after a SYNC of a higher regency', () => {
@@ -59,6 +59,6 @@ describe('N3: WRITEs of a later regency', () => {
       [3, {}],
     ])
     expect(sent(effects, 'accept')).toEqual([])
-    expect(sent(effects, 'write')).toEqual([{ kind: 'write', cid: 1, regency: 5, digest }])
+    expect(sent(effects, 'write')).toEqual([{ kind: 'write', height: 1, regency: 5, digest }])
   })
 })

@@ -212,17 +212,17 @@ describe('L6: one lost message costs one repetition', () => {
       cluster.delayMs = () => 2
       cluster.crash(3)
       const changes = countChanges(cluster)
-      let lost: { readonly atMs: number; readonly cid: number } | undefined
+      let lost: { readonly atMs: number; readonly height: number } | undefined
       cluster.passes = (from, to, message) => {
         if (lost !== undefined || message?.kind !== kind || from !== 1 || to !== 2) return true
-        lost = { atMs: cluster.nowMs, cid: message.cid }
+        lost = { atMs: cluster.nowMs, height: message.height }
         return false
       }
       let done: number | undefined
       for (let t = 0; t < 6_000; t += 50) {
         if (t % everyMs === 0) cluster.submit(1)
         cluster.run(50)
-        const isDone = lost !== undefined && [0, 1, 2].every((id) => cluster.chain(id).length >= (lost?.cid ?? 0))
+        const isDone = lost !== undefined && [0, 1, 2].every((id) => cluster.chain(id).length >= (lost?.height ?? 0))
         if (isDone) done ??= cluster.nowMs - (lost?.atMs ?? 0)
       }
       expect(lost).toBeDefined()

@@ -64,9 +64,9 @@ describe('N7: a slow disk', () => {
   it('delays the replica until it has written, instead of filling its memory', () => {
     const one = new OneReplica(2, { window: 4 })
     const ahead = 4 + UNWRITTEN_MAX
-    for (let cid = 1; cid <= ahead + 20; cid++) one.decide(cid)
+    for (let height = 1; height <= ahead + 20; height++) one.decide(height)
     expect(one.core.status()).toMatchObject({ executed: ahead })
-    for (const id of one.others) one.hear(id, { finalized: ahead + 500 })
+    for (const id of one.others) one.hear(id, { final: ahead + 500 })
     expect(one.wait(5_000).filter((effect) => effect.kind === 'fetch' && effect.what.blocks !== undefined)).toEqual([])
     one.write()
     one.wait(1_000)

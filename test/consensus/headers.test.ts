@@ -8,7 +8,7 @@ import { digestOf, headerOf } from './cluster.js'
 const OTHER = digestOf('another header')
 
 const accept = (one: OneReplica, sender: number, header: string) =>
-  one.give(sender, { kind: 'accept', cid: 1, regency: 1, digest: one.value(1).digest, header })
+  one.give(sender, { kind: 'accept', height: 1, regency: 1, digest: one.value(1).digest, header })
 
 describe('N8: headers that differ', () => {
   it('with two against two, nothing becomes final, the replica reports it, and blames no leader', () => {
@@ -57,19 +57,19 @@ describe('N8: headers that differ', () => {
     const one = new OneReplica(2)
     one.prepare(1)
     for (const sender of [0, 1]) {
-      one.give(sender, { kind: 'accept', cid: 1, regency: 3, digest: one.value(1).digest, header: OTHER })
+      one.give(sender, { kind: 'accept', height: 1, regency: 3, digest: one.value(1).digest, header: OTHER })
     }
     for (const sender of [0, 1]) {
       const digest = one.value(1, 3).digest
-      one.give(sender, { kind: 'accept', cid: 1, regency: 1, digest, header: OTHER })
+      one.give(sender, { kind: 'accept', height: 1, regency: 1, digest, header: OTHER })
     }
     expect(one.core.status().headersDiffer).toBe(false)
   })
 
-  it('a certificate of another header than the computed one does not make the block final: the blocks are pulled', () => {
+  it('a certificate of another header than the computed one does not make the block final: the blocks are fetched', () => {
     const one = new OneReplica(2)
     one.prepare(1)
-    one.hear(0, { finalized: 1 })
+    one.hear(0, { final: 1 })
     const effects = one.learn(finality(1, 1, one.value(1).digest, OTHER))
     expect(all(effects, 'final')).toEqual([])
     expect(all(effects, 'fetch')).toMatchObject([{ what: { blocks: { from: 1, to: 1 } }, from: [0] }])
@@ -87,6 +87,6 @@ describe('N8: headers that differ', () => {
     one.learn(finality(2, 3, one.value(2).digest, second))
     one.learn(finality(1, 3, other.digest, first))
     const effects = one.step({ kind: 'value', value: other })
-    expect(all(effects, 'final').at(-1)).toMatchObject({ certificate: { cid: 2, header: second } })
+    expect(all(effects, 'final').at(-1)).toMatchObject({ certificate: { height: 2, header: second } })
   })
 })

@@ -104,12 +104,12 @@ describe('L3: the circle of lanes', () => {
     const served: string[] = []
     for (let number = 1; number <= 2; number++)
       for (const lane of [0, 1, 2, 3]) served.push(...named(leader.giveBatch(number, lane)).flat())
-    for (let cid = 1; cid <= 8; cid++) {
+    for (let height = 1; height <= 8; height++) {
       served.push(...named(leader.wait(100)).flat())
-      const name = [...new Set(served)][cid - 1] ?? expect.fail(`no proposal ${cid}`)
+      const name = [...new Set(served)][height - 1] ?? expect.fail(`no proposal ${height}`)
       const value = leader.valueOf([name])
-      leader.writes(cid, value, 1, [0, 2, 3])
-      served.push(...named(leader.accepts(cid, value, 1, [0, 2, 3])).flat())
+      leader.writes(height, value, 1, [0, 2, 3])
+      served.push(...named(leader.accepts(height, value, 1, [0, 2, 3])).flat())
     }
     // Some messages were repeated.
     expect([...new Set(served)]).toEqual([1, 2].flatMap((number) => [0, 1, 2, 3].map((lane) => digest(number, lane))))
@@ -121,8 +121,8 @@ const shows = (one: OneReplica, lane: number, number: number) =>
   one.hear(1, { lanes: [{ lane, incarnation: 1, number }] })
 
 /** A block of the leader that serves only lane 0. */
-function serveOther(one: OneReplica, cid: number): Effect[] {
-  return one.decide(cid)
+function serveOther(one: OneReplica, height: number): Effect[] {
+  return one.decide(height)
 }
 
 describe('L3: duty', () => {
@@ -132,15 +132,15 @@ describe('L3: duty', () => {
     shows(one, 3, 1)
     // A leader may take some time to forward a batch first (rule L5), so for twice as long no proposal counts.
     const uncounted = 15
-    for (let cid = 1; cid <= uncounted; cid++) {
-      serveOther(one, cid)
+    for (let height = 1; height <= uncounted; height++) {
+      serveOther(one, height)
       one.write()
       expect(sent(one.wait(DEFAULT_TIMINGS.paceTurnMs / uncounted, 10), 'stop')).toEqual([])
     }
     const proposalsMax = 4 + one.options.window
     const stops: number[] = []
-    for (let cid = uncounted + 1; cid <= uncounted + 1 + proposalsMax; cid++) {
-      serveOther(one, cid)
+    for (let height = uncounted + 1; height <= uncounted + 1 + proposalsMax; height++) {
+      serveOther(one, height)
       one.write()
       stops.push(sent(one.wait(50), 'stop').length)
     }
@@ -151,12 +151,12 @@ describe('L3: duty', () => {
     const one = new OneReplica(2)
     one.giveBatch(1, 3)
     shows(one, 3, 1)
-    for (let cid = 1; cid <= 6; cid++) serveOther(one, cid)
+    for (let height = 1; height <= 6; height++) serveOther(one, height)
     const value = one.value(1, 3)
     one.propose(7, value)
     one.writes(7, value)
     one.accepts(7, value)
-    for (let cid = 8; cid <= 14; cid++) one.propose(cid, one.value(cid - 1))
+    for (let height = 8; height <= 14; height++) one.propose(height, one.value(height - 1))
     expect(sent(one.wait(50), 'stop')).toEqual([])
   })
 
@@ -178,8 +178,8 @@ describe('L3: duty', () => {
 
   it('does not count heights that the SYNC bound', () => {
     const one = new OneReplica(2)
-    for (let cid = 1; cid <= 4; cid++) one.prepare(cid)
-    const locks = [1, 2, 3, 4].map((cid) => ({ cid, regency: 1, digest: one.value(cid).digest }))
+    for (let height = 1; height <= 4; height++) one.prepare(height)
+    const locks = [1, 2, 3, 4].map((height) => ({ height, regency: 1, digest: one.value(height).digest }))
     one.changeTo(5, [
       [0, { locks }],
       [1, {}],
@@ -188,13 +188,13 @@ describe('L3: duty', () => {
     one.giveBatch(1, 3)
     shows(one, 3, 1)
     one.wait(DEFAULT_TIMINGS.paceTurnMs)
-    for (let cid = 1; cid <= 4; cid++) {
-      one.writes(cid, one.value(cid), 5)
-      one.accepts(cid, one.value(cid), 5)
+    for (let height = 1; height <= 4; height++) {
+      one.writes(height, one.value(height), 5)
+      one.accepts(height, one.value(height), 5)
     }
     one.write()
-    for (let cid = 5; cid <= 12; cid++) {
-      one.decide(cid, 5)
+    for (let height = 5; height <= 12; height++) {
+      one.decide(height, 5)
       one.write()
       expect(sent(one.wait(50), 'stop')).toEqual([])
     }
@@ -237,11 +237,11 @@ describe('L3: hand-over', () => {
     one.giveBatch(1, 3)
     let waitedMs = 0
     // The leader serves another lane meanwhile, so that the turn clock does not end the regency.
-    for (let cid = 1; cid <= 30 && waitedMs === 0; cid++) {
-      one.decide(cid)
+    for (let height = 1; height <= 30 && waitedMs === 0; height++) {
+      one.decide(height)
       one.write()
       one.hear(1, { lanes: [] })
-      if (sent(one.wait(250), 'stop').length > 0) waitedMs = cid * 250
+      if (sent(one.wait(250), 'stop').length > 0) waitedMs = height * 250
     }
     const { finishMs, statusMs } = DEFAULT_TIMINGS
     expect(waitedMs).toBeGreaterThanOrEqual(finishMs + statusMs)

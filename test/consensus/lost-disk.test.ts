@@ -16,14 +16,14 @@ const lost = (changes = {}, records: readonly WalRecord[] = [{ kind: 'lost' }], 
 /** Answers of the others: H is 0, and G is the highest regency that they name. */
 function told(asked: readonly number[] = [1, 1, 1]): OneReplica {
   const one = lost()
-  for (const [i, id] of one.others.entries()) one.hear(id, { asked: asked[i] ?? 1 })
+  for (const [i, id] of one.others.entries()) one.hear(id, { requested: asked[i] ?? 1 })
   return one
 }
 
 /** Blocks that it learns from the votes of others, without its own. */
 function follow(one: OneReplica, from: number, to: number, regency = 1): void {
-  for (let cid = from; cid <= to; cid++) {
-    one.decide(cid, regency)
+  for (let height = from; height <= to; height++) {
+    one.decide(height, regency)
     one.write()
   }
 }
@@ -41,18 +41,18 @@ describe('T2: the question for the bounds', () => {
 
   it('counts a final height only with its proof', () => {
     const one = lost()
-    const certificate = { ...new OneReplica(0).certificateOf(1), cid: 3, digest: 'd', header: 'h' }
+    const certificate = { ...new OneReplica(0).certificateOf(1), height: 3, digest: 'd', header: 'h' }
     one.hear(0, {})
     one.hear(1, {})
-    one.hear(3, { finalized: 1_000_000 })
+    one.hear(3, { final: 1_000_000 })
     expect(one.core.status().silentUntil).toBe(0)
-    one.hear(3, { finalized: 3 }, certificate)
+    one.hear(3, { final: 3 }, certificate)
     expect(one.core.status().silentUntil).toBe(3 + 2 * WINDOW)
   })
 
   it('ignores the highest of more than a quorum of answers, which may be false', () => {
     const one = lost({}, [{ kind: 'lost' }], 7)
-    for (const id of one.others) one.hear(id, { asked: id === 0 ? 1_000_000 : 1 })
+    for (const id of one.others) one.hear(id, { requested: id === 0 ? 1_000_000 : 1 })
     expect(one.log.at(-1)).toMatchObject({ kind: 'lost', bounds: { regency: 1 } })
   })
 
@@ -90,7 +90,7 @@ describe('T2: a replica with a lost disk', () => {
     expect(sent([...one.giveBatch(9), ...one.propose(9)], 'write')).toEqual([])
     follow(one, 9, 9)
     expect(one.core.status().silent).toBeUndefined()
-    expect(sent([...one.giveBatch(10), ...one.propose(10)], 'write')).toMatchObject([{ cid: 10 }])
+    expect(sent([...one.giveBatch(10), ...one.propose(10)], 'write')).toMatchObject([{ height: 10 }])
   })
 
   it('votes only in regencies from G on', () => {
@@ -120,7 +120,7 @@ describe('T2: a replica with a lost disk', () => {
     follow(one, 1, 2 * WINDOW + 1)
     one.wait(5_000)
     const ask = (): number => {
-      one.hear(3, { finalized: 9, silent: 'lost', silentUntil: 2 * WINDOW, asked: 4 })
+      one.hear(3, { final: 9, abstention: 'lost', abstainsUntil: 2 * WINDOW, requested: 4 })
       one.stop(3, 2, 'barred')
       return sent(one.wait(1_000), 'stop').filter((stop) => stop.kind === 'stop' && stop.regency === 2).length
     }
@@ -141,7 +141,7 @@ describe('T2: a replica with a lost disk', () => {
       { silent: 'barred', silentUntil: 2 * WINDOW },
       {},
     ] as const) {
-      one.hear(3, { finalized: 9, silentUntil: 0, ...status })
+      one.hear(3, { final: 9, abstainsUntil: 0, ...status })
       one.stop(3, 2, 'barred')
       expect(sent(one.wait(1_000), 'stop')).toEqual([])
     }
@@ -198,7 +198,7 @@ describe('T2: a replica with a lost disk', () => {
 
   it('reports at least G + 1 as requested, because STOPs of its earlier life still count', () => {
     const one = told([1, 3, 1])
-    expect(all(one.wait(600), 'send-status')[0]?.status.asked).toBe(4)
+    expect(all(one.wait(600), 'send-status')[0]?.status.requested).toBe(4)
   })
 
   it('votes again as leader of an idle network, too', () => {
@@ -226,8 +226,8 @@ describe('T2: a replica with a lost disk', () => {
 })
 
 const zero = (one: OneReplica) => {
-  const { cid, regency, digest, header } = one.written ?? expect.fail()
-  return { height: cid, regency, digest, header }
+  const { cid: height, regency, digest, header } = one.written ?? expect.fail()
+  return { height, regency, digest, header }
 }
 
 describe('T2: empty blocks for peers that abstain', () => {
@@ -235,22 +235,22 @@ describe('T2: empty blocks for peers that abstain', () => {
     const leader = new OneReplica(1)
     leader.decide(1)
     expect(sent(leader.wait(500), 'propose')).toEqual([])
-    leader.hear(3, { silent: 'lost', silentUntil: 2 * WINDOW })
+    leader.hear(3, { abstention: 'lost', abstainsUntil: 2 * WINDOW })
     const [empty] = sent(leader.wait(200), 'propose')
-    expect(empty).toMatchObject({ cid: 2, value: { batches: [] } })
+    expect(empty).toMatchObject({ height: 2, value: { batches: [] } })
   })
 
   it('are limited, however many a peer requests and however often', () => {
     const leader = new OneReplica(1)
-    leader.hear(3, { silent: 'lost', silentUntil: 1_000_000 })
+    leader.hear(3, { abstention: 'lost', abstainsUntil: 1_000_000 })
     expect(sent(leader.wait(500), 'propose')).toEqual([])
     let count = 0
     for (let round = 0; round < 60; round++) {
-      leader.hear(3, { silent: 'lost', silentUntil: leader.core.status().finalized + 3 * WINDOW })
-      for (const { cid, value } of sent(leader.wait(150), 'propose')) {
+      leader.hear(3, { abstention: 'lost', abstainsUntil: leader.core.status().finalized + 3 * WINDOW })
+      for (const { height, value } of sent(leader.wait(150), 'propose')) {
         count += 1
-        leader.writes(cid, value)
-        leader.accepts(cid, value)
+        leader.writes(height, value)
+        leader.accepts(height, value)
       }
     }
     expect(count).toBeGreaterThan(0)
@@ -259,7 +259,7 @@ describe('T2: empty blocks for peers that abstain', () => {
 
   it('are not proposed for a peer that merely follows', () => {
     const leader = new OneReplica(1)
-    leader.hear(3, { silent: 'following', silentUntil: 0 })
+    leader.hear(3, { abstention: 'following', abstainsUntil: 0 })
     expect(sent(leader.wait(500), 'propose')).toEqual([])
   })
 })

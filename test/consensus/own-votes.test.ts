@@ -27,8 +27,8 @@ const freed = (changes: Partial<CoreOptions> = {}): OneReplica => {
   return one
 }
 
-const accept = (cid: number, regency = 1, name = `value ${cid}`): Accept => ({
-  ...{ kind: 'accept', cid, regency },
+const accept = (height: number, regency = 1, name = `value ${height}`): Accept => ({
+  ...{ kind: 'accept', height, regency },
   digest: digestOf(name),
   header: digestOf(`header ${name}`),
 })
@@ -36,9 +36,9 @@ const accept = (cid: number, regency = 1, name = `value ${cid}`): Accept => ({
 const silent = (one: OneReplica) => one.core.status().silent
 
 /** The replica accepts a height. Returns its ACCEPT. */
-function acceptAt(one: OneReplica, cid: number): Accept {
-  const [said] = sent(one.prepare(cid), 'accept')
-  return said ?? expect.fail(`no ACCEPT of ${cid}`)
+function acceptAt(one: OneReplica, height: number): Accept {
+  const [said] = sent(one.prepare(height), 'accept')
+  return said ?? expect.fail(`no ACCEPT of ${height}`)
 }
 
 describe('T1: the question for own votes', () => {
@@ -74,8 +74,8 @@ describe('T1: the question for own votes', () => {
     expect([...sent(early, 'write'), ...sent(early, 'accept')]).toEqual([])
     told(one, 0)
     const effects = told(one, 1)
-    expect(sent(effects, 'write')).toMatchObject([{ cid: 1 }])
-    expect(sent(effects, 'accept')).toMatchObject([{ cid: 1 }])
+    expect(sent(effects, 'write')).toMatchObject([{ height: 1 }])
+    expect(sent(effects, 'accept')).toMatchObject([{ height: 1 }])
   })
 
   it('delays the proposals of a leader until the last answer', () => {
@@ -84,7 +84,7 @@ describe('T1: the question for own votes', () => {
     one.giveBatch(1)
     expect(sent(one.wait(500), 'propose')).toEqual([])
     one.step({ kind: 'told', from: 0, messages: [] })
-    expect(sent(one.step({ kind: 'told', from: 3, messages: [] }), 'propose')).toMatchObject([{ cid: 1 }])
+    expect(sent(one.step({ kind: 'told', from: 3, messages: [] }), 'propose')).toMatchObject([{ height: 1 }])
     expect(silent(leader)).toBe('asking')
   })
 
@@ -113,7 +113,7 @@ describe('T1: the question for own votes', () => {
     one.stopAndRestart()
     expect(silent(one)).toBe('asking')
     const mark = one.log.at(-1)
-    expect(mark).toMatchObject({ kind: 'mark', regency: 1, writes: [{ cid: 1 }] })
+    expect(mark).toMatchObject({ kind: 'mark', regency: 1, writes: [{ height: 1 }] })
     expect(one.core.mark()).toEqual(mark)
   })
 })
@@ -122,14 +122,14 @@ describe('T1: the disk counts as lost if others return', () => {
   it('an ACCEPT that the log lacks', () => {
     const one = asking()
     const effects = told(one, 3, accept(7))
-    expect(all(effects, 'unknown-vote')).toMatchObject([{ message: { cid: 7 } }])
+    expect(all(effects, 'unknown-vote')).toMatchObject([{ message: { height: 7 } }])
     expect(placeOf(effects, 'lost', 'record')).toBeGreaterThanOrEqual(0)
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 0 })
     // The answers of the others change nothing, and the replica is not asked any more.
     told(one, 0)
     told(one, 1)
     expect(all(one.wait(1_000), 'ask')).toEqual([])
-    for (const id of one.others) one.hear(id, { asked: 1 })
+    for (const id of one.others) one.hear(id, { requested: 1 })
     expect(one.core.status()).toMatchObject({ silent: 'lost', silentUntil: 2 * WINDOW })
     one.restart()
     expect(silent(one)).toBe('lost')
@@ -163,10 +163,10 @@ describe('T1: the disk counts as lost if others return', () => {
     expect(silent(one)).toBe('lost')
   })
 
-  it('one of these with pulled blocks', () => {
+  it('one of these with fetched blocks', () => {
     const one = freed()
     const certificate = markVerified(finality(1, 1, digestOf('value 1'), digestOf('header 1')))
-    one.step({ kind: 'installed', blocks: [], certificate, kept: true })
+    one.step({ kind: 'adopted', blocks: [], certificate, kept: true })
     expect(silent(one)).toBe('lost')
   })
 
@@ -202,9 +202,9 @@ describe('T1: the disk does not count as lost for', () => {
 
   it('votes that the ledger covers and a compacted log has dropped', () => {
     const one = freed()
-    const said = [1, 2].map((cid) => {
-      const accepted = acceptAt(one, cid)
-      one.accepts(cid)
+    const said = [1, 2].map((height) => {
+      const accepted = acceptAt(one, height)
+      one.accepts(height)
       return accepted
     })
     one.write()
@@ -221,7 +221,7 @@ describe('T1: the disk does not count as lost for', () => {
     const { digest, header } = said
     const certificate = finality(1, 1, digest, header)
     const blocks = [{ height: 1, digest, header, heads: [] }]
-    one.step({ kind: 'installed', blocks, certificate: markVerified(certificate), kept: true })
+    one.step({ kind: 'adopted', blocks, certificate: markVerified(certificate), kept: true })
     one.step({ kind: 'written', certificate })
     told(one, 0, said)
     expect(one.core.status()).toMatchObject({ finalized: 1, silent: 'barred' })
@@ -246,7 +246,7 @@ describe('T1: the disk does not count as lost for', () => {
     const one = asking()
     told(one, 3, accept(7))
     expect(all(told(one, 0, accept(8), stopDataOf(9)), 'unknown-vote')).toEqual([])
-    for (const id of one.others) one.hear(id, { asked: 9 })
+    for (const id of one.others) one.hear(id, { requested: 9 })
     one.learn(finality(2 * WINDOW, 1, digestOf('v'), digestOf('h')))
     told(one, 0, stopDataOf(9))
     expect(silent(one)).toBe('lost')
@@ -265,7 +265,7 @@ describe('T5: a second process with the key', () => {
   it('is proven by a message that no earlier process can have signed', () => {
     const one = asking()
     told(one, 3, accept(1))
-    for (const id of one.others) one.hear(id, { asked: 1 })
+    for (const id of one.others) one.hear(id, { requested: 1 })
     const effects = one.learn(finality(2 * WINDOW + 1, 1, digestOf('v'), digestOf('h')))
     expect(all(effects, 'abstention')).toMatchObject([{ reason: 'twin' }])
     expect(one.core.status()).toMatchObject({ silent: 'twin', silentUntil: 0 })

@@ -14,8 +14,8 @@ const MINUTES_10 = 600_000
 
 interface Leader {
   /** Time from the arrival of a batch to its proposal, and from there to finality, ms. */
-  readonly turn: (cid: number) => number
-  readonly finish?: (cid: number) => number
+  readonly turn: (height: number) => number
+  readonly finish?: (height: number) => number
   readonly regency?: number
   readonly from?: number
   readonly heights: number
@@ -38,14 +38,14 @@ function serve(
     }
     return false
   }
-  for (let cid = from; cid < from + heights; cid++) {
-    one.giveBatch(cid)
-    if (stopsWithin(turn(cid))) return one.nowMs - startMs
-    const value = one.valueOf(one.value(cid).batches, one.wallMs)
-    one.propose(cid, value, regency)
-    if (stopsWithin(finish(cid))) return one.nowMs - startMs
-    one.writes(cid, value, regency)
-    one.accepts(cid, value, regency)
+  for (let height = from; height < from + heights; height++) {
+    one.giveBatch(height)
+    if (stopsWithin(turn(height))) return one.nowMs - startMs
+    const value = one.valueOf(one.value(height).batches, one.wallMs)
+    one.propose(height, value, regency)
+    if (stopsWithin(finish(height))) return one.nowMs - startMs
+    one.writes(height, value, regency)
+    one.accepts(height, value, regency)
     one.write()
   }
   return undefined
@@ -71,12 +71,12 @@ describe('L4: the pace of a leader', () => {
   })
 
   it('keeps a leader that pauses now and then', () => {
-    const turn = (cid: number) => (cid % 100 === 0 ? 0.9 * turnMs : tickMs)
+    const turn = (height: number) => (height % 100 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 1_000 })).toBeUndefined()
   })
 
   it('permits lateness for at most a sixth of the time, whatever the mixture of proposals', () => {
-    const turn = (cid: number) => (cid % 3 === 0 ? 0.9 * turnMs : tickMs)
+    const turn = (height: number) => (height % 3 === 0 ? 0.9 * turnMs : tickMs)
     expect(serve(new OneReplica(2), { turn, heights: 200 })).toBeDefined()
   })
 

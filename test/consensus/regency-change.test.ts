@@ -42,13 +42,13 @@ it('R2: a later core of the same process continues with higher numbers of STOPs'
 
 it('releases the batches of abandoned proposals, and keeps those of its votes', () => {
   const one = new OneReplica(SELF)
-  const isNamed = (cid: number) => one.value(cid).batches.every((digest) => one.core.namesBatch(digest))
+  const isNamed = (height: number) => one.value(height).batches.every((digest) => one.core.namesBatch(digest))
   one.giveBatch(1)
   one.prepare(1)
   one.propose(3)
   one.stops(one.others, 2)
   expect([1, 3].map(isNamed)).toEqual([true, true])
-  expect(sent(one.stops(one.others, 3), 'stop-data')).toMatchObject([{ locks: [{ cid: 1 }] }])
+  expect(sent(one.stops(one.others, 3), 'stop-data')).toMatchObject([{ locks: [{ height: 1 }] }])
   expect([1, 3].map(isNamed)).toEqual([true, false])
 })
 
@@ -67,7 +67,7 @@ describe('R1: a STOP is a request', () => {
     const other = new OneReplica(SELF)
     expect(change(other.stops(other.others, 2))).toMatchObject({ cause: 'join' })
     const third = new OneReplica(SELF)
-    expect(change(third.others.flatMap((id) => third.stop(id, 2, id === 1 ? 'resign' : 'wish')))).toMatchObject({
+    expect(change(third.others.flatMap((id) => third.stop(id, 2, id === 1 ? 'resign' : 'unserved')))).toMatchObject({
       cause: 'resign',
     })
   })
@@ -120,7 +120,7 @@ describe('R2: requests for another leader', () => {
   it('have no effect after their sender withdrew them, and an old one does not return', () => {
     const one = new OneReplica(SELF)
     const stop = (regency: number, number: number, start = 1): Message => {
-      return { kind: 'stop', regency, reason: 'wish', start, number }
+      return { kind: 'stop', regency, reason: 'unserved', start, number }
     }
     one.give(0, stop(2, 1))
     one.give(0, stop(0, 2))
@@ -132,8 +132,8 @@ describe('R2: requests for another leader', () => {
 
   it('of an earlier start are old, whatever their number', () => {
     const one = new OneReplica(SELF)
-    one.give(0, { kind: 'stop', regency: 0, reason: 'wish', start: 2, number: 1 })
-    one.give(0, { kind: 'stop', regency: 2, reason: 'wish', start: 1, number: 99 })
+    one.give(0, { kind: 'stop', regency: 0, reason: 'unserved', start: 2, number: 1 })
+    one.give(0, { kind: 'stop', regency: 2, reason: 'unserved', start: 1, number: 99 })
     expect(isJoined(one.stop(3, 2))).toBe(false)
   })
 
@@ -184,7 +184,7 @@ describe('R2: requests for another leader', () => {
 
 describe('R3: STOPs that install a regency', () => {
   const stop = (sender: number, regency = 3) =>
-    markVerified(signedBy(sender, { kind: 'stop', regency, reason: 'wish', start: 1, number: 1 } as const))
+    markVerified(signedBy(sender, { kind: 'stop', regency, reason: 'unserved', start: 1, number: 1 } as const))
 
   it('are forwarded to all by every replica that installs it', () => {
     const one = new OneReplica(SELF)
@@ -234,7 +234,7 @@ describe('R3: STOPs that install a regency', () => {
 describe('R10: evidence', () => {
   const value = new OneReplica(SELF).value(1)
   const proposal = (lane: number, regency = 1): Signed =>
-    signedBy(regency % 4, { kind: 'propose', cid: 1, regency, value: { ...value, digest: `${lane}` } })
+    signedBy(regency % 4, { kind: 'propose', height: 1, regency, value: { ...value, digest: `${lane}` } })
   const evidence = (first: Signed, second: Signed) =>
     ({ kind: 'evidence', first: markVerified(first), second: markVerified(second) }) as const
 
@@ -268,8 +268,8 @@ describe('R10: evidence', () => {
     ['proposals of two views', proposal(1), { ...proposal(2), view: 1 }],
     [
       'ACCEPTs of two regencies',
-      signedBy(1, { kind: 'accept', cid: 1, regency: 1, digest: 'd', header: 'h' }),
-      signedBy(1, { kind: 'accept', cid: 1, regency: 5, digest: 'd', header: 'g' }),
+      signedBy(1, { kind: 'accept', height: 1, regency: 1, digest: 'd', header: 'h' }),
+      signedBy(1, { kind: 'accept', height: 1, regency: 5, digest: 'd', header: 'g' }),
     ],
     [
       'two STOPDATA for one regency',

@@ -71,7 +71,7 @@ describe('the choice of a regency change', () => {
       say({ base: baseAt(1), locks: [lock(2, 2)] }),
     ]
     const needed = neededProofs(messages, messages.flatMap(proofsOf), 1)
-    expect(needed.map(({ kind, cid, regency }) => [kind, cid, regency])).toEqual([
+    expect(needed.map(({ kind, cid: height, regency }) => [kind, height, regency])).toEqual([
       ['accept', 1, 1],
       ['write', 2, 2],
     ])

@@ -31,7 +31,7 @@ describe('L6: repetition', () => {
   it('includes the proposal of the leader', () => {
     const leader = new OneReplica(1)
     leader.giveBatch(1)
-    expect(sent(leader.wait(200), 'propose')).toMatchObject([{ cid: 1 }])
+    expect(sent(leader.wait(200), 'propose')).toMatchObject([{ height: 1 }])
   })
 
   it('includes the prepared certificate and the ACCEPTs of others if the lowest height is stuck', () => {
@@ -39,7 +39,10 @@ describe('L6: repetition', () => {
     one.prepare(1)
     one.accepts(1, one.value(1), 1, [0])
     const effects = one.wait(600)
-    expect(all(effects, 'send-certificate')[0]).toMatchObject({ to: [0, 1, 3], certificate: { kind: 'write', cid: 1 } })
+    expect(all(effects, 'send-certificate')[0]).toMatchObject({
+      to: [0, 1, 3],
+      certificate: { kind: 'write', height: 1 },
+    })
     expect(all(effects, 'relay')[0]).toMatchObject({
       to: [0, 1, 3],
       message: { sender: 0, message: { kind: 'accept' } },
@@ -52,7 +55,7 @@ describe('L6: repetition', () => {
     one.propose(1)
     const { digest } = one.value(1)
     const certificate = { ...new OneReplica(0).certificateOf(1), kind: 'write' as const, digest }
-    expect(sent(one.learn(certificate), 'accept')).toMatchObject([{ cid: 1, regency: 1 }])
+    expect(sent(one.learn(certificate), 'accept')).toMatchObject([{ height: 1, regency: 1 }])
     const other = new OneReplica(2)
     other.giveBatch(1)
     other.propose(1)
@@ -72,23 +75,23 @@ describe('L6: answers', () => {
   it('contain the certificate for a height that has long been final, at a limited rate', () => {
     const one = new OneReplica(2)
     one.decide(1)
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toEqual([])
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
     one.wait(200)
     const answer = { kind: 'send-certificate', to: [3], certificate: one.written }
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toEqual([answer])
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toEqual([])
-    expect(one.step({ kind: 'outdated', from: 0, cid: 1 })).toHaveLength(1)
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([answer])
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
+    expect(one.step({ kind: 'outdated', from: 0, height: 1 })).toHaveLength(1)
     one.wait(200)
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toEqual([answer])
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([answer])
   })
 
   it('come from memory before the ledger is written, and never concern a height that is not final', () => {
     const one = new OneReplica(2)
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toEqual([])
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toEqual([])
     one.decide(1)
     one.wait(200)
-    expect(one.step({ kind: 'outdated', from: 3, cid: 1 })).toHaveLength(1)
-    expect(one.step({ kind: 'outdated', from: 3, cid: 2 })).toEqual([])
+    expect(one.step({ kind: 'outdated', from: 3, height: 1 })).toHaveLength(1)
+    expect(one.step({ kind: 'outdated', from: 3, height: 2 })).toEqual([])
   })
 })
 

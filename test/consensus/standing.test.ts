@@ -15,15 +15,15 @@ const WAIT_MS = DEFAULT_TIMINGS.paceTurnMs / 2
 const digest = (number: number, lane = AUTHOR) => testBatch(lane, number).digest
 const named = (effects: readonly Effect[]) => sent(effects, 'propose').flatMap(({ value }) => value.batches)
 
-/** Two replicas pull the leader's batch of lane 3, and the block becomes final. */
-function pulled(one: OneReplica, number: number, by: readonly ReplicaId[] = [0, 2]): void {
+/** Two replicas fetch the leader's batch of lane 3, and the block becomes final. */
+function fetched(one: OneReplica, number: number, by: readonly ReplicaId[] = [0, 2]): void {
   const effects = [...one.giveBatch(number, AUTHOR), ...one.wait(100)]
   expect(named(effects)).toContain(digest(number))
-  for (const from of by) one.step({ kind: 'pulled', from, batches: [digest(number)] })
-  const cid = sent(effects, 'propose')[0]?.cid ?? expect.fail('no proposal')
+  for (const from of by) one.step({ kind: 'fetched', from, batches: [digest(number)] })
+  const height = sent(effects, 'propose')[0]?.height ?? expect.fail('no proposal')
   const value = sent(effects, 'propose')[0]?.value ?? expect.fail('no proposal')
-  one.writes(cid, value, 1, one.others)
-  one.accepts(cid, value, 1, one.others)
+  one.writes(height, value, 1, one.others)
+  one.accepts(height, value, 1, one.others)
   one.write()
 }
 
@@ -32,20 +32,20 @@ const shows = (one: OneReplica, from: ReplicaId, number: number) =>
 
 function withoutStanding(): OneReplica {
   const one = new OneReplica(LEADER)
-  for (const number of [1, 2, 3]) pulled(one, number)
+  for (const number of [1, 2, 3]) fetched(one, number)
   expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   return one
 }
 
 describe('L5: standing', () => {
-  it('is lost when f + 1 members had to pull three batches that the leader had named', () => {
+  it('is lost when f + 1 members had to fetch three batches that the leader had named', () => {
     const one = new OneReplica(LEADER)
-    for (const number of [1, 2]) pulled(one, number)
-    // One replica alone may lie. The author does not count, nor does a repeated pull.
-    pulled(one, 3, [0, 0, AUTHOR])
-    pulled(one, 4, [2])
+    for (const number of [1, 2]) fetched(one, number)
+    // One replica alone may lie. The author does not count, nor does a repeated fetch.
+    fetched(one, 3, [0, 0, AUTHOR])
+    fetched(one, 4, [2])
     expect(one.core.status().withoutStanding).toEqual([])
-    for (const number of [5, 6, 7]) pulled(one, number)
+    for (const number of [5, 6, 7]) fetched(one, number)
     expect(one.core.status().withoutStanding).toEqual([AUTHOR])
   })
 
@@ -75,7 +75,7 @@ describe('L5: standing', () => {
       expect(one.core.status().withoutStanding).toEqual([AUTHOR])
       one.wait(6_000, 500)
       expect(one.core.status().withoutStanding).toEqual([])
-      for (let i = 0; i < 3; i++) pulled(one, number++)
+      for (let i = 0; i < 3; i++) fetched(one, number++)
       expect(one.core.status().withoutStanding).toEqual([AUTHOR])
     }
   })
@@ -84,17 +84,17 @@ describe('L5: standing', () => {
     const one = withoutStanding()
     for (const number of [1, 2, 3]) {
       const effects = [...one.giveBatch(number, 2), ...one.wait(100)]
-      const [{ cid, value } = expect.fail('no proposal')] = sent(effects, 'propose')
-      for (const from of [0, 3]) one.step({ kind: 'pulled', from, batches: value.batches })
-      one.writes(cid, value, 1, one.others)
-      one.accepts(cid, value, 1, one.others)
+      const [{ height, value } = expect.fail('no proposal')] = sent(effects, 'propose')
+      for (const from of [0, 3]) one.step({ kind: 'fetched', from, batches: value.batches })
+      one.writes(height, value, 1, one.others)
+      one.accepts(height, value, 1, one.others)
       one.write()
     }
     expect(one.core.status().withoutStanding).toEqual([])
   })
 })
 
-describe('L5: pulls', () => {
+describe('L5: fetches', () => {
   it('go first to the leader that named the batch, and then to its holders in turn', () => {
     const one = new OneReplica(2)
     const value = one.valueOf([digest(1)])
@@ -106,16 +106,16 @@ describe('L5: pulls', () => {
 })
 
 interface Service {
-  readonly pulls: number
+  readonly fetches: number
   readonly unserved: number
   readonly regencies: readonly number[]
 }
 
 /** Three lanes send to all, the fourth one only to the leader. */
 function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor = 1): Service {
-  let pulls = 0
+  let fetches = 0
   cluster.watch = (id, effect) => {
-    if (id !== AUTHOR && effect.kind === 'fetch' && effect.what.batches.length > 0) pulls += 1
+    if (id !== AUTHOR && effect.kind === 'fetch' && effect.what.batches.length > 0) fetches += 1
   }
   const submitted: Digest[] = []
   for (let round = 1; round <= rounds; round++) {
@@ -135,14 +135,14 @@ function serve(cluster: Cluster, rounds: number, everyMs: number, roundsOfAuthor
   for (let i = 0; i < 60 && left() > 0; i++) cluster.run(1_000)
   cluster.watch = () => undefined
   cluster.checkAgreement()
-  return { pulls, unserved: left(), regencies: cluster.nodes.map(({ regencies }) => regencies) }
+  return { fetches, unserved: left(), regencies: cluster.nodes.map(({ regencies }) => regencies) }
 }
 
 describe('L5: an author that sends only to the leader', () => {
   it.each([1, 2, 3])('delays a few blocks, and none after those (seed %i)', (seed) => {
-    const { pulls, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
-    // Without the rule, two or three replicas would pull each of its 80 batches.
-    expect(pulls).toBeLessThan(40)
+    const { fetches, unserved, regencies } = serve(new Cluster(4, seed), 80, 50)
+    // Without the rule, two or three replicas would fetch each of its 80 batches.
+    expect(fetches).toBeLessThan(40)
     expect(unserved).toBe(0)
     expect(regencies).toEqual([1, 1, 1, 1])
   })

@@ -22,7 +22,7 @@ const NONE = [
   [3, {}],
 ] as const
 
-const lockOn = (one: OneReplica, cid: number, regency = 1): Lock => lock(cid, regency, one.value(cid).digest)
+const lockOn = (one: OneReplica, height: number, regency = 1): Lock => lock(height, regency, one.value(height).digest)
 
 describe('R4: STOPDATA', () => {
   it('names the durable base and the lock of every height above it, with the certificates', () => {
@@ -41,7 +41,7 @@ describe('R4: STOPDATA', () => {
       },
     ])
     const proofs = all(effects, 'send').find(({ message }) => message.kind === 'stop-data')?.proofs ?? []
-    expect(proofs.map(({ kind, cid }) => `${kind} ${cid}`)).toEqual(['accept 1', 'write 2', 'write 3'])
+    expect(proofs.map(({ kind, cid: height }) => `${kind} ${height}`)).toEqual(['accept 1', 'write 2', 'write 3'])
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'stop-data', 'message'))
   })
 
@@ -50,15 +50,15 @@ describe('R4: STOPDATA', () => {
     one.decide(1)
     one.prepare(2)
     const [message] = sent(one.stops(one.others, 3), 'stop-data')
-    expect(message).toMatchObject({ base: { height: 0, regency: 0 }, locks: [{ cid: 1 }, { cid: 2 }] })
+    expect(message).toMatchObject({ base: { height: 0, regency: 0 }, locks: [{ height: 1 }, { height: 2 }] })
   })
 
   it('names no lock beyond W above the base, whatever else is prepared', () => {
     const one = new OneReplica(2)
-    for (let cid = 1; cid <= 2; cid++) one.decide(cid)
-    for (let cid = 3; cid <= 6; cid++) one.prepare(cid)
+    for (let height = 1; height <= 2; height++) one.decide(height)
+    for (let height = 3; height <= 6; height++) one.prepare(height)
     const [message] = sent(one.stops(one.others, 3), 'stop-data')
-    expect(message?.locks.map(({ cid }) => cid)).toEqual([1, 2, 3, 4])
+    expect(message?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
   })
 
   it('names the lock of the highest regency for each height, below the requested one', () => {
@@ -114,13 +114,13 @@ describe('R5: a lock counts only with its data', () => {
     expect(sent(one.stops(one.others, 4), 'stop-data')[0]?.locks).toEqual([lockOn(one, 1)])
   })
 
-  it('a leader counts a STOPDATA after it has the data of all its locks, and pulls them', () => {
+  it('a leader counts a STOPDATA after it has the data of all its locks, and fetches them', () => {
     const leader = gathering()
     const value = leader.value(1)
     say(leader, 0)
     expect(sent(say(leader, 1, { locks: [lockOn(leader, 1)] }), 'sync')).toEqual([])
-    const pulled = leader.wait(50)
-    expect(all(pulled, 'fetch')[0]?.what).toMatchObject({ values: [value.digest] })
+    const fetched = leader.wait(50)
+    expect(all(fetched, 'fetch')[0]?.what).toMatchObject({ values: [value.digest] })
     expect(leader.core.namesValue(value.digest)).toBe(true)
     expect(sent(leader.step({ kind: 'value', value }), 'sync')).toEqual([])
     expect(all(leader.wait(50), 'fetch')[0]?.what).toMatchObject({ batches: value.batches })
@@ -140,15 +140,15 @@ describe('R5: a lock counts only with its data', () => {
 describe('R6: SYNC', () => {
   it('has n - f STOPDATA, and one certificate for the base and for each height above it', () => {
     const leader = gathering((one) => {
-      for (const cid of [1, 2, 3]) one.giveBatch(cid)
-      for (const cid of [1, 2, 3]) one.propose(cid)
+      for (const height of [1, 2, 3]) one.giveBatch(height)
+      for (const height of [1, 2, 3]) one.propose(height)
     })
     const base = baseAt(1)
     say(leader, 0, { base, locks: [lockOn(leader, 2)] })
     const effects = say(leader, 3, { locks: [lockOn(leader, 1), lockOn(leader, 2), lockOn(leader, 3)] })
     const [sync] = sent(effects, 'sync')
     expect(sync?.stopData.map(({ sender }) => sender)).toEqual([0, 2, 3])
-    expect(sync?.proofs.map(({ kind, cid }) => `${kind} ${cid}`)).toEqual(['accept 1', 'write 2', 'write 3'])
+    expect(sync?.proofs.map(({ kind, cid: height }) => `${kind} ${height}`)).toEqual(['accept 1', 'write 2', 'write 3'])
     expect(placeOf(effects, 'regency', 'record')).toBeLessThan(placeOf(effects, 'sync', 'message'))
   })
 
@@ -287,16 +287,16 @@ describe('R6: SYNC', () => {
 describe('R7: the result of a SYNC', () => {
   it('binds the locks from the base up to the first gap; heights above are free', () => {
     const one = new OneReplica(2)
-    for (const cid of [1, 2, 4]) one.prepare(cid)
-    const locks = [1, 2, 4].map((cid) => lockOn(one, cid))
+    for (const height of [1, 2, 4]) one.prepare(height)
+    const locks = [1, 2, 4].map((height) => lockOn(one, height))
     const effects = one.changeTo(3, [
       [0, {}],
       [1, { locks }],
       [3, {}],
     ])
-    expect(sent(effects, 'write').map(({ cid }) => cid)).toEqual([1, 2])
+    expect(sent(effects, 'write').map(({ height }) => height)).toEqual([1, 2])
     const free = one.propose(3, one.value(3), 3)
-    expect(sent([...one.giveBatch(3), ...free], 'write')).toMatchObject([{ cid: 3 }])
+    expect(sent([...one.giveBatch(3), ...free], 'write')).toMatchObject([{ height: 3 }])
   })
 
   it('binds the lock of the highest regency, and no other value is written there', () => {
@@ -323,7 +323,7 @@ describe('R7: the result of a SYNC', () => {
       [3, {}],
     ])
     expect(sent(effects, 'write')).toEqual([])
-    expect(all(effects, 'final')).toMatchObject([{ certificate: { cid: 1 } }])
+    expect(all(effects, 'final')).toMatchObject([{ certificate: { height: 1 } }])
   })
 
   it('lets the new leader propose above it', () => {
@@ -335,10 +335,10 @@ describe('R7: the result of a SYNC', () => {
     say(leader, 0)
     const [sync] = sent(say(leader, 1, { locks: [lockOn(leader, 1)] }), 'sync')
     const effects = leader.give(2, sync ?? expect.fail())
-    expect(sent(effects, 'write')[0]).toMatchObject({ cid: 1, digest: leader.value(1).digest, regency: 2 })
-    expect(sent([...effects, ...leader.wait(50)], 'propose').map(({ cid, value }) => [cid, value.batches])).toEqual([
-      [2, [testBatch(3, 1).digest]],
-    ])
+    expect(sent(effects, 'write')[0]).toMatchObject({ height: 1, digest: leader.value(1).digest, regency: 2 })
+    expect(
+      sent([...effects, ...leader.wait(50)], 'propose').map(({ height, value }) => [height, value.batches]),
+    ).toEqual([[2, [testBatch(3, 1).digest]]])
   })
 })
 
@@ -364,7 +364,7 @@ describe('R9: a SYNC with a base below a certified height', () => {
     one.decide(1)
     const effects = one.changeTo(3, NONE)
     expect(all(effects, 'send-certificate')).toMatchObject([
-      { to: 'view', certificate: { cid: 1, kind: 'accept', header: one.header(1) } },
+      { to: 'view', certificate: { height: 1, kind: 'accept', header: one.header(1) } },
     ])
   })
 })

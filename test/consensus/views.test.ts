@@ -17,7 +17,7 @@ function start(self: number, changes: Partial<CoreOptions> = {}): OneReplica {
   return new OneReplica(self, { firstHeight: FIRST, ...changes }, 4, restored)
 }
 
-const cids = (effects: readonly Effect[], kind: 'propose' | 'write') => sent(effects, kind).map(({ cid }) => cid)
+const cids = (effects: readonly Effect[], kind: 'propose' | 'write') => sent(effects, kind).map(({ height }) => height)
 
 describe('V3: the height below a view', () => {
   it('is final for all members, so STOPDATA needs no proof of it, and regencies of other views do not count', () => {
@@ -48,8 +48,8 @@ describe('V3: a new view', () => {
   it('begins with a block at once, even an empty one', () => {
     const leader = start(1)
     const [first] = sent(leader.wait(50), 'propose')
-    expect(first).toMatchObject({ cid: FIRST, value: { batches: [] } })
-    expect(sent(leader.wait(1_000), 'propose').every(({ cid }) => cid === FIRST)).toBe(true)
+    expect(first).toMatchObject({ height: FIRST, value: { batches: [] } })
+    expect(sent(leader.wait(1_000), 'propose').every(({ height }) => height === FIRST)).toBe(true)
   })
 
   it('does not do so as the genesis view', () => {
@@ -88,22 +88,22 @@ describe('V1: a view that ends', () => {
     }
     leader.step({ kind: 'executed', token, block })
     const effects = leader.learn(finality(1, 1, value.digest, header))
-    expect(cids([...effects, ...leader.wait(300)], 'propose').filter((cid) => cid > 1)).toEqual(
+    expect(cids([...effects, ...leader.wait(300)], 'propose').filter((height) => height > 1)).toEqual(
       expect.arrayContaining([2, 3]),
     )
-    expect(cids(leader.wait(1_000), 'propose').filter((cid) => cid > 3)).toEqual([])
+    expect(cids(leader.wait(1_000), 'propose').filter((height) => height > 3)).toEqual([])
   })
 
   it('gets no vote above its last height, ACCEPT included, and no lock', () => {
     const one = start(0, ends)
     const empty = one.valueOf([])
-    const effects = [FIRST, FIRST + 1, FIRST + 2].flatMap((cid) => [
-      ...one.propose(cid, empty),
-      ...one.writes(cid, empty),
+    const effects = [FIRST, FIRST + 1, FIRST + 2].flatMap((height) => [
+      ...one.propose(height, empty),
+      ...one.writes(height, empty),
     ])
     expect(cids(effects, 'write')).toEqual([FIRST, FIRST + 1])
-    expect(sent(effects, 'accept').map(({ cid }) => cid)).toEqual([FIRST, FIRST + 1])
-    expect(sent(one.stops([1, 2, 3], 2), 'stop-data')[0]?.locks.map(({ cid }) => cid)).toEqual([FIRST, FIRST + 1])
+    expect(sent(effects, 'accept').map(({ height }) => height)).toEqual([FIRST, FIRST + 1])
+    expect(sent(one.stops([1, 2, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([FIRST, FIRST + 1])
   })
 
   it('does not end by speculative blocks: the last height counts once its block is final (V2)', () => {
@@ -114,7 +114,7 @@ describe('V1: a view that ends', () => {
     const header = digestOf('h')
     const heads = [{ lane: 0, incarnation: 1, number: 1 }]
     one.step({ kind: 'executed', token, block: { height: 1, digest: value.digest, header, heads, lastHeight: 2 } })
-    for (const cid of [2, 3]) one.giveBatch(cid)
+    for (const height of [2, 3]) one.giveBatch(height)
     expect(cids([...one.propose(2), ...one.propose(3)], 'write')).toEqual([2, 3])
     one.learn(finality(1, 1, value.digest, header))
     one.giveBatch(4)

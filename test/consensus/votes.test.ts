@@ -4,7 +4,8 @@ import type { Write } from '../../src/types/index.js'
 import { signedBy } from './cluster.js'
 
 const digest = 'ab'.repeat(32)
-const write = (sender: number, regency: number) => signedBy<Write>(sender, { kind: 'write', cid: 1, regency, digest })
+const write = (sender: number, regency: number) =>
+  signedBy<Write>(sender, { kind: 'write', height: 1, regency, digest })
 
 describe('the table of votes', () => {
   it('R8: counts votes for one value separately in each regency', () => {

@@ -28,7 +28,7 @@ describe('N1: bounds of a proposal', () => {
     for (const { batch, cost } of batches) one.take(batch, cost)
     const effects = one.propose(1, one.valueOf(batches.map(({ batch }) => batch.digest)))
     expect(sent(effects, 'write')).toEqual([])
-    expect(sent(effects, 'stop')).toMatchObject([{ regency: 2, reason: 'wish' }])
+    expect(sent(effects, 'stop')).toMatchObject([{ regency: 2, reason: 'unserved' }])
     const allowed = new OneReplica(SELF, { bounds })
     for (const { batch, cost } of batches) allowed.take(batch, cost)
     const fewer = batches.slice(0, -1).map(({ batch }) => batch.digest)
@@ -53,41 +53,41 @@ describe('N2: the window', () => {
   it('ends W above the highest final and executed height: a certificate without its block does not move it', () => {
     const one = new OneReplica(SELF)
     one.executes = false
-    for (let cid = 1; cid <= 5; cid++) one.giveBatch(cid)
-    for (let cid = 1; cid <= 4; cid++) expect(sent(one.propose(cid), 'write')).toHaveLength(1)
+    for (let height = 1; height <= 5; height++) one.giveBatch(height)
+    for (let height = 1; height <= 4; height++) expect(sent(one.propose(height), 'write')).toHaveLength(1)
     expect(sent(one.propose(5), 'write')).toEqual([])
     expect(sent(one.accepts(1), 'write')).toEqual([])
     const [first] = one.executions
-    expect(sent(one.execute(first ?? expect.fail()), 'write')).toMatchObject([{ cid: 5 }])
+    expect(sent(one.execute(first ?? expect.fail()), 'write')).toMatchObject([{ height: 5 }])
   })
 
   it('begins above the newest certificate', () => {
     const one = new OneReplica(SELF)
-    for (let cid = 1; cid <= 3; cid++) one.giveBatch(cid)
+    for (let height = 1; height <= 3; height++) one.giveBatch(height)
     const { digest } = one.value(2)
-    one.giveFrom(one.others, { kind: 'accept', cid: 2, regency: 1, digest, header: 'whatever' })
+    one.giveFrom(one.others, { kind: 'accept', height: 2, regency: 1, digest, header: 'whatever' })
     expect(sent([...one.propose(1), ...one.propose(2)], 'write')).toEqual([])
     expect(sent(one.propose(3), 'write')).toHaveLength(1)
   })
 
   it('keeps WRITEs above it, and counts them once it has moved', () => {
     const one = new OneReplica(SELF)
-    for (let cid = 1; cid <= 5; cid++) one.prepare(cid)
-    expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ cid }) => cid)).toEqual([1, 2, 3, 4])
+    for (let height = 1; height <= 5; height++) one.prepare(height)
+    expect(sent(one.stops([0, 1, 3], 2), 'stop-data')[0]?.locks.map(({ height }) => height)).toEqual([1, 2, 3, 4])
     const other = new OneReplica(SELF)
-    for (let cid = 1; cid <= 5; cid++) other.prepare(cid)
+    for (let height = 1; height <= 5; height++) other.prepare(height)
     const effects = [...other.accepts(1), ...other.write()]
-    expect(sent(effects, 'accept')).toMatchObject([{ cid: 5 }])
+    expect(sent(effects, 'accept')).toMatchObject([{ height: 5 }])
   })
 
   it('counts from the durable height for ACCEPT', () => {
     const one = new OneReplica(SELF)
     one.decide(1)
-    for (let cid = 2; cid <= 4; cid++) expect(sent(one.prepare(cid), 'accept')).toMatchObject([{ cid }])
+    for (let height = 2; height <= 4; height++) expect(sent(one.prepare(height), 'accept')).toMatchObject([{ height }])
     const beyond = one.prepare(5)
     expect(sent(beyond, 'write')).toHaveLength(1)
     expect(sent(beyond, 'accept')).toEqual([])
-    expect(sent(one.write(), 'accept')).toMatchObject([{ cid: 5 }])
+    expect(sent(one.write(), 'accept')).toMatchObject([{ height: 5 }])
   })
 })
 
@@ -96,7 +96,7 @@ describe('N2a: WRITE', () => {
     const one = new OneReplica(SELF)
     expect(sent(one.propose(1), 'write')).toEqual([])
     const { digest } = one.value(1)
-    expect(sent(one.giveBatch(1), 'write')).toEqual([{ kind: 'write', cid: 1, regency: 1, digest }])
+    expect(sent(one.giveBatch(1), 'write')).toEqual([{ kind: 'write', height: 1, regency: 1, digest }])
     expect(sent(one.propose(1), 'write')).toEqual([])
   })
 
@@ -110,7 +110,7 @@ describe('N2a: WRITE', () => {
 
   it('needs no disk, except that the log names the regency before the first one', () => {
     const one = new OneReplica(SELF)
-    for (let cid = 1; cid <= 2; cid++) one.giveBatch(cid)
+    for (let height = 1; height <= 2; height++) one.giveBatch(height)
     const first = one.propose(1)
     expect(placeOf(first, 'regency', 'record')).toBeGreaterThanOrEqual(0)
     expect(placeOf(first, 'regency', 'record')).toBeLessThan(placeOf(first, 'write', 'message'))
@@ -121,8 +121,8 @@ describe('N2a: WRITE', () => {
     const one = new OneReplica(SELF)
     one.giveBatch(1)
     const value = one.value(1)
-    expect(one.give(3, { kind: 'propose', cid: 1, regency: 1, value })).toEqual([])
-    expect(one.give(0, { kind: 'propose', cid: 1, regency: 2, value })).toEqual([])
+    expect(one.give(3, { kind: 'propose', height: 1, regency: 1, value })).toEqual([])
+    expect(one.give(0, { kind: 'propose', height: 1, regency: 2, value })).toEqual([])
   })
 
   it('is sent only for the first proposal; a second one is evidence and ends the regency', () => {
@@ -143,7 +143,7 @@ describe('N2a: WRITE', () => {
     one.giveBatch(1)
     one.stops(one.others, 3)
     expect(sent(one.propose(1, one.value(1), 3), 'write')).toEqual([])
-    expect(sent(one.sync(3, THREE), 'write')).toMatchObject([{ cid: 1, regency: 3 }])
+    expect(sent(one.sync(3, THREE), 'write')).toMatchObject([{ height: 1, regency: 3 }])
   })
 
   it('is never sent against a certified value', () => {
@@ -151,7 +151,7 @@ describe('N2a: WRITE', () => {
     one.giveBatch(1)
     one.giveFrom(one.others, {
       kind: 'accept',
-      cid: 1,
+      height: 1,
       regency: 1,
       digest: one.value(1, 3).digest,
       header: headerOf('', one.value(1, 3).digest),
@@ -197,11 +197,11 @@ describe('L7: the time of a proposal', () => {
     const value = one.valueOf(one.value(1).batches, one.wallMs + 10 * clockDriftMsMax)
     one.giveBatch(1)
     expect(sent(one.propose(1, value), 'write')).toEqual([])
-    expect(sent(one.writes(1, value), 'write')).toMatchObject([{ cid: 1, digest: value.digest }])
+    expect(sent(one.writes(1, value), 'write')).toMatchObject([{ height: 1, digest: value.digest }])
     const bound = new OneReplica(SELF)
     bound.giveBatch(1)
     bound.propose(1, value)
-    const locks = [{ cid: 1, regency: 1, digest: value.digest }]
+    const locks = [{ height: 1, regency: 1, digest: value.digest }]
     expect(
       sent(
         bound.changeTo(3, [

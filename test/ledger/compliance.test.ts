@@ -273,7 +273,7 @@ for (const [name, inPlace] of Object.entries(PLACES)) {
       const seen: string[] = []
       const report = await verifyLedger(location, {
         suite,
-        checkCertificate: ({ kind, cid }) => void seen.push(`${kind} ${cid}`),
+        checkCertificate: ({ kind, cid: height }) => void seen.push(`${kind} ${height}`),
         checkBody: ({ sealed }, receipts) => (receipts.length === sealed.header.transactions ? undefined : 'count'),
       })
       expect(report).toEqual({ blocks: 4, oldest: 1, transactions: 12, stateKeys: 304, problems: [] })

@@ -39,8 +39,8 @@ const problemsOf = async (database: Database) => {
   return (await verifyLedger({ database }, { suite })).problems
 }
 
-/** Pulled parts of a snapshot are verified when the snapshot is installed (snapshot.test.ts). */
-const LEDGER_SPACES = KEY_SPACES.filter((space) => space !== 'chunk' && space !== 'pulled')
+/** Fetched parts of a snapshot are verified when the snapshot is adopted (snapshot.test.ts). */
+const LEDGER_SPACES = KEY_SPACES.filter((space) => space !== 'chunk' && space !== 'fetched')
 
 for (const space of LEDGER_SPACES) {
   test(`detects any flipped bit of a ${space} row`, async () => {

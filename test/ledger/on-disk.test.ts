@@ -11,11 +11,11 @@ import { describeKey, heightKey, metaKey, spaceRange } from '../../src/ledger/ke
 import { sealRow } from '../../src/ledger/rows.js'
 import {
   appendBlocks,
+  fetch,
   inFolder,
   memoryDatabase,
   nextBlock,
   openWith,
-  pull,
   rawDatabase,
   suite,
   watched,
@@ -78,13 +78,13 @@ describe('a snapshot of LevelDB', () => {
       await appendBlocks(ledger, 10)
       const served = ledger.snapshot()
       const [manifest] = await Promise.all([
-        pull(source, ledger, 35),
+        fetch(source, ledger, 35),
         appendBlocks(ledger, 20),
         served.chunks(),
         ledger.prune(5),
         ledger.repair(7, ledger.whole(7) ?? expect.fail()),
       ])
-      await ledger.install(manifest, 35)
+      await ledger.adopt(manifest, 35)
       await appendBlocks(ledger, 3)
       isDone = true
       await Promise.all(readers)
@@ -145,19 +145,19 @@ describe('a checkpoint', () => {
       await ledger.close()
     }))
 
-  it('shows readers the old chain while a snapshot is installed', () =>
+  it('shows readers the old chain while a snapshot is adopted', () =>
     inFolder(async (path) => {
       const source = await openWith({ database: memoryDatabase() })
       await appendBlocks(source, 6, setting('new'))
       const ledger = await openWith({ path })
       await appendBlocks(ledger, 2, setting('old'))
-      const installed = ledger.install(await pull(source, ledger, 4), 4)
+      const adopted = ledger.adopt(await fetch(source, ledger, 4), 4)
       while (ledger.tip().header.height === 2) {
         expect([ledger.get('k'), ledger.prove('k').value].join()).toBe('old,old')
         expect(ledger.receipts(1)).toHaveLength(3)
         expect((await ledger.list('k', 1)).map(({ value }) => `${value}`)).toEqual(['old'])
       }
-      await installed
+      await adopted
       expect(`${ledger.get('k')}`).toBe('new')
       await ledger.close()
       const contents = rawDatabase(`${path}/contents`)

@@ -113,9 +113,9 @@ describe('every write', () => {
     await ledger.repair(5, ledger.whole(5) ?? expect.fail())
     const target = await openWith({ database: watch(other) })
     await appendBlocks(target, 1, { changes: [{ key: 'other', value: new Uint8Array(1) }] })
-    await pull(ledger, target)
+    await fetch(ledger, target)
     await target.close()
-    // The next start completes an installation that was interrupted by a crash.
+    // The next start completes an adoption that was interrupted by a crash.
     const again = await openWith({ database: watch(other) })
     await appendBlocks(again, 1)
     await again.staging.clear()
@@ -124,7 +124,7 @@ describe('every write', () => {
     expect(writes.filter(({ by, sync }) => !sync || by !== 'chained batch')).toEqual([])
   })
 
-  async function pull(from: LevelLedger, to: LevelLedger): Promise<void> {
+  async function fetch(from: LevelLedger, to: LevelLedger): Promise<void> {
     const snapshot = from.snapshot()
     const { sealed } = snapshot
     const chunks = (await snapshot.chunks()) ?? []
@@ -135,7 +135,7 @@ describe('every write', () => {
     for (let height = 6; height <= sealed.header.height; height++) {
       await to.staging.putBlock(height, encodeWholeBlock(from.whole(height) ?? expect.fail()))
     }
-    await to.install({ sealed, finality: certificateOf(sealed), chunks, views: new Uint8Array() }, 6)
+    await to.adopt({ sealed, finality: certificateOf(sealed), chunks, views: new Uint8Array() }, 6)
     await snapshot.close()
   }
 })

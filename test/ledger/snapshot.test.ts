@@ -15,11 +15,11 @@ import { LIMITS } from '../../src/types/index.js'
 import {
   appendBlocks,
   digestOf,
+  fetch,
   manifestOf,
   memoryDatabase,
   nextBlock,
   openWith,
-  pull,
   sha256,
   suite,
   watched,
@@ -66,7 +66,7 @@ describe('a snapshot', () => {
       const keys = ['network/name', 'a', 'b'].slice(0, count).map((key) => ({ key, value: utf8(key) }))
       await appendBlocks(ledger, 1, { changes: [{ key: 'network/name', value: undefined }, ...keys] })
       const target = await openWith({ database: memoryDatabase() })
-      await target.install(await pull(ledger, target, 1), 1)
+      await target.adopt(await fetch(ledger, target, 1), 1)
       expect(target.prove('a').value?.length).toBe(count > 1 ? 1 : undefined)
       await appendBlocks(target, 1)
     }
@@ -158,14 +158,14 @@ describe('forged snapshot data', () => {
   })
 })
 
-describe('an installed snapshot', () => {
+describe('an adopted snapshot', () => {
   it('is identical to the source ledger, bit for bit', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
     await appendBlocks(target, 1, { changes: [{ key: 'other', value: utf8('gone') }] })
-    const manifest = await pull(ledger, target, 4)
-    await target.install(manifest, 4)
+    const manifest = await fetch(ledger, target, 4)
+    await target.adopt(manifest, 4)
     expect(target.tip().hash).toBe(ledger.tip().hash)
     expect(target.oldest()).toBe(4)
     expect(target.get('other')).toBeUndefined()
@@ -185,7 +185,7 @@ describe('an installed snapshot', () => {
   it('reuses unchanged chunks when a newer snapshot replaces it', async () => {
     const ledger = await source()
     const target = await openWith({ database: memoryDatabase() })
-    await pull(ledger, target, 6)
+    await fetch(ledger, target, 6)
     await appendBlocks(ledger, 1, { changes: [{ key: 'key/5', value: utf8('new') }] })
     const { manifest } = await manifestOf(ledger)
     const missing = await target.staging.missing(manifest.chunks)
@@ -196,13 +196,13 @@ describe('an installed snapshot', () => {
     const before = memoryDatabase()
     const prepared = await openWith({ database: before })
     await appendBlocks(prepared, 1, { changes: [{ key: 'other', value: utf8('mine') }] })
-    const manifest = await pull(await source(), prepared, 4)
+    const manifest = await fetch(await source(), prepared, 4)
     await prepared.close()
     let crashes = 0
     for (let writes = 0; ; writes++) {
       const database = await copyOf(before)
       const crashing = await openWith({ database: crashingAfter(database, writes) })
-      const done = await crashing.install(manifest, 4).then(
+      const done = await crashing.adopt(manifest, 4).then(
         () => true,
         () => false,
       )
@@ -219,15 +219,15 @@ describe('an installed snapshot', () => {
     expect(crashes).toBeGreaterThan(10)
   })
 
-  it('is refused when pulled data was damaged before the installation', async () => {
+  it('is refused when fetched data was damaged before the adoption', async () => {
     const ledger = await source()
     const database = memoryDatabase()
     const target = await openWith({ database })
-    const manifest = await pull(ledger, target, 4)
+    const manifest = await fetch(ledger, target, 4)
     const [key, value] = (await database.iterator(spaceRange('chunk')).all())[0] ?? expect.fail()
     value[9] = (value[9] ?? 0) ^ 1
     await database.put(key, value)
-    await expect(target.install(manifest, 4)).rejects.toMatchObject({ code: 'ledger/write-failed' })
+    await expect(target.adopt(manifest, 4)).rejects.toMatchObject({ code: 'ledger/write-failed' })
   })
 })
 
@@ -296,7 +296,7 @@ describe('the scrub', () => {
     return damage
   }
 
-  it('finds no problem in an intact ledger, whether pruned or installed from a snapshot', async () => {
+  it('finds no problem in an intact ledger, whether pruned or adopted from a snapshot', async () => {
     const database = memoryDatabase()
     const ledger = await openWith({ database })
     await appendBlocks(ledger, 9)
@@ -305,7 +305,7 @@ describe('the scrub', () => {
     expect(await damageOf(database, ledger)).toEqual([])
     const other = memoryDatabase()
     const target = await openWith({ database: other })
-    await target.install(await pull(ledger, target, 7), 7)
+    await target.adopt(await fetch(ledger, target, 7), 7)
     expect(await damageOf(other, target)).toEqual([])
   })
 

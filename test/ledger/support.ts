@@ -166,7 +166,7 @@ export async function manifestOf(ledger: LevelLedger): Promise<{ manifest: Snaps
 }
 
 /** Stages all parts of a snapshot in another ledger. */
-export async function pull(from: LevelLedger, to: LevelLedger, first: Height): Promise<SnapshotManifest> {
+export async function fetch(from: LevelLedger, to: LevelLedger, first: Height): Promise<SnapshotManifest> {
   const { manifest, chunks } = await manifestOf(from)
   for (const [i, chunk] of chunks.entries()) {
     expect(await to.staging.putChunk(manifest.chunks[i] as ChunkRoot, chunk)).toBe(true)

@@ -1,6 +1,6 @@
 /** The actions of the model as data. Histories can thus be written, displayed, replayed and shortened. */
 import { compact, drop, flush, learn, loseDisk, restart, stop } from './disk.js'
-import { type Choice, install, repeatStopData, sendSync, stopDataOf, takeSync, wish } from './regency.js'
+import { type Choice, install, repeatStopData, request, sendSync, stopDataOf, takeSync } from './regency.js'
 import {
   at,
   certChain,
@@ -32,7 +32,7 @@ export type Kind =
   | 'flush'
   | 'compact'
   | 'drop'
-  | 'wish'
+  | 'request'
   | 'install'
   | 'stopData'
   | 'sendSync'
@@ -79,8 +79,8 @@ export function apply(s: State, c: Model, action: Action): boolean {
       return compact(s, c, x)
     case 'drop':
       return drop(s, c, x)
-    case 'wish':
-      return wish(s, c, x, a)
+    case 'request':
+      return request(s, c, x, a)
     case 'install':
       return install(s, c, x, a)
     case 'stopData':
@@ -147,7 +147,7 @@ function detail(before: State, after: State, action: Action): string {
         ? `r${a}`
         : `r${sd.regency} base h${sd.base} chain ${chainText(sd.chain, sd.base)}, ${locksText(sd.locks)}`
     }
-    case 'wish':
+    case 'request':
       return `r${a}`
     case 'sendSync':
     case 'takeSync':
@@ -156,7 +156,7 @@ function detail(before: State, after: State, action: Action): string {
     case 'stop':
       return `[r${m.regency} to r${now.regency}, final ${m.final} to ${now.final}${now.barred ? `, barred to h${now.barHeight}` : ''}]`
     case 'lose':
-      return `[silent to h${diskOf(after, x).silentTo}, G = v${diskOf(after, x).g >> 4} r${diskOf(after, x).g & 15}]`
+      return `[silent to h${diskOf(after, x).abstainsTo}, G = v${diskOf(after, x).g >> 4} r${diskOf(after, x).g & 15}]`
     default:
       return ''
   }

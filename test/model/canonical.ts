@@ -57,7 +57,7 @@ const put = (x: number): void => {
 function putCore(core: Core, c: Model, pairs: number): void {
   put(core.view | (core.regency << 1) | (core.final << 5) | (core.exec << 9) | (core.tip << 13) | (core.rows << 17))
   put(swapped(core.chain, pairs))
-  put(core.proof | (core.barHeight << 6) | (core.silentTo << 12) | (core.g << 18))
+  put(core.proof | (core.barHeight << 6) | (core.abstainsTo << 12) | (core.g << 18))
   put(swapped(core.wrote, pairs))
   put(swapped(core.proposed, pairs))
   put(swapped(core.values, pairs))
@@ -69,7 +69,7 @@ function putCore(core: Core, c: Model, pairs: number): void {
       (core.mark ? 8 : 0) |
       (core.halted ? 16 : 0),
   )
-  if (!c.freeStops) put(core.wish)
+  if (!c.freeStops) put(core.request)
   if (c.eager) put((core.staged << 20) | swapped(core.stagedChain, pairs))
   for (let k = 1; k < c.rows; k++) {
     const lock = at(core.locks, k)

@@ -1,5 +1,5 @@
 /** Synced writes and restarts of a replica: the table of durability, D1 to D5, N7, T2. */
-import { askOthers, changesView, checkDurable, isSilent, knowsChange, lowestAnswer, proofOf } from './knowledge.js'
+import { abstains, askOthers, changesView, checkDurable, knowsChange, lowestAnswer, proofOf } from './knowledge.js'
 import {
   at,
   type Core,
@@ -52,7 +52,7 @@ export function syncRegency(s: State, c: Model, replica: Replica): void {
     d.proposed = 0
     d.accepted.fill(0)
     d.sentSync = false
-    if (d.view !== m.view) d.wish = 0
+    if (d.view !== m.view) d.request = 0
   }
   d.view = m.view
   d.regency = m.regency
@@ -130,9 +130,9 @@ export function restart(s: State, c: Model, x: number): void {
   const replica = replicaOf(s, x)
   const d = replica.disk
   const m = copyCore(d)
-  if (c.plant === 'silence-end-sticks' && !isSilent(c, replica.memory)) {
-    d.silentTo = 0
-    m.silentTo = 0
+  if (c.plant === 'abstention-end-sticks' && !abstains(c, replica.memory)) {
+    d.abstainsTo = 0
+    m.abstainsTo = 0
   }
   m.barred = !d.mark && c.plant !== 'no-bar'
   m.barHeight = m.barred ? barHeight(s, c, x, d) : 0
@@ -173,10 +173,10 @@ export function stop(s: State, c: Model, x: number): boolean {
 export function loseDisk(s: State, c: Model, x: number): boolean {
   if (s.lostDisks >= c.lost || x >= 4) return false
   // The fault model allows one lost disk at a time: the next one only after all others vote again.
-  if (s.replicas.some(({ memory }, y) => isCorrect(c, y) && isSilent(c, memory))) return false
+  if (s.replicas.some(({ memory }, y) => isCorrect(c, y) && abstains(c, memory))) return false
   const { height, g } = askOthers(s, c, x, 0)
   const d = emptyCore(c)
-  d.silentTo = silenceFrom(c, height)
+  d.abstainsTo = abstentionFrom(c, height)
   d.g = g
   const replica = replicaOf(s, x)
   replica.disk = d
@@ -186,7 +186,7 @@ export function loseDisk(s: State, c: Model, x: number): boolean {
   return true
 }
 
-function silenceFrom(c: Model, height: number): number {
+function abstentionFrom(c: Model, height: number): number {
   if (c.plant === 'return-at-h') return Math.max(1, height)
   return height + (c.plant === 'return-at-h-w' ? c.w : 2 * c.w)
 }
@@ -222,18 +222,18 @@ export function startView(s: State, c: Model, x: number): void {
 
 export function beginView(s: State, c: Model, x: number): void {
   const m = memoryOf(s, x)
-  const silent = isSilent(c, m)
+  const abstaining = abstains(c, m)
   m.view = 1
   enterRegency(c, m, 1)
   m.hasSync = true
-  m.wish = 0
-  if (!silent || c.plant === 'asks-genesis-view') return
+  m.request = 0
+  if (!abstaining || c.plant === 'asks-genesis-view') return
   // T2: the replica queries again in every view that it enters while it abstains.
   const { height, g } = askOthers(s, c, x, 1)
   const d = diskOf(s, x)
-  m.silentTo = Math.max(m.silentTo, silenceFrom(c, height))
+  m.abstainsTo = Math.max(m.abstainsTo, abstentionFrom(c, height))
   m.g = Math.max(m.g, g)
-  d.silentTo = m.silentTo
+  d.abstainsTo = m.abstainsTo
   d.g = m.g
 }
 

@@ -169,7 +169,7 @@ function actionsOf(s: State, c: Model, x: number, bounds: Bounds): Action[] {
   }
   if (s.lostDisks < c.lost) add('lose')
   if (m.regency < c.regencies) {
-    if (!c.freeStops) add('wish', m.regency + 1)
+    if (!c.freeStops) add('request', m.regency + 1)
     add('install', m.regency + 1)
   }
   addSyncs(s, c, x, add)

@@ -33,7 +33,7 @@ const USUAL: Readonly<Record<Kind, number>> = {
   flush: 14,
   compact: 6,
   drop: 3,
-  wish: 30,
+  request: 30,
   install: 40,
   stopData: 6,
   sendSync: 40,
@@ -116,8 +116,8 @@ export function drawAction(s: State, c: Model, taste: Taste, random: Random): Ac
       return m.exec <= m.tip
         ? undefined
         : act('flush', x, random.chance(0.5) ? m.exec : m.tip + 1 + random.below(m.exec - m.tip))
-    case 'wish':
-      return act('wish', x, drawWish(s, c, x, random))
+    case 'request':
+      return act('request', x, drawWish(s, c, x, random))
     case 'install':
       return drawInstall(s, c, x)
     case 'sendSync':
@@ -166,7 +166,7 @@ function drawPrepare(s: State, c: Model, x: number, random: Random): Action | un
 
 export function drawWish(s: State, c: Model, x: number, random: Random): number {
   const m = memoryOf(s, x)
-  const next = (c.plant === 'free-wish' ? Math.max(m.regency, m.wish) : m.regency) + 1
+  const next = (c.plant === 'free-request' ? Math.max(m.regency, m.request) : m.regency) + 1
   if (random.chance(0.5)) {
     for (let r = c.regencies; r > next; r--) if (stopsFor(s, c, m.view, r) >= 2) return r
   }

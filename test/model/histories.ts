@@ -49,7 +49,7 @@ const each = (xs: readonly number[], ...make: ((x: number) => Action)[]): Action
 const write = (k: number, value: number) => (x: number) => act('write', x, k, value)
 const prepare = (k: number, value: number) => (x: number) => act('prepare', x, k, value)
 const accept = (k: number) => (x: number) => act('accept', x, k)
-const wish = (r: number) => (x: number) => act('wish', x, r)
+const request = (r: number) => (x: number) => act('request', x, r)
 const install = (r: number) => (x: number) => act('install', x, r)
 const takeSync = (r: number, choice?: Choice) => (x: number) => act('takeSync', x, r, 0, choice)
 
@@ -86,7 +86,7 @@ const run: History = {
     act('flush', 0, 1),
     act('compact', 0),
     act('crash', 0),
-    ...each([0, 2], wish(2), wish(3), install(2), wish(3), install(3)),
+    ...each([0, 2], request(2), request(3), install(2), request(3), install(3)),
     ...each([0, 2], takeSync(3, withByzantine(0, 2)), write(1, 2), prepare(1, 2), accept(1)),
   ],
 }
@@ -107,7 +107,7 @@ const topw: History = {
     ),
     ...[3, 4].flatMap((k) => [...propose(1, k, 1), ...each([0, 1], write(k, 1)), ...each([0], prepare(k, 1))]),
     act('crash', 1),
-    ...each([0, 2], wish(2), install(2), wish(3)),
+    ...each([0, 2], request(2), install(2), request(3)),
     ...each([0, 1, 2], install(3)),
     ...each([1, 2], takeSync(3, withByzantine(0, 2)), write(1, 2), prepare(1, 2), accept(1)),
   ],
@@ -168,10 +168,10 @@ const lost2: History = {
   broken: 'agreement',
   scope: { ...SCOPE, byz: 2, heights: 8, lost: 2 },
   actions: [
-    act('wish', 3, 2),
+    act('request', 3, 2),
     act('lose', 3),
     ...[1, 2, 3].flatMap((k) => [...decide([0, 1], ones(k), 1), ...settle([0, 1, 3], 1, ones(k))]),
-    act('wish', 0, 2),
+    act('request', 0, 2),
     act('install', 0, 2),
     act('lose', 0),
     ...settle([0], 1, ones(3)),
@@ -188,20 +188,20 @@ const lost2: History = {
  */
 const lost3: History = {
   name: 'lost3',
-  plant: 'free-wish',
+  plant: 'free-request',
   broken: 'agreement',
   scope: { ...SCOPE, byz: 3, heights: 8, lost: 2 },
   actions: [
-    act('wish', 2, 2),
-    act('wish', 2, 3),
+    act('request', 2, 2),
+    act('request', 2, 3),
     act('lose', 2),
     ...[1, 2, 3].flatMap((k) => [...decide([0, 1], ones(k), 1), ...settle([0, 1, 2], 1, ones(k))]),
-    act('wish', 0, 2),
-    act('wish', 0, 3),
+    act('request', 0, 2),
+    act('request', 0, 3),
     act('install', 0, 3),
     act('lose', 0),
     ...settle([0], 1, ones(3)),
-    ...each([1, 2], wish(2), install(2)),
+    ...each([1, 2], request(2), install(2)),
     act('sendSync', 2, 0, 0, withByzantine(1, 2)),
     ...each([0, 1], takeSync(2)),
     ...[4, 5, 6].flatMap((k) => [...decide([2, 1], ones(k), 2), ...settle([2, 1, 0], 2, ones(k))]),
@@ -218,7 +218,7 @@ const lost: History = {
   broken: 'agreement',
   scope: { ...SCOPE, byz: 2, heights: 5, lost: 1 },
   actions: [
-    ...each([0, 1], wish(2)),
+    ...each([0, 1], request(2)),
     act('install', 0, 2),
     act('lose', 0),
     ...[1, 2, 3].flatMap((k) => [...decide([1, 3], ones(k), 1), ...settle([1, 3, 0], 1, ones(k))]),
@@ -231,13 +231,13 @@ const lost: History = {
 /** R0 and R1 decided h1. R0 loses its disk, and reports no lock in STOPDATA(2), above G (T2). B = R3. */
 const silent: History = {
   name: 'silent',
-  plant: 'silent-stopdata',
+  plant: 'abstainer-promises',
   broken: 'agreement',
   scope: { ...SCOPE, byz: 3, lost: 1 },
   actions: [
     ...decide([0, 1], [1], 1),
     act('lose', 0),
-    ...each([1, 2], wish(2)),
+    ...each([1, 2], request(2)),
     ...each([0, 1, 2], install(2)),
     act('sendSync', 2, 0, 0, withByzantine(0, 2)),
     ...each([1], takeSync(2)),
@@ -248,11 +248,11 @@ const silent: History = {
 /** R0 voted in r2 = G and loses its disk. A crash then discards the certificate that ended its abstention (T2). */
 const same1: History = {
   name: 'same1',
-  plant: 'silence-end-sticks',
+  plant: 'abstention-end-sticks',
   broken: 'contradiction: two WRITEs',
   scope: { ...SCOPE, byz: 2, heights: 5, lost: 1 },
   actions: [
-    ...each([0, 1, 3], wish(2), install(2)),
+    ...each([0, 1, 3], request(2), install(2)),
     ...each([0, 1, 3], takeSync(2, withByzantine(0, 1))),
     act('write', 0, 1, 2),
     act('lose', 0),
@@ -309,7 +309,7 @@ const b5: History = {
   broken: 'contradiction: two WRITEs',
   scope: { ...SCOPE, byz: 3, lost: 1, regencies: 4 },
   actions: [
-    ...each([0, 1, 2], wish(2), install(2), wish(3), install(3)),
+    ...each([0, 1, 2], request(2), install(2), request(3), install(3)),
     ...each([0, 1, 2], takeSync(3, withByzantine(0, 1))),
     ...[1, 2, 3, 4].flatMap((k) => [...decide([0, 1], ones(k)), ...settle(k === 1 ? [0, 1, 2] : [0, 1], 3, ones(k))]),
     act('write', 1, 5, 1),
@@ -345,14 +345,14 @@ const threeLocks = [
   ...propose(1, 1, 1),
   ...each([1, 2], write(1, 1)),
   ...each([1], prepare(1, 1), accept(1)),
-  ...each([1, 2, 3], wish(2)),
+  ...each([1, 2, 3], request(2)),
   ...each([2, 3], install(2)),
   act('sendSync', 2, 0, 0, withByzantine(2, 3)),
   ...each([3], takeSync(2)),
   ...propose(2, 1, 2),
   ...each([2, 3], write(1, 2)),
   ...each([3], prepare(1, 2)),
-  ...each([2, 3], wish(3)),
+  ...each([2, 3], request(3)),
   ...each([1, 2, 3], install(3)),
   act('sendSync', 3, 0, 0, withByzantine(1, 2)),
   ...each([1, 2], takeSync(3)),
@@ -360,7 +360,7 @@ const threeLocks = [
   ...each([2], prepare(1, 1), accept(1)),
 ]
 const secondInFour = [
-  ...each([1, 2, 3], wish(4)),
+  ...each([1, 2, 3], request(4)),
   ...each([1, 3], install(4)),
   ...each([1, 3], takeSync(4, withByzantine(1, 3)), write(1, 2), prepare(1, 2), accept(1)),
 ]

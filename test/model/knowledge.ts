@@ -64,9 +64,9 @@ export const windowTop = (c: Model, m: Core): number =>
   )
 
 /** T2: a replica that lost its disk abstains until its newest certificate is above H + 2W and of its view. */
-export function isSilent(c: Model, m: Core): boolean {
-  if (m.silentTo === 0) return false
-  if (m.final <= m.silentTo) return true
+export function abstains(c: Model, m: Core): boolean {
+  if (m.abstainsTo === 0) return false
+  if (m.final <= m.abstainsTo) return true
   return c.plant !== 'certificate-of-another-view' && c.change > 0 && m.proof >> 4 !== m.view
 }
 
@@ -75,11 +75,11 @@ const belowG = (c: Model, m: Core): boolean => c.plant !== 'return-below-g' && e
 
 /** The replica may send new messages in this regency, except those that need the SYNC. */
 export const mayVote = (c: Model, m: Core, x: number): boolean =>
-  !m.halted && isMember(c, m.view, x) && !isSilent(c, m) && !belowG(c, m) && !(m.barred && m.final <= m.barHeight)
+  !m.halted && isMember(c, m.view, x) && !abstains(c, m) && !belowG(c, m) && !(m.barred && m.final <= m.barHeight)
 
 /** The replica may resend votes from its log. The bar of D3 does not prevent that. */
 export const mayRepeat = (c: Model, m: Core, x: number): boolean =>
-  !m.halted && isMember(c, m.view, x) && !isSilent(c, m) && !belowG(c, m)
+  !m.halted && isMember(c, m.view, x) && !abstains(c, m) && !belowG(c, m)
 
 /** N2a: WRITE and PROPOSE need the SYNC of their regency. */
 export const maySpeak = (c: Model, m: Core, x: number): boolean => m.hasSync && mayVote(c, m, x)
@@ -87,7 +87,7 @@ export const maySpeak = (c: Model, m: Core, x: number): boolean => m.hasSync && 
 /** T2: the replica sends no STOPDATA or SYNC while it abstains, and never for a regency up to G. */
 export function mayPromise(c: Model, m: Core): boolean {
   if (m.g === 0) return true
-  if (c.plant !== 'silent-stopdata' && isSilent(c, m)) return false
+  if (c.plant !== 'abstainer-promises' && abstains(c, m)) return false
   return c.plant === 'stopdata-up-to-g' || eraOf(m.view, m.regency) > m.g
 }
 
@@ -136,7 +136,7 @@ export function askOthers(s: State, c: Model, x: number, view: number): { height
     if (y === x || !isCorrect(c, y)) continue
     const d = diskOf(s, y)
     height = Math.max(height, d.tip)
-    const asked = c.plant === 'g-installed-only' ? d.regency : Math.max(d.regency, d.wish)
+    const asked = c.plant === 'g-installed-only' ? d.regency : Math.max(d.regency, d.request)
     g = Math.max(g, eraOf(d.view, asked))
     // STOPs from before the loss still count, so a replica that lost its disk reports one regency more.
     if (d.g > 0 && c.plant !== 'g-of-old-life') g = Math.max(g, d.g + 1)

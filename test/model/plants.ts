@@ -74,7 +74,7 @@ export const PLANTS = {
 
   // Regency change.
   'stopdata-no-promise': plant('R1', 'votes go on below the regency of STOPDATA', { only: 'agreement' }),
-  'free-wish': plant('R2', 'a replica asks for more than the next regency', {
+  'free-request': plant('R2', 'a replica asks for more than the next regency', {
     from: ['lost3', 118],
     only: 'agreement',
   }),
@@ -111,7 +111,7 @@ export const PLANTS = {
     scope: LOST.scope,
     from: ['lost', 40],
   }),
-  'wish-unsynced': plant('T2, table', 'STOP leaves before it is synced', { scope: LOST.scope, from: ['lost', 40] }),
+  'request-unsynced': plant('T2, table', 'STOP leaves before it is synced', { scope: LOST.scope, from: ['lost', 40] }),
   'g-of-old-life': plant('T2', 'a replica that lost its disk does not name G + 1', {
     from: ['lost2', 104],
     only: 'agreement',
@@ -121,10 +121,10 @@ export const PLANTS = {
   'return-at-h-w': plant('T2', 'votes again above H + W', {
     scope: { lost: 1, change: 0, w: 2, heights: 10, regencies: 3 },
   }),
-  'silence-end-sticks': plant('T2', 'the silence ended stays ended when its certificate is lost', {
+  'abstention-end-sticks': plant('T2', 'the silence ended stays ended when its certificate is lost', {
     from: ['same1', 50],
   }),
-  'silent-stopdata': plant('T2', 'a silent replica sends STOPDATA above G', LOST),
+  'abstainer-promises': plant('T2', 'a silent replica sends STOPDATA above G', LOST),
   // Not found: no known history shows that this half of T2 is necessary.
   'stopdata-up-to-g': plant('T2', 'STOPDATA for a regency up to G', LOST),
   'asks-genesis-view': plant('T2', 'H and G are not asked again in a new view', { from: ['lostview', 60] }),

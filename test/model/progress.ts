@@ -4,7 +4,7 @@
  */
 import { act, apply } from './actions.js'
 import { learn } from './disk.js'
-import { isSilent, stopsFor } from './knowledge.js'
+import { abstains, stopsFor } from './knowledge.js'
 import type { Choice } from './regency.js'
 import {
   bits,
@@ -50,7 +50,7 @@ export function deadEnd(from: State, c: Model): string | undefined {
   return 'progress: no correct leader'
 }
 
-const isAwake = (s: State, c: Model, x: number): boolean => !memoryOf(s, x).halted && !isSilent(c, memoryOf(s, x))
+const isAwake = (s: State, c: Model, x: number): boolean => !memoryOf(s, x).halted && !abstains(c, memoryOf(s, x))
 
 /** Delivers certificates and blocks to all replicas. */
 function deliver(s: State, c: Model, correct: readonly number[]): boolean {
@@ -78,9 +78,9 @@ function nextRegency(s: State, c: Model, view: number, live: readonly number[]):
   const start = Math.max(...live.map((x) => memoryOf(s, x).regency))
   for (let round = 0; round < 12; round++) {
     for (const x of live) {
-      apply(s, c, act('wish', x, memoryOf(s, x).regency + 1))
+      apply(s, c, act('request', x, memoryOf(s, x).regency + 1))
       for (let r = memoryOf(s, x).regency + 2; r < c.columns; r++)
-        if (stopsFor(s, c, view, r) >= 2) apply(s, c, act('wish', x, r))
+        if (stopsFor(s, c, view, r) >= 2) apply(s, c, act('request', x, r))
     }
     for (const x of live) {
       for (let r = c.columns - 1; r > memoryOf(s, x).regency; r--) if (apply(s, c, act('install', x, r))) break

@@ -1,12 +1,12 @@
 /** The regency change: STOP, STOPDATA, SYNC and the values that a SYNC binds (R1 to R10). */
 import { enterProven, enterRegency, setFinal, syncRegency, withValue } from './disk.js'
 import {
+  abstains,
   byzantineIn,
   canBeHad,
   correctHolder,
   holds,
   isPrepared,
-  isSilent,
   mayPromise,
   promisedAbove,
   proofOf,
@@ -63,15 +63,15 @@ export interface Choice {
 /**
  * R1, R2: requests the next regency, or one that f + 1 replicas request. The STOP is on disk before it is sent (T2).
  */
-export function wish(s: State, c: Model, x: number, regency: number): boolean {
+export function request(s: State, c: Model, x: number, regency: number): boolean {
   const { memory: m, disk: d } = replicaOf(s, x)
-  if (m.halted || !isMember(c, m.view, x) || regency <= m.regency || regency <= m.wish) return false
-  const next = c.plant === 'free-wish' ? Math.max(m.regency, m.wish) + 1 : m.regency + 1
+  if (m.halted || !isMember(c, m.view, x) || regency <= m.regency || regency <= m.request) return false
+  const next = c.plant === 'free-request' ? Math.max(m.regency, m.request) + 1 : m.regency + 1
   if (regency >= c.columns || (regency > next && stopsFor(s, c, m.view, regency) < JOIN)) return false
   const where = m.view * c.columns + regency
   s.stops[where] = at(s.stops, where) | (1 << x)
-  m.wish = regency
-  if (c.plant !== 'wish-unsynced' && d.view === m.view) d.wish = regency
+  m.request = regency
+  if (c.plant !== 'request-unsynced' && d.view === m.view) d.request = regency
   return true
 }
 
@@ -253,8 +253,8 @@ function lockedValue(c: Model, statements: readonly Statement[], k: number, stri
   return best === 0 ? 0 : value
 }
 
-/** R5: the leader has pulled the data of every lock that it counts. */
-function pullLocks(s: State, c: Model, x: number, choice: Choice): boolean {
+/** R5: the leader has fetched the data of every lock that it counts. */
+function fetchLocks(s: State, c: Model, x: number, choice: Choice): boolean {
   const m = memoryOf(s, x)
   if (c.plant === 'leader-counts-dataless' || c.plant === 'dataless') return true
   const counted: (readonly number[])[] = choice.byzantine ? [choice.locks] : []
@@ -279,11 +279,11 @@ function pullLocks(s: State, c: Model, x: number, choice: Choice): boolean {
 export function sendSync(s: State, c: Model, x: number, choice: Choice): boolean {
   const replica = replicaOf(s, x)
   const m = replica.memory
-  if (m.halted || m.regency < 2 || m.hasSync || m.sentSync || !isMember(c, m.view, x) || isSilent(c, m)) return false
+  if (m.halted || m.regency < 2 || m.hasSync || m.sentSync || !isMember(c, m.view, x) || abstains(c, m)) return false
   if (leaderOf(c, m.view, m.regency) !== x || (m.barred && c.plant !== 'restarted-leader')) return false
   if (m.g !== 0 && eraOf(m.view, m.regency) <= m.g) return false
   const out = outcome(s, c, m.view, m.regency, choice)
-  if (out === VOID || !pullLocks(s, c, x, choice)) return false
+  if (out === VOID || !fetchLocks(s, c, x, choice)) return false
   const era = eraOf(m.view, m.regency)
   const sync = era * 2 ** 28 + out
   for (const other of s.syncs) {

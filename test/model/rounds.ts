@@ -129,7 +129,7 @@ function change(
   if (regency < 2) return
   for (const x of inView) {
     if (stopsFor(s, c, view, regency) >= quorumIn(c, view)) break
-    if (!go(act('wish', x, regency))) go(act('wish', x, Math.min(regency, memoryOf(s, x).regency + 1)))
+    if (!go(act('request', x, regency))) go(act('request', x, Math.min(regency, memoryOf(s, x).regency + 1)))
   }
   const part = some(0.5 + random.below(3) / 4)
   for (const x of part) if (memoryOf(s, x).view === view) go(act('install', x, regency))

@@ -83,10 +83,10 @@ export interface Core {
   /** D4: no message was sent after the mark was written. */
   mark: boolean
   /** T2: H + 2W and G of a replica that lost its disk, or 0. */
-  silentTo: number
+  abstainsTo: number
   g: number
   /** Highest requested regency. */
-  wish: number
+  request: number
   /** N4: height and chain of speculative execution (memory only). */
   staged: number
   stagedChain: number
@@ -229,9 +229,9 @@ export function emptyCore(c: Model): Core {
     barred: false,
     barHeight: 0,
     mark: false,
-    silentTo: 0,
+    abstainsTo: 0,
     g: 0,
-    wish: 0,
+    request: 0,
     staged: 0,
     stagedChain: 0,
     halted: false,

@@ -1,13 +1,13 @@
 /** The normal case: PROPOSE, WRITE, prepared, execution, ACCEPT, certificates (N2 to N8, R8). */
 import { setFinal, startView, syncRegency, withValue } from './disk.js'
 import {
+  abstains,
   byzantineIn,
   canBeHad,
   checkDurable,
   clamped,
   holds,
   isPrepared,
-  isSilent,
   mayRepeat,
   maySpeak,
   mayVote,
@@ -107,7 +107,7 @@ export function write(s: State, c: Model, x: number, k: number, value: number): 
  */
 export function prepare(s: State, c: Model, x: number, k: number, value: number, regency: number): boolean {
   const { memory: m, disk: d } = replicaOf(s, x)
-  if (m.halted || k <= m.final || k > windowTop(c, m) || !isMember(c, m.view, x) || isSilent(c, m)) return false
+  if (m.halted || k <= m.final || k > windowTop(c, m) || !isMember(c, m.view, x) || abstains(c, m)) return false
   if (regency !== m.regency && !(c.plant === 'old-lock-overwrites' && regency < m.regency)) return false
   const lock = lockOf(m.view, regency, value)
   if (at(m.locks, k) === lock || !isPrepared(s, c, m.view, k, regency, value)) return false

@@ -88,16 +88,16 @@ export class OneReplica {
   }
 
   /** @param header to use instead of that of a correct execution */
-  execute({ token, cid, value }: Execute, header = headerOf(this.header(cid - 1), value.digest)): Effect[] {
-    const block = { height: cid, digest: value.digest, header, heads: this.#headsMoved(cid, value) }
-    this.#blocks.length = Math.min(this.#blocks.length, cid - 1)
-    this.#blocks[cid - 1] = block
+  execute({ token, height, value }: Execute, header = headerOf(this.header(height - 1), value.digest)): Effect[] {
+    const block = { height, digest: value.digest, header, heads: this.#headsMoved(height, value) }
+    this.#blocks.length = Math.min(this.#blocks.length, height - 1)
+    this.#blocks[height - 1] = block
     return this.step({ kind: 'executed', token, block })
   }
 
-  #headsMoved(cid: number, { batches }: Value): readonly HeldLane[] {
+  #headsMoved(height: number, { batches }: Value): readonly HeldLane[] {
     const heads = new Map<ReplicaId, HeldLane>()
-    for (const block of this.#blocks.slice(0, cid - 1))
+    for (const block of this.#blocks.slice(0, height - 1))
       for (const head of block?.heads ?? []) heads.set(head.lane, head)
     const moved = new Map<ReplicaId, HeldLane>()
     for (const digest of batches) {
@@ -141,29 +141,29 @@ export class OneReplica {
     return this.options.makeValue(timestampMs, batches)
   }
 
-  propose(cid: number, value = this.value(cid), regency = 1): Effect[] {
-    return this.give(regency % this.n, { kind: 'propose', cid, regency, value })
+  propose(height: number, value = this.value(height), regency = 1): Effect[] {
+    return this.give(regency % this.n, { kind: 'propose', height, regency, value })
   }
 
-  writes(cid: number, value = this.value(cid), regency = 1, from = this.others): Effect[] {
-    return this.giveFrom(from, { kind: 'write', cid, regency, digest: value.digest })
+  writes(height: number, value = this.value(height), regency = 1, from = this.others): Effect[] {
+    return this.giveFrom(from, { kind: 'write', height, regency, digest: value.digest })
   }
 
   /** Delivers ACCEPTs of others that computed the same header. */
-  accepts(cid: number, value = this.value(cid), regency = 1, from = this.others): Effect[] {
-    const header = headerOf(this.header(cid - 1), value.digest)
-    return this.giveFrom(from, { kind: 'accept', cid, regency, digest: value.digest, header })
+  accepts(height: number, value = this.value(height), regency = 1, from = this.others): Effect[] {
+    const header = headerOf(this.header(height - 1), value.digest)
+    return this.giveFrom(from, { kind: 'accept', height, regency, digest: value.digest, header })
   }
 
   /** Delivers a batch, its proposal and WRITEs of others. The replica is then prepared, and accepts if it may. */
-  prepare(cid: number, value = this.value(cid), regency = 1): Effect[] {
-    return [...this.giveBatch(cid), ...this.propose(cid, value, regency), ...this.writes(cid, value, regency)]
+  prepare(height: number, value = this.value(height), regency = 1): Effect[] {
+    return [...this.giveBatch(height), ...this.propose(height, value, regency), ...this.writes(height, value, regency)]
   }
 
   /** Takes a height from its batch to finality. */
-  decide(cid: number, regency = 1): Effect[] {
-    const value = this.value(cid)
-    return [...this.prepare(cid, value, regency), ...this.accepts(cid, value, regency)]
+  decide(height: number, regency = 1): Effect[] {
+    const value = this.value(height)
+    return [...this.prepare(height, value, regency), ...this.accepts(height, value, regency)]
   }
 
   /** Writes the ledger up to the newest certificate. */
@@ -182,7 +182,7 @@ export class OneReplica {
   }
 
   /** Delivers a STOP that is newer than all before. */
-  stop(sender: ReplicaId, regency: Regency, reason: StopReason = 'wish'): Effect[] {
+  stop(sender: ReplicaId, regency: Regency, reason: StopReason = 'unserved'): Effect[] {
     this.#stops += 1
     return this.give(sender, { kind: 'stop', regency, reason, start: 1, number: this.#stops })
   }
@@ -263,7 +263,11 @@ export const stopDataOf = (regency: Regency, changes: Partial<StopData> = {}): S
   ...changes,
 })
 
-export const lock = (cid: number, regency: Regency, digest = digestOf('value')): Lock => ({ cid, regency, digest })
+export const lock = (height: number, regency: Regency, digest = digestOf('value')): Lock => ({
+  height,
+  regency,
+  digest,
+})
 
 export const baseAt = (height: number, regency = 1, name = `block ${height}`): Base => ({
   height,
@@ -274,7 +278,7 @@ export const baseAt = (height: number, regency = 1, name = `block ${height}`): B
 
 /** Returns the certificates that prove all statements of a STOPDATA. */
 export function proofsOf({ base, locks = [] }: Partial<StopData>): readonly Certificate[] {
-  const locked = locks.map(({ cid, regency, digest }) => prepared(cid, regency, digest))
+  const locked = locks.map(({ height, regency, digest }) => prepared(height, regency, digest))
   if (base === undefined || base.regency === 0) return locked
   return [finality(base.height, base.regency, base.digest, base.header), ...locked]
 }
@@ -282,19 +286,19 @@ export function proofsOf({ base, locks = [] }: Partial<StopData>): readonly Cert
 const signatures = (replicas: readonly ReplicaId[]) =>
   replicas.map((replica) => ({ replica, signature: new Uint8Array(64).fill(replica + 1) }))
 
-export const prepared = (cid: number, regency: Regency, digest = digestOf('value')): PreparedCertificate => ({
+export const prepared = (height: number, regency: Regency, digest = digestOf('value')): PreparedCertificate => ({
   kind: 'write',
   view: 0,
-  cid,
+  cid: height,
   regency,
   digest,
   signatures: signatures([0, 1, 2]),
 })
 
-export const finality = (cid: number, regency: Regency, digest: Digest, header: Digest): FinalityCertificate => ({
+export const finality = (height: number, regency: Regency, digest: Digest, header: Digest): FinalityCertificate => ({
   kind: 'accept',
   view: 0,
-  cid,
+  cid: height,
   regency,
   digest,
   header,
@@ -304,10 +308,10 @@ export const finality = (cid: number, regency: Regency, digest: Digest, header: 
 export const statusOf = (changes: Partial<PeerStatus> = {}): PeerStatus => ({
   view: 0,
   regency: 1,
-  asked: 1,
+  requested: 1,
   executed: 0,
-  finalized: 0,
-  silentUntil: 0,
+  final: 0,
+  abstainsUntil: 0,
   awaitsSync: false,
   lanes: [],
   roundTripMs: 0,

@@ -84,7 +84,7 @@ function voteSeen(networkId: Uint8Array, bytes: Uint8Array): Vote | undefined {
   const message = decodeEnvelope({ networkId, sha256: nativeSuite.sha256 }, bytes)?.signed.message
   if (message?.kind === 'accept') return message
   if (message?.kind !== 'propose') return undefined
-  return { kind: 'write', cid: message.cid, regency: message.regency, digest: message.value.digest }
+  return { kind: 'write', height: message.height, regency: message.regency, digest: message.value.digest }
 }
 
 describe('P1: an invalid signature on an ACCEPT', () => {
@@ -159,10 +159,10 @@ describe('executed transactions are known after a state transfer', () => {
 describe('N2: a replica that was paused catches up, and its memory is bounded', () => {
   it('votes for any number of instances and regencies open at most two windows', () => {
     const replica = new OneReplica(2)
-    for (let cid = 1; cid <= 500; cid++) {
-      const { digest } = replica.value(cid)
-      replica.giveFrom([0, 1, 3], { kind: 'write', cid, regency: 1, digest })
-      replica.giveFrom([0, 1], { kind: 'accept', cid, regency: 1, digest, header: digestOf(`${cid}`) })
+    for (let height = 1; height <= 500; height++) {
+      const { digest } = replica.value(height)
+      replica.giveFrom([0, 1, 3], { kind: 'write', height, regency: 1, digest })
+      replica.giveFrom([0, 1], { kind: 'accept', height, regency: 1, digest, header: digestOf(`${height}`) })
     }
     for (let regency = 2; regency <= 200; regency++) replica.writes(1, replica.value(regency), regency)
     expect(replica.core.status().openInstances).toBeLessThanOrEqual(2 * replica.options.window)

@@ -69,13 +69,13 @@ describe('R4, R6: STOPDATA proves its last decision', () => {
   })
 })
 
-describe('R6: a proof is checked for its cid, kind and regency', () => {
+describe('R6: a proof is checked for its height, kind and regency', () => {
   const claimed = lock(3, 4, digestOf('a'))
   const good = prepared(3, 4, digestOf('a'))
 
   it.each<[string, Certificate]>([
     ['kind', { ...good, kind: 'accept', header: digestOf('h') }],
-    ['cid', { ...good, cid: 2 }],
+    ['height', { ...good, cid: 2 }],
     ['epoch', { ...good, regency: 3 }],
     ['value', { ...good, digest: digestOf('b') }],
   ])('a certificate of another %s proves nothing', (_, proof) => {
@@ -86,8 +86,8 @@ describe('R6: a proof is checked for its cid, kind and regency', () => {
   })
 
   it.each<[string, Lock, string]>([
-    ['cid, too low', lock(2, 4), 'ascending'],
-    ['cid, beyond the window', lock(2 + WINDOW + 1, 1), 'window'],
+    ['height, too low', lock(2, 4), 'ascending'],
+    ['height, beyond the window', lock(2 + WINDOW + 1, 1), 'window'],
     ['epoch, that of the change itself', lock(3, REGENCY), `regency ${REGENCY}`],
     ['epoch, none', lock(3, 0), 'regency 0'],
   ])('a lock of another %s does not count', (_, wrong, words) => {
@@ -97,14 +97,21 @@ describe('R6: a proof is checked for its cid, kind and regency', () => {
   })
 
   it('the signature of a vote covers all of them', () => {
-    const vote = { view: 0, kind: 'accept', regency: 1, cid: 1, digest: digestOf('a'), header: digestOf('h') } as const
+    const vote = {
+      view: 0,
+      kind: 'accept',
+      regency: 1,
+      height: 1,
+      digest: digestOf('a'),
+      header: digestOf('h'),
+    } as const
     const networkId = new Uint8Array(32)
     const statements = [
       vote,
       { ...vote, view: 1 },
-      { view: 0, kind: 'write', regency: 1, cid: 1, digest: digestOf('a') } as const,
+      { view: 0, kind: 'write', regency: 1, height: 1, digest: digestOf('a') } as const,
       { ...vote, regency: 2 },
-      { ...vote, cid: 2 },
+      { ...vote, height: 2 },
       { ...vote, digest: digestOf('b') },
       { ...vote, header: digestOf('b') },
     ].map((changed) => Buffer.from(statementBytes(networkId, changed)).toString('hex'))
@@ -128,7 +135,7 @@ describe('R8: votes of a regency count only in that regency', () => {
     replica.propose(1, value, 3)
     expect(sent(replica.writes(1, value, 3, [3]), 'accept')).toEqual([])
     const effects = replica.writes(1, value, 3, [0, 1])
-    expect(sent(effects, 'accept')).toMatchObject([{ cid: 1, regency: 3, digest: value.digest }])
+    expect(sent(effects, 'accept')).toMatchObject([{ height: 1, regency: 3, digest: value.digest }])
   })
 
   it('a late quorum of an abandoned regency is neither accepted nor locked', () => {
@@ -150,7 +157,7 @@ describe('R8: votes of a regency count only in that regency', () => {
 
 describe('R7, L3: a batch that a regency change displaced is proposed again', () => {
   const named = (effects: readonly ReturnType<typeof sent<'propose'>>[number][]): (readonly [number, string])[] =>
-    effects.flatMap(({ cid, value }) => value.batches.map((digest) => [cid, digest] as const))
+    effects.flatMap(({ height, value }) => value.batches.map((digest) => [height, digest] as const))
 
   it('by the new leader, above the bound values', () => {
     const leader = new OneReplica(2)
@@ -158,7 +165,7 @@ describe('R7, L3: a batch that a regency change displaced is proposed again', ()
     leader.giveBatch(1, 3)
     leader.propose(1)
     leader.propose(2, leader.value(1, 3))
-    // Another value is bound in cid 1, so the old values there and above are free again.
+    // Another value is bound in height 1, so the old values there and above are free again.
     leader.giveBatch(1, 1)
     const other = leader.value(1, 1)
     const effects = leader.changeTo(2, [
@@ -185,7 +192,7 @@ describe('R7, L3: a batch that a regency change displaced is proposed again', ()
       [3, { locks }],
     ])
     const [first] = sent([...effects, ...leader.wait(100)], 'propose')
-    expect(first).toMatchObject({ cid: 1, value: { batches: [testBatch(0, 1).digest, testBatch(0, 2).digest] } })
+    expect(first).toMatchObject({ height: 1, value: { batches: [testBatch(0, 1).digest, testBatch(0, 2).digest] } })
   })
 
   it('by the leader that proposed it before, in its next regency', () => {

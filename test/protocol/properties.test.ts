@@ -56,10 +56,10 @@ describe('quorums', () => {
   })
 })
 
-/** A world with one prepared value per (cid, regency), as quorums guarantee. */
+/** A world with one prepared value per (height, regency), as quorums guarantee. */
 interface World {
   readonly n: number
-  /** By cid - 1 and regency - 1. */
+  /** By height - 1 and regency - 1. */
   readonly prepared: readonly (readonly number[])[]
   readonly reports: readonly StopData[]
 }
@@ -79,9 +79,9 @@ const worlds: fc.Arbitrary<World> = fc
       .map((reports) => ({ n, prepared, reports }))
   })
 
-/** The value that was prepared for a cid in a regency. */
-const valueAt = (values: World['prepared'], cid: number, regency: number) =>
-  digestOf(`${cid} ${values[cid - 1]?.[regency - 1]}`)
+/** The value that was prepared for a height in a regency. */
+const valueAt = (values: World['prepared'], height: number, regency: number) =>
+  digestOf(`${height} ${values[height - 1]?.[regency - 1]}`)
 
 /** A well-formed STOPDATA: some base, and above it locks of some regencies. */
 function reportOf(values: World['prepared']): fc.Arbitrary<StopData> {
@@ -106,9 +106,9 @@ function choose(
 
 const plain = ({ base, top, bindings }: RegencyChoice) => ({ base, top, bindings: new Map(bindings) })
 
-/** The locks of the highest regency that any report names for a cid. */
-function highest(reports: readonly StopData[], cid: number) {
-  const locks = reports.flatMap((report) => report.locks.filter((one) => one.cid === cid))
+/** The locks of the highest regency that any report names for a height. */
+function highest(reports: readonly StopData[], height: number) {
+  const locks = reports.flatMap((report) => report.locks.filter((one) => one.height === height))
   const regency = Math.max(0, ...locks.map((one) => one.regency))
   return locks.filter((one) => one.regency === regency)
 }
@@ -133,17 +133,17 @@ describe('the choice of a regency change', () => {
         expect([...bindings.keys()].sort((a, b) => a - b)).toEqual(
           Array.from({ length: top - base }, (_, i) => base + 1 + i),
         )
-        for (let cid = base + 1; cid <= top; cid++) expect(highest(reports, cid)).not.toEqual([])
+        for (let height = base + 1; height <= top; height++) expect(highest(reports, height)).not.toEqual([])
         expect(highest(reports, top + 1)).toEqual([])
       }),
     )
   })
 
-  it('R7: binds each cid to a lock of the highest regency', () => {
+  it('R7: binds each height to a lock of the highest regency', () => {
     fc.assert(
       fc.property(worlds, ({ reports }) => {
-        for (const [cid, digest] of choose(reports).bindings) {
-          expect(highest(reports, cid).map((one) => one.digest)).toContain(digest)
+        for (const [height, digest] of choose(reports).bindings) {
+          expect(highest(reports, height).map((one) => one.digest)).toContain(digest)
         }
       }),
     )
@@ -215,9 +215,9 @@ describe('the choice of a regency change', () => {
     fc.assert(
       fc.property(decided, ({ top, values, reports }) => {
         const { base, bindings } = choose(reports)
-        for (let cid = base + 1; cid <= top; cid++) {
+        for (let height = base + 1; height <= top; height++) {
           bound += 1
-          expect(bindings.get(cid)).toBe(valueAt(values, cid, REGENCY - 1))
+          expect(bindings.get(height)).toBe(valueAt(values, height, REGENCY - 1))
         }
       }),
       { numRuns: 500 },
@@ -245,7 +245,7 @@ const casts: fc.Arbitrary<readonly Cast[]> = fc.array(
 )
 
 const signed = ({ sender, regency, value }: Cast): Signed<Write> =>
-  signedBy(sender, { kind: 'write', cid: 1, regency, digest: digestOf(`${value}`) })
+  signedBy(sender, { kind: 'write', height: 1, regency, digest: digestOf(`${value}`) })
 
 function tableOf(votes: readonly Cast[]): VoteTable<Write> {
   const table = new VoteTable<Write>()
@@ -331,7 +331,7 @@ describe('a table of votes', () => {
 
   it('counts ACCEPTs by header, and reports a replica that names two in one regency', () => {
     const accept = (sender: number, header: string, regency = 1): Signed<Accept> =>
-      signedBy(sender, { kind: 'accept', cid: 1, regency, digest: digestOf('v'), header: digestOf(header) })
+      signedBy(sender, { kind: 'accept', height: 1, regency, digest: digestOf('v'), header: digestOf(header) })
     const table = new VoteTable<Accept>()
     for (const sender of [0, 1, 2]) table.add(accept(sender, 'one'))
     for (const sender of [3, 4, 5]) table.add(accept(sender, 'other'))

@@ -16,7 +16,7 @@ interface Loss {
   readonly from?: readonly ReplicaId[]
   readonly to?: readonly ReplicaId[]
   readonly regency?: number
-  readonly cid?: number
+  readonly height?: number
 }
 
 /** Executes the commands of a scenario (test/scenarios/README.md) and records what happens. */
@@ -103,16 +103,16 @@ export class Scenario {
     this.#losses = []
   }
 
-  /** `propose as 1 to 0 2 cid 1 regency 1 a b`: the scenario plays a leader that proposes batches. */
+  /** `propose as 1 to 0 2 height 1 regency 1 a b`: the scenario plays a leader that proposes batches. */
   #propose(words: readonly string[]): readonly string[] {
     const at = (word: string): number => words.indexOf(word)
     const sender = number(words[at('as') + 1])
-    const to = words.slice(at('to') + 1, at('cid')).map(number)
-    const cid = number(words[at('cid') + 1])
+    const to = words.slice(at('to') + 1, at('height')).map(number)
+    const height = number(words[at('height') + 1])
     const regency = number(words[at('regency') + 1])
     const batches = words.slice(at('regency') + 2).map((name) => this.#digest(name))
     const value: Value = makeValue(nobleSuite.sha256, this.#cluster.nowMs, batches)
-    const message: Message = { kind: 'propose', cid, regency, value }
+    const message: Message = { kind: 'propose', height, regency, value }
     this.#transcript.sent(sender, to, message)
     for (const id of to) this.#cluster.send(sender, id, signedBy(sender, message))
     return []
@@ -144,12 +144,12 @@ export class Scenario {
   #passes(from: ReplicaId, to: ReplicaId, message: Message | undefined): boolean {
     if (this.#cut.has(from) || this.#cut.has(to)) return false
     return !this.#losses.some(
-      ({ kind, from: senders, to: receivers, regency, cid }) =>
+      ({ kind, from: senders, to: receivers, regency, height }) =>
         (kind === undefined || kind === (message?.kind ?? 'batch')) &&
         (senders === undefined || senders.includes(from)) &&
         (receivers === undefined || receivers.includes(to)) &&
         (regency === undefined || message?.regency === regency) &&
-        (cid === undefined || (message !== undefined && 'cid' in message && message.cid === cid)),
+        (height === undefined || (message !== undefined && 'height' in message && message.height === height)),
     )
   }
 
@@ -178,28 +178,28 @@ function silently(run: () => unknown): readonly string[] {
   return []
 }
 
-/** `lose write from 0 to 2 3 regency 1 cid 2`, or `lose all from 0`. */
+/** `lose write from 0 to 2 3 regency 1 height 2`, or `lose all from 0`. */
 function lossOf([kind, ...rest]: readonly string[]): Loss {
   const lists = new Map<string, ReplicaId[]>()
   let list: ReplicaId[] | undefined
   for (const word of rest) {
-    if (['from', 'to', 'regency', 'cid'].includes(word)) {
+    if (['from', 'to', 'regency', 'height'].includes(word)) {
       list = []
       lists.set(word, list)
     } else if (list === undefined) throw new Error(`lose what ${word}?`)
     else list.push(number(word))
   }
-  const [from, to, regency, cid] = [
+  const [from, to, regency, height] = [
     lists.get('from'),
     lists.get('to'),
     lists.get('regency')?.[0],
-    lists.get('cid')?.[0],
+    lists.get('height')?.[0],
   ]
   return {
     ...(kind === undefined || kind === 'all' ? {} : { kind }),
     ...(from === undefined ? {} : { from }),
     ...(to === undefined ? {} : { to }),
     ...(regency === undefined ? {} : { regency }),
-    ...(cid === undefined ? {} : { cid }),
+    ...(height === undefined ? {} : { height }),
   }
 }

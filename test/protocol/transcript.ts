@@ -83,7 +83,7 @@ export class Transcript {
   #effect(effect: Effect): string | undefined {
     switch (effect.kind) {
       case 'execute':
-        return `executes block ${effect.cid}: ${this.value(effect.value)}`
+        return `executes block ${effect.height}: ${this.value(effect.value)}`
       case 'final':
         return `has block ${effect.certificate.cid} final`
       case 'regency-installed':
@@ -93,7 +93,7 @@ export class Transcript {
       case 'send-evidence':
         return '→ all: the evidence'
       case 'send-certificate':
-        return `→ ${whom(effect.to)}: the certificate of ${effect.certificate.kind === 'write' ? 'cid' : 'block'} ${effect.certificate.cid}`
+        return `→ ${whom(effect.to)}: the certificate of ${effect.certificate.kind === 'write' ? 'height' : 'block'} ${effect.certificate.cid}`
       case 'send-installation':
         return `→ ${whom(effect.to)}: the STOPs of ${ids(effect.stops)}`
       case 'send-batch':
@@ -101,13 +101,13 @@ export class Transcript {
       case 'abstention':
         return effect.reason === undefined ? 'votes again' : `abstains: ${effect.reason}${until(effect.until)}`
       case 'fetch':
-        return `pulls ${this.#pulled(effect.what)} from ${effect.from.join(' ')}`
+        return `fetches ${this.#fetched(effect.what)} from ${effect.from.join(' ')}`
       default:
         return undefined
     }
   }
 
-  #pulled({ batches, values, blocks }: Extract<Effect, { kind: 'fetch' }>['what']): string {
+  #fetched({ batches, values, blocks }: Extract<Effect, { kind: 'fetch' }>['what']): string {
     const parts: string[] = []
     if (batches.length > 0) parts.push(`batches ${batches.map((batch) => this.#names.get(batch) ?? '?').join(' ')}`)
     if (values.length > 0) parts.push(`values ${values.map((value) => this.#valueNamed(value)).join(' ')}`)
@@ -118,10 +118,10 @@ export class Transcript {
   #message(message: Message): string {
     switch (message.kind) {
       case 'propose':
-        return `PROPOSE ${this.value(message.value)} for cid ${message.cid} in regency ${message.regency}`
+        return `PROPOSE ${this.value(message.value)} for height ${message.height} in regency ${message.regency}`
       case 'write':
       case 'accept':
-        return `${message.kind.toUpperCase()} ${this.#valueNamed(message.digest)} for cid ${message.cid} in regency ${message.regency}`
+        return `${message.kind.toUpperCase()} ${this.#valueNamed(message.digest)} for height ${message.height} in regency ${message.regency}`
       case 'stop':
         return stop(message)
       case 'stop-data':
@@ -132,8 +132,8 @@ export class Transcript {
   }
 
   #stopData({ base, locks }: StopData): string {
-    const locked = locks.map(({ cid, digest, regency }) => {
-      return `cid ${cid} locked on ${this.#valueNamed(digest)} in ${regency}`
+    const locked = locks.map(({ height, digest, regency }) => {
+      return `height ${height} locked on ${this.#valueNamed(digest)} in ${regency}`
     })
     return [`final ${base.height}`, ...locked].join(', ')
   }
@@ -142,7 +142,7 @@ export class Transcript {
     const messages = stopData.map(({ message }) => message)
     const choice = chooseForRegency(messages, proofs, 1)
     if (typeof choice === 'string') return `void: ${choice}`
-    const bound = [...choice.bindings].map(([cid, digest]) => `cid ${cid} is ${this.#valueNamed(digest)}`)
+    const bound = [...choice.bindings].map(([height, digest]) => `height ${height} is ${this.#valueNamed(digest)}`)
     return `from ${stopData.map(({ sender }) => sender).join(' ')}: ${[`above ${choice.base}`, ...bound].join(', ')}`
   }
 
@@ -164,5 +164,5 @@ const until = (height: number | undefined): string =>
 
 function stop({ regency, reason }: Stop): string {
   if (regency === 0) return 'STOP, taken back'
-  return `STOP, regency ${regency} is wanted${reason === 'wish' ? '' : ` (${reason})`}`
+  return `STOP, regency ${regency} is wanted${reason === 'unserved' ? '' : ` (${reason})`}`
 }

@@ -118,7 +118,7 @@ describe('N1: the bounds of a proposal', () => {
     await until(() => ALL.every(isReady), 'all replicas vote')
     await network.stop(1)
     await setBounds({ costMax: 2 }, correct)
-    const cid = await entered(1, correct)
+    const height = await entered(1, correct)
     const leader = await ByzantineMember.join(network, 1)
     await until(() => leader.connected().length === 3, 'the leader is connected')
     const batch = async (entries: number) => {
@@ -135,18 +135,18 @@ describe('N1: the bounds of a proposal', () => {
       const value = makeValue(nativeSuite.sha256, Date.now(), digests)
       while (!until()) {
         for (const { bytes } of batches) leader.sendBatch(bytes)
-        leader.say({ kind: 'propose', cid: at, regency: 1, value }, { view: 1 })
+        leader.say({ kind: 'propose', height: at, regency: 1, value }, { view: 1 })
         await new Promise((resolve) => setTimeout(resolve, 50))
       }
     }
     const heights = () => correct.map((id) => network.get(id).ledger.tip().header.height)
-    await propose(cid, [1, 1], () => heights().every((height) => height === cid))
-    expect(sizes(cid)).toEqual([2])
+    await propose(height, [1, 1], () => heights().every((tip) => tip === height))
+    expect(sizes(height)).toEqual([2])
     const regencies = () => correct.map((id) => network.get(id).replica.status().regency)
-    await propose(cid + 1, [2, 1], () => regencies().every((regency) => regency === 2))
-    const entries = () => sizes(cid).reduce((sum, size) => sum + size, 0)
+    await propose(height + 1, [2, 1], () => regencies().every((regency) => regency === 2))
+    const entries = () => sizes(height).reduce((sum, size) => sum + size, 0)
     await until(() => entries() >= 5, 'the same transactions in blocks within the bounds')
-    expect(Math.max(...sizes(cid))).toBe(2)
+    expect(Math.max(...sizes(height))).toBe(2)
     await leader.leave()
   })
 

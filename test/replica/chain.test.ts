@@ -65,7 +65,7 @@ function report(event: ReplicaEvent): void {
 
 function noteInput(input: Input): void {
   if (input.kind === 'executed') told.push(`executed ${input.block.height} for ${input.token}`)
-  if (input.kind === 'installed') told.push(`installed to ${input.certificate.cid}, ${input.kept ? 'kept' : 'dropped'}`)
+  if (input.kind === 'adopted') told.push(`installed to ${input.certificate.cid}, ${input.kept ? 'kept' : 'dropped'}`)
 }
 
 /** A ledger whose writes wait for the disk. */
@@ -114,7 +114,7 @@ const valueAt = (text: number): Value => makeValue(sha256, text, [])
 let token = 0
 /** Executes values from a height on, and waits for the last one. @returns their headers */
 async function run(from: Height, values: readonly Value[]): Promise<void> {
-  for (const [i, value] of values.entries()) chain.execute({ kind: 'execute', token: ++token, cid: from + i, value })
+  for (const [i, value] of values.entries()) chain.execute({ kind: 'execute', token: ++token, height: from + i, value })
   const last = `executed ${from + values.length - 1} for ${token}`
   await until(() => told.includes(last), last)
 }
@@ -142,8 +142,8 @@ async function peerBlocks(values: readonly Value[], as = 'one'): Promise<Carried
 const certify = ({ sealed } = expect.fail() as Pick<CarriedBlock, 'sealed'>) =>
   certificateOf(sealed) as Verified<FinalityCertificate>
 
-const install = (blocks: readonly CarriedBlock[]) =>
-  chain.install({ segments: [{ blocks, certificate: certify(blocks.at(-1)) }] })
+const adopt = (blocks: readonly CarriedBlock[]) =>
+  chain.adopt({ segments: [{ blocks, certificate: certify(blocks.at(-1)) }] })
 
 const tip = () => ledger.tip().header.height
 const since = (mark: number) => told.slice(mark)
@@ -168,8 +168,8 @@ describe('speculative blocks', () => {
   it('are never executed without a batch or above a gap', async () => {
     const batch = { digest: 'ab'.repeat(32), bytes: new Uint8Array(1) } as Batch
     const value = makeValue(sha256, 1, [batch.digest])
-    chain.execute({ kind: 'execute', token: ++token, cid: 1, value })
-    chain.execute({ kind: 'execute', token: ++token, cid: 2, value: valueAt(2) })
+    chain.execute({ kind: 'execute', token: ++token, height: 1, value })
+    chain.execute({ kind: 'execute', token: ++token, height: 2, value: valueAt(2) })
     await until(() => chain.length === 0, 'both to be looked at')
     expect(told).toEqual([])
     store.add(batch)
@@ -186,7 +186,7 @@ describe('a certificate', () => {
     const mark = told.length
     chain.makeFinal(certify(blocks[2]))
     expect(since(mark)).toEqual(['final 1', 'final 2', 'final 3'])
-    expect(chain.finalBlock(1)?.finality).toMatchObject({ certificate: { cid: 3 }, headers: [{}, {}] })
+    expect(chain.finalBlock(1)?.finality).toMatchObject({ certificate: { height: 3 }, headers: [{}, {}] })
     expect(chain.finalBlock(4)).toBeUndefined()
     await until(() => told.includes('written 3'), 'the run')
     expect(tip()).toBe(3)
@@ -270,7 +270,7 @@ describe('final blocks that follow a write', () => {
     })
     chain.flush()
     chain.makeFinal(certify(blocks[2]))
-    install(otherRelease)
+    adopt(otherRelease)
     await until(() => failure !== undefined, 'the failure')
     resume()
     await chain.flushed()
@@ -283,11 +283,11 @@ describe("a peer's blocks", () => {
     const [a, b, c] = [valueAt(1), valueAt(2), valueAt(3)]
     const blocks = await peerBlocks([a, b, c])
     await run(1, [a, valueAt(9), c])
-    install(blocks.slice(0, 2))
-    await until(() => told.includes('installed to 2, dropped'), 'the first two')
+    adopt(blocks.slice(0, 2))
+    await until(() => told.includes('adopted to 2, dropped'), 'the first two')
     await run(3, [c])
-    install(blocks)
-    await until(() => told.includes('installed to 3, kept'), 'the third')
+    adopt(blocks)
+    await until(() => told.includes('adopted to 3, kept'), 'the third')
     expect(counters.get('blocks-from-peers')).toBe(1)
     await until(() => tip() === 3, 'all to be written')
     expect(failure).toBeUndefined()
@@ -297,7 +297,7 @@ describe("a peer's blocks", () => {
     const values = [valueAt(1), valueAt(2)]
     const blocks = await peerBlocks(values, 'two')
     await run(1, values.slice(0, 1))
-    install(blocks)
+    adopt(blocks)
     await until(() => failure !== undefined, 'the end')
     expect(failure).toBeInstanceOf(Diverged)
     expect(failure).toMatchObject({ height: 1 })
@@ -307,13 +307,13 @@ describe("a peer's blocks", () => {
   it('are ignored with an invalid certificate, from another chain, or of another view', async () => {
     const blocks = await peerBlocks([valueAt(1), valueAt(2)])
     const certificate = certify(blocks[1])
-    chain.install({ segments: [{ blocks, certificate: { ...certificate, signatures: [] } }] })
-    chain.install({ segments: [{ blocks, certificate: { ...certificate, view: 1 } }] })
-    install(blocks.slice(1))
+    chain.adopt({ segments: [{ blocks, certificate: { ...certificate, signatures: [] } }] })
+    chain.adopt({ segments: [{ blocks, certificate: { ...certificate, view: 1 } }] })
+    adopt(blocks.slice(1))
     await until(() => chain.length === 0, 'all to be looked at')
     await turn()
     expect(told).toEqual([])
-    install(blocks)
+    adopt(blocks)
     await until(() => tip() === 2, 'the true ones')
   })
 

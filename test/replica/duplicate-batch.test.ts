@@ -28,7 +28,7 @@ it('keeps a batch of a lock over a crash, even if its transactions came in anoth
   // The replica died after it had accepted a value that names a second batch with the same transaction.
   const body = encodeBatchBody(0, { incarnation: 1, number: 2 }, [transaction.bytes])
   const digest = batchDigest(sha256, networkId, body)
-  const signed = { view: 0, regency: 0, cid: 0 } as const
+  const signed = { view: 0, regency: 0, height: 0 } as const
   const signer = replicaSigner(0)
   const bytes = encodeBatch(body, 0, signer.sign(statementBytes(networkId, { ...signed, kind: 'batch', digest })))
   const value = makeValue(sha256, Date.now(), [digest])

@@ -46,13 +46,20 @@ it.each(['staged', 'written'])(
     }
 
     /** Executes a block with a new batch that contains the same transaction. */
-    const execute = async (cid: Height, timeMs: TimeMs) => {
-      const digest = digestOf(`batch ${cid}`)
-      store.add({ digest, lane: 0, incarnation: 1, number: cid, transactions: [transaction], bytes: new Uint8Array(1) })
+    const execute = async (height: Height, timeMs: TimeMs) => {
+      const digest = digestOf(`batch ${height}`)
+      store.add({
+        digest,
+        lane: 0,
+        incarnation: 1,
+        number: height,
+        transactions: [transaction],
+        bytes: new Uint8Array(1),
+      })
       const value = makeValue(sha256, timeMs, [digest])
-      chain.execute({ kind: 'execute', token: 0, cid, value })
-      await until(() => chain.executed(cid)?.sealed.header.value === value.digest, `block ${cid}`)
-      return chain.executed(cid)?.sealed ?? expect.fail()
+      chain.execute({ kind: 'execute', token: 0, height, value })
+      await until(() => chain.executed(height)?.sealed.header.value === value.digest, `block ${height}`)
+      return chain.executed(height)?.sealed ?? expect.fail()
     }
 
     const first = await execute(1, nowMs)

@@ -8,7 +8,8 @@ const MEMBERS = ['nmi', 'notified', 'maker', 'utility']
 const view = { id: 0, replicas: MEMBERS.map((organization, id) => ({ id, organization }) as ReplicaInfo) }
 const SELF: OwnState = { id: 0, silentUntil: 0 }
 
-const status = (silent?: Abstention, silentUntil = 0) => ({ silentUntil, ...(silent && { silent }) }) as Status
+const status = (abstention?: Abstention, abstainsUntil = 0) =>
+  ({ abstainsUntil, ...(abstention && { abstention }) }) as Status
 
 /** Statuses of replicas 1 to 3, received a second ago unless undefined. */
 const heard = (...peers: readonly (Status | undefined)[]): Heard => ({

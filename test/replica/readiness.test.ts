@@ -18,7 +18,7 @@ it('V4: a replica states that it has caught up unless f + 1 members are ahead', 
     ledger: { tip: () => RECORD.sealed, get: () => candidates },
   } as unknown as ReadinessModules
   const readiness = new Readiness(contextOf(testGenesis(4), { id: 4, organization: 'new' }, nativeSuite), modules)
-  const claimsMore = (peer: number) => peers.note(peer, { finalized: Number.MAX_SAFE_INTEGER } as Status, 0)
+  const claimsMore = (peer: number) => peers.note(peer, { final: Number.MAX_SAFE_INTEGER } as Status, 0)
   claimsMore(3)
   // No member.
   claimsMore(9)

@@ -16,8 +16,8 @@ const READY: Release = { version: '0.3.0', contracts: [VERSION] }
 const FROM = 30
 
 const statusWith = (release?: Release): Status => ({
-  ...{ view: 0, regency: 0, asked: 0, executed: 0, finalized: 0, oldest: 1, snapshot: 0, instance: 1 },
-  ...{ silentUntil: 0, awaitsSync: false, roundTripMs: 0, lanes: [], twins: [], roundTrips: [] },
+  ...{ view: 0, regency: 0, requested: 0, executed: 0, final: 0, oldest: 1, snapshot: 0, instance: 1 },
+  ...{ abstainsUntil: 0, awaitsSync: false, roundTripMs: 0, lanes: [], twins: [], roundTrips: [] },
   ...(release && { release }),
 })
 

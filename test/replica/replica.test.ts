@@ -90,7 +90,7 @@ describe('a network of replicas', () => {
     const peer = await ByzantineMember.join(network, 3)
     await until(() => peer.connected().length === 3, 'connections')
     const { ledger, replica } = network.get(2)
-    const pulled = () => peer.replies().flatMap(({ blocks }) => blocks.map(({ sealed }) => sealed.header.height))
+    const fetched = () => peer.replies().flatMap(({ blocks }) => blocks.map(({ sealed }) => sealed.header.height))
     let early = 0
     for (let i = 0; early < 3; i++) {
       if (i > 200) throw new Error('no block was final before it was written')
@@ -98,7 +98,7 @@ describe('a network of replicas', () => {
       const { finalized } = replica.status()
       if (finalized > ledger.tip().header.height) early += 1
       peer.fetch({ fromHeight: finalized, toHeight: finalized }, 2)
-      await until(() => pulled().includes(finalized), `block ${finalized} from a peer`)
+      await until(() => fetched().includes(finalized), `block ${finalized} from a peer`)
     }
     await peer.leave()
   })

@@ -7,8 +7,8 @@ import { statusOf, testGenesis } from '../support/in-process.js'
 
 const genesis = testGenesis(4)
 const context = contextOf(genesis, genesis.replicas[0] ?? expect.fail(), nativeSuite)
-const PRUNED = statusOf({ finalized: 61, snapshot: 61, oldest: 62 })
-const FAR = statusOf({ finalized: 9_000, snapshot: 9_000, oldest: 1 })
+const PRUNED = statusOf({ final: 61, snapshot: 61, oldest: 62 })
+const FAR = statusOf({ final: 9_000, snapshot: 9_000, oldest: 1 })
 
 /** Returns whether a replica at height 60 wants a snapshot after these peers made a claim for a minute. */
 function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[]): boolean {

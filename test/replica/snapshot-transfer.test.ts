@@ -60,13 +60,13 @@ function withoutCertificate(bytes: Uint8Array): Uint8Array {
   return encodeWholeBlock({ record: { sealed, body }, receipts })
 }
 
-/** A replica that pulls a snapshot from peers with one shared ledger. The test moves its clock. */
-class Pulling {
+/** A replica that fetches a snapshot from peers with one shared ledger. The test moves its clock. */
+class Fetching {
   readonly counted = new Map<string, number>()
   readonly asked: SnapshotRequest[] = []
-  installed: { readonly height: Height; readonly first: Height } | undefined
+  adopted: { readonly height: Height; readonly first: Height } | undefined
   failure: unknown
-  /** The process ends before the pulled snapshot is installed. */
+  /** The process ends before the fetched snapshot is adopted. */
   ends = false
   transfer: SnapshotTransfer
   nowMs = 1_000_000
@@ -94,7 +94,7 @@ class Pulling {
     this.transfer = this.#transfer()
   }
 
-  /** Simulates a restart: pulled parts stay, everything else is lost. */
+  /** Simulates a restart: fetched parts stay, everything else is lost. */
   restart(): void {
     this.transfer.stop()
     this.transfer = this.#transfer()
@@ -121,7 +121,7 @@ class Pulling {
         transport: {
           send: (to: ReplicaId, _: string, bytes: Uint8Array) => this.#send(to, bytes),
         } as unknown as Transport,
-        rebase: (base) => this.#install(base),
+        rebase: (base) => this.#adopt(base),
         report: (event) => {
           if (event.kind === 'failed') this.failure = event.error
         },
@@ -130,12 +130,12 @@ class Pulling {
     )
   }
 
-  async #install(base: NewBase): Promise<void> {
+  async #adopt(base: NewBase): Promise<void> {
     if (base.kind !== 'snapshot') throw new Error(`expected a snapshot, got a ${base.kind}`)
     if (this.ends) return
     const { manifest, first } = base
-    await this.target.install(manifest, first)
-    this.installed = { height: manifest.sealed.header.height, first }
+    await this.target.adopt(manifest, first)
+    this.adopted = { height: manifest.sealed.header.height, first }
   }
 
   #send(to: ReplicaId, bytes: Uint8Array): boolean {
@@ -160,7 +160,7 @@ class Pulling {
   #status(id: ReplicaId): Status {
     const { height } = this.source.tip().header
     const snapshot = this.servers[id]?.newest() ?? 0
-    return statusOf({ finalized: height, oldest: height, snapshot })
+    return statusOf({ final: height, oldest: height, snapshot })
   }
 
   async tick(): Promise<void> {
@@ -176,11 +176,11 @@ class Pulling {
     await this.transfer.idle()
   }
 
-  /** @returns whether the snapshot was installed within this number of ticks */
+  /** @returns whether the snapshot was adopted within this number of ticks */
   async run(ticks = 400): Promise<boolean> {
-    for (let i = 0; i < ticks && this.installed === undefined; i++) await this.tick()
+    for (let i = 0; i < ticks && this.adopted === undefined; i++) await this.tick()
     if (this.failure !== undefined) throw this.failure
-    return this.installed !== undefined
+    return this.adopted !== undefined
   }
 }
 
@@ -190,11 +190,11 @@ const serverOf = (ledger: LevelLedger): SnapshotServer => {
   return server
 }
 
-async function pulling(behaviours: readonly Behaviour[], database: Database = memoryDatabase()): Promise<Pulling> {
+async function fetching(behaviours: readonly Behaviour[], database: Database = memoryDatabase()): Promise<Fetching> {
   const source = await openWith({ database: memoryDatabase() })
   await grow(source, 30, rows(2_500))
   const target = await openWith({ database })
-  return new Pulling(
+  return new Fetching(
     source,
     target,
     behaviours.map(() => serverOf(source)),
@@ -202,8 +202,8 @@ async function pulling(behaviours: readonly Behaviour[], database: Database = me
   )
 }
 
-async function expectSame({ source, target, installed }: Pulling, database: Database): Promise<void> {
-  expect(target.tip().hash).toBe(source.header(installed?.height ?? 0)?.hash)
+async function expectSame({ source, target, adopted }: Fetching, database: Database): Promise<void> {
+  expect(target.tip().hash).toBe(source.header(adopted?.height ?? 0)?.hash)
   expect((await verifyLedger({ database }, { suite: nativeSuite })).problems).toEqual([])
 }
 
@@ -228,28 +228,28 @@ function liar(at: number, flip: number, parts: readonly Part[] = ['manifest', 'c
 describe('the transfer of a snapshot', () => {
   it('brings state and blocks from several peers at once', async () => {
     const database = memoryDatabase()
-    const pull = await pulling([honest, honest, honest], database)
-    expect(await pull.run()).toBe(true)
+    const fetch = await fetching([honest, honest, honest], database)
+    expect(await fetch.run()).toBe(true)
     // 10 blocks and the one at the edge are in the dedup window, and 4 are two windows of consensus.
-    expect(pull.installed).toEqual({ height: 30, first: 16 })
-    expect(pull.counted.get('snapshot.chunks')).toBeGreaterThan(3)
-    await expectSame(pull, database)
+    expect(fetch.adopted).toEqual({ height: 30, first: 16 })
+    expect(fetch.counted.get('snapshot.chunks')).toBeGreaterThan(3)
+    await expectSame(fetch, database)
   })
 
   it('continues without peers that do not answer, have nothing, or lie', async () => {
     const database = memoryDatabase()
-    const pull = await pulling([silentPeer, without, liar(3, 1), honest], database)
-    expect(await pull.run(2_000)).toBe(true)
-    await expectSame(pull, database)
+    const fetch = await fetching([silentPeer, without, liar(3, 1), honest], database)
+    expect(await fetch.run(2_000)).toBe(true)
+    await expectSame(fetch, database)
   })
 
   it('T6: is not delayed by a peer that sends one part every 4.7 s: late parts are requested from others', async () => {
-    const quick = await pulling([honest, honest, honest])
+    const quick = await fetching([honest, honest, honest])
     expect(await quick.run()).toBe(true)
     const quickMs = quick.nowMs
     for (const drip of [0, 1, 2]) {
       const database = memoryDatabase()
-      const network = await pulling(
+      const network = await fetching(
         [0, 1, 2].map(() => honest),
         database,
       )
@@ -262,9 +262,9 @@ describe('the transfer of a snapshot', () => {
   })
 
   it('T6: does not wait for a single slow answer if another peer is free', async () => {
-    const quick = await pulling([honest, honest, honest])
+    const quick = await fetching([honest, honest, honest])
     await quick.run()
-    const network = await pulling([honest, honest, honest])
+    const network = await fetching([honest, honest, honest])
     // The first peer provides the manifest.
     network.delayMs = (to) => (to === 1 ? 4_700 : 0)
     expect(await network.run()).toBe(true)
@@ -280,15 +280,15 @@ describe('the transfer of a snapshot', () => {
     const onlyManifest: Behaviour = (reply, { manifest }) => (manifest ? reply : undefined)
     const target = await openWith({ database: memoryDatabase() })
     const behaviours = [honest, honest, attack === 'drips' ? honest : onlyManifest]
-    const network = new Pulling(source, target, [...servers, serverOf(source)], behaviours)
+    const network = new Fetching(source, target, [...servers, serverOf(source)], behaviours)
     network.delayMs = (to) => (to === 2 ? 4_500 : 0)
     network.partsOf = (to) => (to === 2 ? 1 : Number.POSITIVE_INFINITY)
     expect(await network.run(45_000 / TICK_MS)).toBe(true)
     expect(network.counted.get('snapshot.given-up')).toBe(1)
-    expect(network.installed?.height).toBe(30)
+    expect(network.adopted?.height).toBe(30)
   })
 
-  it('never installs a modified part, whatever byte was changed', async () => {
+  it('never adopts a modified part, whatever byte was changed', async () => {
     await fc.assert(
       fc.asyncProperty(
         fc.nat(4_000),
@@ -296,9 +296,9 @@ describe('the transfer of a snapshot', () => {
         fc.constantFrom<Part>('manifest', 'chunks', 'blocks'),
         async (at, flip, part) => {
           const database = memoryDatabase()
-          const pull = await pulling([liar(at, flip, [part]), liar(at + 1, flip, [part])], database)
-          if (await pull.run(60)) await expectSame(pull, database)
-          else expect(pull.target.tip().header.height).toBe(0)
+          const fetch = await fetching([liar(at, flip, [part]), liar(at + 1, flip, [part])], database)
+          if (await fetch.run(60)) await expectSame(fetch, database)
+          else expect(fetch.target.tip().header.height).toBe(0)
         },
       ),
       { numRuns: 24 },
@@ -310,10 +310,10 @@ describe('the transfer of a snapshot', () => {
     const source = await openWith({ database: memoryDatabase() })
     await grow(source, LIMITS.windowMax + 40, [], TIME_PER_BLOCK_MS / 10)
     const database = memoryDatabase()
-    const pull = new Pulling(source, await openWith({ database }), [serverOf(source), serverOf(source)], [stripped])
-    expect(await pull.run(40)).toBe(false)
-    expect(pull.counted.get('rejected.bad-snapshot')).toBeGreaterThan(0)
-    const honestToo = new Pulling(source, pull.target, pull.servers, [stripped, honest])
+    const fetch = new Fetching(source, await openWith({ database }), [serverOf(source), serverOf(source)], [stripped])
+    expect(await fetch.run(40)).toBe(false)
+    expect(fetch.counted.get('rejected.bad-snapshot')).toBeGreaterThan(0)
+    const honestToo = new Fetching(source, fetch.target, fetch.servers, [stripped, honest])
     expect(await honestToo.run()).toBe(true)
     await expectSame(honestToo, database)
   })
@@ -324,19 +324,19 @@ describe('the transfer of a snapshot', () => {
       ['chunks', 'bad-chunk'],
       ['blocks', 'bad-'],
     ] as const) {
-      const pull = await pulling([liar(30, 1, [name])])
-      expect(await pull.run(40)).toBe(false)
-      const counted = [...pull.counted.keys()].filter((key) => key.startsWith(`rejected.${reason}`))
+      const fetch = await fetching([liar(30, 1, [name])])
+      expect(await fetch.run(40)).toBe(false)
+      const counted = [...fetch.counted.keys()].filter((key) => key.startsWith(`rejected.${reason}`))
       expect(counted, name).not.toEqual([])
     }
   })
 
-  it('continues after a restart with the pulled parts', async () => {
+  it('continues after a restart with the fetched parts', async () => {
     const database = memoryDatabase()
-    const pull = await pulling([honest], database)
+    const fetch = await fetching([honest], database)
     let chunks = 0
-    pull.behaviours[0] === honest || expect.fail()
-    const stingy = new Pulling(pull.source, pull.target, pull.servers, [
+    fetch.behaviours[0] === honest || expect.fail()
+    const stingy = new Fetching(fetch.source, fetch.target, fetch.servers, [
       (reply) => {
         chunks += reply.chunks.length === 0 ? 0 : 1
         return { ...reply, chunks: chunks > 3 ? [] : reply.chunks.slice(0, 1), blocks: reply.blocks.slice(0, 3) }
@@ -345,55 +345,55 @@ describe('the transfer of a snapshot', () => {
     expect(await stingy.run(20)).toBe(false)
     const before = stingy.counted.get('snapshot.chunks') ?? 0
     expect(before).toBeGreaterThan(0)
-    pull.restart()
-    expect(await pull.run()).toBe(true)
-    const roots = (await pull.source.snapshot().chunks())?.length ?? 0
-    expect(pull.counted.get('snapshot.chunks')).toBe(roots - before)
-    await expectSame(pull, database)
+    fetch.restart()
+    expect(await fetch.run()).toBe(true)
+    const roots = (await fetch.source.snapshot().chunks())?.length ?? 0
+    expect(fetch.counted.get('snapshot.chunks')).toBe(roots - before)
+    await expectSame(fetch, database)
   })
 
-  it('installs a complete snapshot after a restart, without pulling any part again', async () => {
+  it('adopts a complete snapshot after a restart, without fetching any part again', async () => {
     const database = memoryDatabase()
-    const pull = await pulling([honest], database)
-    pull.ends = true
-    await pull.run(20)
-    const before = pull.counted.get('snapshot.chunks') ?? 0
-    expect(pull.installed).toBeUndefined()
+    const fetch = await fetching([honest], database)
+    fetch.ends = true
+    await fetch.run(20)
+    const before = fetch.counted.get('snapshot.chunks') ?? 0
+    expect(fetch.adopted).toBeUndefined()
     expect(before).toBeGreaterThan(0)
-    pull.ends = false
-    pull.restart()
-    expect(await pull.run(20)).toBe(true)
-    expect(pull.counted.get('snapshot.chunks')).toBe(before)
-    await expectSame(pull, database)
+    fetch.ends = false
+    fetch.restart()
+    expect(await fetch.run(20)).toBe(true)
+    expect(fetch.counted.get('snapshot.chunks')).toBe(before)
+    await expectSame(fetch, database)
   })
 
-  it('switches to a newer snapshot of its peers and pulls only the changes', async () => {
+  it('switches to a newer snapshot of its peers and fetches only the changes', async () => {
     const database = memoryDatabase()
     const onlyChunks: Behaviour = (reply, { fromHeight }) => (fromHeight > 0 ? undefined : reply)
-    const first = await pulling([onlyChunks, onlyChunks], database)
-    const noBlocks = new Pulling(first.source, first.target, first.servers, [onlyChunks, onlyChunks])
+    const first = await fetching([onlyChunks, onlyChunks], database)
+    const noBlocks = new Fetching(first.source, first.target, first.servers, [onlyChunks, onlyChunks])
     expect(await noBlocks.run(20)).toBe(false)
     const before = noBlocks.counted.get('snapshot.chunks') ?? 0
     expect(before).toBeGreaterThan(3)
     await grow(first.source, 5, [{ key: 'key/1', value: utf8('changed') }])
-    const moved = new Pulling(first.source, first.target, [serverOf(first.source)], [honest])
+    const moved = new Fetching(first.source, first.target, [serverOf(first.source)], [honest])
     expect(await moved.run()).toBe(true)
-    expect(moved.installed?.height).toBe(35)
+    expect(moved.adopted?.height).toBe(35)
     // The chunk of the key, and that of the key that every block changes.
     expect(moved.counted.get('snapshot.chunks')).toBeLessThanOrEqual(2)
     await expectSame(moved, database)
   })
 
   it('begins only for a reason', async () => {
-    const pull = await pulling([honest, honest])
-    const status = (oldest: Height, snapshot: Height): Status => statusOf({ finalized: 30, oldest, snapshot })
+    const fetch = await fetching([honest, honest])
+    const status = (oldest: Height, snapshot: Height): Status => statusOf({ final: 30, oldest, snapshot })
     const settle = async (statuses: readonly Status[], ticks: number) => {
       for (let i = 0; i < ticks; i++) {
-        pull.nowMs += TICK_MS
-        for (const [id, said] of statuses.entries()) pull.transfer.onStatus(id, said)
-        pull.transfer.tick()
+        fetch.nowMs += TICK_MS
+        for (const [id, said] of statuses.entries()) fetch.transfer.onStatus(id, said)
+        fetch.transfer.tick()
       }
-      return pull.asked.length
+      return fetch.asked.length
     }
     expect(await settle([], 10)).toBe(0)
     // One peer has all blocks.
@@ -402,7 +402,7 @@ describe('the transfer of a snapshot', () => {
     // a while only.
     const claims = [status(1, 30), status(20, 30), status(20, 30)]
     expect(await settle(claims, 20)).toBe(0)
-    const other = await pulling([honest, honest, honest])
+    const other = await fetching([honest, honest, honest])
     for (let i = 0; i < 130; i++) {
       other.nowMs += TICK_MS
       for (const [id, said] of claims.entries()) other.transfer.onStatus(id, said)
@@ -413,7 +413,7 @@ describe('the transfer of a snapshot', () => {
     const none = [status(20, 0), status(20, 0), status(20, 0)]
     expect(await settle(none, 10)).toBe(0)
     // The replica is far behind.
-    const far = { ...status(1, 6_000), finalized: 6_000 }
+    const far = { ...status(1, 6_000), final: 6_000 }
     expect(await settle([far, far, far], 10)).toBe(1)
   })
 })

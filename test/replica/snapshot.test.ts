@@ -84,10 +84,10 @@ async function expectVerified(id: number): Promise<void> {
 const heightOf = (outcome: Outcome): number => (outcome.kind === 'final' ? outcome.block.sealed.header.height : 0)
 const countOf = (id: number, name: string): number => new Map(network.get(id).counters.entries()).get(name) ?? 0
 
-/** Starts the empty replica, and appends entries until it has installed a snapshot. */
+/** Starts the empty replica, and appends entries until it has adopted a snapshot. */
 async function join(id: number): Promise<void> {
   await network.start(id)
-  await until(() => countOf(id, 'snapshot.installed') > 0, 'a snapshot was installed')
+  await until(() => countOf(id, 'snapshot.installed') > 0, 'a snapshot was adopted')
   await until(() => finalized(id) >= finalized(0) - 1, 'the new replica caught up')
 }
 
@@ -102,7 +102,7 @@ describe('a replica that joins a later view after its peers pruned', () => {
     await workUntilPruned([0, 1, 2, 3])
     await network.start(5)
     await network.changeView([{ kind: 'add', ...testReplica(5) }], [0, 1, 2, 3])
-    await until(() => countOf(5, 'snapshot.installed') > 0, 'a snapshot was installed')
+    await until(() => countOf(5, 'snapshot.installed') > 0, 'a snapshot was adopted')
     await until(() => network.get(5).replica.status().view === 2, 'the new replica is in the view')
     const receipt = await new EtalonClient({
       genesis: network.genesis,
@@ -119,7 +119,7 @@ describe('a replica that joins a later view after its peers pruned', () => {
 })
 
 describe('a replica whose peers pruned what it lacks', () => {
-  it('installs a snapshot, continues with blocks, and votes', async () => {
+  it('adopts a snapshot, continues with blocks, and votes', async () => {
     await start([0, 1, 2])
     await workUntilPruned([0, 1, 2])
     await join(3)
@@ -169,7 +169,7 @@ describe('a replica whose peers pruned what it lacks', () => {
     const lying = setInterval(() => void lie(attacker, server, finalized(0)), 20)
     try {
       await network.start(3)
-      await until(() => countOf(3, 'snapshot.installed') > 0, 'a snapshot was installed')
+      await until(() => countOf(3, 'snapshot.installed') > 0, 'a snapshot was adopted')
       expect(
         ['bad-manifest', 'bad-chunk', 'bad-snapshot', 'bad-block'].some((kind) => countOf(3, `rejected.${kind}`) > 0),
       ).toBe(true)
@@ -186,7 +186,7 @@ describe('a replica whose peers pruned what it lacks', () => {
 
 /** Offers the highest snapshot of all, and answers every request with one byte changed. */
 async function lie(attacker: ByzantineMember, server: SnapshotServer, height: number): Promise<void> {
-  const status = statusOf({ finalized: height + 50, oldest: height, snapshot: height + 50 })
+  const status = statusOf({ final: height + 50, oldest: height, snapshot: height + 50 })
   if (attacker.connected().includes(3)) attacker.send(encodeFrame({ kind: 'status', status }), 3, 'transfer')
   for (const { from, frame } of attacker.inbox.splice(0)) {
     if (from !== 3 || frame.kind !== 'snapshot-request') continue
@@ -281,8 +281,8 @@ describe('the scrub of a running replica', () => {
 })
 
 describe('a ledger that is older than the votes', () => {
-  const accept = (cid: number, regency = 1): WalRecord => {
-    const prepared = { kind: 'write', view: 0, cid, regency, digest: '00', signatures: [] } as const
+  const accept = (height: number, regency = 1): WalRecord => {
+    const prepared = { kind: 'write', view: 0, cid: height, regency, digest: '00', signatures: [] } as const
     return { kind: 'accept', prepared, value: new Uint8Array(), header: '00' }
   }
 

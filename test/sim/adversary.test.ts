@@ -37,7 +37,7 @@ const withAdversary = (strategy: (typeof STRATEGIES)[number], target: number): P
 describe('a Byzantine replica', () => {
   it.each(STRATEGIES)('follows its strategy without causing a violation: %s', async (strategy) => {
     let acted = 0
-    // Snapshots are pulled rarely, and not always from the replica that serves them slowly.
+    // Snapshots are fetched rarely, and not always from the replica that serves them slowly.
     for (let i = 0; i < 8 && acted === 0; i++) {
       const { result } = await runSeed(20 + i, HOURS, withAdversary(strategy, 0))
       expect(result.violations).toEqual([])

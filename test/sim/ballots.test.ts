@@ -2,8 +2,8 @@ import { expect, it } from 'vitest'
 import { Ballots } from '../../src/sim/ballots.js'
 import { servedBlocksMax, serviceMsMax } from '../../src/sim/calm.js'
 
-const accept = (cid: number, regency: number, header: string) =>
-  ({ kind: 'accept', cid, regency, digest: 'value', header }) as const
+const accept = (height: number, regency: number, header: string) =>
+  ({ kind: 'accept', height, regency, digest: 'value', header }) as const
 
 it('a quorum of equal ACCEPTs decides, even if no replica has received all of them', () => {
   const ballots = new Ballots()

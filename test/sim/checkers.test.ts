@@ -119,9 +119,16 @@ describe('a chain produced by four replicas', () => {
   })
 
   it('certificates: counts an ACCEPT only with a valid signature in the view of its height', () => {
-    const { view, cid, regency, digest, header, signatures } = record.certificate ?? expect.fail('no certificate')
+    const {
+      view,
+      cid: height,
+      regency,
+      digest,
+      header,
+      signatures,
+    } = record.certificate ?? expect.fail('no certificate')
     const [{ replica: sender = 0, signature = new Uint8Array() } = {}] = signatures
-    const message = { kind: 'accept', cid, regency, digest, header } as const
+    const message = { kind: 'accept', height, regency, digest, header } as const
     const signed = { sender, view, message, signature, bytes: new Uint8Array() }
     expect(check.votesNeeded(signed)).toBe(3)
     expect(check.votesNeeded({ ...signed, view: 1 })).toBeUndefined()

@@ -29,13 +29,14 @@ function tell(...messages: readonly (Message | Signed)[]): string | undefined {
 const digestOf = (text: string): string => toHex(sha256(utf8(text)))
 const [a, b] = [digestOf('a'), digestOf('b')]
 const [h, i] = [digestOf('h'), digestOf('i')]
-const write = (cid: number, regency: number, digest = a) => ({ kind: 'write', cid, regency, digest }) as const
-const accept = (cid: number, regency: number, digest = a, header = h) =>
-  ({ kind: 'accept', cid, regency, digest, header }) as const
+const write = (height: number, regency: number, digest = a) => ({ kind: 'write', height, regency, digest }) as const
+const accept = (height: number, regency: number, digest = a, header = h) =>
+  ({ kind: 'accept', height, regency, digest, header }) as const
 const proposal = (timestampMs: number, regency = 1) =>
-  ({ kind: 'propose', cid: 1, regency, value: makeValue(sha256, timestampMs, []) }) as const
-const stop = (regency: number, number: number) => ({ kind: 'stop', regency, reason: 'wish', start: 1, number }) as const
-const lock = (cid: number, regency: number, digest = a): Lock => ({ cid, regency, digest })
+  ({ kind: 'propose', height: 1, regency, value: makeValue(sha256, timestampMs, []) }) as const
+const stop = (regency: number, number: number) =>
+  ({ kind: 'stop', regency, reason: 'unserved', start: 1, number }) as const
+const lock = (height: number, regency: number, digest = a): Lock => ({ height, regency, digest })
 const stopData = (regency: number, height = 0, ...locks: readonly Lock[]): StopData => ({
   kind: 'stop-data',
   regency,
@@ -90,8 +91,8 @@ describe('a correct replica', () => {
   })
 
   it('may vote and propose only in the view that orders the height', () => {
-    const orders = (cid: number) => (cid < 5 ? 0 : 1)
-    for (const message of [write(5, 1), accept(5, 1), { ...proposal(1), cid: 5 }]) {
+    const orders = (height: number) => (height < 5 ? 0 : 1)
+    for (const message of [write(5, 1), accept(5, 1), { ...proposal(1), height: 5 }]) {
       expect(viewProblem(signedBy(0, message), orders)).toBeDefined()
       expect(viewProblem({ ...signedBy(0, message), view: 1 }, orders)).toBeUndefined()
     }

@@ -129,7 +129,7 @@ export class ByzantineMember {
   ) {
     const body = encodeBatchBody(sender, place, transactions)
     const digest: Digest = batchDigest(sha256, this.networkId, body)
-    const statement = statementBytes(this.networkId, { view, kind: 'batch', regency: 0, cid: 0, digest })
+    const statement = statementBytes(this.networkId, { view, kind: 'batch', regency: 0, height: 0, digest })
     return { digest, bytes: encodeBatch(body, view, signer.sign(statement)) }
   }
 

@@ -520,8 +520,8 @@ function slowSync(log: WriteAheadLog, delayMs: () => number): WriteAheadLog {
 }
 
 /** Status of a peer that has written all blocks up to a final height, with the given changes. */
-export function statusOf({ finalized, ...changes }: Partial<Status> & Pick<Status, 'finalized'>): Status {
-  const level = { view: 0, regency: 1, asked: 1, executed: finalized, finalized, silentUntil: 0, awaitsSync: false }
+export function statusOf({ final, ...changes }: Partial<Status> & Pick<Status, 'final'>): Status {
+  const level = { view: 0, regency: 1, requested: 1, executed: final, final, abstainsUntil: 0, awaitsSync: false }
   return {
     ...level,
     lanes: [],

@@ -16,8 +16,8 @@ import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameHeader } from '../../p2p/fr
 import { DEFAULT_LIMITS } from '../../p2p/limits.js'
 import type { Logger } from '../../ports.js'
 import {
+  adoptReplies,
   contextOf,
-  installReplies,
   type ReplicaContext,
   type SnapshotSummary,
   snapshotReplies,
@@ -128,7 +128,7 @@ async function install(config: NodeConfig, path: string): Promise<SealedHeader> 
     const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
     const context = contextIn(config)
     context.views.load(ledger, 1, [])
-    const sealed = await installReplies(context, modules, readReplies(path))
+    const sealed = await adoptReplies(context, modules, readReplies(path))
     if (sealed === undefined) throw invalid(path)
     // Only now does the ledger show which contracts it needs.
     if (hasContractsOf(ledger, runtime)) return sealed

@@ -404,8 +404,8 @@ export namespace etalon {
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
-        /** Vote cid. */
-        cid: number;
+        /** Vote height. */
+        height: number;
 
         /** Vote regency. */
         regency: number;
@@ -440,8 +440,8 @@ export namespace etalon {
         /** Properties of a Vote. */
         interface $Properties {
 
-            /** Vote cid */
-            cid?: (number|null);
+            /** Vote height */
+            height?: (number|null);
 
             /** Vote regency */
             regency?: (number|null);
@@ -479,8 +479,8 @@ export namespace etalon {
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
-        /** Propose cid. */
-        cid: number;
+        /** Propose height. */
+        height: number;
 
         /** Propose regency. */
         regency: number;
@@ -512,8 +512,8 @@ export namespace etalon {
         /** Properties of a Propose. */
         interface $Properties {
 
-            /** Propose cid */
-            cid?: (number|null);
+            /** Propose height */
+            height?: (number|null);
 
             /** Propose regency */
             regency?: (number|null);
@@ -623,8 +623,8 @@ export namespace etalon {
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
-        /** Lock cid. */
-        cid: number;
+        /** Lock height. */
+        height: number;
 
         /** Lock regency. */
         regency: number;
@@ -656,8 +656,8 @@ export namespace etalon {
         /** Properties of a Lock. */
         interface $Properties {
 
-            /** Lock cid */
-            cid?: (number|null);
+            /** Lock height */
+            height?: (number|null);
 
             /** Lock regency */
             regency?: (number|null);
@@ -1166,14 +1166,14 @@ export namespace etalon {
         /** Status regency. */
         regency: number;
 
-        /** Status asked. */
-        asked: number;
+        /** Status requested. */
+        requested: number;
 
         /** Status executed. */
         executed: number;
 
-        /** Status finalized. */
-        finalized: number;
+        /** Status final. */
+        final: number;
 
         /** Status oldest. */
         oldest: number;
@@ -1184,11 +1184,11 @@ export namespace etalon {
         /** Status finality. */
         finality?: (etalon.Certificate.$Properties|null);
 
-        /** Status silent. */
-        silent: number;
+        /** Status abstention. */
+        abstention: number;
 
-        /** Status silentUntil. */
-        silentUntil: number;
+        /** Status abstainsUntil. */
+        abstainsUntil: number;
 
         /** Status awaitsSync. */
         awaitsSync: boolean;
@@ -1247,14 +1247,14 @@ export namespace etalon {
             /** Status regency */
             regency?: (number|null);
 
-            /** Status asked */
-            asked?: (number|null);
+            /** Status requested */
+            requested?: (number|null);
 
             /** Status executed */
             executed?: (number|null);
 
-            /** Status finalized */
-            finalized?: (number|null);
+            /** Status final */
+            final?: (number|null);
 
             /** Status oldest */
             oldest?: (number|null);
@@ -1265,11 +1265,11 @@ export namespace etalon {
             /** Status finality */
             finality?: (etalon.Certificate.$Properties|null);
 
-            /** Status silent */
-            silent?: (number|null);
+            /** Status abstention */
+            abstention?: (number|null);
 
-            /** Status silentUntil */
-            silentUntil?: (number|null);
+            /** Status abstainsUntil */
+            abstainsUntil?: (number|null);
 
             /** Status awaitsSync */
             awaitsSync?: (boolean|null);
@@ -3428,8 +3428,8 @@ export namespace etalon {
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
-        /** WalVote cid. */
-        cid: number;
+        /** WalVote height. */
+        height: number;
 
         /** WalVote digest. */
         digest: Uint8Array;
@@ -3458,8 +3458,8 @@ export namespace etalon {
         /** Properties of a WalVote. */
         interface $Properties {
 
-            /** WalVote cid */
-            cid?: (number|null);
+            /** WalVote height */
+            height?: (number|null);
 
             /** WalVote digest */
             digest?: (Uint8Array|null);
@@ -3866,78 +3866,78 @@ export namespace etalon {
     }
 
     /**
-     * Properties of a FinalizedBlock.
-     * @deprecated Use etalon.FinalizedBlock.$Properties instead.
+     * Properties of a CertifiedBlock.
+     * @deprecated Use etalon.CertifiedBlock.$Properties instead.
      */
-    interface IFinalizedBlock extends etalon.FinalizedBlock.$Properties {
+    interface ICertifiedBlock extends etalon.CertifiedBlock.$Properties {
     }
 
-    /** Represents a FinalizedBlock. */
-    class FinalizedBlock {
+    /** Represents a CertifiedBlock. */
+    class CertifiedBlock {
 
         /**
-         * Constructs a new FinalizedBlock.
+         * Constructs a new CertifiedBlock.
          * @param [properties] Properties to set
          */
-        constructor(properties?: etalon.FinalizedBlock.$Properties);
+        constructor(properties?: etalon.CertifiedBlock.$Properties);
 
         /** Unknown fields preserved while decoding when enabled */
         $unknowns?: Uint8Array[];
 
-        /** FinalizedBlock header. */
+        /** CertifiedBlock header. */
         header: Uint8Array;
 
-        /** FinalizedBlock finality. */
+        /** CertifiedBlock finality. */
         finality?: (etalon.Certificate.$Properties|null);
 
-        /** FinalizedBlock receipts. */
+        /** CertifiedBlock receipts. */
         receipts: etalon.ProvenReceipt.$Properties[];
 
-        /** FinalizedBlock headers. */
+        /** CertifiedBlock headers. */
         headers: Uint8Array[];
 
         /**
-         * Encodes the specified FinalizedBlock message. Does not implicitly {@link etalon.FinalizedBlock.verify|verify} messages.
-         * @param message FinalizedBlock message or plain object to encode
+         * Encodes the specified CertifiedBlock message. Does not implicitly {@link etalon.CertifiedBlock.verify|verify} messages.
+         * @param message CertifiedBlock message or plain object to encode
          * @param [writer] Writer to encode to
          * @returns Writer
          */
-        static encode(message: etalon.FinalizedBlock.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+        static encode(message: etalon.CertifiedBlock.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
         /**
-         * Decodes a FinalizedBlock message from the specified reader or buffer.
+         * Decodes a CertifiedBlock message from the specified reader or buffer.
          * @param reader Reader or buffer to decode from
          * @param [length] Message length if known beforehand
-         * @returns {etalon.FinalizedBlock & etalon.FinalizedBlock.$Shape} FinalizedBlock
+         * @returns {etalon.CertifiedBlock & etalon.CertifiedBlock.$Shape} CertifiedBlock
          * @throws {Error} If the payload is not a reader or valid buffer
          * @throws {$protobuf.util.ProtocolError} If required fields are missing
          */
-        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.FinalizedBlock & etalon.FinalizedBlock.$Shape;
+        static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): etalon.CertifiedBlock & etalon.CertifiedBlock.$Shape;
     }
 
-    namespace FinalizedBlock {
+    namespace CertifiedBlock {
 
-        /** Properties of a FinalizedBlock. */
+        /** Properties of a CertifiedBlock. */
         interface $Properties {
 
-            /** FinalizedBlock header */
+            /** CertifiedBlock header */
             header?: (Uint8Array|null);
 
-            /** FinalizedBlock finality */
+            /** CertifiedBlock finality */
             finality?: (etalon.Certificate.$Properties|null);
 
-            /** FinalizedBlock receipts */
+            /** CertifiedBlock receipts */
             receipts?: (etalon.ProvenReceipt.$Properties[]|null);
 
-            /** FinalizedBlock headers */
+            /** CertifiedBlock headers */
             headers?: (Uint8Array[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
         }
 
-        /** Shape of a FinalizedBlock. */
-        type $Shape = etalon.FinalizedBlock.$Properties;
+        /** Shape of a CertifiedBlock. */
+        type $Shape = etalon.CertifiedBlock.$Properties;
     }
 
     /**
@@ -4035,7 +4035,7 @@ export namespace etalon {
         $unknowns?: Uint8Array[];
 
         /** ChannelReply blocks. */
-        blocks: etalon.FinalizedBlock.$Properties[];
+        blocks: etalon.CertifiedBlock.$Properties[];
 
         /** ChannelReply refusals. */
         refusals: etalon.ChannelRefusal.$Properties[];
@@ -4068,7 +4068,7 @@ export namespace etalon {
         interface $Properties {
 
             /** ChannelReply blocks */
-            blocks?: (etalon.FinalizedBlock.$Properties[]|null);
+            blocks?: (etalon.CertifiedBlock.$Properties[]|null);
 
             /** ChannelReply refusals */
             refusals?: (etalon.ChannelRefusal.$Properties[]|null);

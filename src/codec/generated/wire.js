@@ -623,7 +623,7 @@ export const etalon = $root.etalon = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        Vote.prototype.cid = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Vote.prototype.height = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Vote.prototype.regency = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Vote.prototype.digest = $util.newBuffer([]);
         Vote.prototype.header = $util.newBuffer([]);
@@ -635,8 +635,8 @@ export const etalon = $root.etalon = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.cid != null && $Object.hasOwnProperty.call(message, "cid") && (typeof message.cid === "object" ? message.cid.low || message.cid.high : message.cid !== 0))
-                writer.uint32(8).uint64(message.cid);
+            if (message.height != null && $Object.hasOwnProperty.call(message, "height") && (typeof message.height === "object" ? message.height.low || message.height.high : message.height !== 0))
+                writer.uint32(8).uint64(message.height);
             if (message.regency != null && $Object.hasOwnProperty.call(message, "regency") && (typeof message.regency === "object" ? message.regency.low || message.regency.high : message.regency !== 0))
                 writer.uint32(16).uint64(message.regency);
             if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest.length)
@@ -680,9 +680,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.cid = value;
+                            message.height = value;
                         else
-                            delete message.cid;
+                            delete message.height;
                         continue;
                     }
                 case 2: {
@@ -741,7 +741,7 @@ export const etalon = $root.etalon = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        Propose.prototype.cid = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Propose.prototype.height = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Propose.prototype.regency = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Propose.prototype.value = $util.newBuffer([]);
 
@@ -752,8 +752,8 @@ export const etalon = $root.etalon = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.cid != null && $Object.hasOwnProperty.call(message, "cid") && (typeof message.cid === "object" ? message.cid.low || message.cid.high : message.cid !== 0))
-                writer.uint32(8).uint64(message.cid);
+            if (message.height != null && $Object.hasOwnProperty.call(message, "height") && (typeof message.height === "object" ? message.height.low || message.height.high : message.height !== 0))
+                writer.uint32(8).uint64(message.height);
             if (message.regency != null && $Object.hasOwnProperty.call(message, "regency") && (typeof message.regency === "object" ? message.regency.low || message.regency.high : message.regency !== 0))
                 writer.uint32(16).uint64(message.regency);
             if (message.value != null && $Object.hasOwnProperty.call(message, "value") && message.value.length)
@@ -795,9 +795,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.cid = value;
+                            message.height = value;
                         else
-                            delete message.cid;
+                            delete message.height;
                         continue;
                     }
                 case 2: {
@@ -965,7 +965,7 @@ export const etalon = $root.etalon = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        Lock.prototype.cid = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Lock.prototype.height = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Lock.prototype.regency = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Lock.prototype.digest = $util.newBuffer([]);
 
@@ -976,8 +976,8 @@ export const etalon = $root.etalon = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.cid != null && $Object.hasOwnProperty.call(message, "cid") && (typeof message.cid === "object" ? message.cid.low || message.cid.high : message.cid !== 0))
-                writer.uint32(8).uint64(message.cid);
+            if (message.height != null && $Object.hasOwnProperty.call(message, "height") && (typeof message.height === "object" ? message.height.low || message.height.high : message.height !== 0))
+                writer.uint32(8).uint64(message.height);
             if (message.regency != null && $Object.hasOwnProperty.call(message, "regency") && (typeof message.regency === "object" ? message.regency.low || message.regency.high : message.regency !== 0))
                 writer.uint32(16).uint64(message.regency);
             if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest.length)
@@ -1019,9 +1019,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.cid = value;
+                            message.height = value;
                         else
-                            delete message.cid;
+                            delete message.height;
                         continue;
                     }
                 case 2: {
@@ -1825,14 +1825,14 @@ export const etalon = $root.etalon = (() => {
 
         Status.prototype.view = 0;
         Status.prototype.regency = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-        Status.prototype.asked = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Status.prototype.requested = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Status.prototype.executed = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
-        Status.prototype.finalized = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Status.prototype.final = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Status.prototype.oldest = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Status.prototype.snapshot = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Status.prototype.finality = null;
-        Status.prototype.silent = 0;
-        Status.prototype.silentUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        Status.prototype.abstention = 0;
+        Status.prototype.abstainsUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         Status.prototype.awaitsSync = false;
         Status.prototype.lanes = $util.emptyArray;
         Status.prototype.roundTripMs = 0;
@@ -1854,22 +1854,22 @@ export const etalon = $root.etalon = (() => {
                 writer.uint32(8).uint32(message.view);
             if (message.regency != null && $Object.hasOwnProperty.call(message, "regency") && (typeof message.regency === "object" ? message.regency.low || message.regency.high : message.regency !== 0))
                 writer.uint32(16).uint64(message.regency);
-            if (message.asked != null && $Object.hasOwnProperty.call(message, "asked") && (typeof message.asked === "object" ? message.asked.low || message.asked.high : message.asked !== 0))
-                writer.uint32(24).uint64(message.asked);
+            if (message.requested != null && $Object.hasOwnProperty.call(message, "requested") && (typeof message.requested === "object" ? message.requested.low || message.requested.high : message.requested !== 0))
+                writer.uint32(24).uint64(message.requested);
             if (message.executed != null && $Object.hasOwnProperty.call(message, "executed") && (typeof message.executed === "object" ? message.executed.low || message.executed.high : message.executed !== 0))
                 writer.uint32(32).uint64(message.executed);
-            if (message.finalized != null && $Object.hasOwnProperty.call(message, "finalized") && (typeof message.finalized === "object" ? message.finalized.low || message.finalized.high : message.finalized !== 0))
-                writer.uint32(40).uint64(message.finalized);
+            if (message.final != null && $Object.hasOwnProperty.call(message, "final") && (typeof message.final === "object" ? message.final.low || message.final.high : message.final !== 0))
+                writer.uint32(40).uint64(message.final);
             if (message.oldest != null && $Object.hasOwnProperty.call(message, "oldest") && (typeof message.oldest === "object" ? message.oldest.low || message.oldest.high : message.oldest !== 0))
                 writer.uint32(48).uint64(message.oldest);
             if (message.snapshot != null && $Object.hasOwnProperty.call(message, "snapshot") && (typeof message.snapshot === "object" ? message.snapshot.low || message.snapshot.high : message.snapshot !== 0))
                 writer.uint32(56).uint64(message.snapshot);
             if (message.finality != null && $Object.hasOwnProperty.call(message, "finality"))
                 $root.etalon.Certificate.encode(message.finality, writer.uint32(66).fork(), _depth + 1).ldelim();
-            if (message.silent != null && $Object.hasOwnProperty.call(message, "silent") && message.silent !== 0)
-                writer.uint32(72).uint32(message.silent);
-            if (message.silentUntil != null && $Object.hasOwnProperty.call(message, "silentUntil") && (typeof message.silentUntil === "object" ? message.silentUntil.low || message.silentUntil.high : message.silentUntil !== 0))
-                writer.uint32(80).uint64(message.silentUntil);
+            if (message.abstention != null && $Object.hasOwnProperty.call(message, "abstention") && message.abstention !== 0)
+                writer.uint32(72).uint32(message.abstention);
+            if (message.abstainsUntil != null && $Object.hasOwnProperty.call(message, "abstainsUntil") && (typeof message.abstainsUntil === "object" ? message.abstainsUntil.low || message.abstainsUntil.high : message.abstainsUntil !== 0))
+                writer.uint32(80).uint64(message.abstainsUntil);
             if (message.awaitsSync != null && $Object.hasOwnProperty.call(message, "awaitsSync") && message.awaitsSync !== false)
                 writer.uint32(88).bool(message.awaitsSync);
             if (message.lanes != null && message.lanes.length)
@@ -1946,9 +1946,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.asked = value;
+                            message.requested = value;
                         else
-                            delete message.asked;
+                            delete message.requested;
                         continue;
                     }
                 case 4: {
@@ -1964,9 +1964,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.finalized = value;
+                            message.final = value;
                         else
-                            delete message.finalized;
+                            delete message.final;
                         continue;
                     }
                 case 6: {
@@ -1997,18 +1997,18 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (value = reader.uint32())
-                            message.silent = value;
+                            message.abstention = value;
                         else
-                            delete message.silent;
+                            delete message.abstention;
                         continue;
                     }
                 case 10: {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.silentUntil = value;
+                            message.abstainsUntil = value;
                         else
-                            delete message.silentUntil;
+                            delete message.abstainsUntil;
                         continue;
                     }
                 case 11: {
@@ -5375,7 +5375,7 @@ export const etalon = $root.etalon = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        WalVote.prototype.cid = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        WalVote.prototype.height = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         WalVote.prototype.digest = $util.newBuffer([]);
 
         WalVote.encode = function (message, writer, _depth) {
@@ -5385,8 +5385,8 @@ export const etalon = $root.etalon = (() => {
                 _depth = 0;
             if (_depth > $util.recursionLimit)
                 throw $Error("max depth exceeded");
-            if (message.cid != null && $Object.hasOwnProperty.call(message, "cid") && (typeof message.cid === "object" ? message.cid.low || message.cid.high : message.cid !== 0))
-                writer.uint32(8).uint64(message.cid);
+            if (message.height != null && $Object.hasOwnProperty.call(message, "height") && (typeof message.height === "object" ? message.height.low || message.height.high : message.height !== 0))
+                writer.uint32(8).uint64(message.height);
             if (message.digest != null && $Object.hasOwnProperty.call(message, "digest") && message.digest.length)
                 writer.uint32(18).bytes(message.digest);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5426,9 +5426,9 @@ export const etalon = $root.etalon = (() => {
                         if (wireType !== 0)
                             break;
                         if (typeof (value = reader.uint64()) === "object" ? value.low || value.high : value !== 0)
-                            message.cid = value;
+                            message.height = value;
                         else
-                            delete message.cid;
+                            delete message.height;
                         continue;
                     }
                 case 2: {
@@ -6046,9 +6046,9 @@ export const etalon = $root.etalon = (() => {
         return ProvenReceipt;
     })();
 
-    etalon.FinalizedBlock = (function() {
+    etalon.CertifiedBlock = (function() {
 
-        const FinalizedBlock = function (properties) {
+        const CertifiedBlock = function (properties) {
             this.receipts = [];
             this.headers = [];
             if (properties)
@@ -6057,12 +6057,12 @@ export const etalon = $root.etalon = (() => {
                         this[keys[i]] = properties[keys[i]];
         };
 
-        FinalizedBlock.prototype.header = $util.newBuffer([]);
-        FinalizedBlock.prototype.finality = null;
-        FinalizedBlock.prototype.receipts = $util.emptyArray;
-        FinalizedBlock.prototype.headers = $util.emptyArray;
+        CertifiedBlock.prototype.header = $util.newBuffer([]);
+        CertifiedBlock.prototype.finality = null;
+        CertifiedBlock.prototype.receipts = $util.emptyArray;
+        CertifiedBlock.prototype.headers = $util.emptyArray;
 
-        FinalizedBlock.encode = function (message, writer, _depth) {
+        CertifiedBlock.encode = function (message, writer, _depth) {
             if (!writer)
                 writer = $Writer.create();
             if (_depth === $undefined)
@@ -6085,7 +6085,7 @@ export const etalon = $root.etalon = (() => {
             return writer;
         };
 
-        FinalizedBlock.decode = function (reader, length, _end, _depth, _target) {
+        CertifiedBlock.decode = function (reader, length, _end, _depth, _target) {
             if (!(reader instanceof $Reader))
                 reader = $Reader.create(reader);
             if (_depth === $undefined)
@@ -6102,7 +6102,7 @@ export const etalon = $root.etalon = (() => {
                 length = reader.len;
                 reader.len = end;
             }
-            message = _target || new $root.etalon.FinalizedBlock();
+            message = _target || new $root.etalon.CertifiedBlock();
             while (reader.pos < end) {
                 let start = reader.pos;
                 let tag = reader.tag();
@@ -6160,7 +6160,7 @@ export const etalon = $root.etalon = (() => {
             return message;
         };
 
-        return FinalizedBlock;
+        return CertifiedBlock;
     })();
 
     etalon.ChannelRefusal = (function() {
@@ -6305,7 +6305,7 @@ export const etalon = $root.etalon = (() => {
                 throw $Error("max depth exceeded");
             if (message.blocks != null && message.blocks.length)
                 for (let i = 0; i < message.blocks.length; ++i)
-                    $root.etalon.FinalizedBlock.encode(message.blocks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
+                    $root.etalon.CertifiedBlock.encode(message.blocks[i], writer.uint32(10).fork(), _depth + 1).ldelim();
             if (message.refusals != null && message.refusals.length)
                 for (let i = 0; i < message.refusals.length; ++i)
                     $root.etalon.ChannelRefusal.encode(message.refusals[i], writer.uint32(18).fork(), _depth + 1).ldelim();
@@ -6349,7 +6349,7 @@ export const etalon = $root.etalon = (() => {
                             break;
                         if (!(message.blocks && message.blocks.length))
                             message.blocks = [];
-                        message.blocks.push($root.etalon.FinalizedBlock.decode(reader, reader.size(), $undefined, _depth + 1));
+                        message.blocks.push($root.etalon.CertifiedBlock.decode(reader, reader.size(), $undefined, _depth + 1));
                         continue;
                     }
                 case 2: {

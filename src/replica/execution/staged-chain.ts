@@ -108,7 +108,7 @@ export class Chain {
   }
 
   /** Queues blocks of a peer for execution. */
-  install(run: CarriedRun): void {
+  adopt(run: CarriedRun): void {
     this.#push({ kind: 'carried', run })
   }
 
@@ -222,7 +222,7 @@ export class Chain {
     try {
       for (let job = this.#jobs.shift(); job !== undefined && !this.#stopped; job = this.#jobs.shift()) {
         if (job.kind === 'execute') await this.#execute(job.effect)
-        else await this.#install(job.run)
+        else await this.#adopt(job.run)
       }
     } catch (error) {
       this.#stopped = true
@@ -232,34 +232,34 @@ export class Chain {
     }
   }
 
-  async #execute({ cid, value, token }: Execute): Promise<void> {
+  async #execute({ height, value, token }: Execute): Promise<void> {
     const { executor, store, ledger } = this.#modules
-    if (cid <= ledger.tip().header.height) return
-    const known = this.#at(cid)
+    if (height <= ledger.tip().header.height) return
+    const known = this.#at(height)
     if (known !== undefined && known.value.digest === value.digest) {
       this.#report({ kind: 'executed', token, block: this.#summary(known) })
       return
     }
-    if (cid <= this.#final) return
-    this.#truncate(cid)
-    if (cid !== this.#top().header.height + 1) return
+    if (height <= this.#final) return
+    this.#truncate(height)
+    if (height !== this.#top().header.height + 1) return
     const batches = value.batches.flatMap((digest) => store.get(digest) ?? [])
     if (batches.length < value.batches.length) return
-    const block = await executor.execute({ height: cid, value, batches }, this.#below())
+    const block = await executor.execute({ height, value, batches }, this.#below())
     this.#add(block)
     this.#report({ kind: 'executed', token, block: this.#summary(block) })
   }
 
   /** Marks a block and all below it as final. The certificate must name the block that is executed here. */
   makeFinal(certificate: FinalityCertificate): void {
-    const { cid, header } = certificate
-    if (cid <= this.#final) return
-    assert(this.#at(cid)?.sealed.hash === header, `height ${cid} became final with another block than the one executed`)
+    const { cid: top, header } = certificate
+    if (top <= this.#final) return
+    assert(this.#at(top)?.sealed.hash === header, `height ${top} became final with another block than the one executed`)
     const { report } = this.#modules
     const from = this.#final + 1
-    this.#certificates.set(cid, certificate)
-    this.#final = cid
-    for (let height = from; height <= cid; height++) {
+    this.#certificates.set(top, certificate)
+    this.#final = top
+    for (let height = from; height <= top; height++) {
       const staged = this.#at(height)
       if (staged !== undefined) report({ kind: 'final', block: this.#asFinal(staged), staged })
     }
@@ -280,7 +280,7 @@ export class Chain {
   }
 
   /** Executes blocks of a peer, in segments that each end with a certificate. */
-  async #install({ segments }: CarriedRun): Promise<void> {
+  async #adopt({ segments }: CarriedRun): Promise<void> {
     const { executor, counters, ledger } = this.#modules
     for (const { blocks, certificate: carried } of segments) {
       if (this.#stopped || carried.cid <= this.#final) continue
@@ -316,11 +316,11 @@ export class Chain {
       const run = needed.flatMap(({ sealed }) => this.#at(sealed.header.height) ?? [])
       this.makeFinal(certificate)
       const heights = run.map((block) => this.#summary(block))
-      this.#report({ kind: 'installed', blocks: heights, certificate, kept })
+      this.#report({ kind: 'adopted', blocks: heights, certificate, kept })
     }
   }
 
-  #report(input: Extract<Input, { kind: 'executed' | 'installed' }>): void {
+  #report(input: Extract<Input, { kind: 'executed' | 'adopted' }>): void {
     this.#modules.report({ kind: 'input', input })
   }
 

@@ -84,8 +84,8 @@ export class Authenticity {
 
 /** Covers the whole certificate, so a modified certificate is verified again. */
 function fingerprintOf(certificate: Certificate, { hash }: ViewInForce): string {
-  const { kind, view, cid, regency, digest, signatures } = certificate
+  const { kind, view, cid: height, regency, digest, signatures } = certificate
   const header = certificate.kind === 'accept' ? certificate.header : ''
   const signers = signatures.map(({ replica, signature }) => `${replica}:${Buffer.from(signature).toString('latin1')}`)
-  return [hash, kind, view, cid, regency, digest, header, ...signers].join()
+  return [hash, kind, view, height, regency, digest, header, ...signers].join()
 }

@@ -65,7 +65,7 @@ export class BatchIntake {
     this.#modules = modules
   }
 
-  /** Returns whether a batch has arrived and waits for verification. Then there is no need to pull it. */
+  /** Returns whether a batch has arrived and waits for verification. Then there is no need to fetch it. */
   isUnderWay(digest: Digest): boolean {
     return this.#digests.has(digest)
   }

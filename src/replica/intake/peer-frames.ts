@@ -169,7 +169,7 @@ export class PeerFrames {
         return this.#onSnapshotRequest(from, frame)
       case 'snapshot-reply':
         if (!health.isRunning) return
-        // Blocks that are pulled for a repair belong to no snapshot.
+        // Blocks that are fetched for a repair belong to no snapshot.
         return frame.reply.height === 0 ? care.onReply(frame.reply) : transfer.onReply(from, frame.reply)
     }
   }
@@ -212,7 +212,7 @@ export class PeerFrames {
     const { chain, peers } = this.#modules
     const { message, sender } = carried?.signed ?? {}
     if (message?.kind !== 'accept' || sender !== from) return
-    if (message.cid <= chain.final + this.#context.genesis.parameters.window) peers.noteAccept(from, message.cid)
+    if (message.height <= chain.final + this.#context.genesis.parameters.window) peers.noteAccept(from, message.height)
   }
 
   /**
@@ -234,7 +234,7 @@ export class PeerFrames {
     const { message, sender } = signed
     if (sender === from) ownVotes.newest.noteDirect(signed)
     const isVote = message.kind === 'write' || message.kind === 'accept'
-    if (isVote && sender === from) this.#feed({ kind: 'outdated', from, cid: message.cid })
+    if (isVote && sender === from) this.#feed({ kind: 'outdated', from, height: message.height })
     return false
   }
 
@@ -281,7 +281,7 @@ export class PeerFrames {
       this.#context.sha256,
       this.#answerBytesMax,
     )
-    if (request.batches.length > 0) this.#feed({ kind: 'pulled', from, batches: request.batches })
+    if (request.batches.length > 0) this.#feed({ kind: 'fetched', from, batches: request.batches })
     if (answered === undefined) return
     const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
     budgets.charge(from, 'pulls', { bytes: Math.max(bytes.length, answered.readBytes) })
@@ -319,7 +319,7 @@ export class PeerFrames {
     if (to === undefined) return
     // Their certificates are verified later, when the blocks are executed.
     budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
-    chain.install({ segments })
+    chain.adopt({ segments })
     this.#feed({ kind: 'sent-blocks', from, to })
   }
 

@@ -239,8 +239,8 @@ export class Submissions {
     answer(listener, { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
   }
 
-  /** Answers clients whose transactions were executed in the blocks of an installed snapshot. */
-  installed(): void {
+  /** Answers clients whose transactions were executed in the blocks of an adopted snapshot. */
+  adopted(): void {
     const chain = this.#modules.chain
     for (const [id, { listeners }] of this.#waiting) {
       const location = chain.locate(id)
@@ -252,7 +252,7 @@ export class Submissions {
   }
 
   /** Reports the receipts of a final block. */
-  finalized(block: FinalBlock): void {
+  onFinal(block: FinalBlock): void {
     const { size } = this.#waiting
     if (size === 0) return
     const nowMs = this.#modules.clock.monotonicMs()

@@ -91,7 +91,7 @@ export class Readiness {
     const { genesis, views } = this.#context
     const { replicas } = views.current.view
     const top = chain.final + genesis.parameters.window
-    const ahead = replicas.filter(({ id }) => (peers.all.get(id)?.status.finalized ?? 0) > top)
+    const ahead = replicas.filter(({ id }) => (peers.all.get(id)?.status.final ?? 0) > top)
     return ahead.length <= quorumOf(replicas.length).f
   }
 

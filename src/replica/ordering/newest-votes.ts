@@ -48,7 +48,7 @@ export class NewestVotes {
 
 /** Regencies only increase, and so do heights within a regency. */
 const isLater = (a: Accept, b: Accept | undefined): boolean =>
-  b === undefined || a.regency > b.regency || (a.regency === b.regency && a.cid > b.cid)
+  b === undefined || a.regency > b.regency || (a.regency === b.regency && a.height > b.height)
 
 /** Drops the proofs. They are large, and the signature does not cover them. */
 function withoutProofs({ sender, view, message, signature, bytes, proofs }: Signed<StopData>): Signed<StopData> {

@@ -94,8 +94,8 @@ export class OwnVotes {
       if (certificate.view !== view) return undefined
       const signature = certificate.signatures.find(({ replica }) => replica === peer)?.signature
       if (signature === undefined) continue
-      const { cid, regency, digest, header } = certificate
-      const accept: Accept = { kind: 'accept', cid, regency, digest, header }
+      const { regency, digest, header } = certificate
+      const accept: Accept = { kind: 'accept', height, regency, digest, header }
       return encodeEnvelope('accept', peer, view, encodeMessageBody(accept), signature)
     }
     return undefined

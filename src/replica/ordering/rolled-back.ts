@@ -1,7 +1,7 @@
-import type { ConsensusId, Height, Regency, WalRecord } from '../../types/index.js'
+import type { Height, Regency, WalRecord } from '../../types/index.js'
 
 /** Returns the highest instance with an ACCEPT of this replica in the log, or 0. */
-export function highestAccept(records: Iterable<WalRecord>): ConsensusId {
+export function highestAccept(records: Iterable<WalRecord>): Height {
   let highest = 0
   for (const record of records) {
     if (record.kind === 'accept') highest = Math.max(highest, record.prepared.cid)
@@ -28,15 +28,15 @@ export function reachedHeight(records: readonly WalRecord[], window: number): He
  * neededHeight([accept(17), accept(18)], 8) // 16
  */
 export function neededHeight(records: Iterable<WalRecord>, window: number): Height {
-  const accepts = new Map<ConsensusId, Regency>()
+  const accepts = new Map<Height, Regency>()
   let compacted: Height = 0
-  let highest: ConsensusId = 0
+  let highest: Height = 0
   for (const record of records) {
     if (record.kind === 'view') compacted = Math.max(compacted, record.height ?? 0)
     if (record.kind !== 'accept') continue
-    const { cid, regency } = record.prepared
-    accepts.set(cid, Math.max(regency, accepts.get(cid) ?? 0))
-    highest = Math.max(highest, cid)
+    const { cid: height, regency } = record.prepared
+    accepts.set(height, Math.max(regency, accepts.get(height) ?? 0))
+    highest = Math.max(highest, height)
   }
   // A STOPDATA names the locks of one window.
   return Math.max(compacted, highest - window, heightBelow(highest, accepts))
@@ -46,11 +46,15 @@ export function neededHeight(records: Iterable<WalRecord>, window: number): Heig
  * Returns the next lower height without an ACCEPT of the same or a later regency. A replica accepts all heights above
  * its ledger in one regency (rule N5), so the ledger contained this one.
  */
-function heightBelow(highest: ConsensusId, accepts: ReadonlyMap<ConsensusId, Regency>): Height {
-  let cid = highest
+function heightBelow(highest: Height, accepts: ReadonlyMap<Height, Regency>): Height {
+  let height = highest
   let regency = 1
-  for (let accepted = accepts.get(cid); accepted !== undefined && accepted >= regency; accepted = accepts.get(--cid)) {
+  for (
+    let accepted = accepts.get(height);
+    accepted !== undefined && accepted >= regency;
+    accepted = accepts.get(--height)
+  ) {
     regency = accepted
   }
-  return cid
+  return height
 }

@@ -12,7 +12,7 @@ export function reportAbstention(
 ): void {
   if (effect.kind === 'unknown-vote') {
     const { kind: message, regency, ...rest } = effect.message
-    const height = 'cid' in rest ? { height: rest.cid } : {}
+    const height = 'height' in rest ? { height: rest.height } : {}
     counters.add('unknown-votes')
     logger.error(
       { message, regency, ...height },

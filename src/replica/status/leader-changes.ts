@@ -1,4 +1,4 @@
-import type { WishCause } from '../../consensus/index.js'
+import type { RequestCause } from '../../consensus/index.js'
 import type { Clock } from '../../ports.js'
 import type { Regency, ReplicaId, TimeMs } from '../../types/index.js'
 
@@ -12,7 +12,7 @@ export interface LeaderChange {
   /** By the clock of this replica. */
   readonly timeMs: TimeMs
   /** Why this replica requested the change. Absent if it only learned of it. */
-  readonly cause?: WishCause
+  readonly cause?: RequestCause
 }
 
 /** The latest changes of the leader, for operators. */

@@ -82,8 +82,8 @@ function peerAbstention(peer: ReplicaId, { statuses, strangers = [], twins = [] 
   if (last === undefined || nowMs - last.atMs > STATUS_MS_MAX) {
     return { why: strangers.includes(peer) ? 'other-network' : 'away' }
   }
-  const { silent, silentUntil } = last.status
-  return silent && stateOf(silent, silentUntil)
+  const { abstention, abstainsUntil } = last.status
+  return abstention && stateOf(abstention, abstainsUntil)
 }
 
 const stateOf = (why: Abstention, until: Height): State => (until > 0 ? { why, until } : { why })
@@ -102,15 +102,15 @@ function adviceOf({ voting, needed, silent, quorum }: NetworkView, own: OwnState
     return difference === undefined ? text : `${text} ${differenceText(difference)}`
   }
   if (quorum === 'present' || (quorum === 'forming' && own.isStarting === true)) return undefined
-  const fact = `${voting} of ${needed} needed replicas may vote; ${whoIsSilent(silent)}.`
+  const fact = `${voting} of ${needed} needed replicas may vote; ${whoAbstains(silent)}.`
   if (quorum === 'forming') return `${fact} Start the absent replicas, and check that they reach each other.`
   return `${fact} This cannot end by itself: bring back a data folder that was not lost, or begin a new view by a statement of the organizations: etalon recovery (docs/how-to/back-up-and-recover.md).`
 }
 
 /** A member that nobody hears does not abstain: its process may have stopped. */
-function whoIsSilent(silent: readonly AbstainingMember[]): string {
-  const missing = silent.filter(({ why }) => why === 'away').map(({ organization }) => organization)
-  const others = silent.filter(({ why }) => why !== 'away').map(({ organization, why }) => `${organization} (${why})`)
+function whoAbstains(members: readonly AbstainingMember[]): string {
+  const missing = members.filter(({ why }) => why === 'away').map(({ organization }) => organization)
+  const others = members.filter(({ why }) => why !== 'away').map(({ organization, why }) => `${organization} (${why})`)
   const groups = [
     ['missing', missing],
     ['abstaining', others],

@@ -45,12 +45,14 @@ export class PeerStatuses {
 
   /** Highest final height that a peer reported. */
   highest(): Height {
-    return Math.max(0, ...[...this.#heard.values()].map(({ status }) => status.finalized))
+    return Math.max(0, ...[...this.#heard.values()].map(({ status }) => status.final))
   }
 
   /** Peers that abstain until they know how far the others are. They get the proof of the newest final height. */
   abstaining(): ReadonlySet<ReplicaId> {
-    const peers = [...this.#heard].filter(([, { status }]) => status.silent === 'barred' || status.silent === 'lost')
+    const peers = [...this.#heard].filter(
+      ([, { status }]) => status.abstention === 'barred' || status.abstention === 'lost',
+    )
     return new Set(peers.map(([id]) => id))
   }
 }

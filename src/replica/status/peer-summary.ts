@@ -39,7 +39,7 @@ export function peersOf({ context, measures, peers, transport }: ReplicaParts): 
         : {
             silentForMs: measures.nowMs() - heard.atMs,
             release: releaseIn(heard).version,
-            finalized: heard.status.finalized,
+            finalized: heard.status.final,
             regency: heard.status.regency,
             roundTrips: heard.status.roundTrips.filter(({ replica }) => members.has(replica)),
           }),

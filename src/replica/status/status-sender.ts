@@ -47,7 +47,7 @@ export class StatusSender {
     sendFrame(this.#modules, others, 'transfer', { kind: 'status', status })
     if (abstaining.size === 0) return
     const finality = chain.certificate()
-    const proven = finality?.cid === core.finalized ? { ...status, finality } : status
+    const proven = finality?.cid === core.final ? { ...status, finality } : status
     sendFrame(this.#modules, [...abstaining], 'transfer', { kind: 'status', status: proven })
   }
 

@@ -26,7 +26,7 @@ export interface Holdings {
 }
 
 /**
- * Answers a pull with the available data, up to the size limit. The peer requests the rest again.
+ * Answers a fetch with the available data, up to the size limit. The peer requests the rest again.
  * @param blocksBytesMax size limit of the blocks, bytes
  */
 export function answerFetch(

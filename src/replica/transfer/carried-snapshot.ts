@@ -45,11 +45,11 @@ export async function* snapshotReplies(
 }
 
 /**
- * Installs a snapshot from such replies in a new ledger. Everything is verified against the genesis, as in a transfer
+ * Adopts a snapshot from such replies in a new ledger. Everything is verified against the genesis, as in a transfer
  * from a peer.
  * @returns the header of the snapshot; nothing if a part is invalid or missing
  */
-export async function installReplies(
+export async function adoptReplies(
   context: ReplicaContext,
   modules: Pick<ReplicaModules, 'counters' | 'ledger' | 'verifier'>,
   replies: AsyncGenerator<SnapshotReply, void, void>,
@@ -69,7 +69,7 @@ export async function installReplies(
   }
   const { first } = blocks
   if (first === undefined || missing.size > 0) return undefined
-  await ledger.install(manifest, first)
+  await ledger.adopt(manifest, first)
   return manifest.sealed
 }
 

@@ -48,9 +48,9 @@ export class LongRun {
     return { kind: 'complete', segment: { certificate, blocks: needed.flatMap(({ hash }) => blocks.get(hash) ?? []) } }
   }
 
-  #isAhead({ cid, view }: FinalityCertificate, final: Height): boolean {
+  #isAhead({ cid: height, view }: FinalityCertificate, final: Height): boolean {
     const { views } = this.#context
-    return cid > final && view === views.current.view.id && view === views.at(cid).view.id
+    return height > final && view === views.current.view.id && view === views.at(height).view.id
   }
 
   /** Returns the run that an answer begins: its last record has a valid certificate, and no body. */

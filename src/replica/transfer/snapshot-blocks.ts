@@ -6,7 +6,7 @@ import type { Ingress } from '../intake/ingress.js'
 import { inSnapshotWindow, openWhole } from './snapshot-window.js'
 
 /**
- * The blocks that come with a snapshot. They hold the receipts of recently executed transactions. They are pulled from
+ * The blocks that come with a snapshot. They hold the receipts of recently executed transactions. They are fetched from
  * the snapshot's height down, because each header names the hash of the one below.
  */
 export class SnapshotBlocks {
@@ -42,7 +42,7 @@ export class SnapshotBlocks {
     return this.#done ? this.#next + 1 : undefined
   }
 
-  /** Returns the next heights to pull, or nothing if the blocks are complete. */
+  /** Returns the next heights to fetch, or nothing if the blocks are complete. */
   next(): { readonly fromHeight: Height; readonly toHeight: Height } | undefined {
     if (this.#done) return undefined
     return { fromHeight: Math.max(1, this.#next - LIMITS.fetchBlocksMax + 1), toHeight: this.#next }

@@ -75,11 +75,11 @@ export class SnapshotPeers {
   #reason(nowMs: TimeMs): Reason | undefined {
     const { height } = this.#ledger.tip().header
     if (this.#advanced?.height !== height) this.#advanced = { height, atMs: nowMs }
-    const ahead = this.#recent(nowMs).filter(([, { finalized }]) => finalized > height)
+    const ahead = this.#recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
     if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
     const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
     const isPruned = this.#includesCorrect(without)
-    // An installation removes all older blocks. So a single claim is enough only if there are none.
+    // An adoption removes all older blocks. So a single claim is enough only if there are none.
     const isEmpty = height === 0
     if (without.length === ahead.length && (isPruned || isEmpty)) return 'no-blocks'
     if (isPruned && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'

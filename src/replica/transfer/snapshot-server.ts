@@ -59,7 +59,7 @@ export class SnapshotServer {
     this.#answerBytesMax = answerBytesMax
   }
 
-  /** Takes the first snapshot. Called at the start and after a snapshot was installed. */
+  /** Takes the first snapshot. Called at the start and after a snapshot was adopted. */
   start(): void {
     this.#take()
   }

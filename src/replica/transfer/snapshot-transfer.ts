@@ -8,8 +8,8 @@ import { openManifest } from './open-manifest.js'
 import { SnapshotBlocks } from './snapshot-blocks.js'
 import { SnapshotPeers } from './snapshot-peers.js'
 
-/** Time after which a peer that does not answer a pull is skipped, ms. */
-const PULL_MS_MAX = 5_000
+/** Time after which a peer that does not answer a fetch is skipped, ms. */
+const FETCH_MS_MAX = 5_000
 /**
  * A request is late after this multiple of another free peer's last answer time. Then that peer is asked too (rule
  * T6).
@@ -28,9 +28,9 @@ const JOB_MS_MIN = 30_000
  * Maximum number of pending requests, each to another peer. With the limit of a frame, it bounds the memory of a
  * transfer.
  */
-const PULLS_MAX = 4
-/** Maximum number of chunks per pull. The answer is limited by `fetchReplyBytesMax` too. */
-const CHUNKS_PER_PULL_MAX = 16
+const FETCHES_MAX = 4
+/** Maximum number of chunks per fetch. The answer is limited by `fetchReplyBytesMax` too. */
+const CHUNKS_PER_FETCH_MAX = 16
 
 export interface TransferModules
   extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'transport'> {
@@ -39,7 +39,7 @@ export interface TransferModules
   readonly report: Report
 }
 
-type Pull = { readonly sentMs: TimeMs } & (
+type Fetch = { readonly sentMs: TimeMs } & (
   | { readonly kind: 'manifest' }
   | { readonly kind: 'chunks'; readonly roots: readonly ChunkRoot[] }
   | { readonly kind: 'blocks' }
@@ -51,14 +51,14 @@ interface Job {
   readonly height: Height
   readonly startedMs: TimeMs
   readonly blocks: SnapshotBlocks
-  /** Chunks that no pending pull covers. */
+  /** Chunks that no pending fetch covers. */
   missing: ChunkRoot[]
   /** Peers that have no part of the snapshot. */
   readonly without: Set<ReplicaId>
 }
 
 /**
- * Pulls a snapshot when blocks are not available. It trusts no peer. A certificate proves the state root, and the
+ * Fetches a snapshot when blocks are not available. It trusts no peer. A certificate proves the state root, and the
  * chunks in the manifest must yield this root. The manifest proves each chunk, and each header proves the block below
  * it.
  */
@@ -69,10 +69,10 @@ export class SnapshotTransfer {
   readonly #manifestAskedMs = new Map<ReplicaId, TimeMs>()
   /** Duration of the last answer of each peer, ms. */
   readonly #answerMs = new Map<ReplicaId, number>()
-  readonly #pulls = new Map<ReplicaId, Pull>()
+  readonly #fetches = new Map<ReplicaId, Fetch>()
   #job: Job | undefined
   #jobMs = JOB_MS_MIN
-  /** A reply is being handled, or the snapshot is being installed. Steps of a transfer do not overlap. */
+  /** A reply is being handled, or the snapshot is being adopted. Steps of a transfer do not overlap. */
   #busy = false
   #stopped = false
 
@@ -87,7 +87,7 @@ export class SnapshotTransfer {
     this.#peers.heard(from, status, this.#modules.clock.monotonicMs())
   }
 
-  /** Height of the snapshot that is being pulled. */
+  /** Height of the snapshot that is being fetched. */
   get height(): Height | undefined {
     return this.#job?.height
   }
@@ -114,21 +114,21 @@ export class SnapshotTransfer {
   }
 
   #expire(nowMs: TimeMs): void {
-    for (const [peer, pull] of this.#pulls) {
-      if (pull.kind !== 'manifest' && nowMs - pull.sentMs >= this.#lateAfterMs(peer, nowMs)) {
-        this.#answerMs.set(peer, nowMs - pull.sentMs)
-        this.#settle(peer, pull)
+    for (const [peer, fetch] of this.#fetches) {
+      if (fetch.kind !== 'manifest' && nowMs - fetch.sentMs >= this.#lateAfterMs(peer, nowMs)) {
+        this.#answerMs.set(peer, nowMs - fetch.sentMs)
+        this.#settle(peer, fetch)
         this.#modules.counters.add('snapshot.pulls-late')
         continue
       }
-      const patienceMs = pull.kind === 'manifest' ? MANIFEST_MS_MAX : PULL_MS_MAX
-      if (nowMs - pull.sentMs < patienceMs) continue
-      this.#settle(peer, pull)
+      const patienceMs = fetch.kind === 'manifest' ? MANIFEST_MS_MAX : FETCH_MS_MAX
+      if (nowMs - fetch.sentMs < patienceMs) continue
+      this.#settle(peer, fetch)
       this.#skip(peer)
     }
   }
 
-  /** Returns when a pull from this peer is late, ms: never, unless another free peer with the snapshot was faster. */
+  /** Returns when a fetch from this peer is late, ms: never, unless another free peer with the snapshot was faster. */
   #lateAfterMs(peer: ReplicaId, nowMs: TimeMs): number {
     const others = this.#free(nowMs)
       .filter(([id]) => id !== peer && !this.#job?.without.has(id))
@@ -136,10 +136,10 @@ export class SnapshotTransfer {
     return others.length === 0 ? Number.POSITIVE_INFINITY : Math.max(LATE_MS_MIN, LATE_FACTOR * Math.min(...others))
   }
 
-  /** Ends a pull. Parts that the peer did not return are requested from others. */
-  #settle(peer: ReplicaId, pull: Pull, brought: ReadonlySet<ChunkRoot> = new Set()): void {
-    this.#pulls.delete(peer)
-    if (pull.kind === 'chunks') this.#job?.missing.push(...pull.roots.filter((root) => !brought.has(root)))
+  /** Ends a fetch. Parts that the peer did not return are requested from others. */
+  #settle(peer: ReplicaId, fetch: Fetch, brought: ReadonlySet<ChunkRoot> = new Set()): void {
+    this.#fetches.delete(peer)
+    if (fetch.kind === 'chunks') this.#job?.missing.push(...fetch.roots.filter((root) => !brought.has(root)))
   }
 
   #skip(peer: ReplicaId): void {
@@ -147,16 +147,16 @@ export class SnapshotTransfer {
     this.#modules.counters.add('snapshot.peers-skipped')
   }
 
-  /** Returns available peers without a pending pull. */
+  /** Returns available peers without a pending fetch. */
   #free(nowMs: TimeMs): readonly (readonly [ReplicaId, Status])[] {
-    return this.#peers.available(nowMs).filter(([id]) => !this.#pulls.has(id))
+    return this.#peers.available(nowMs).filter(([id]) => !this.#fetches.has(id))
   }
 
   #askManifest(nowMs: TimeMs): void {
     // A peer may take long to build its manifest. Others are asked in the meantime, so that a peer that does not answer
     // cannot stop the transfer.
-    const sent = [...this.#pulls.values()].map(({ sentMs }) => sentMs)
-    if (sent.length >= PULLS_MAX || sent.some((sentMs) => nowMs - sentMs < PULL_MS_MAX)) return
+    const sent = [...this.#fetches.values()].map(({ sentMs }) => sentMs)
+    if (sent.length >= FETCHES_MAX || sent.some((sentMs) => nowMs - sentMs < FETCH_MS_MAX)) return
     const { height } = this.#modules.ledger.tip().header
     const askedMs = ([id]: readonly [ReplicaId, Status]): TimeMs => this.#manifestAskedMs.get(id) ?? 0
     // Starts with the peer that was asked longest ago, so that no peer displaces the others.
@@ -165,27 +165,27 @@ export class SnapshotTransfer {
       .sort((one, other) => askedMs(one) - askedMs(other) || other[1].snapshot - one[1].snapshot)
     if (next === undefined) return
     this.#manifestAskedMs.set(next[0], nowMs)
-    this.#pull(next[0], { kind: 'manifest', sentMs: nowMs }, { manifest: true })
+    this.#fetch(next[0], { kind: 'manifest', sentMs: nowMs }, { manifest: true })
   }
 
-  #pull(to: ReplicaId, pull: Pull, request: Partial<SnapshotRequest>): void {
+  #fetch(to: ReplicaId, fetch: Fetch, request: Partial<SnapshotRequest>): void {
     const height = this.#job?.height ?? 0
     const whole = { height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request }
-    this.#pulls.set(to, pull)
+    this.#fetches.set(to, fetch)
     if (this.#modules.transport.send(to, 'transfer', encodeFrame({ kind: 'snapshot-request', request: whole }))) return
-    this.#settle(to, pull)
+    this.#settle(to, fetch)
     this.#skip(to)
   }
 
-  /** Requests missing parts from free peers. Installs the snapshot if it is complete. */
+  /** Requests missing parts from free peers. Adopts the snapshot if it is complete. */
   #continue(job: Job, nowMs: TimeMs): void {
     if (job.height <= this.#modules.ledger.tip().header.height) {
       this.#abandon(job, 'blocks were faster')
       return
     }
     const first = job.blocks.first
-    if (job.missing.length === 0 && this.#pulls.size === 0 && first !== undefined) {
-      void this.#exclusive(() => this.#install(job, first))
+    if (job.missing.length === 0 && this.#fetches.size === 0 && first !== undefined) {
+      void this.#exclusive(() => this.#adopt(job, first))
       return
     }
     if (job.without.size > 0 && nowMs - job.startedMs >= this.#jobMs) {
@@ -195,48 +195,48 @@ export class SnapshotTransfer {
     }
     const speed = ([id]: readonly [ReplicaId, Status]): number => this.#answerMs.get(id) ?? 0
     const holders = this.#free(nowMs)
-      .filter(([id, { finalized }]) => finalized >= job.height && !job.without.has(id))
+      .filter(([id, { final: finalized }]) => finalized >= job.height && !job.without.has(id))
       .sort((one, other) => speed(one) - speed(other))
     for (const [id] of holders) {
-      if (this.#pulls.size >= PULLS_MAX) return
-      this.#pullNext(id, job, nowMs)
+      if (this.#fetches.size >= FETCHES_MAX) return
+      this.#fetchNext(id, job, nowMs)
     }
-    if (this.#pulls.size === 0) this.#abandon(job, 'no peer has it any more')
+    if (this.#fetches.size === 0) this.#abandon(job, 'no peer has it any more')
   }
 
-  #pullNext(peer: ReplicaId, job: Job, nowMs: TimeMs): void {
-    const busyWithBlocks = [...this.#pulls.values()].some(({ kind }) => kind === 'blocks')
+  #fetchNext(peer: ReplicaId, job: Job, nowMs: TimeMs): void {
+    const busyWithBlocks = [...this.#fetches.values()].some(({ kind }) => kind === 'blocks')
     const range = busyWithBlocks ? undefined : job.blocks.next()
     if (range !== undefined) {
-      this.#pull(peer, { kind: 'blocks', sentMs: nowMs }, range)
+      this.#fetch(peer, { kind: 'blocks', sentMs: nowMs }, range)
       return
     }
-    const roots = job.missing.splice(0, CHUNKS_PER_PULL_MAX)
+    const roots = job.missing.splice(0, CHUNKS_PER_FETCH_MAX)
     if (roots.length === 0) return
-    this.#pull(peer, { kind: 'chunks', roots, sentMs: nowMs }, { chunks: roots.map(({ path }) => path) })
+    this.#fetch(peer, { kind: 'chunks', roots, sentMs: nowMs }, { chunks: roots.map(({ path }) => path) })
   }
 
   /**
-   * Abandons the snapshot and requests another manifest. The pulled chunks stay, because a newer snapshot shares most
+   * Abandons the snapshot and requests another manifest. The fetched chunks stay, because a newer snapshot shares most
    * of them.
    */
   #abandon(job: Job, reason: string): void {
     this.#modules.logger.info({ height: job.height, reason }, 'snapshot transfer abandoned')
     this.#modules.counters.add('snapshot.given-up')
     this.#job = undefined
-    this.#pulls.clear()
+    this.#fetches.clear()
     this.#peers.settleAgain()
   }
 
   /** @returns a promise if reading from the peer must wait until it settles */
   onReply(from: ReplicaId, reply: SnapshotReply): Promise<void> | undefined {
-    const pull = this.#pulls.get(from)
-    if (pull === undefined || (this.#job !== undefined && reply.height !== this.#job.height)) {
+    const fetch = this.#fetches.get(from)
+    if (fetch === undefined || (this.#job !== undefined && reply.height !== this.#job.height)) {
       this.#modules.ingress.reject('unwanted-reply')
       return undefined
     }
-    this.#answerMs.set(from, this.#modules.clock.monotonicMs() - pull.sentMs)
-    return this.#exclusive(() => this.#take(from, pull, reply))
+    this.#answerMs.set(from, this.#modules.clock.monotonicMs() - fetch.sentMs)
+    return this.#exclusive(() => this.#take(from, fetch, reply))
   }
 
   /** Runs steps one after another. Peers that reply in the meantime wait. */
@@ -257,17 +257,17 @@ export class SnapshotTransfer {
     return this.#turn
   }
 
-  async #take(from: ReplicaId, pull: Pull, reply: SnapshotReply): Promise<void> {
-    // The pull may have expired while it waited for its turn.
-    if (this.#pulls.get(from) !== pull) return
-    switch (pull.kind) {
+  async #take(from: ReplicaId, fetch: Fetch, reply: SnapshotReply): Promise<void> {
+    // The fetch may have expired while it waited for its turn.
+    if (this.#fetches.get(from) !== fetch) return
+    switch (fetch.kind) {
       case 'manifest':
-        this.#settle(from, pull)
+        this.#settle(from, fetch)
         return await this.#takeManifest(from, reply)
       case 'chunks':
-        return await this.#takeChunks(from, pull, reply)
+        return await this.#takeChunks(from, fetch, reply)
       case 'blocks': {
-        this.#settle(from, pull)
+        this.#settle(from, fetch)
         const taken = await this.#job?.blocks.take(reply.blocks)
         if (taken === 'bad') this.#skip(from)
         else if (taken === 'none') this.#job?.without.add(from)
@@ -284,7 +284,7 @@ export class SnapshotTransfer {
       return
     }
     // The first valid manifest is used.
-    this.#pulls.clear()
+    this.#fetches.clear()
     const { height } = manifest.sealed.header
     const missing = [...(await ledger.staging.missing(manifest.chunks))]
     const blocks = new SnapshotBlocks(this.#context, { ledger, ingress }, manifest.sealed)
@@ -293,15 +293,15 @@ export class SnapshotTransfer {
     logger.info({ height, chunks: manifest.chunks.length, here, peer: from }, 'snapshot transfer started')
   }
 
-  async #takeChunks(from: ReplicaId, pull: Extract<Pull, { kind: 'chunks' }>, reply: SnapshotReply): Promise<void> {
+  async #takeChunks(from: ReplicaId, fetch: Extract<Fetch, { kind: 'chunks' }>, reply: SnapshotReply): Promise<void> {
     const { ingress, ledger, counters } = this.#modules
     const brought = new Set<ChunkRoot>()
     for (const bytes of reply.chunks) {
       const chunk = decodeChunk(bytes)
-      const root = chunk && pull.roots.find(({ path }) => path === chunk.path)
+      const root = chunk && fetch.roots.find(({ path }) => path === chunk.path)
       if (chunk === undefined || root === undefined || !(await ledger.staging.putChunk(root, chunk))) {
         ingress.reject('bad-chunk')
-        this.#settle(from, pull, brought)
+        this.#settle(from, fetch, brought)
         this.#skip(from)
         return
       }
@@ -309,11 +309,11 @@ export class SnapshotTransfer {
       counters.add('snapshot.chunks')
       counters.add('snapshot.bytes', bytes.length)
     }
-    this.#settle(from, pull, brought)
+    this.#settle(from, fetch, brought)
     if (brought.size === 0) this.#job?.without.add(from)
   }
 
-  async #install(job: Job, first: Height): Promise<void> {
+  async #adopt(job: Job, first: Height): Promise<void> {
     if (this.#job !== job) return
     await this.#modules.rebase({ kind: 'snapshot', manifest: job.manifest, first })
     this.#modules.counters.add('snapshot.installed')

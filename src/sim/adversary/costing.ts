@@ -7,9 +7,9 @@ import { LIMITS, type Message, type ReplicaId, type Signed } from '../../types/i
 import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 
-/** Forged votes sent with each message, and pulls sent with each status. */
+/** Forged votes sent with each message, and fetches sent with each status. */
 const FORGED = 4
-const PULLS = 4
+const FETCHES = 4
 const SIGNATURE_BYTES = 64
 
 export const laneToLeaderAlone: MakeActor = ({ acted, codec, self }): Actor => {
@@ -67,7 +67,7 @@ export const flood: MakeActor = (tools): Actor => ({
   other: (frame, _, bytes) => {
     if (frame?.kind !== 'status') return [bytes]
     tools.acted()
-    return [bytes, ...Array.from({ length: PULLS }, () => pull(frame, tools))]
+    return [bytes, ...Array.from({ length: FETCHES }, () => fetch(frame, tools))]
   },
 })
 
@@ -76,8 +76,8 @@ export const flood: MakeActor = (tools): Actor => ({
  * close the connection.
  */
 function forged(message: Message, view: number, { random, victim }: Tools): Uint8Array {
-  const cid = 'cid' in message ? message.cid : 1
-  const vote: Message = { kind: 'write', cid, regency: Math.max(1, message.regency), digest: randomDigest(random) }
+  const height = 'height' in message ? message.height : 1
+  const vote: Message = { kind: 'write', height, regency: Math.max(1, message.regency), digest: randomDigest(random) }
   const signature = Uint8Array.from({ length: SIGNATURE_BYTES }, () => random.below(256))
   return encodeFrame({
     kind: 'envelope',
@@ -85,8 +85,8 @@ function forged(message: Message, view: number, { random, victim }: Tools): Uint
   })
 }
 
-function pull({ status }: Extract<Frame, { kind: 'status' }>, { random }: Tools): Uint8Array {
+function fetch({ status }: Extract<Frame, { kind: 'status' }>, { random }: Tools): Uint8Array {
   const batches = Array.from({ length: LIMITS.fetchItemsMax }, () => randomDigest(random))
-  const request = { batches, values: [], fromHeight: 1, toHeight: status.finalized, held: [] }
+  const request = { batches, values: [], fromHeight: 1, toHeight: status.final, held: [] }
   return encodeFrame({ kind: 'fetch', request })
 }

@@ -57,11 +57,18 @@ const LIES: readonly ((truth: Lie, tools: Tools) => Lie)[] = [
  * invalid.
  */
 function withLock({ message, proofs }: Lie, { random, members }: Tools, proven: boolean): Lie {
-  const cid = message.base.height + 1
-  const lock = { cid, regency: Math.max(1, message.regency - 1), digest: randomDigest(random) }
+  const height = message.base.height + 1
+  const lock = { height, regency: Math.max(1, message.regency - 1), digest: randomDigest(random) }
   const signatures = members.map((replica) => ({ replica, signature: new Uint8Array(64) }))
-  const forged: PreparedCertificate = { kind: 'write', view: 0, ...lock, signatures }
-  const locks = [lock, ...message.locks.filter((other) => other.cid !== cid)]
+  const forged: PreparedCertificate = {
+    kind: 'write',
+    view: 0,
+    cid: height,
+    regency: lock.regency,
+    digest: lock.digest,
+    signatures,
+  }
+  const locks = [lock, ...message.locks.filter((other) => other.height !== height)]
   return {
     message: { ...message, locks },
     proofs: proven ? [forged, ...proofs].slice(0, LIMITS.windowMax + 1) : proofs,
@@ -106,10 +113,10 @@ class Usurper {
     this.#values.set(regency, value)
     const base = Math.max(...stopData.map(({ message: { base } }) => base.height))
     const said = Array.from({ length: FORGED_INSTANCES }, (_, i): readonly Message[] => {
-      const cid = base + 1 + i
+      const height = base + 1 + i
       return [
-        { kind: 'propose', cid, regency, value },
-        { kind: 'write', cid, regency, digest: value.digest },
+        { kind: 'propose', height, regency, value },
+        { kind: 'write', height, regency, digest: value.digest },
       ]
     })
     return [{ ...message, stopData, proofs }, ...said.flat()].map((instead) => sign(instead, view))

@@ -66,9 +66,9 @@ class OtherValues {
     if (this.#others.size === 0 || frame.kind !== 'envelope') return []
     const signed = decodeEnvelope(this.#tools.codec, frame.bytes)?.signed
     if (signed?.message.kind !== 'accept') return []
-    const { cid, regency, digest } = signed.message
+    const { height, regency, digest } = signed.message
     const isOther = [...this.#others.values()].some((value) => value.digest === digest)
-    const place = `${signed.view} ${cid}@${regency} ${digest}`
+    const place = `${signed.view} ${height}@${regency} ${digest}`
     if (!isOther || this.#echoed.has(place)) return []
     this.#echoed.add(place)
     return [this.#tools.sign(signed.message, signed.view)]

@@ -23,9 +23,9 @@ export interface Mutation {
 
 /** Fields of the body that a mutation may change, by kind of message, and the certificates beside it. */
 export const BODY_FIELDS = {
-  propose: ['cid', 'regency', 'timestamp', 'batches'],
-  write: ['cid', 'regency', 'digest'],
-  accept: ['cid', 'regency', 'digest', 'header'],
+  propose: ['height', 'regency', 'timestamp', 'batches'],
+  write: ['height', 'regency', 'digest'],
+  accept: ['height', 'regency', 'digest', 'header'],
   stop: ['regency', 'reason', 'start', 'number'],
   'stop-data': ['regency', 'base', 'locks', 'proofs'],
   sync: ['regency', 'stopData', 'proofs'],
@@ -35,7 +35,7 @@ export const BODY_FIELDS = {
 export const ENVELOPE_FIELDS = ['kind', 'view', 'sender', 'signature'] as const
 export type EnvelopeField = (typeof ENVELOPE_FIELDS)[number]
 
-const REASONS: readonly StopReason[] = ['wish', 'barred', 'resign']
+const REASONS: readonly StopReason[] = ['unserved', 'barred', 'resign']
 
 export const randomDigest = (random: Random): Digest =>
   Array.from({ length: 8 }, () => random.uint32().toString(16).padStart(8, '0')).join('')
@@ -73,7 +73,7 @@ export class Mutator {
 
   #change(message: Message, field: string): Message {
     if (field === 'regency') return { ...message, regency: this.#near(message.regency) }
-    if (field === 'cid' && 'cid' in message) return { ...message, cid: this.#near(message.cid) }
+    if (field === 'height' && 'height' in message) return { ...message, height: this.#near(message.height) }
     switch (message.kind) {
       case 'propose':
         return { ...message, value: this.#value(message, field) }
@@ -118,11 +118,11 @@ export class Mutator {
   }
 
   #locks(locks: readonly Lock[], { height }: Base): readonly Lock[] {
-    const [first = { cid: height + 1, regency: 1, digest: randomDigest(this.#random) }, ...rest] = locks
+    const [first = { height: height + 1, regency: 1, digest: randomDigest(this.#random) }, ...rest] = locks
     const changes: readonly (readonly Lock[])[] = [
       rest,
       [{ ...first, regency: this.#near(first.regency) }, ...rest],
-      [{ ...first, cid: this.#near(first.cid) }, ...rest],
+      [{ ...first, height: this.#near(first.height) }, ...rest],
       [{ ...first, digest: randomDigest(this.#random) }, ...rest],
       [first, first, ...rest],
     ]
@@ -140,7 +140,7 @@ export class Mutator {
       { digest: randomDigest(this.#random) },
       { regency: this.#near(certificate.regency) },
       { view: certificate.view + 1 },
-      { cid: this.#near(certificate.cid) },
+      { height: this.#near(certificate.cid) },
       { signatures: signatures.slice(1) },
       {
         signatures: signatures.map(({ replica }) => ({

@@ -32,7 +32,7 @@ export const DRAWN_STRATEGIES = [
   'forge-sync',
   /** Adds every certificate that it has seen to its STOPDATA, and resends old SYNCs, STOPs and certificates. */
   'stale-certificates',
-  /** Sends its batches to one replica only, and answers no pull. */
+  /** Sends its batches to one replica only, and answers no fetch. */
   'withhold',
   /** Sends each chunk of a snapshot just before its peers would ask another replica. */
   'drip-snapshot',
@@ -47,9 +47,9 @@ export const STRATEGIES = [
   ...DRAWN_STRATEGIES,
   /** As leader, sends each proposal just before its lateness would count (rule L4). */
   'paced-leader',
-  /** Sends its batches only to the leader, and answers no pull for them (rule L5). */
+  /** Sends its batches only to the leader, and answers no fetch for them (rule L5). */
   'lane-to-leader-alone',
-  /** Sends forged votes of another replica and dozens of pulls with each of its messages (rule P1). */
+  /** Sends forged votes of another replica and dozens of fetches with each of its messages (rule P1). */
   'flood',
   /** Pads its STOPDATA to the largest size, so that a SYNC with it would be too large. Never leads (rule R6). */
   'pad-stop-data',

@@ -122,7 +122,7 @@ export const SIMULATED: readonly Mutant[] = [
     replace: '',
   },
   {
-    name: 'blocks-never-pulled',
+    name: 'blocks-never-fetched',
     rule: 'catching up',
     about: 'A replica that is behind does not ask for blocks.',
     file: 'consensus/catch-up.js',
@@ -130,7 +130,7 @@ export const SIMULATED: readonly Mutant[] = [
     replace: 'if (true ||',
   },
   {
-    name: 'values-never-pulled',
+    name: 'values-never-fetched',
     rule: 'L6',
     about: 'What a proposal names and is not at hand is not asked for.',
     file: 'consensus/on-timeout.js',

@@ -5,11 +5,11 @@ import { startOver } from '../ordering/view-change.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /**
- * Replaces the ledger by a pulled snapshot and continues from it.
+ * Replaces the ledger by a fetched snapshot and continues from it.
  * @param first height of the lowest block that came with the snapshot
  * @returns the block of the snapshot; nothing if the ledger reached its height by executing blocks in the meantime
  */
-export async function installSnapshot(
+export async function adoptSnapshot(
   parts: ReplicaParts,
   manifest: SnapshotManifest,
   first: Height,
@@ -21,11 +21,11 @@ export async function installSnapshot(
   await chain.stop()
   const isBehind = ledger.tip().header.height < height
   if (isBehind) {
-    await ledger.install(manifest, first)
+    await ledger.adopt(manifest, first)
     snapshots.start()
   }
   await startOver(parts)
   if (!isBehind) return undefined
-  submissions.installed()
+  submissions.adopted()
   return chain.finalBlock(height)
 }

@@ -14,10 +14,10 @@ import type { Turns } from './turns.js'
 export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex(slot)}`
 
 /**
- * The parts of a snapshot pulled so far, stored beside the ledger and without effect on it. Chunks are addressed by
+ * The parts of a snapshot fetched so far, stored beside the ledger and without effect on it. Chunks are addressed by
  * content, so a chunk serves any snapshot with the same subtree. They survive a restart.
  */
-export class PulledSnapshot implements SnapshotStaging {
+export class FetchedSnapshot implements SnapshotStaging {
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
   readonly #turns: Turns
@@ -52,7 +52,7 @@ export class PulledSnapshot implements SnapshotStaging {
   }
 
   async putBlock(height: Height, bytes: Uint8Array): Promise<void> {
-    await this.#put(heightKey('pulled', height), bytes)
+    await this.#put(heightKey('fetched', height), bytes)
   }
 
   async #put(key: Buffer, payload: Uint8Array): Promise<void> {
@@ -62,15 +62,15 @@ export class PulledSnapshot implements SnapshotStaging {
   }
 
   block(height: Height): Uint8Array | undefined {
-    return readRow(this.#database, heightKey('pulled', height))
+    return readRow(this.#database, heightKey('fetched', height))
   }
 
   async clear(): Promise<void> {
-    await this.#turns.write(() => clearPulled(this.#database))
+    await this.#turns.write(() => clearFetched(this.#database))
   }
 }
 
-export async function clearPulled(database: Database): Promise<void> {
+export async function clearFetched(database: Database): Promise<void> {
   await clearSynced(database, spaceRange('chunk'))
-  await clearSynced(database, spaceRange('pulled'))
+  await clearSynced(database, spaceRange('fetched'))
 }

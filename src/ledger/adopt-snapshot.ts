@@ -13,6 +13,7 @@ import type { Height } from '../types/index.js'
 import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'
+import { chunkName, clearFetched } from './fetched-snapshot.js'
 import {
   chunkKey,
   heightKey,
@@ -25,7 +26,6 @@ import {
   treeKey,
   writeHeight,
 } from './keyspaces.js'
-import { chunkName, clearPulled } from './pulled-snapshot.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
 import { clearSynced, type Databases, SYNCED } from './storage.js'
@@ -33,22 +33,22 @@ import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 
 type Sha256 = CryptoSuite['sha256']
 
-/** A snapshot whose parts were all pulled and verified. */
-export interface Installation {
+/** A snapshot whose parts were all fetched and verified. */
+export interface Adoption {
   readonly manifest: SnapshotManifest
   /** First height of the blocks in the snapshot. */
   readonly first: Height
 }
 
 /**
- * Replaces the state and the chain with those of a pulled snapshot. A marker exists while this runs. After a crash the
- * marker and all pulled data are still there, and the next opening repeats the installation from the start. The
+ * Replaces the state and the chain with those of a fetched snapshot. A marker exists while this runs. After a crash the
+ * marker and all fetched data are still there, and the next opening repeats the adoption from the start. The
  * contents of the old chain remain, because it may still be read. The caller removes those below the first block.
  */
-export async function installSnapshot(
+export async function adoptSnapshot(
   databases: Databases,
   sha256: Sha256,
-  plan: Installation,
+  plan: Adoption,
   sizes?: IndexSizes,
 ): Promise<void> {
   const database = databases.main
@@ -58,11 +58,11 @@ export async function installSnapshot(
   await replaceState(database, sha256, plan)
   await replaceBlocks(databases, sha256, plan, sizes)
   await switchTo(databases, sha256, plan)
-  await clearPulled(database)
+  await clearFetched(database)
 }
 
-/** Returns an installation that a crash interrupted, or `undefined`. */
-export function interruptedInstallation(database: Database, sha256: Sha256): Installation | undefined {
+/** Returns an adoption that a crash interrupted, or `undefined`. */
+export function interruptedAdoption(database: Database, sha256: Sha256): Adoption | undefined {
   const row = readRow(database, metaKey('install'))
   if (row === undefined) return undefined
   const manifest = row.length < 8 ? undefined : decodeManifest(sha256, row.subarray(8))
@@ -70,17 +70,17 @@ export function interruptedInstallation(database: Database, sha256: Sha256): Ins
   return { manifest, first: readHeight(row, 0) }
 }
 
-function encodePlan({ manifest, first }: Installation): Buffer {
+function encodePlan({ manifest, first }: Adoption): Buffer {
   const height = Buffer.allocUnsafe(8)
   writeHeight(height, first, 0)
   return Buffer.concat([height, encodeManifest(manifest)])
 }
 
-async function replaceState(database: Database, sha256: Sha256, { manifest }: Installation): Promise<void> {
+async function replaceState(database: Database, sha256: Sha256, { manifest }: Adoption): Promise<void> {
   for (const space of ['state', 'stateHash', 'tree'] as const) await clearSynced(database, spaceRange(space))
   const folded = foldChunks(sha256, manifest.chunks)
   if (folded === undefined || toHex(folded.root) !== manifest.sealed.header.stateRoot) {
-    throw corrupt('the chunks of the snapshot under installation do not make up its state root.')
+    throw corrupt('the chunks of the fetched snapshot do not make up its state root.')
   }
   for (const root of manifest.chunks) {
     const row = readRow(database, chunkKey(chunkName(root)))
@@ -100,12 +100,7 @@ async function replaceState(database: Database, sha256: Sha256, { manifest }: In
   await batch.write(SYNCED)
 }
 
-async function replaceBlocks(
-  databases: Databases,
-  sha256: Sha256,
-  plan: Installation,
-  sizes?: IndexSizes,
-): Promise<void> {
+async function replaceBlocks(databases: Databases, sha256: Sha256, plan: Adoption, sizes?: IndexSizes): Promise<void> {
   const database = databases.main
   const { first, manifest } = plan
   const { height: last } = manifest.sealed.header
@@ -117,7 +112,7 @@ async function replaceBlocks(
   const blocks = new BlockStore(databases, sha256)
   const index = new TransactionIndex(first - 1, { reader: () => database, blocks, oldest: () => first }, sizes)
   for (let height = first; height <= last; height++) {
-    const { record, receipts } = readPulled(database, sha256, height)
+    const { record, receipts } = readFetched(database, sha256, height)
     await blocks.contents.write([{ ...record, receipts }])
     const batch = database.batch()
     blocks.putBlockRows(batch, record)
@@ -127,15 +122,15 @@ async function replaceBlocks(
   }
 }
 
-function readPulled(database: Database, sha256: Sha256, height: Height): WholeBlock {
-  const row = readRow(database, heightKey('pulled', height))
+function readFetched(database: Database, sha256: Sha256, height: Height): WholeBlock {
+  const row = readRow(database, heightKey('fetched', height))
   const block = row && decodeWholeBlock(sha256, row)
   if (block === undefined) throw corrupt(`block ${height} of the snapshot is lost.`)
   return block
 }
 
 /** This write makes the snapshot the content of the ledger. */
-async function switchTo(databases: Databases, sha256: Sha256, { manifest, first }: Installation): Promise<void> {
+async function switchTo(databases: Databases, sha256: Sha256, { manifest, first }: Adoption): Promise<void> {
   const blocks = new BlockStore(databases, sha256)
   const batch = databases.main.batch()
   blocks.putTip(batch, manifest.sealed)
