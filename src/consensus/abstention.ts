@@ -1,6 +1,6 @@
 import type { Abstention, Height, LostBounds, Regency } from '../types/index.js'
 import type { Effect, Input } from './interface.js'
-import { type Answer, baseOf, type CoreState, persist } from './state.js'
+import { baseOf, type CoreState } from './state/index.js'
 
 /**
  * Whether a replica must abstain, and until when. After a crash, it may have voted in the regency of its log (rule D3).
@@ -13,8 +13,8 @@ import { type Answer, baseOf, type CoreState, persist } from './state.js'
 const ANSWERS_MS = 2_000
 
 /** Returns whether the newest certificate belongs to this view and lies more than two windows above a height. */
-function isBeyond(state: CoreState, height: Height, reached: Height = state.final): boolean {
-  return state.certificate !== undefined && reached > height + 2 * state.options.window
+function isBeyond(state: CoreState, height: Height, reached: Height = state.heights.final): boolean {
+  return state.heights.certificate !== undefined && reached > height + 2 * state.options.window
 }
 
 /** Returns why this replica abstains in a regency, or nothing if it votes. */
@@ -37,7 +37,7 @@ export function abstentionIn(state: CoreState, regency: Regency): Abstention | u
   return asking === undefined ? undefined : 'asking'
 }
 
-export const abstentionOf = (state: CoreState): Abstention | undefined => abstentionIn(state, state.regency)
+export const abstentionOf = (state: CoreState): Abstention | undefined => abstentionIn(state, state.regency.number)
 
 /** Returns whether this replica votes and proposes in the current regency. */
 export const mayVote = (state: CoreState): boolean => abstentionOf(state) === undefined
@@ -46,7 +46,7 @@ export const mayVote = (state: CoreState): boolean => abstentionOf(state) === un
 export function needsRegency(state: CoreState): boolean {
   const bounds = state.abstaining.lost?.bounds
   if (bounds === undefined || abstentionOf(state) !== 'lost' || bounds.view !== state.options.view.id) return false
-  return state.regency < bounds.regency && isBeyond(state, bounds.height)
+  return state.regency.number < bounds.regency && isBeyond(state, bounds.height)
 }
 
 /**
@@ -65,7 +65,7 @@ export function mayPromise(state: CoreState, regency: Regency): boolean {
   const { bounds } = lost
   if (bounds === undefined || bounds.view !== state.options.view.id || regency <= bounds.regency) return false
   // STOPDATA counts from the durable height, so that height must lie above all lost votes.
-  return state.durableCertificate !== undefined && isBeyond(state, bounds.height, state.durable)
+  return state.heights.durableCertificate !== undefined && isBeyond(state, bounds.height, state.heights.durable)
 }
 
 /** Returns the final height above which this replica votes again, or 0 if unknown. */
@@ -73,56 +73,47 @@ export function abstainsUntil(state: CoreState): Height {
   const { barHeight, changedIn, lost } = state.abstaining
   const abstention = abstentionOf(state)
   if (abstention === 'asking' || abstention === 'following' || abstention === 'twin') return 0
-  if (lacksBounds(state.abstaining)) return 0
+  if (state.abstaining.lacksBounds()) return 0
   // This bar ends with the regency, or when the height is final.
-  if (changedIn === state.regency) return 0
+  if (changedIn === state.regency.number) return 0
   return Math.max(lost?.bounds?.height ?? 0, barHeight ?? 0) + 2 * state.options.window
 }
 
 /** Returns the regency that this replica reports as requested. STOPs from before the loss of its disk still count. */
-export function askedRegency({ asked, regency, abstaining }: CoreState): Regency {
+export function requestedRegency({ requests, regency, abstaining }: CoreState): Regency {
   const bound = abstaining.lost?.bounds?.regency
-  return Math.max(asked, regency, bound === undefined ? 0 : bound + 1)
+  return Math.max(requests.highest, regency.number, bound === undefined ? 0 : bound + 1)
 }
-
-/** Returns whether answers of others are still needed to locate earlier votes. */
-const lacksBounds = ({ barredIn, barHeight, lost }: CoreState['abstaining']): boolean =>
-  (lost !== undefined && lost.bounds === undefined) || (barredIn !== undefined && barHeight === undefined)
 
 /** Handles the status of a member as an answer. Its final height counts only with a proof. */
 export function onAnswer(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status, finality } = input
   const { abstaining, members, options } = state
-  if (!lacksBounds(abstaining) || status.view !== options.view.id || !members.has(from) || from === options.self) return
+  if (!abstaining.lacksBounds() || status.view !== options.view.id || !members.has(from) || from === options.self)
+    return
   const height = finality?.cid ?? 0
   if (status.final !== height && status.final !== baseOf(options)) return
-  abstaining.answers.set(from, { height: status.final, asked: Math.max(status.requested, status.regency) })
-  abstaining.answersSinceMs ??= state.nowMs
+  const answer = { height: status.final, requested: Math.max(status.requested, status.regency) }
+  abstaining.noteAnswer(from, answer, state.time.nowMs)
   concludeAnswers(state, out)
 }
 
 /** Determines the bounds from the answers of a quorum. Waits a moment for the other members. */
 export function concludeAnswers(state: CoreState, out: Effect[]): void {
-  const { abstaining, quorum, options, nowMs } = state
+  const { abstaining, quorum, options } = state
+  const { nowMs } = state.time
   const { answers, answersSinceMs } = abstaining
-  if (!lacksBounds(abstaining) || answers.size < quorum.votes || answersSinceMs === undefined) return
+  if (!abstaining.lacksBounds() || answers.size < quorum.votes || answersSinceMs === undefined) return
   if (answers.size < quorum.n - 1 && nowMs - answersSinceMs < ANSWERS_MS) return
   // Any quorum of answers suffices, so the highest claims are left out. Otherwise one false claim could block this
   // replica for ever.
-  const counted = [...answers.values()].sort((a, b) => a.asked - b.asked).slice(0, quorum.votes)
-  const highest = (of: (answer: Answer) => number): number => Math.max(...counted.map(of))
-  const height = Math.max(
-    state.durable,
-    highest(({ height }) => height),
-  )
-  answers.clear()
-  abstaining.answersSinceMs = undefined
-  if (abstaining.barredIn !== undefined) abstaining.barHeight ??= height
-  if (abstaining.lost !== undefined && abstaining.lost.bounds === undefined) {
-    const bounds: LostBounds = { view: options.view.id, height, regency: highest(({ asked }) => asked) }
-    abstaining.lost = { bounds }
-    persist(out, { kind: 'lost', bounds })
+  const counted = [...answers.values()].sort((a, b) => a.requested - b.requested).slice(0, quorum.votes)
+  const bounds: LostBounds = {
+    view: options.view.id,
+    height: Math.max(state.heights.durable, ...counted.map(({ height }) => height)),
+    regency: Math.max(...counted.map(({ requested }) => requested)),
   }
+  if (abstaining.bound(bounds)) out.push({ kind: 'persist', record: { kind: 'lost', bounds } })
   out.push({ kind: 'abstention', ...currentAbstention(state) })
 }
 

@@ -1,7 +1,7 @@
 import type { Accept, FinalityCertificate, StopData } from '../types/index.js'
 import { currentAbstention } from './abstention.js'
 import type { Effect, Input } from './interface.js'
-import { type CoreState, others, persist } from './state.js'
+import { type CoreState, others } from './state/index.js'
 
 /**
  * Recovery of votes that the log does not have. At every start, and in every view that it enters, a replica asks the
@@ -10,19 +10,11 @@ import { type CoreState, others, persist } from './state.js'
  * does not matter which peer returns the message. WRITE and STOP do not count.
  */
 
-/** Starts asking the others for earlier votes of this replica, unless it already asks for the bounds of a lost disk. */
-export function beginAsking(state: CoreState): void {
-  const { options, quorum, abstaining } = state
-  const asks = options.ownVotes === 'ask' && options.votes && quorum.n > 1
-  const isLost = abstaining.lost !== undefined && abstaining.lost.bounds === undefined
-  if (asks && !isLost) abstaining.asking = { told: new Set(), sentMs: Number.NEGATIVE_INFINITY }
-}
-
 /** Asks all members that have not answered yet. */
 export function askOthers(state: CoreState, out: Effect[]): void {
   const { asking } = state.abstaining
-  if (asking === undefined || state.nowMs - asking.sentMs < state.options.timings.resendMs) return
-  asking.sentMs = state.nowMs
+  if (asking === undefined || state.time.nowMs - asking.sentMs < state.options.timings.resendMs) return
+  state.abstaining.noteAsked(state.time.nowMs)
   out.push({ kind: 'ask', to: others(state).filter((id) => !asking.told.has(id)) })
 }
 
@@ -34,12 +26,7 @@ export function onTold(state: CoreState, { from, messages }: Extract<Input, { ki
   const { members, options, quorum, abstaining } = state
   if (!members.has(from) || from === options.self) return false
   for (const { message } of messages) noteOwn(state, message, out)
-  const { asking } = abstaining
-  if (asking === undefined) return false
-  asking.told.add(from)
-  if (asking.told.size < quorum.votes - 1) return false
-  abstaining.asking = undefined
-  return true
+  return abstaining.noteTold(from, quorum.votes - 1)
 }
 
 /** Returns the ACCEPT of this replica in a certificate, if there is one. */
@@ -75,15 +62,11 @@ export function noteOwn(state: CoreState, message: Accept | StopData, out: Effec
 
 /** Treats the disk of this replica as lost from now on (rule T2). */
 function treatDiskAsLost(state: CoreState, out: Effect[]): void {
-  const { abstaining } = state
-  abstaining.asking = undefined
-  abstaining.lost = { bounds: undefined }
-  abstaining.answers.clear()
-  abstaining.answersSinceMs = undefined
-  persist(out, { kind: 'lost' })
+  state.abstaining.loseDisk()
+  out.push({ kind: 'persist', record: { kind: 'lost' } })
   out.push({ kind: 'abstention', ...currentAbstention(state) })
   // Sends a status at once, which asks for the bounds.
-  state.lastStatusMs = Number.NEGATIVE_INFINITY
+  state.peers.hurryStatus()
 }
 
 /**
@@ -93,9 +76,9 @@ function treatDiskAsLost(state: CoreState, out: Effect[]): void {
 export function noteTwin(state: CoreState, out: Effect[]): void {
   const { ownVotes, votes } = state.options
   if (state.abstaining.twin || !votes || ownVotes === undefined) return
-  state.abstaining.twin = true
+  state.abstaining.noteTwin()
   out.push({ kind: 'abstention', ...currentAbstention(state) })
-  state.lastStatusMs = Number.NEGATIVE_INFINITY
+  state.peers.hurryStatus()
 }
 
 function isUnknown(state: CoreState, message: Accept | StopData): boolean {
@@ -118,8 +101,8 @@ function isKnown(state: CoreState, message: Accept | StopData): boolean {
  * Returns the highest regency for which this replica may have sent STOPDATA. It sends none while it asks, so only the
  * log counts then.
  */
-function givenUp({ begun, regency, abstaining }: CoreState): number {
-  return abstaining.asking === undefined ? Math.max(begun.regency, regency) : begun.regency
+function givenUp({ abstaining: { asking, begun }, regency }: CoreState): number {
+  return asking === undefined ? Math.max(begun.regency, regency.number) : begun.regency
 }
 
 /**
@@ -127,7 +110,9 @@ function givenUp({ begun, regency, abstaining }: CoreState): number {
  * asking, only the ledger as of its start counts, because it did not vote for the blocks that it fetched since.
  */
 function isOwn(state: CoreState, { height, regency, digest, header }: Accept): boolean {
-  const { begun, durable, instances, abstaining } = state
+  const { instances, abstaining } = state
+  const { begun } = state.abstaining
+  const { durable } = state.heights
   if (height <= (abstaining.asking === undefined ? durable : begun.height)) return true
   const own = instances.get(height)?.ownAccept ?? begun.accepts.get(height)
   if (own === undefined || regency > own.regency) return false

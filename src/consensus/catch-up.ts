@@ -1,11 +1,11 @@
 import { LIMITS } from '../types/index.js'
 import { onAnswer } from './abstention.js'
-import { agreeOnRoundTrip, resendAfterMs } from './clocks.js'
+import { resendAfterMs } from './clocks.js'
 import { beginDuties } from './duty.js'
 import { UNWRITTEN_MAX } from './execution.js'
 import type { Effect, Input } from './interface.js'
 import { noteAbstainingPeer } from './propose.js'
-import { type CoreState, leader } from './state.js'
+import { type CoreState, leader } from './state/index.js'
 
 /** Minimum time to wait for requested blocks, in resend periods, without and with the round trip in them. */
 const FETCH_PERIODS = 8
@@ -16,9 +16,7 @@ const STUCK_PERIODS = 4
 /** Handles the status of a peer of any view. Helps a peer that is behind, and fetches from one that is ahead. */
 export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
   const { from, status } = input
-  if (!state.peers.has(from)) forgetOutsiders(state)
-  state.peers.set(from, status)
-  agreeOnRoundTrip(state)
+  state.peers.hear(from, status)
   if (state.members.has(from) && status.view === state.options.view.id) {
     helpAlong(state, input, out)
     if (from === leader(state)) beginDuties(state)
@@ -29,15 +27,9 @@ export function onStatus(state: CoreState, input: Extract<Input, { kind: 'status
   fetchBlocks(state, out)
 }
 
-/** Candidates come and go, each with a new id. Those that still exist send another status soon. */
-function forgetOutsiders({ members, peers }: CoreState): void {
-  if (peers.size < members.size + LIMITS.replicasMax) return
-  for (const id of peers.keys()) if (!members.has(id)) peers.delete(id)
-}
-
 /** Sends the STOPs of the current regency to a peer in a lower one, and the SYNC to a peer that lacks it. */
 function helpAlong(state: CoreState, { from, status }: Extract<Input, { kind: 'status' }>, out: Effect[]): void {
-  const { installedBy, regency, signedSync } = state
+  const { installedBy, number: regency, signedSync } = state.regency
   if (status.regency < regency && installedBy.length > 0) {
     out.push({ kind: 'send-installation', to: [from], stops: installedBy })
   }
@@ -47,14 +39,14 @@ function helpAlong(state: CoreState, { from, status }: Extract<Input, { kind: 's
 
 /** Expects no more blocks from a request than the peer sent, so that the next ones are requested in time. */
 export function noteSentBlocks(state: CoreState, { from, to }: Extract<Input, { kind: 'sent-blocks' }>): void {
-  const { blockFetch } = state
-  if (blockFetch?.peer === from && to < blockFetch.to) state.blockFetch = { ...blockFetch, to }
+  const blockFetch = state.fetches.blocks
+  if (blockFetch?.peer === from && to < blockFetch.to) state.fetches.noteBlocks({ ...blockFetch, to })
 }
 
 /** Returns the highest final height that a certificate proves or a peer claims. A claim only triggers a fetch. */
 function claimed(state: CoreState): number {
-  let height = state.final
-  for (const status of state.peers.values()) height = Math.max(height, status.final)
+  let height = state.heights.final
+  for (const status of state.peers.statuses.values()) height = Math.max(height, status.final)
   return height
 }
 
@@ -63,23 +55,24 @@ function claimed(state: CoreState): number {
  * execution contradicts a certificate, or if it has not advanced for a while and a peer has more final blocks.
  */
 export function fetchBlocks(state: CoreState, out: Effect[]): void {
-  const { nowMs, options, blockFetch, executedFinal } = state
+  const { options } = state
+  const { nowMs } = state.time
+  const blockFetch = state.fetches.blocks
+  const { executedFinal } = state.heights
   const target = claimed(state)
   // More blocks would only fill the memory if the disk is too slow.
-  if (target <= executedFinal || executedFinal >= state.durable + UNWRITTEN_MAX) return
+  if (target <= executedFinal || executedFinal >= state.heights.durable + UNWRITTEN_MAX) return
   const periodMs = resendAfterMs(state)
   const following = blockFetch !== undefined && executedFinal >= blockFetch.to
   const patienceMs = Math.max(FETCH_PERIODS * options.timings.resendMs, FETCH_TRIPS * periodMs)
   const waiting = blockFetch !== undefined && !following && nowMs - blockFetch.sentMs < patienceMs
   if (waiting) return
   const farBehind = target > executedFinal + options.window
-  const stuck = nowMs - state.lastAdvanceMs >= STUCK_PERIODS * periodMs
-  if (!farBehind && !stuck && !state.contradicted) return
+  const stuck = nowMs - state.heights.advancedMs >= STUCK_PERIODS * periodMs
+  if (!farBehind && !stuck && !state.heights.contradicted) return
   const from = executedFinal + 1
   const to = Math.min(target, from + LIMITS.fetchBlocksMax - 1)
-  const offering = [...state.peers].filter(
-    ([, { final: finalized, oldest = 1 }]) => finalized >= from && oldest <= from,
-  )
+  const offering = [...state.peers.statuses].filter(([, { final, oldest = 1 }]) => final >= from && oldest <= from)
   // One of f + 1 members is correct. Other peers may all belong to one organization.
   const members = offering.filter(([id]) => state.members.has(id))
   const ahead = members.length > state.quorum.f ? members : offering
@@ -87,6 +80,6 @@ export function fetchBlocks(state: CoreState, out: Effect[]): void {
   const last = ahead.findIndex(([id]) => id === blockFetch?.peer)
   const peer = ahead[(last + 1) % Math.max(1, ahead.length)]?.[0]
   if (peer === undefined) return
-  state.blockFetch = { to, sentMs: nowMs, peer }
+  state.fetches.noteBlocks({ to, sentMs: nowMs, peer })
   out.push({ kind: 'fetch', what: { batches: [], values: [], blocks: { from, to } }, from: [peer] })
 }

@@ -1,6 +1,6 @@
 import type { Digest, Height } from '../types/index.js'
 import type { ChangedExecution, Effect } from './interface.js'
-import type { CoreState, Instance } from './state.js'
+import type { CoreState, Instance } from './state/index.js'
 
 /**
  * Execution that changed between two starts (rule D3). A replica accepted header A for a value, and now computes header
@@ -10,12 +10,12 @@ import type { CoreState, Instance } from './state.js'
 
 /** Returns the header of the block below an instance. Together with the value, it determines a correct execution. */
 export function headerBelow(state: CoreState, height: Height): Digest | undefined {
-  return height === state.durable + 1
-    ? state.durableCertificate?.header
+  return height === state.heights.durable + 1
+    ? state.heights.durableCertificate?.header
     : state.instances.get(height - 1)?.executed?.header
 }
 
-const supporters = ({ regency }: CoreState, { accepts, executed }: Instance): number =>
+const supporters = ({ regency: { number: regency } }: CoreState, { accepts, executed }: Instance): number =>
   executed === undefined ? 0 : accepts.count({ regency, digest: executed.digest, header: executed.header })
 
 /** Number of others that must accept the new header, so that fewer than a quorum can have accepted the old one. */
@@ -27,16 +27,16 @@ export function isHeldBack(state: CoreState, instance: Instance): boolean {
   if (ownAccept === undefined || executed?.digest !== ownAccept.digest || executed.header === ownAccept.header)
     return false
   // A replica never accepts two headers in one regency, whatever the reason.
-  if (ownAccept.regency === state.regency) return true
+  if (ownAccept.regency === state.regency.number) return true
   if (ownAccept.previous !== headerBelow(state, instance.height)) return false
-  const isFinal = instance.height <= state.executedFinal
+  const isFinal = instance.height <= state.heights.executedFinal
   const isAbandoned = ownAccept.header === state.options.abandonedHeader
   return !isFinal && !isAbandoned && supporters(state, instance) < needed(state)
 }
 
 /** Returns the lowest height that is held back. The heights above depend on it. */
 export function changedExecution(state: CoreState): ChangedExecution | undefined {
-  const instance = state.instances.get(state.executedFinal + 1)
+  const instance = state.instances.get(state.heights.executedFinal + 1)
   const { ownAccept, executed } = instance ?? {}
   if (instance === undefined || ownAccept === undefined || executed === undefined) return undefined
   if (!isHeldBack(state, instance)) return undefined
@@ -51,8 +51,8 @@ export function changedExecution(state: CoreState): ChangedExecution | undefined
 export function noteChangedExecution(state: CoreState, out: Effect[]): void {
   const change = changedExecution(state)
   const ownAccept = change && state.instances.get(change.height)?.ownAccept
-  state.abstaining.changedIn = ownAccept?.regency === state.regency ? state.regency : undefined
-  if (change === undefined || state.reportedChange === change.executed) return
-  state.reportedChange = change.executed
+  state.abstaining.noteChangedIn(ownAccept?.regency === state.regency.number ? state.regency.number : undefined)
+  if (change === undefined || state.abstaining.reportedChange === change.executed) return
+  state.abstaining.noteReported(change.executed)
   out.push({ kind: 'execution-changed', change })
 }

@@ -1,82 +1,44 @@
-import { sortNumbers } from '../base/sort-numbers.js'
 import { abstentionOf, needsRegency } from './abstention.js'
 import { isDutyNeglected, unshownMs } from './duty.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, windowTop } from './instances.js'
 import type { RequestCause } from './interface.js'
-import { isTooSlow, judgePace } from './pace.js'
+import { isLate, isTooSlow } from './pace.js'
 import { headsAreWaiting } from './propose.js'
-import { baseOf, type CoreState, leads } from './state.js'
+import { baseOf, type CoreState, leads } from './state/index.js'
 
 /**
  * The clocks that judge a leader (rule L4). They use the patience clock, which stops while this process is paused, so a
  * leader is never blamed for such a pause.
  */
 
-/** Maximum step of the patience clock, ms. Slow ticks slow the clock down, but never stop it. */
-const PATIENCE_STEP_MS_MAX = 500
-
-/** Maximum number of times that the timeouts double. */
-const SCALE_MAX = 64
-
-export function passTime(state: CoreState, monotonicMs: number, wallMs: number): void {
-  const passedMs = Math.max(0, monotonicMs - state.nowMs)
-  state.nowMs += passedMs
-  state.wallMs = wallMs
-  state.patienceMs += Math.min(passedMs, PATIENCE_STEP_MS_MAX)
-}
-
-/**
- * Agrees on R, as in Prime (Amir et al., TDSC 2011): the (f + 1)-th largest of the round trips that the members
- * publish. So no f members can raise it above the measurement of a correct replica.
- */
-export function agreeOnRoundTrip(state: CoreState): void {
-  const { options, peers, quorum, roundTripMs: own } = state
-  const published = options.view.replicas.map(({ id }) =>
-    id === options.self ? own : (peers.get(id)?.roundTripMs ?? 0),
-  )
-  state.agreedRoundTripMs = sortNumbers(published).reverse()[quorum.f] ?? 0
-}
-
-/** R, ms. */
-export const roundTripMs = ({ agreedRoundTripMs }: CoreState): number => agreedRoundTripMs
-
 const scaled = (state: CoreState, ms: number): number =>
-  Math.min(ms * state.timeoutScale, Math.max(ms, state.options.timings.timeoutMsMax))
+  Math.min(ms * state.watch.timeoutScale, Math.max(ms, state.options.timings.timeoutMsMax))
 
 /** T_turn: time in which a leader must propose, ms. */
-export const turnTimeoutMs = (state: CoreState): number =>
-  scaled(state, Math.max(state.options.timings.turnMs, 4 * roundTripMs(state)))
+const turnTimeoutMs = (state: CoreState): number =>
+  scaled(state, Math.max(state.options.timings.turnMs, 4 * state.peers.roundTripMs))
 
 /** T_finish: time in which the lowest open height must become final, ms. */
 export const finishTimeoutMs = (state: CoreState): number =>
-  scaled(state, Math.max(state.options.timings.finishMs, 8 * roundTripMs(state) + 4 * state.proposalMs))
+  scaled(state, Math.max(state.options.timings.finishMs, 8 * state.peers.roundTripMs + 4 * state.peers.proposalMs))
 
 /** Time without news after which messages are sent again, ms (rule L6). */
 export const resendAfterMs = (state: CoreState): number =>
-  Math.max(state.options.timings.resendMs, 2 * roundTripMs(state))
-
-/** A regency without a final height has failed. */
-export function noteRegencyEnd(state: CoreState): void {
-  if (!state.regencyServed) state.timeoutScale = Math.min(state.timeoutScale * 2, SCALE_MAX)
-  state.regencyServed = false
-}
-
-/** Restarts the turn clock after a proposal or a new final height. */
-export function noteProposal(state: CoreState): void {
-  state.turnSinceMs = undefined
-}
+  Math.max(state.options.timings.resendMs, 2 * state.peers.roundTripMs)
 
 /** Returns whether there is work that no proposal of this regency names, and room for another proposal. */
 function isLeadersTurn(state: CoreState): boolean {
-  if (state.phase !== 'normal' || nextUnproposed(state) > windowTop(state)) return false
-  const isViewToEnd = state.lastHeight !== undefined
-  const isViewToBegin = state.final === baseOf(state.options) && state.final > 0
+  if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state)) return false
+  const isViewToEnd = state.heights.last !== undefined
+  const isViewToBegin = state.heights.final === baseOf(state.options) && state.heights.final > 0
   return isViewToEnd || isViewToBegin || headsAreWaiting(state)
 }
 
 export function nextUnproposed(state: CoreState): number {
-  const { binding, instances, final, regency } = state
+  const { instances } = state
+  const { binding, number: regency } = state.regency
+  const { final } = state.heights
   let height = Math.max(binding.top, final) + 1
   while (instances.get(height)?.proposals.has(regency) === true) height += 1
   return height
@@ -84,22 +46,19 @@ export function nextUnproposed(state: CoreState): number {
 
 /** Returns the lowest height that is not final, if it is proposed or bound. */
 function lowestOpen(state: CoreState): number | undefined {
-  const height = state.final + 1
+  const height = state.heights.final + 1
   const instance = state.instances.get(height)
-  if (state.phase !== 'normal' || instance === undefined) return undefined
+  if (state.regency.phase !== 'normal' || instance === undefined) return undefined
   // After an orderly restart, a leader knows only the digest of its last proposals (rule D4).
-  const isOwn = leads(state) && instance.ownWrite?.regency === state.regency
+  const isOwn = leads(state) && instance.ownWrite?.regency === state.regency.number
   return isOwn || eligibleDigest(state, instance) !== undefined ? height : undefined
 }
 
 /** Updates the clocks. Called with every tick. */
 export function windClocks(state: CoreState): void {
-  if (!isLeadersTurn(state)) state.turnSinceMs = undefined
-  else state.turnSinceMs ??= state.patienceMs
-  const height = lowestOpen(state)
-  if (height === undefined) state.finish = undefined
-  else if (state.finish?.height !== height) state.finish = { height, sinceMs: state.patienceMs }
-  judgePace(state)
+  const { time, watch } = state
+  watch.wind(isLeadersTurn(state), lowestOpen(state), time.patienceMs)
+  watch.judge(isLate(state), time.patienceMs)
 }
 
 /** Returns why this replica wants another leader now, or nothing. */
@@ -107,16 +66,18 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
   const abstention = abstentionOf(state)
   if (abstention === 'barred' || needsRegency(state)) return 'barred'
   if (abstention !== undefined) return undefined
-  if (state.leaderAtFault !== undefined) return state.leaderAtFault
-  const { patienceMs, phaseSinceMs } = state
-  if (state.phase === 'syncing') return patienceMs - phaseSinceMs >= finishTimeoutMs(state) ? 'sync' : undefined
+  if (state.regency.leaderAtFault !== undefined) return state.regency.leaderAtFault
+  const { patienceMs } = state.time
+  const { phaseSinceMs } = state.regency
+  if (state.regency.phase === 'syncing') return patienceMs - phaseSinceMs >= finishTimeoutMs(state) ? 'sync' : undefined
   const cause = clockThatRanOut(state)
   // If headers differ, no leader can make the height final or serve anything above it (rule N8).
   return cause !== undefined && cause !== 'turn' && doHeadersDiffer(state) ? undefined : cause
 }
 
 function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' | 'hand-over' | undefined {
-  const { finish, patienceMs, turnSinceMs } = state
+  const { finish, turnSinceMs } = state.watch
+  const { patienceMs } = state.time
   if (isOver(finish?.sinceMs, patienceMs, finishTimeoutMs(state))) return 'finish'
   if (leads(state)) return undefined
   if (isOver(turnSinceMs, patienceMs, turnTimeoutMs(state))) return 'turn'
@@ -129,7 +90,7 @@ function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' 
 
 /** Returns whether replicas disagree about the header of the next height, so that it cannot become final. */
 export const doHeadersDiffer = (state: CoreState): boolean =>
-  state.instances.has(state.final + 1) && isDisputed(state, state.final + 1)
+  state.instances.get(state.heights.final + 1) !== undefined && isDisputed(state, state.heights.final + 1)
 
 const isOver = (sinceMs: number | undefined, nowMs: number, afterMs: number): boolean =>
   sinceMs !== undefined && nowMs - sinceMs >= afterMs

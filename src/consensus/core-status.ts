@@ -2,12 +2,12 @@ import type { Writable } from '../base/writable.js'
 import type { Abstention, Height, Regency, ReplicaId } from '../types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { changedExecution } from './changed-execution.js'
-import { roundTripMs } from './clocks.js'
 import { type HeaderConflict, headerConflict } from './header-conflict.js'
 import type { ChangedExecution } from './interface.js'
 import { highestExecuted } from './on-timeout.js'
 import { withoutStanding } from './standing.js'
-import { type CoreState, leader, type Phase } from './state.js'
+import { type CoreState, leader } from './state/index.js'
+import type { Phase } from './state/regency.js'
 
 /** State of the core, for operators and tests. */
 export interface CoreStatus {
@@ -43,16 +43,16 @@ export function statusOf(state: CoreState): CoreStatus {
   for (const { ownAccept, height } of state.instances.values())
     if (ownAccept !== undefined && height > executed) executed = height
   const status: Writable<CoreStatus> = {
-    regency: state.regency,
-    phase: state.phase,
+    regency: state.regency.number,
+    phase: state.regency.phase,
     leader: leader(state),
     executed,
-    finalized: state.executedFinal,
+    finalized: state.heights.executedFinal,
     silentUntil: abstention === undefined ? 0 : abstainsUntil(state),
-    pendingBatches: state.pool.size - state.pool.behind(state.heads).length,
+    pendingBatches: state.pool.size - state.pool.behind(state.heights.heads).length,
     openInstances: state.instances.size,
     headersDiffer: conflict !== undefined,
-    roundTripMs: roundTripMs(state),
+    roundTripMs: state.peers.roundTripMs,
     withoutStanding: withoutStanding(state),
   }
   if (abstention !== undefined) status.silent = abstention

@@ -1,6 +1,6 @@
 import type { Message, Regency, ReplicaId, Signed } from '../types/index.js'
 import type { Effect, Input } from './interface.js'
-import { type CoreState, leader } from './state.js'
+import { type CoreState, leader } from './state/index.js'
 
 /** Returns whether two messages prove misbehaviour (rule R10). A repeated STOPDATA or PROPOSE is no contradiction. */
 export function contradicts(a: Message, b: Message): boolean {
@@ -26,8 +26,9 @@ export function accuse(
   out: Effect[],
 ): void {
   out.push({ kind: 'misbehaviour', evidence: { replica, reason: 'equivocation', messages: [first, second] } })
-  if (replica !== leader(state) || regency !== state.regency || state.leaderAtFault === 'evidence') return
-  state.leaderAtFault = 'evidence'
+  if (replica !== leader(state) || regency !== state.regency.number || state.regency.leaderAtFault === 'evidence')
+    return
+  state.regency.blame('evidence')
   out.push({ kind: 'send-evidence', first, second })
 }
 
@@ -39,8 +40,8 @@ export function onEvidence(
 ): void {
   const isOfOne = first.sender === second.sender && first.view === state.options.view.id && second.view === first.view
   if (!isOfOne || !contradicts(first.message, second.message)) return
-  if (first.message.regency !== state.regency || first.sender !== leader(state)) return
-  accuse(state, first.sender, state.regency, [first.bytes, second.bytes], out)
+  if (first.message.regency !== state.regency.number || first.sender !== leader(state)) return
+  accuse(state, first.sender, state.regency.number, [first.bytes, second.bytes], out)
 }
 
 /** Reports a replica whose vote conflicts with its earlier one. */

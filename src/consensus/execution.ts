@@ -1,9 +1,10 @@
-import type { Accept, Digest, Height } from '../types/index.js'
+import type { Accept, Digest, WalRecord } from '../types/index.js'
 import { mayVote } from './abstention.js'
 import { headerBelow, isHeldBack } from './changed-execution.js'
 import { acceptTop, isHeld } from './instances.js'
 import type { Effect, ExecutedHeight, Input } from './interface.js'
-import { type CoreState, type Instance, persist } from './state.js'
+import type { CoreState, Instance } from './state/index.js'
+import type { OwnAccept } from './state/instance.js'
 import { scheduleFetch } from './write.js'
 
 /**
@@ -12,7 +13,8 @@ import { scheduleFetch } from './write.js'
  * may still be replaced.
  */
 function targetOf(state: CoreState, { height, certificate, lock, ownWrite }: Instance): Digest | undefined {
-  const { final, phase, regency } = state
+  const { final } = state.heights
+  const { phase, number: regency } = state.regency
   if (certificate !== undefined) return certificate.digest
   // A certificate above covers this height, and its signers had a lock here. If it was another value, the headers will
   // show it.
@@ -33,8 +35,8 @@ export const UNWRITTEN_MAX = 64
  * same.
  */
 export function advanceExecution(state: CoreState, out: Effect[]): void {
-  const top = state.durable + state.options.window + UNWRITTEN_MAX
-  for (let height = state.executedFinal + 1; height <= top; height++) {
+  const top = state.heights.durable + state.options.window + UNWRITTEN_MAX
+  for (let height = state.heights.executedFinal + 1; height <= top; height++) {
     const instance = state.instances.get(height)
     if (instance === undefined) return
     const target = targetOf(state, instance)
@@ -44,24 +46,15 @@ export function advanceExecution(state: CoreState, out: Effect[]): void {
       continue
     }
     if (under === target) continue
-    if (under !== undefined) dropExecuted(state, height)
+    if (under !== undefined) state.instances.dropExecuted(height)
     const value = instance.values.get(target)
     if (!isHeld(state, value)) {
       scheduleFetch(state, out)
       return
     }
-    state.executionToken += 1
-    instance.executing = { token: state.executionToken, digest: target }
-    out.push({ kind: 'execute', token: state.executionToken, height, value })
-  }
-}
-
-/** Drops the results from a height on, because the value below changed. */
-export function dropExecuted(state: CoreState, from: Height): void {
-  for (const instance of state.instances.values()) {
-    if (instance.height < from) continue
-    instance.executed = undefined
-    instance.executing = undefined
+    const token = state.instances.nextToken()
+    instance.beginExecution(token, target)
+    out.push({ kind: 'execute', token, height, value })
   }
 }
 
@@ -69,8 +62,7 @@ export function dropExecuted(state: CoreState, from: Height): void {
 export function noteExecuted(state: CoreState, { token, block }: Extract<Input, { kind: 'executed' }>): boolean {
   const instance = state.instances.get(block.height)
   if (instance?.executing?.token !== token) return false
-  instance.executing = undefined
-  instance.executed = block
+  instance.endExecution(block)
   return true
 }
 
@@ -79,28 +71,32 @@ export function noteExecuted(state: CoreState, { token, block }: Extract<Input, 
  * Logs the lock, value, batches and header of each. Sends only the highest ACCEPT, which covers all open heights below.
  */
 export function advanceAccept(state: CoreState, out: Effect[]): void {
-  const { regency, phase } = state
+  const { number: regency, phase } = state.regency
   if (phase !== 'normal' || !mayVote(state)) return
   let highest: Instance | undefined
-  for (let height = state.durable + 1; height <= acceptTop(state); height++) {
+  for (let height = state.heights.durable + 1; height <= acceptTop(state); height++) {
     const instance = state.instances.get(height)
     if (instance === undefined) break
     if (isHeldBack(state, instance)) break
     if (instance.ownAccept?.regency === regency) continue
     const executed = acceptable(state, instance)
     const value = executed && instance.values.get(executed.digest)
-    const { lock } = instance
-    if (executed === undefined || lock === undefined || !isHeld(state, value)) break
-    const { digest, header } = executed
-    const previous = headerBelow(state, height)
-    instance.ownAccept = { regency, digest, header, previous, lock }
-    const below = previous === undefined ? {} : { previous }
-    persist(out, { kind: 'accept', prepared: lock, value: value.bytes, header, ...below })
+    if (!isHeld(state, value)) break
+    out.push({ kind: 'persist', record: acceptRecord(instance.accept(headerBelow(state, height)), value.bytes) })
     highest = instance
   }
   const message = highest && acceptMessage(highest)
   if (message !== undefined) out.push({ kind: 'send', to: 'view', message })
 }
+
+/** Returns the record from which an ACCEPT and its block can be restored. */
+export const acceptRecord = ({ lock, header, previous }: OwnAccept, value: Uint8Array): WalRecord => ({
+  kind: 'accept',
+  prepared: lock,
+  value,
+  header,
+  ...(previous === undefined ? {} : { previous }),
+})
 
 /** Returns the ACCEPT to send again, if execution still produces its header. */
 export function acceptMessage({ height, ownAccept, executed }: Instance): Accept | undefined {
@@ -110,7 +106,7 @@ export function acceptMessage({ height, ownAccept, executed }: Instance): Accept
 }
 
 function acceptable(state: CoreState, { lock, executed, certificate }: Instance): ExecutedHeight | undefined {
-  if (lock?.regency !== state.regency || executed?.digest !== lock.digest) return undefined
+  if (lock?.regency !== state.regency.number || executed?.digest !== lock.digest) return undefined
   if (certificate !== undefined && certificate.header !== executed.header) return undefined
   return executed
 }

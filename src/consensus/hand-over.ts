@@ -1,12 +1,11 @@
 import { isBehind } from '../chain/index.js'
 import type { LanePlace, ReplicaId } from '../types/index.js'
-import { roundTripMs } from './clocks.js'
 import { isNamed } from './instances.js'
 import type { Effect } from './interface.js'
 import { headOf } from './lanes.js'
 import type { PooledBatch } from './pool.js'
 import { shows, withoutStanding } from './standing.js'
-import { type CoreState, leader, others } from './state.js'
+import { type CoreState, leader, others } from './state/index.js'
 
 /** Maximum number of batches per lane and peer that are sent at once. */
 const BATCHES_MAX = 8
@@ -19,7 +18,7 @@ const DOUBLINGS_MAX = 1
  * leader immediately forwards the batches of a lane without standing (rule L5).
  */
 export function handOver(state: CoreState, out: Effect[]): void {
-  const pauseMs = state.options.timings.statusMs + 2 * roundTripMs(state)
+  const pauseMs = state.options.timings.statusMs + 2 * state.peers.roundTripMs
   const untrusted = withoutStanding(state)
   for (const lane of state.pool.lanes()) {
     let place: LanePlace = headOf(state, lane)
@@ -29,12 +28,12 @@ export function handOver(state: CoreState, out: Effect[]): void {
       place = batch
       const sinceMs = Math.max(batch.receivedMs, batch.handedMs)
       const isUrgent = batch.handed === 0 && untrusted.includes(lane)
-      if (!isUrgent && state.nowMs - sinceMs < pauseMs * 2 ** Math.min(batch.handed, DOUBLINGS_MAX)) continue
+      if (!isUrgent && state.time.nowMs - sinceMs < pauseMs * 2 ** Math.min(batch.handed, DOUBLINGS_MAX)) continue
       const to = lacking(state, batch, untrusted.includes(lane))
       if (to.length === 0) continue
       handed += 1
       batch.handed += 1
-      batch.handedMs = state.nowMs
+      batch.handedMs = state.time.nowMs
       out.push({ kind: 'send-batch', to, digest: batch.digest })
     }
   }
@@ -50,7 +49,7 @@ export function dropDead(state: CoreState, out: Effect[]): void {
   const held = new Map(state.pool.lanes().map((lane) => [lane, state.pool.held(lane, headOf(state, lane))]))
   const digests = new Set(surplus(state).map(({ digest }) => digest))
   for (const batch of state.pool.all()) {
-    if (state.nowMs - batch.receivedMs < dedupWindowMs) continue
+    if (state.time.nowMs - batch.receivedMs < dedupWindowMs) continue
     const place = held.get(batch.lane)
     if (place !== undefined && isBehind(place, batch) && !isBehind(headOf(state, batch.lane), batch)) continue
     if (!isNamed(state, batch.digest)) digests.add(batch.digest)
@@ -66,7 +65,7 @@ const surplus = (state: CoreState): readonly PooledBatch[] =>
 function lacking(state: CoreState, batch: PooledBatch, toAll: boolean): readonly ReplicaId[] {
   const isOwn = batch.lane === state.options.self
   if (toAll && !isOwn)
-    return others(state).filter((id) => id !== batch.lane && !shows(state.peers.get(id)?.lanes, batch))
+    return others(state).filter((id) => id !== batch.lane && !shows(state.peers.statuses.get(id)?.lanes, batch))
   const asked = isOwn || batch.handed > 1 ? others(state) : others(state).filter((id) => id === leader(state))
-  return asked.filter((id) => !shows(state.peers.get(id)?.lanes, batch))
+  return asked.filter((id) => !shows(state.peers.statuses.get(id)?.lanes, batch))
 }

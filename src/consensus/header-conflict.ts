@@ -1,7 +1,7 @@
 import type { Digest, Height, ReplicaId } from '../types/index.js'
 import { changedExecution } from './changed-execution.js'
 import { instanceAt } from './instances.js'
-import type { CoreState } from './state.js'
+import type { CoreState } from './state/index.js'
 
 /** Replicas that accepted one header of a value. */
 export interface AcceptedHeader {
@@ -21,12 +21,12 @@ export interface HeaderConflict {
 
 /** Returns the conflict at the lowest height that is not final, if there is one. */
 export function headerConflict(state: CoreState): HeaderConflict | undefined {
-  const height = state.final + 1
+  const height = state.heights.final + 1
   const instance = state.instances.get(height)
   if (instance === undefined || !headersDiffer(state, height)) return undefined
   const { accepts, executed, lock } = instance
   const replicas = new Map<Digest, ReplicaId[]>()
-  for (const { sender, message } of accepts.of(state.regency)) {
+  for (const { sender, message } of accepts.of(state.regency.number)) {
     if (message.digest !== lock?.digest) continue
     replicas.set(message.header, [...(replicas.get(message.header) ?? []), sender])
   }
@@ -42,7 +42,8 @@ export function headerConflict(state: CoreState): HeaderConflict | undefined {
  * others agree on another header than this replica's (rule N8). No leader is to blame for that.
  */
 export function headersDiffer(state: CoreState, height: Height): boolean {
-  const { quorum, regency } = state
+  const { quorum } = state
+  const regency = state.regency.number
   const { accepts, lock, executed } = instanceAt(state, height)
   if (lock?.regency !== regency) return false
   const choices = accepts.choices(regency).filter(({ digest }) => digest === lock.digest)

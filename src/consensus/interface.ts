@@ -103,7 +103,7 @@ export type Input =
   | { readonly kind: 'measured'; readonly roundTripMs: number; readonly proposalMs: number }
   /** A peer sent a vote for a height that no longer needs votes. */
   | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly height: Height }
-  /** A peer fetches batches. */
+  /** A peer fetches batches from this replica. */
   | { readonly kind: 'fetched'; readonly from: ReplicaId; readonly batches: readonly Digest[] }
   /** A peer answered a request for blocks, up to this height. The answer may end below the requested one. */
   | { readonly kind: 'sent-blocks'; readonly from: ReplicaId; readonly to: Height }
@@ -253,6 +253,8 @@ export interface CoreOptions {
    * without the support of others (rule D3).
    */
   readonly abandonedHeader?: Digest
+  /** Checks all invariants after every step, which is slow. For the simulator and for tests. */
+  readonly audits?: boolean
   /** W: number of instances that may be open. */
   readonly window: number
   readonly clockDriftMsMax: number
@@ -272,7 +274,7 @@ export interface CoreOptions {
 
 /** Initial state of the core, from ledger and log. */
 export interface Restored {
-  /** The newest written height. */
+  /** Height of the ledger. */
   readonly height: Height
   /** Certificate of that height. Not needed if it lies below the view. */
   readonly certificate?: FinalityCertificate

@@ -1,10 +1,10 @@
 import { NO_PLACE, takeInOrder } from '../chain/index.js'
 import type { LanePlace, ReplicaId, Value } from '../types/index.js'
-import { eligibleDigest, openInstances } from './instances.js'
-import type { CoreState } from './state.js'
+import { eligibleDigest } from './instances.js'
+import type { CoreState } from './state/index.js'
 
 /** Returns the head of a lane after the newest final block that is executed here. */
-export const headOf = (state: CoreState, lane: ReplicaId): LanePlace => state.heads.get(lane) ?? NO_PLACE
+export const headOf = (state: CoreState, lane: ReplicaId): LanePlace => state.heights.heads.get(lane) ?? NO_PLACE
 
 /** Advances the heads in the same way as execution. Skips missing batches. Returns how many batches take effect. */
 export const takeBatches = (state: CoreState, heads: Map<ReplicaId, LanePlace>, value: Value): number =>
@@ -21,17 +21,17 @@ export function headsBelow(
   state: CoreState,
   below: number,
 ): { readonly heads: Map<ReplicaId, LanePlace>; readonly complete: boolean } {
-  const heads = new Map(state.heads)
+  const heads = new Map(state.heights.heads)
   let complete = true
-  let next = state.executedFinal + 1
-  for (const instance of openInstances(state)) {
+  let next = state.heights.executedFinal + 1
+  for (const instance of state.instances.ascending()) {
     const { height, executed } = instance
-    if (height <= state.executedFinal || height >= below) continue
+    if (height <= state.heights.executedFinal || height >= below) continue
     if (height !== next) complete = false
     next = height + 1
     const digest = instance.certificate?.digest ?? eligibleDigest(state, instance)
     // A value that was executed in an older regency, and is neither bound nor proposed again, has no effect.
-    if (executed !== undefined && (height <= state.final || executed.digest === digest)) {
+    if (executed !== undefined && (height <= state.heights.final || executed.digest === digest)) {
       for (const { lane, incarnation, number } of executed.heads) heads.set(lane, { incarnation, number })
       continue
     }

@@ -2,16 +2,16 @@ import type { Accept, Certificate, Height, Propose, ReplicaId, Signed, Vote, Wri
 import { noteOwnIn } from './asking.js'
 import { fetchBlocks } from './catch-up.js'
 import { noteChangedExecution } from './changed-execution.js'
-import { nextUnproposed, noteProposal, resendAfterMs, roundTripMs } from './clocks.js'
+import { nextUnproposed, resendAfterMs } from './clocks.js'
 import { accuse, accuseVoter } from './evidence.js'
 import { advanceAccept, advanceExecution } from './execution.js'
 import { advanceFinal, isLongFinal, noteCertificate } from './finality.js'
-import { inReach, instanceAt, openInstances, windowTop } from './instances.js'
+import { inReach, instanceAt, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { propose } from './propose.js'
 import { leaderOf } from './quorum.js'
 import { enterByCertificate, reviewRequest } from './regency.js'
-import type { CoreState, Instance } from './state.js'
+import type { CoreState, Instance } from './state/index.js'
 import { trySync } from './stop-data.js'
 import { certificateOf, choiceOf } from './votes.js'
 import { prepareEarly, tryPrepare, tryWrite } from './write.js'
@@ -34,23 +34,24 @@ const DRIFT_MS_MAX = 60_000
 export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect[]): boolean {
   const { height, regency, value } = signed.message
   const { options } = state
-  if (!inReach(state, height) || regency < state.regency || regency > state.regency + REGENCIES_AHEAD_MAX) return false
+  if (!inReach(state, height) || regency < state.regency.number || regency > state.regency.number + REGENCIES_AHEAD_MAX)
+    return false
   if (signed.sender !== leaderOf(options.view, regency)) return false
   const instance = instanceAt(state, height)
   const timely = isTimely(state, value.timestampMs)
   const earlier = instance.proposals.get(regency)
   if (earlier !== undefined) {
-    earlier.timely ||= timely
+    if (timely) instance.noteProposal(regency, { ...earlier, timely })
     if (earlier.digest !== value.digest && earlier.carried !== undefined) {
       accuse(state, signed.sender, regency, [earlier.carried, signed.bytes], out)
     }
     return timely
   }
-  instance.newsMs = state.nowMs
+  instance.noteNews(state.time.nowMs)
   // A proposal above a gap brings no progress, so it earns the leader no time.
-  if (regency === state.regency && height === nextUnproposed(state)) noteProposal(state)
-  instance.proposals.set(regency, { digest: value.digest, carried: signed.bytes, timely })
-  instance.values.set(value.digest, value)
+  if (regency === state.regency.number && height === nextUnproposed(state)) state.watch.endTurn()
+  instance.noteProposal(regency, { digest: value.digest, carried: signed.bytes, timely })
+  instance.hold(value)
   for (const digest of value.batches) {
     const batch = state.pool.get(digest)
     if (batch !== undefined) batch.proposedIn = Math.max(batch.proposedIn, regency)
@@ -63,8 +64,8 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
  * was wrong, the proposal can still pass when it arrives again.
  */
 function isTimely(state: CoreState, timestampMs: number): boolean {
-  const boundMs = (state.options.clockDriftMsMax + roundTripMs(state)) * state.timeoutScale
-  return Math.abs(timestampMs - state.wallMs) <= Math.min(boundMs, DRIFT_MS_MAX)
+  const boundMs = (state.options.clockDriftMsMax + state.peers.roundTripMs) * state.watch.timeoutScale
+  return Math.abs(timestampMs - state.time.wallMs) <= Math.min(boundMs, DRIFT_MS_MAX)
 }
 
 export function onWrite(state: CoreState, signed: Signed<Write>, out: Effect[]): void {
@@ -83,7 +84,7 @@ export function onAccept(state: CoreState, signed: Signed<Accept>, out: Effect[]
   const { view } = state.options
   const certificate = certificateOf(instance.accepts, view.id, height, choiceOf(signed.message), state.quorum.votes)
   if (certificate !== undefined) onCertificate(state, certificate, out)
-  else if (instance.ownAccept !== undefined && instance.ownAccept.regency < state.regency) advance(state, out)
+  else if (instance.ownAccept !== undefined && instance.ownAccept.regency < state.regency.number) advance(state, out)
 }
 
 function isNew(
@@ -98,8 +99,7 @@ function isNew(
     reviewRequest(state, out)
   }
   if (outcome.kind === 'added' && signed.sender !== state.options.self) {
-    instance.newsMs = state.nowMs
-    instance.resends = 0
+    instance.noteVote(state.time.nowMs)
   }
   return outcome.kind === 'added'
 }
@@ -109,7 +109,7 @@ function isNew(
  */
 export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Accept): boolean {
   const { height, regency } = vote
-  if (!inReach(state, height) || height <= state.final) return false
+  if (!inReach(state, height) || height <= state.heights.final) return false
   const instance = state.instances.get(height)
   if (instance === undefined) return true
   if (vote.kind === 'accept') return instance.certificate === undefined
@@ -120,28 +120,37 @@ export function wantsVote(state: CoreState, sender: ReplicaId, vote: Write | Acc
 /** Answers a repeated vote for a final height with the certificate (rule L6). */
 export function answer(state: CoreState, from: ReplicaId, height: Height, out: Effect[]): void {
   const pauseMs = resendAfterMs(state)
-  const answeredMs = state.answeredMs.get(from) ?? Number.NEGATIVE_INFINITY
-  if (state.certificate === undefined || !isLongFinal(state, height, pauseMs) || state.nowMs - answeredMs < pauseMs)
+  const answeredMs = state.peers.answeredMs.get(from) ?? Number.NEGATIVE_INFINITY
+  if (
+    state.heights.certificate === undefined ||
+    !isLongFinal(state, height, pauseMs) ||
+    state.time.nowMs - answeredMs < pauseMs
+  )
     return
-  state.answeredMs.set(from, state.nowMs)
-  out.push({ kind: 'send-certificate', to: [from], certificate: state.certificate })
+  state.peers.noteAnswered(from, state.time.nowMs)
+  out.push({ kind: 'send-certificate', to: [from], certificate: state.heights.certificate })
 }
 
 export function onCertificate(state: CoreState, certificate: Certificate, out: Effect[]): void {
   if (certificate.view !== state.options.view.id) return
   if (certificate.kind === 'write') {
     const { cid: height, regency } = certificate
-    if (state.phase !== 'normal' || regency !== state.regency || height > windowTop(state) || !inReach(state, height))
+    if (
+      state.regency.phase !== 'normal' ||
+      regency !== state.regency.number ||
+      height > windowTop(state) ||
+      !inReach(state, height)
+    )
       return
     const instance = instanceAt(state, height)
     if (instance.lock !== undefined && instance.lock.regency >= regency) return
-    instance.lock = certificate
+    instance.lockOn(certificate)
     advance(state, out)
     return
   }
   noteOwnIn(state, certificate, out)
   if (!noteCertificate(state, certificate)) return
-  noteProposal(state)
+  state.watch.endTurn()
   enterByCertificate(state, certificate.regency, out)
   advance(state, out)
   fetchBlocks(state, out)
@@ -159,17 +168,17 @@ export function advanceAt(state: CoreState, height: Height, out: Effect[]): void
  * heights are executed.
  */
 export function advance(state: CoreState, out: Effect[]): void {
-  if (state.phase === 'syncing') trySync(state, out)
-  const before = state.executedFinal
+  if (state.regency.phase === 'syncing') trySync(state, out)
+  const before = state.heights.executedFinal
   advanceFinal(state, out)
-  for (const instance of openInstances(state)) {
+  for (const instance of state.instances.ascending()) {
     prepareEarly(state, instance)
     tryWrite(state, instance, out)
   }
   advanceExecution(state, out)
   noteChangedExecution(state, out)
   advanceAccept(state, out)
-  if (state.leaderAtFault !== undefined) reviewRequest(state, out)
-  if (state.executedFinal !== before) noteProposal(state)
+  if (state.regency.leaderAtFault !== undefined) reviewRequest(state, out)
+  if (state.heights.executedFinal !== before) state.watch.endTurn()
   propose(state, out)
 }

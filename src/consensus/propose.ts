@@ -7,7 +7,7 @@ import type { Effect } from './interface.js'
 import { headsBelow } from './lanes.js'
 import type { PooledBatch } from './pool.js'
 import { withheldMs, withoutStanding } from './standing.js'
-import { baseOf, type CoreState, leads } from './state.js'
+import { baseOf, type CoreState, leads } from './state/index.js'
 import { logRegency } from './write.js'
 
 /** Number of transactions in a proposal that indicates load, and the time for which it does, ms. */
@@ -26,17 +26,18 @@ const EMPTY_AGAIN_MS = 60_000
  * or the wait for more is over.
  */
 export function propose(state: CoreState, out: Effect[], waited = false): void {
-  const { options, pool, regency } = state
-  if (state.phase !== 'normal' || !leads(state) || !mayVote(state)) return
+  const { options, pool } = state
+  const regency = state.regency.number
+  if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
   let mayWait = !waited
-  while (state.nextFree <= windowTop(state)) {
+  while (state.proposer.nextFree <= windowTop(state)) {
     const isWork = headsAreWaiting(state)
     if (!isWork && !isEmptyBlockDue(state)) {
       waitForOthers(state, out)
       return
     }
     // Without a value below, the leader does not know which batches continue their lanes. It waits for the value.
-    if (isWork && !headsBelow(state, state.nextFree).complete) return
+    if (isWork && !headsBelow(state, state.proposer.nextFree).complete) return
     const isSmall = pool.waiting(regency) < options.proposalTransactions
     if (mayWait && isWork && isSmall && (isOpen(state) || isBusy(state))) {
       waitForMore(state, out)
@@ -65,31 +66,37 @@ function nextOf(state: CoreState, lane: ReplicaId, head: LanePlace): PooledBatch
  * network, they also help peers that may vote only above some height (rule T2).
  */
 function isEmptyBlockDue(state: CoreState): boolean {
-  const { final, lastHeight, nextFree, nowMs, lastProposal, options } = state
+  const { options } = state
+  const { final, last: lastHeight } = state.heights
+  const { nextFree, last: lastProposal } = state.proposer
+  const { nowMs } = state.time
   if (lastHeight !== undefined) return true
   if (final === baseOf(options) && final > 0 && nextFree === final + 1) return true
   if (nowMs - lastProposal.atMs < EMPTY_EVERY_MS || isOpen(state)) return false
-  return [...state.emptyUntil.values()].some(({ height }) => final <= height)
+  return [...state.proposer.emptyUntil.values()].some(({ height }) => final <= height)
 }
 
 /** Notes that a peer abstains until a height is final. Limits how many empty blocks it can cause. */
 export function noteAbstainingPeer(state: CoreState, from: ReplicaId, until: number): void {
-  const { emptyUntil, final, nowMs, options } = state
+  const { options } = state
+  const { emptyUntil } = state.proposer
+  const { final } = state.heights
+  const { nowMs } = state.time
   if (until < final || until > final + 3 * options.window || !state.members.has(from)) return
   const granted = emptyUntil.get(from)
   if (granted !== undefined && nowMs - granted.grantedMs < EMPTY_AGAIN_MS) return
-  emptyUntil.set(from, { height: until, grantedMs: nowMs })
+  state.proposer.grantEmptyBlocks(from, until, nowMs)
 }
 
 /** Returns whether a proposal of this leader is not final yet. */
-const isOpen = ({ final, nextFree }: CoreState): boolean => final < nextFree - 1
+const isOpen = ({ heights, proposer }: CoreState): boolean => heights.final < proposer.nextFree - 1
 
 /**
  * Under load, a block costs about the same with few transactions as with many. So the leader waits a moment for lanes
  * that are about to send. Without load, it does not wait.
  */
-function isBusy({ lastProposal, nowMs }: CoreState): boolean {
-  return lastProposal.transactions >= BUSY_TRANSACTIONS && nowMs - lastProposal.atMs < BUSY_MS
+function isBusy({ proposer: { last }, time }: CoreState): boolean {
+  return last.transactions >= BUSY_TRANSACTIONS && time.nowMs - last.atMs < BUSY_MS
 }
 
 /** If all work belongs to lanes without standing, the leader checks again when the wait for them is over (rule L5). */
@@ -107,9 +114,9 @@ function waitForMore(state: CoreState, out: Effect[]): void {
 }
 
 function proposeAfter(state: CoreState, afterMs: number, out: Effect[]): void {
-  const atMs = state.nowMs + afterMs
-  if (state.proposeAtMs !== undefined && state.proposeAtMs <= atMs) return
-  state.proposeAtMs = atMs
+  const atMs = state.time.nowMs + afterMs
+  if (state.proposer.dueMs !== undefined && state.proposer.dueMs <= atMs) return
+  state.proposer.waitUntil(atMs)
   out.push({ kind: 'set-timer', timer: 'propose', afterMs })
 }
 
@@ -122,23 +129,23 @@ function gatherMs(state: CoreState): number {
   const { proposeAfterMs } = state.options.timings
   if (!isBusy(state)) return proposeAfterMs
   if (isOpen(state)) return GATHER_MS_MAX
-  return Math.max(GATHER_MS_MIN, Math.min(Math.round(state.latencyMs / 4), proposeAfterMs))
+  return Math.max(GATHER_MS_MIN, Math.min(Math.round(state.proposer.latencyMs / 4), proposeAfterMs))
 }
 
 function proposeNext(state: CoreState, out: Effect[]): void {
-  const { options, regency } = state
-  const height = state.nextFree
+  const { options } = state
+  const regency = state.regency.number
+  const height = state.proposer.nextFree
   const chosen = choose(state)
   for (const batch of chosen) batch.proposedIn = regency
-  state.lastProposal = { atMs: state.nowMs, transactions: chosen.reduce((sum, batch) => sum + batch.transactions, 0) }
-  state.nextFree = height + 1
-  state.proposeAtMs = undefined
+  const transactions = chosen.reduce((sum, batch) => sum + batch.transactions, 0)
+  state.proposer.notePropose(transactions, chosen.at(-1)?.lane, state.time.nowMs)
   const digests: Digest[] = chosen.map(({ digest }) => digest)
-  const value = options.makeValue(state.wallMs, digests)
+  const value = options.makeValue(state.time.wallMs, digests)
   const instance = instanceAt(state, height)
-  instance.proposals.set(regency, { digest: value.digest, timely: true })
-  instance.values.set(value.digest, value)
-  instance.ownWrite = { regency, digest: value.digest }
+  instance.noteProposal(regency, { digest: value.digest, timely: true })
+  instance.hold(value)
+  instance.noteOwnWrite({ regency, digest: value.digest })
   logRegency(state, out)
   out.push({ kind: 'send', to: 'view', message: { kind: 'propose', height, regency, value } })
   out.push({ kind: 'send', to: 'view', message: { kind: 'write', height, regency, digest: value.digest } })
@@ -149,7 +156,7 @@ function proposeNext(state: CoreState, out: Effect[]): void {
  * whose pointer only moves forward (rule L3).
  */
 function choose(state: CoreState): readonly PooledBatch[] {
-  const { heads } = headsBelow(state, state.nextFree)
+  const { heads } = headsBelow(state, state.proposer.nextFree)
   const { transactionsMax, bytesMax, costMax } = state.options.bounds
   const chosen: PooledBatch[] = []
   let [transactions, bytes, cost] = [0, 0, 0]
@@ -163,7 +170,6 @@ function choose(state: CoreState): readonly PooledBatch[] {
     if (chosen.length >= LIMITS.valueBatchesMax || (chosen.length > 0 && isFull)) break
     chosen.push(batch)
     heads.set(lane, { incarnation: batch.incarnation, number: batch.number })
-    state.lanePointer = lane
   }
   return chosen
 }
@@ -171,8 +177,8 @@ function choose(state: CoreState): readonly PooledBatch[] {
 /** Iterates over the lanes after the pointer, round by round, while one of them has more batches. */
 function* rounds(state: CoreState, heads: ReadonlyMap<ReplicaId, LanePlace>): Generator<ReplicaId> {
   const all = state.pool.lanes()
-  const after = all.filter((lane) => lane > state.lanePointer)
-  const lanes = [...after, ...all.filter((lane) => lane <= state.lanePointer)]
+  const after = all.filter((lane) => lane > state.proposer.lanePointer)
+  const lanes = [...after, ...all.filter((lane) => lane <= state.proposer.lanePointer)]
   const hasMore = (lane: ReplicaId): boolean => nextOf(state, lane, heads.get(lane) ?? NO_PLACE) !== undefined
   while (lanes.some(hasMore)) yield* lanes
 }

@@ -1,5 +1,5 @@
 import { abstentionOf } from './abstention.js'
-import type { CoreState } from './state.js'
+import type { CoreState } from './state/index.js'
 
 /** Time without a final block and without work after which a replica rests, ms. */
 const REST_AFTER_MS = 5_000
@@ -11,8 +11,8 @@ const REST_STATUS_MS = 2_000
  * Returns whether this replica has been idle for a while: no open instance, no waiting batch, and nothing to request.
  */
 function isResting(state: CoreState): boolean {
-  if (state.nowMs - state.lastAdvanceMs < REST_AFTER_MS || state.phase !== 'normal') return false
-  if (state.request !== undefined || abstentionOf(state) !== undefined) return false
+  if (state.time.nowMs - state.heights.advancedMs < REST_AFTER_MS || state.regency.phase !== 'normal') return false
+  if (state.requests.own !== undefined || abstentionOf(state) !== undefined) return false
   return state.pool.size === 0 && state.instances.size === 0
 }
 

@@ -1,86 +1,93 @@
-import type { Height, WalRecord } from '../types/index.js'
+import type { Height, Regency, WalRecord } from '../types/index.js'
 import { abstentionOf } from './abstention.js'
-import { beginAsking } from './asking.js'
-import { instanceAt, openInstances } from './instances.js'
+import { acceptRecord } from './execution.js'
 import type { CoreOptions, Restored } from './interface.js'
-import { baseOf, type CoreState, initialState, leads, type OwnAccept } from './state.js'
-
-/** Last record of an orderly stop. */
-export type Mark = Extract<WalRecord, { kind: 'mark' }>
+import { BatchPool } from './pool.js'
+import { quorumOf } from './quorum.js'
+import { Abstaining, type Lost } from './state/abstaining.js'
+import { Fetches } from './state/fetches.js'
+import { Heights } from './state/heights.js'
+import { baseOf, type CoreState, leads } from './state/index.js'
+import type { OwnAccept } from './state/instance.js'
+import { Instances } from './state/instances.js'
+import { Peers } from './state/peers.js'
+import { Proposer } from './state/proposer.js'
+import { type Mark, RegencyInForce } from './state/regency.js'
+import { Requests } from './state/requests.js'
+import { Standings } from './state/standings.js'
+import { Time } from './state/time.js'
+import { LeaderWatch } from './state/watch.js'
 
 /**
  * Rebuilds the state from ledger and log. After a crash, a replica may have voted in the regency of its log, so it is
  * barred there (rule D3). After an orderly stop, the log is complete (rule D4).
  */
 export function restore(options: CoreOptions, restored: Restored): CoreState {
-  const { height, certificate, heads, records } = restored
-  const state = initialState(options, height)
-  for (const { lane, incarnation, number } of heads) state.heads.set(lane, { incarnation, number })
-  const isOfView = height > baseOf(options) && certificate?.view === options.view.id
-  if (isOfView) {
-    state.certificate = certificate
-    state.durableCertificate = certificate
+  const { height, records } = restored
+  const quorum = quorumOf(options.view.replicas.length)
+  const heights = new Heights(options, restored)
+  const mark = markIn(records)
+  const logged = highestIn(records, 'regency')
+  const barredIn = mark === undefined && logged > 0 ? logged : undefined
+  const regency = Math.max(1, logged, mark?.regency ?? 0, heights.certificate?.regency ?? 0)
+  const instances = instancesOf(options, restored, mark)
+  const begun = { height, regency, accepts: acceptsOf(instances) }
+  const asks = options.ownVotes === 'ask' && options.votes && quorum.n > 1
+  return {
+    options,
+    quorum,
+    members: new Set(options.view.replicas.map(({ id }) => id)),
+    time: new Time(),
+    heights,
+    regency: new RegencyInForce(regency, baseOf(options), mark),
+    instances,
+    abstaining: new Abstaining(begun, barredIn, lostIn(options, records), asks),
+    proposer: new Proposer(Math.max(height, mark?.proposed ?? 0) + 1),
+    requests: new Requests(highestIn(records, 'stop')),
+    pool: new BatchPool(options.laneBatchesMax),
+    watch: new LeaderWatch(),
+    peers: new Peers(options),
+    fetches: new Fetches(),
+    standings: new Standings(),
   }
-  for (const record of records) apply(state, record)
-  const mark = records.at(-1)
-  if (mark?.kind === 'mark') applyMark(state, mark)
-  else if (state.regencyLogged) state.abstaining.barredIn = state.regency
-  state.regencyLogged = false
-  if (isOfView) state.regency = Math.max(state.regency, certificate.regency)
-  if (state.regency > 1) state.phase = 'syncing'
-  state.begun = { height, regency: state.regency, accepts: acceptsOf(state) }
-  beginAsking(state)
-  return state
 }
 
-const acceptsOf = ({ instances }: CoreState): ReadonlyMap<Height, OwnAccept> =>
+/** A mark counts only as the last record. */
+function markIn(records: readonly WalRecord[]): Mark | undefined {
+  const last = records.at(-1)
+  return last?.kind === 'mark' ? last : undefined
+}
+
+/** Returns the highest regency in the records of a kind, or 0. */
+const highestIn = (records: readonly WalRecord[], kind: 'regency' | 'stop'): Regency =>
+  records.reduce((highest, record) => (record.kind === kind ? Math.max(highest, record.regency) : highest), 0)
+
+/** The bounds of a lost disk count only in their view. */
+function lostIn({ view }: CoreOptions, records: readonly WalRecord[]): Lost | undefined {
+  const last = records.findLast((record) => record.kind === 'lost')
+  return last && { bounds: last.bounds?.view === view.id ? last.bounds : undefined }
+}
+
+/** Returns the instances above the ledger in which this replica has voted. */
+function instancesOf(options: CoreOptions, { height: durable, records }: Restored, mark: Mark | undefined): Instances {
+  const instances = new Instances()
+  for (const record of records) {
+    if (record.kind !== 'accept' || record.prepared.cid <= durable) continue
+    const { prepared: lock, header, previous } = record
+    const accept = { regency: lock.regency, digest: lock.digest, header, previous, lock }
+    instances.at(lock.cid, 0).restoreAccept(accept, options.readValue(record.value))
+  }
+  if (mark === undefined) return instances
+  for (const { height, digest } of mark.writes) {
+    if (height > durable) instances.at(height, 0).noteOwnWrite({ regency: mark.regency, digest })
+  }
+  return instances
+}
+
+const acceptsOf = (instances: Instances): ReadonlyMap<Height, OwnAccept> =>
   new Map(
     [...instances.values()].flatMap(({ height, ownAccept }) => (ownAccept === undefined ? [] : [[height, ownAccept]])),
   )
-
-function apply(state: CoreState, record: WalRecord): void {
-  switch (record.kind) {
-    case 'regency':
-      state.regency = Math.max(state.regency, record.regency)
-      state.regencyLogged = true
-      return
-    case 'stop':
-      state.asked = Math.max(state.asked, record.regency)
-      return
-    case 'accept':
-      applyAccept(state, record)
-      return
-    case 'lost':
-      state.abstaining.lost = { bounds: record.bounds?.view === state.options.view.id ? record.bounds : undefined }
-      return
-    case 'view':
-    case 'mark':
-      return
-  }
-}
-
-function applyAccept(state: CoreState, record: Extract<WalRecord, { kind: 'accept' }>): void {
-  const { prepared, value, header, previous } = record
-  const { cid: height, regency, digest } = prepared
-  if (height <= state.durable) return
-  const instance = instanceAt(state, height)
-  if (instance.ownAccept !== undefined && instance.ownAccept.regency > regency) return
-  instance.ownAccept = { regency, digest, header, previous, lock: prepared }
-  instance.lock = prepared
-  const decoded = state.options.readValue(value)
-  if (decoded?.digest === digest) instance.values.set(digest, decoded)
-}
-
-function applyMark(state: CoreState, mark: Mark): void {
-  const { regency, writes, proposed, synced } = mark
-  state.mark = mark
-  state.regency = Math.max(state.regency, regency)
-  for (const { height, digest } of writes) {
-    if (height > state.durable) instanceAt(state, height).ownWrite = { regency, digest }
-  }
-  state.nextFree = Math.max(state.nextFree, proposed + 1)
-  state.syncedBefore = synced
-}
 
 /**
  * Returns the last record of an orderly stop, with the messages of the current regency that were not logged. A barred
@@ -90,12 +97,12 @@ export function markOf(state: CoreState): Mark | undefined {
   const abstention = abstentionOf(state)
   // A replica that still asks has not voted since its start.
   if (abstention !== undefined && abstention !== 'asking') return undefined
-  const { regency } = state
-  const writes = openInstances(state).flatMap(({ height, ownWrite }) =>
-    ownWrite?.regency === regency ? [{ height, digest: ownWrite.digest }] : [],
-  )
-  const proposed = leads(state) ? state.nextFree - 1 : 0
-  const synced = leads(state) && (state.sync !== undefined || state.syncedBefore)
+  const regency = state.regency.number
+  const writes = state.instances
+    .ascending()
+    .flatMap(({ height, ownWrite }) => (ownWrite?.regency === regency ? [{ height, digest: ownWrite.digest }] : []))
+  const proposed = leads(state) ? state.proposer.nextFree - 1 : 0
+  const synced = leads(state) && (state.regency.sync !== undefined || state.regency.syncedBefore)
   return { kind: 'mark', regency, writes, proposed, synced }
 }
 
@@ -104,21 +111,21 @@ export function markOf(state: CoreState): Mark | undefined {
  * height (rule D1).
  */
 export function durableRecords(state: CoreState): readonly WalRecord[] {
-  const { asked, mark, options, regency, abstaining } = state
-  const records: WalRecord[] = [{ kind: 'view', view: options.view.id, height: state.durable }]
+  const { options, abstaining } = state
+  const requested = state.requests.highest
+  const { mark, number: regency } = state.regency
+  const records: WalRecord[] = [{ kind: 'view', view: options.view.id, height: state.heights.durable }]
   if (abstaining.lost !== undefined) {
     const { bounds } = abstaining.lost
     records.push({ kind: 'lost', ...(bounds === undefined ? {} : { bounds }) })
   }
   // The regency of a bar is at most the current one, so no vote of this replica lies above it.
-  const isSpoken = state.regencyLogged || abstaining.barredIn !== undefined || mark !== undefined
+  const isSpoken = state.regency.isLogged || abstaining.barredIn !== undefined || mark !== undefined
   if (isSpoken) records.push({ kind: 'regency', regency })
-  if (asked > 0) records.push({ kind: 'stop', regency: asked })
-  for (const { ownAccept, values } of openInstances(state)) {
+  if (requested > 0) records.push({ kind: 'stop', regency: requested })
+  for (const { ownAccept, values } of state.instances.ascending()) {
     if (ownAccept === undefined) continue
-    const value = values.get(ownAccept.digest)?.bytes ?? new Uint8Array()
-    const { header, lock, previous } = ownAccept
-    records.push({ kind: 'accept', prepared: lock, value, header, ...(previous === undefined ? {} : { previous }) })
+    records.push(acceptRecord(ownAccept, values.get(ownAccept.digest)?.bytes ?? new Uint8Array()))
   }
   if (mark !== undefined) records.push(mark)
   return records

@@ -4,7 +4,7 @@ import { isHeld } from './instances.js'
 import type { Effect } from './interface.js'
 import { leaderOf } from './quorum.js'
 import { isProven, neededProofs, stopDataProblem } from './regency-choice.js'
-import { type CoreState, type Instance, leader, leads } from './state.js'
+import { type CoreState, type Instance, leader, leads } from './state/index.js'
 import { logRegency, scheduleFetch } from './write.js'
 
 const NO_DIGEST = '00'.repeat(32)
@@ -14,7 +14,8 @@ const NO_DIGEST = '00'.repeat(32)
  * and R5).
  */
 export function sendStopData(state: CoreState, out: Effect[]): void {
-  const { regency, durable, durableCertificate } = state
+  const regency = state.regency.number
+  const { durable, durableCertificate } = state.heights
   const locked = lockedInstances(state)
   const message: StopData = {
     kind: 'stop-data',
@@ -27,14 +28,15 @@ export function sendStopData(state: CoreState, out: Effect[]): void {
     },
     locks: locked.map(({ cid: height, regency: of, digest }): Lock => ({ height, regency: of, digest })),
   }
-  state.lastStopDataMs = state.nowMs
+  state.regency.noteOwnStopData(state.time.nowMs)
   const proofs: readonly Certificate[] = durableCertificate === undefined ? locked : [durableCertificate, ...locked]
   out.push({ kind: 'send', to: [leader(state)], message, proofs })
 }
 
 /** Returns certificates of the locks within a window above the durable height, of regencies below the current one. */
 function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
-  const { durable, instances, options } = state
+  const { instances, options } = state
+  const { durable } = state.heights
   const locks: PreparedCertificate[] = []
   for (let height = durable + 1; height <= durable + options.window; height++) {
     const instance = instances.get(height)
@@ -47,7 +49,7 @@ function lockedInstances(state: CoreState): readonly PreparedCertificate[] {
 /** Returns the newest lock whose data this replica holds. The data of an accepted lock is on its disk. */
 function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): PreparedCertificate | undefined {
   return [lock, ownAccept?.lock].find(
-    (one) => one !== undefined && one.regency < state.regency && isHeld(state, values.get(one.digest)),
+    (one) => one !== undefined && one.regency < state.regency.number && isHeld(state, values.get(one.digest)),
   )
 }
 
@@ -58,31 +60,31 @@ function lockWithData(state: CoreState, { lock, ownAccept, values }: Instance): 
 export function onStopData(state: CoreState, signed: Signed<StopData>, out: Effect[]): void {
   const { message, sender, proofs = [] } = signed
   const { options } = state
-  if (message.regency < state.regency || leaderOf(options.view, message.regency) !== options.self) return
-  if (message.regency === state.regency && state.phase === 'normal') {
+  if (message.regency < state.regency.number || leaderOf(options.view, message.regency) !== options.self) return
+  if (message.regency === state.regency.number && state.regency.phase === 'normal') {
     // The sender missed the SYNC.
-    if (state.sync !== undefined) out.push({ kind: 'send', to: [sender], message: state.sync })
+    if (state.regency.sync !== undefined) out.push({ kind: 'send', to: [sender], message: state.regency.sync })
     return
   }
   if (stopDataProblem(message, options) !== undefined || !isProven(message, proofs, options.firstHeight)) return
-  const known = state.stopData.get(sender)
+  const known = state.regency.stopData.get(sender)
   if (known !== undefined && known.message.regency > message.regency) return
-  state.stopData.set(sender, signed)
+  state.regency.noteStopData(signed)
   trySync(state, out)
 }
 
 /** Returns the locks that STOPDATA of the current regency name and whose data this leader lacks. */
 export function wantedLocks(state: CoreState): readonly Lock[] {
-  if (state.phase !== 'syncing' || !leads(state)) return []
-  return [...state.stopData.values()]
-    .filter(({ message }) => message.regency === state.regency)
+  if (state.regency.phase !== 'syncing' || !leads(state)) return []
+  return [...state.regency.stopData.values()]
+    .filter(({ message }) => message.regency === state.regency.number)
     .flatMap(({ message }) => message.locks)
     .filter((lock) => !isLockHeld(state, lock))
 }
 
 function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
   // The base of this leader is its durable height, and its own STOPDATA is always included.
-  if (height <= state.durable) return true
+  if (height <= state.heights.durable) return true
   const instance: Instance | undefined = state.instances.get(height)
   return isHeld(state, instance?.values.get(digest))
 }
@@ -92,11 +94,18 @@ function isLockHeld(state: CoreState, { height, digest }: Lock): boolean {
  * all its locks. So it can provide everything that it binds (rule R5).
  */
 export function trySync(state: CoreState, out: Effect[]): void {
-  const { options, quorum, regency } = state
-  if (state.phase !== 'syncing' || !leads(state) || state.sync !== undefined || state.syncedBefore) return
+  const { options, quorum } = state
+  const regency = state.regency.number
+  if (
+    state.regency.phase !== 'syncing' ||
+    !leads(state) ||
+    state.regency.sync !== undefined ||
+    state.regency.syncedBefore
+  )
+    return
   if (!mayPromise(state, regency)) return
   if (wantedLocks(state).length > 0) scheduleFetch(state, out)
-  const ready = [...state.stopData.values()]
+  const ready = [...state.regency.stopData.values()]
     .filter(({ message }) => message.regency === regency && message.locks.every((lock) => isLockHeld(state, lock)))
     .sort((a, b) => Number(b.sender === options.self) - Number(a.sender === options.self))
   if (ready.length < quorum.stopData || ready[0]?.sender !== options.self) return
@@ -107,7 +116,7 @@ export function trySync(state: CoreState, out: Effect[]): void {
     options.firstHeight,
   )
   const message: Sync = { kind: 'sync', regency, stopData, proofs }
-  state.sync = message
+  state.regency.noteOwnSync(message)
   logRegency(state, out)
   out.push({ kind: 'send', to: 'view', message })
 }

@@ -1,16 +1,14 @@
 import type { Signed, Sync } from '../types/index.js'
-import { noteRegencyEnd } from './clocks.js'
 import { noteCertificate } from './finality.js'
-import { openInstances } from './instances.js'
 import type { Effect } from './interface.js'
 import { leaderOf } from './quorum.js'
-import { enterRegency, regencyInstalled } from './regency.js'
+import { enterRegency } from './regency.js'
 import { chooseForRegency, type RegencyChoice, stopDataProblem } from './regency-choice.js'
-import type { CoreState } from './state.js'
+import type { CoreState } from './state/index.js'
 import { logRegency, prepareEarly } from './write.js'
 
 /** Computes what a SYNC binds, or explains why it is void. */
-export function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): RegencyChoice | string {
+function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync): RegencyChoice | string {
   const { options, quorum, members } = state
   if (stopData.length !== quorum.stopData) return `${stopData.length} STOPDATA, not ${quorum.stopData}`
   let previous = -1
@@ -33,46 +31,40 @@ export function choiceOf(state: CoreState, { regency, stopData, proofs }: Sync):
 export function onSync(state: CoreState, signed: Signed<Sync>, out: Effect[]): boolean {
   const { message, sender } = signed
   const { regency } = message
-  if (regency < state.regency || sender !== leaderOf(state.options.view, regency)) return false
-  if (regency === state.regency && state.phase === 'normal') return false
+  if (regency < state.regency.number || sender !== leaderOf(state.options.view, regency)) return false
+  if (regency === state.regency.number && state.regency.phase === 'normal') return false
   const choice = choiceOf(state, message)
   if (typeof choice === 'string') {
     out.push({ kind: 'misbehaviour', evidence: { replica: sender, reason: 'bad-sync', messages: [signed.bytes] } })
-    if (regency === state.regency) state.leaderAtFault ??= 'evidence'
+    if (regency === state.regency.number) state.regency.blame(state.regency.leaderAtFault ?? 'evidence')
     return false
   }
-  if (regency > state.regency) {
-    out.push(regencyInstalled(state, regency))
-    noteRegencyEnd(state)
-  }
-  open(state, message, choice, out)
-  state.signedSync = signed
+  if (regency > state.regency.number) out.push(enterRegency(state, regency))
+  open(state, signed, choice, out)
   return true
 }
 
 /** Resumes normal operation in the regency of a SYNC, beginning with the bound values. */
-function open(state: CoreState, message: Sync, choice: RegencyChoice, out: Effect[]): void {
-  enterRegency(state, message.regency, 'normal')
+function open(state: CoreState, signed: Signed<Sync>, choice: RegencyChoice, out: Effect[]): void {
+  state.regency.open(signed, { base: choice.base, top: choice.top, digests: choice.bindings }, state.time.patienceMs)
   logRegency(state, out)
-  state.sync = message
   if (choice.certificate !== undefined) noteCertificate(state, choice.certificate)
-  state.binding = { base: choice.base, top: choice.top, digests: choice.bindings }
   // Before an orderly stop, this leader may have proposed in this regency.
-  state.nextFree = Math.max(state.nextFree, choice.top + 1, state.final + 1)
+  state.proposer.skipTo(Math.max(choice.top, state.heights.final) + 1)
   // If the base lies below a certified height, the SYNC omits that certificate (rule R9).
-  if (choice.base < state.final && state.certificate !== undefined) {
-    out.push({ kind: 'send-certificate', to: 'view', certificate: state.certificate })
+  if (choice.base < state.heights.final && state.heights.certificate !== undefined) {
+    out.push({ kind: 'send-certificate', to: 'view', certificate: state.heights.certificate })
   }
   markBound(state)
-  for (const instance of openInstances(state)) prepareEarly(state, instance)
+  for (const instance of state.instances.ascending()) prepareEarly(state, instance)
 }
 
 /** Batches of bound values count as proposed. */
 function markBound(state: CoreState): void {
-  for (const [height, digest] of state.binding.digests) {
+  for (const [height, digest] of state.regency.binding.digests) {
     for (const name of state.instances.get(height)?.values.get(digest)?.batches ?? []) {
       const batch = state.pool.get(name)
-      if (batch !== undefined) batch.proposedIn = state.regency
+      if (batch !== undefined) batch.proposedIn = state.regency.number
     }
   }
 }

@@ -3,7 +3,7 @@ import { mayVote } from './abstention.js'
 import { eligibleDigest, isBound, isHeld, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { headsBelow, takeBatches } from './lanes.js'
-import { type CoreState, type Instance, leads, persist } from './state.js'
+import { type CoreState, type Instance, leads } from './state/index.js'
 import { type Choice, certificateOf } from './votes.js'
 
 /**
@@ -11,9 +11,9 @@ import { type Choice, certificateOf } from './votes.js'
  * does not wait for the disk, except that the log must name the current regency first.
  */
 export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): void {
-  const { regency, phase } = state
+  const { number: regency, phase } = state.regency
   const { height, ownWrite, certificate } = instance
-  if (phase !== 'normal' || height <= state.final || height > windowTop(state)) return
+  if (phase !== 'normal' || height <= state.heights.final || height > windowTop(state)) return
   if (ownWrite !== undefined && ownWrite.regency >= regency) return
   const digest = eligibleDigest(state, instance)
   if (digest === undefined || !mayVote(state)) return
@@ -24,34 +24,34 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
     return
   }
   if (!isBound(state, height) && !isAcceptable(state, instance, value)) return
-  instance.ownWrite = { regency, digest }
+  instance.noteOwnWrite({ regency, digest })
   logRegency(state, out)
   out.push({ kind: 'send', to: 'view', message: { kind: 'write', height, regency, digest } })
 }
 
-/** Logs the regency before the first WRITE, PROPOSE or SYNC in it. */
+/** Logs the regency before the first message in it that binds this replica. */
 export function logRegency(state: CoreState, out: Effect[]): void {
-  if (state.regencyLogged) return
-  state.regencyLogged = true
-  state.mark = undefined
-  persist(out, { kind: 'regency', regency: state.regency })
+  if (state.regency.isLogged) return
+  state.regency.noteLogged()
+  out.push({ kind: 'persist', record: { kind: 'regency', regency: state.regency.number } })
 }
 
 /** Checks the free proposal of a leader: its time (rule L7), size (rule N1) and lanes (rule L1). */
 function isAcceptable(state: CoreState, instance: Instance, value: Value): boolean {
   if (leads(state)) return true
-  const { regency, quorum } = state
-  const isWritten = instance.writes.count({ regency, digest: value.digest }) >= quorum.votes
-  if (instance.proposals.get(regency)?.timely !== true && !isWritten) return false
+  const { quorum } = state
+  const regency = state.regency.number
+  const isPrepared = instance.writes.count({ regency, digest: value.digest }) >= quorum.votes
+  if (instance.proposals.get(regency)?.timely !== true && !isPrepared) return false
   if (isWithinBounds(state, value) && hasLiveBatch(state, instance, value)) return true
-  state.leaderAtFault ??= 'refused'
+  state.regency.blame(state.regency.leaderAtFault ?? 'refused')
   return false
 }
 
 /**
  * Every correct replica reaches the same result, because bounds and batches are the same. A single batch always fits.
  */
-export function isWithinBounds({ pool, options }: CoreState, { batches }: Value): boolean {
+function isWithinBounds({ pool, options }: CoreState, { batches }: Value): boolean {
   if (batches.length > LIMITS.valueBatchesMax) return false
   let [transactions, bytes, cost] = [0, 0, 0]
   for (const digest of batches) {
@@ -77,25 +77,25 @@ function hasLiveBatch(state: CoreState, { height }: Instance, value: Value): boo
  */
 export function tryPrepare(state: CoreState, instance: Instance, choice: Choice): boolean {
   const { height, lock, writes } = instance
-  if (state.phase !== 'normal' || choice.regency !== state.regency || height > windowTop(state)) return false
+  if (state.regency.phase !== 'normal' || choice.regency !== state.regency.number || height > windowTop(state))
+    return false
   if (lock !== undefined && lock.regency >= choice.regency) return false
   const certificate = certificateOf(writes, state.options.view.id, height, choice, state.quorum.votes)
   if (certificate?.kind !== 'write') return false
-  instance.lock = certificate
+  instance.lockOn(certificate)
   return true
 }
 
 /** Locks values whose WRITEs arrived before the window or the SYNC permitted it. */
 export function prepareEarly(state: CoreState, instance: Instance): void {
-  if (instance.lock !== undefined && instance.lock.regency >= state.regency) return
-  for (const choice of instance.writes.choices(state.regency)) {
+  if (instance.lock !== undefined && instance.lock.regency >= state.regency.number) return
+  for (const choice of instance.writes.choices(state.regency.number)) {
     if (choice.count >= state.quorum.votes) tryPrepare(state, instance, choice)
   }
 }
 
 /** The batches of a proposal often arrive shortly after it, so they are fetched only after a delay. */
 export function scheduleFetch(state: CoreState, out: Effect[]): void {
-  if (state.fetchTimerSet) return
-  state.fetchTimerSet = true
+  if (!state.fetches.setTimer()) return
   out.push({ kind: 'set-timer', timer: 'fetch', afterMs: state.options.timings.fetchAfterMs })
 }

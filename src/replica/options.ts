@@ -14,6 +14,8 @@ export interface ReplicaOptions {
   readonly instance: number
   /** Ignores votes of the own key that this process did not cast. For simulated twins. */
   readonly ignoresOwnVotes?: boolean
+  /** Checks all invariants of the core after every step. For the simulator and for tests. */
+  readonly audits?: boolean
   /** Earlier votes of this replica's key are lost. It abstains until none of them can matter (rule T2). */
   readonly abstains?: boolean
   /** Header that this replica accepted and its operator abandons (rule D3). */

@@ -120,6 +120,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       start,
       instance: machine.address * INSTANCES_OF_MACHINE + start,
       // A Byzantine replica must continue to lie even when peers prove its earlier votes to it.
+      audits: true,
       ignoresOwnVotes: machine.twin || machine.adversary !== undefined,
       abstains: votesLost,
       onHalt: life.onHalt,

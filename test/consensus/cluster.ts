@@ -82,6 +82,7 @@ export function testOptions(self: ReplicaId, n: number, changes: Partial<CoreOpt
     view: testView(n),
     firstHeight: 1,
     votes: true,
+    audits: true,
     window: 4,
     clockDriftMsMax: 5_000,
     dedupWindowMs: 60_000,

@@ -225,6 +225,7 @@ export class InProcessNetwork {
           budgets: this.budgets,
           start: this.#nextStart(id),
           instance: randomInt(1, 2 ** 47),
+          audits: true,
           ignoresOwnVotes: this.ignoresOwnVotes,
           ...options,
         },

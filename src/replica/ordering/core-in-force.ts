@@ -214,6 +214,7 @@ export class CoreInForce {
       votes: this.#signer !== undefined,
       ...(this.#options.ignoresOwnVotes === true ? {} : { ownVotes: asks ? 'ask' : 'watch' }),
       ...(this.#options.abandonedHeader === undefined ? {} : { abandonedHeader: this.#options.abandonedHeader }),
+      audits: this.#options.audits === true,
       window: parameters.window,
       clockDriftMsMax: parameters.clockDriftMsMax,
       dedupWindowMs: parameters.dedupWindowMs,

@@ -1,0 +1,199 @@
+import { unreachable } from '../base/assert.js'
+import type {
+  Accept,
+  Digest,
+  Message,
+  Propose,
+  Regency,
+  Signed,
+  Stop,
+  StopData,
+  Sync,
+  Value,
+  Write,
+} from '../types/index.js'
+import { mayPromise } from './abstention.js'
+import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.js'
+import { fetchBlocks, noteSentBlocks, onStatus } from './catch-up.js'
+import { onEvidence } from './evidence.js'
+import { noteExecuted } from './execution.js'
+import { noteAdopted, noteWritten } from './finality.js'
+import { handOver } from './hand-over.js'
+import { eligibleDigest, instanceAt, isNamed } from './instances.js'
+import type { Effect, Input } from './interface.js'
+import { headOf } from './lanes.js'
+import { advance, advanceAt, answer, onAccept, onCertificate, onPropose, onWrite } from './normal-case.js'
+import { onTimeout } from './on-timeout.js'
+import { propose } from './propose.js'
+import { enterByCertificate, onInstallation, onStop, reviewRequest } from './regency.js'
+import { onFetched, withoutStanding } from './standing.js'
+import type { CoreState, Instance } from './state/index.js'
+import { onStopData, sendStopData, wantedLocks } from './stop-data.js'
+import { onSync } from './sync.js'
+
+/** Hands an input to the rule that handles it. */
+export function take(state: CoreState, input: Input, out: Effect[]): void {
+  switch (input.kind) {
+    case 'message':
+      onMessage(state, input.message, out)
+      break
+    case 'batch':
+      onBatch(state, input, out)
+      break
+    case 'value':
+      onValue(state, input.value, out)
+      break
+    case 'certificate':
+      onCertificate(state, input.certificate, out)
+      break
+    case 'installation':
+      onInstallation(state, input, out)
+      break
+    case 'evidence':
+      onEvidence(state, input, out)
+      reviewRequest(state, out)
+      break
+    case 'status':
+      if (input.finality !== undefined && input.finality.view === state.options.view.id) {
+        onCertificate(state, input.finality, out)
+      }
+      onStatus(state, input, out)
+      propose(state, out)
+      break
+    case 'told':
+      if (onTold(state, input, out)) beginToVote(state, out)
+      break
+    case 'twin':
+      noteTwin(state, out)
+      break
+    case 'timeout':
+      onTimeout(state, input.timer, out)
+      break
+    case 'measured':
+      state.peers.measure(input.roundTripMs, input.proposalMs)
+      break
+    case 'outdated':
+      answer(state, input.from, input.height, out)
+      break
+    case 'fetched':
+      onFetched(state, input.from, input.batches)
+      break
+    case 'sent-blocks':
+      noteSentBlocks(state, input)
+      break
+    case 'executed':
+      if (noteExecuted(state, input)) advance(state, out)
+      break
+    case 'adopted':
+      onAdopted(state, input, out)
+      break
+    case 'written':
+      noteWritten(state, input.certificate, out)
+      advance(state, out)
+      break
+    default:
+      unreachable(input)
+  }
+}
+
+/** Continues after the others have answered: sends what had to wait. */
+function beginToVote(state: CoreState, out: Effect[]): void {
+  if (state.regency.phase === 'syncing' && mayPromise(state, state.regency.number)) sendStopData(state, out)
+  advance(state, out)
+}
+
+/** Checks received messages that this replica signed itself, nested ones included. */
+function noteOwnAmong(state: CoreState, signed: Signed<Message>, out: Effect[]): void {
+  const { sender, message } = signed
+  if (message.kind === 'sync') for (const nested of message.stopData) noteOwnAmong(state, nested, out)
+  if (sender !== state.options.self) return
+  if (message.kind === 'accept' || message.kind === 'stop-data') noteOwn(state, message, out)
+}
+
+function onMessage(state: CoreState, signed: Signed<Message>, out: Effect[]): void {
+  if (signed.view !== state.options.view.id || !state.members.has(signed.sender)) return
+  noteOwnAmong(state, signed, out)
+  switch (signed.message.kind) {
+    case 'propose': {
+      const goesOn = onPropose(state, signed as Signed<Propose>, out)
+      if (goesOn) advanceAt(state, signed.message.height, out)
+      if (state.regency.leaderAtFault !== undefined) reviewRequest(state, out)
+      break
+    }
+    case 'write':
+      onWrite(state, signed as Signed<Write>, out)
+      break
+    case 'accept':
+      onAccept(state, signed as Signed<Accept>, out)
+      break
+    case 'stop':
+      onStop(state, signed as Signed<Stop>, out)
+      break
+    case 'stop-data':
+      onStopData(state, signed as Signed<StopData>, out)
+      break
+    case 'sync':
+      if (onSync(state, signed as Signed<Sync>, out)) advance(state, out)
+      break
+    default:
+      unreachable(signed.message)
+  }
+}
+
+function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>, out: Effect[]): void {
+  noteOwnIn(state, input.certificate, out)
+  noteAdopted(state, input)
+  enterByCertificate(state, input.certificate.regency, out)
+  advance(state, out)
+  fetchBlocks(state, out)
+}
+
+function onBatch(state: CoreState, { batch, cost }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
+  // The own lane has its own limit, and no other replica could fill a gap in it.
+  const wanted = (digest: Digest): boolean => isNamed(state, digest)
+  const kept = (digest: Digest): boolean => batch.lane === state.options.self || wanted(digest)
+  const isTaken = state.pool.add(batch, cost, state.time.nowMs, headOf(state, batch.lane), kept)
+  const dropped = isTaken ? state.pool.takeEvicted() : [batch.digest]
+  if (dropped.length > 0) out.push({ kind: 'drop-batches', digests: dropped })
+  if (!isTaken) return
+  if (wanted(batch.digest)) {
+    const pooled = state.pool.get(batch.digest)
+    if (pooled !== undefined) pooled.proposedIn = namedIn(state, batch.digest)
+    advance(state, out)
+    return
+  }
+  if (withoutStanding(state).includes(batch.lane)) handOver(state, out)
+  propose(state, out)
+}
+
+/**
+ * Returns the newest regency in which a proposal or the SYNC names the batch. Older proposals no longer get it ordered.
+ */
+function namedIn(state: CoreState, batch: Digest): Regency {
+  let newest: Regency = 0
+  for (const instance of state.instances.values()) {
+    const isNamedBy = (digest: Digest | undefined): boolean =>
+      digest !== undefined && instance.values.get(digest)?.batches.includes(batch) === true
+    if (isNamedBy(eligibleDigest(state, instance))) newest = Math.max(newest, state.regency.number)
+    for (const [regency, { digest }] of instance.proposals) if (isNamedBy(digest)) newest = Math.max(newest, regency)
+  }
+  return newest
+}
+
+function onValue(state: CoreState, value: Value, out: Effect[]): void {
+  for (const instance of state.instances.values()) {
+    if (names(state, instance, value.digest)) instance.hold(value)
+  }
+  for (const { height, digest } of wantedLocks(state)) {
+    if (digest === value.digest) instanceAt(state, height).hold(value)
+  }
+  advance(state, out)
+}
+
+/** Returns whether the instance names the value, available or not. */
+export function names(state: CoreState, instance: Instance, digest: Digest): boolean {
+  const { lock, certificate, proposals } = instance
+  if (lock?.digest === digest || certificate?.digest === digest || eligibleDigest(state, instance) === digest)
+    return true
+  return [...proposals.values()].some((proposal) => proposal.digest === digest)
+}

@@ -1,0 +1,50 @@
+import type { ReplicaId } from '../../types/index.js'
+import type { CoreOptions } from '../interface.js'
+import type { BatchPool } from '../pool.js'
+import { leaderOf, type Quorum } from '../quorum.js'
+import type { Abstaining } from './abstaining.js'
+import type { Fetches } from './fetches.js'
+import type { Heights } from './heights.js'
+import type { Instances } from './instances.js'
+import type { Peers } from './peers.js'
+import type { Proposer } from './proposer.js'
+import type { RegencyInForce } from './regency.js'
+import type { Requests } from './requests.js'
+import type { Shared } from './shared.js'
+import type { Standings } from './standings.js'
+import type { Time } from './time.js'
+import type { LeaderWatch } from './watch.js'
+
+export { baseOf } from './heights.js'
+export type { Instance } from './instance.js'
+
+/**
+ * The state of the core, in parts. Each part is a class that states its invariants, and only its own methods change it.
+ * They assert what is cheap to check. ../audit.ts checks the rest, and the invariants between the parts.
+ */
+export interface CoreState {
+  readonly options: CoreOptions
+  readonly quorum: Quorum
+  readonly members: ReadonlySet<ReplicaId>
+  readonly time: Shared<Time>
+  // Safety rests on these.
+  readonly heights: Shared<Heights>
+  readonly regency: Shared<RegencyInForce>
+  readonly instances: Instances
+  readonly abstaining: Shared<Abstaining>
+  readonly proposer: Shared<Proposer>
+  readonly requests: Shared<Requests>
+  // Progress rests on these.
+  readonly pool: BatchPool
+  readonly watch: Shared<LeaderWatch>
+  readonly peers: Shared<Peers>
+  readonly fetches: Shared<Fetches>
+  readonly standings: Standings
+}
+
+export const leader = (state: CoreState): ReplicaId => leaderOf(state.options.view, state.regency.number)
+
+export const leads = (state: CoreState): boolean => leader(state) === state.options.self
+
+export const others = (state: CoreState): readonly ReplicaId[] =>
+  state.options.view.replicas.map(({ id }) => id).filter((id) => id !== state.options.self)

@@ -1,0 +1,51 @@
+import type { Height } from '../../types/index.js'
+import { type Instance, OpenInstance } from './instance.js'
+
+/**
+ * The instances of the open heights.
+ *
+ * Invariants:
+ * - Every instance lies above the durable height.
+ * - No two requests for execution have the same token, so a late result is never taken for a newer one.
+ */
+export class Instances {
+  readonly #byHeight = new Map<Height, OpenInstance>()
+  #token = 0
+
+  get size(): number {
+    return this.#byHeight.size
+  }
+
+  get(height: Height): Instance | undefined {
+    return this.#byHeight.get(height)
+  }
+
+  /** Returns the instance of a height, and opens it if necessary. */
+  at(height: Height, nowMs: number): Instance {
+    const instance = this.#byHeight.get(height) ?? new OpenInstance(height, nowMs)
+    this.#byHeight.set(height, instance)
+    return instance
+  }
+
+  values(): IterableIterator<Instance> {
+    return this.#byHeight.values()
+  }
+
+  ascending(): readonly Instance[] {
+    return [...this.#byHeight.values()].sort((a, b) => a.height - b.height)
+  }
+
+  nextToken(): number {
+    this.#token += 1
+    return this.#token
+  }
+
+  /** Drops the results from a height on, because the value below changed. */
+  dropExecuted(from: Height): void {
+    for (const instance of this.#byHeight.values()) if (instance.height >= from) instance.endExecution(undefined)
+  }
+
+  closeUpTo(durable: Height): void {
+    for (const height of this.#byHeight.keys()) if (height <= durable) this.#byHeight.delete(height)
+  }
+}

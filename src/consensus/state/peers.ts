@@ -1,0 +1,81 @@
+import { assert } from '../../base/assert.js'
+import { sortNumbers } from '../../base/sort-numbers.js'
+import { LIMITS, type PeerStatus, type ReplicaId } from '../../types/index.js'
+import type { CoreOptions } from '../interface.js'
+import { quorumOf } from '../quorum.js'
+
+/**
+ * What the peers report, what this replica measures, and when it last told them something.
+ *
+ * Invariants:
+ * - Statuses of replicas outside the view are bounded in number.
+ * - `roundTripMs` follows every change of a status or a measurement.
+ */
+export class Peers {
+  readonly statuses = new Map<ReplicaId, PeerStatus>()
+  /** Measurements of this replica: its round trip to a quorum, and its time for a full proposal (rule L4). */
+  ownRoundTripMs = 0
+  proposalMs = 0
+  /** R, on which the members agree. */
+  roundTripMs = 0
+  statusSentMs = Number.NEGATIVE_INFINITY
+  /** Times at which votes were answered with a certificate, by peer. */
+  readonly answeredMs = new Map<ReplicaId, number>()
+  readonly #options: CoreOptions
+
+  constructor(options: CoreOptions) {
+    this.#options = options
+  }
+
+  hear(from: ReplicaId, status: PeerStatus): void {
+    if (!this.statuses.has(from)) this.#forgetOutsiders()
+    this.statuses.set(from, status)
+    this.#agreeOnRoundTrip()
+  }
+
+  measure(roundTripMs: number, proposalMs: number): void {
+    this.ownRoundTripMs = roundTripMs
+    this.proposalMs = proposalMs
+    this.#agreeOnRoundTrip()
+  }
+
+  /** Candidates come and go, each with a new id. Those that still exist send another status soon. */
+  #forgetOutsiders(): void {
+    if (this.statuses.size < this.#statusesMax()) return
+    const { replicas } = this.#options.view
+    for (const peer of this.statuses.keys()) if (!replicas.some(({ id }) => id === peer)) this.statuses.delete(peer)
+  }
+
+  #statusesMax(): number {
+    return this.#options.view.replicas.length + LIMITS.replicasMax
+  }
+
+  /**
+   * Agrees on R, as in Prime (Amir et al., TDSC 2011): the (f + 1)-th largest of the round trips that the members
+   * publish. So no f members can raise it above the measurement of a correct replica.
+   */
+  #agreeOnRoundTrip(): void {
+    const { self, view } = this.#options
+    const published = view.replicas.map(({ id }) =>
+      id === self ? this.ownRoundTripMs : (this.statuses.get(id)?.roundTripMs ?? 0),
+    )
+    this.roundTripMs = sortNumbers(published).reverse()[quorumOf(published.length).f] ?? 0
+  }
+
+  noteStatusSent(nowMs: number): void {
+    this.statusSentMs = nowMs
+  }
+
+  /** Lets the next tick send a status. */
+  hurryStatus(): void {
+    this.statusSentMs = Number.NEGATIVE_INFINITY
+  }
+
+  noteAnswered(peer: ReplicaId, nowMs: number): void {
+    this.answeredMs.set(peer, nowMs)
+  }
+
+  audit(): void {
+    assert(this.statuses.size <= this.#statusesMax(), 'the statuses of peers are bounded')
+  }
+}

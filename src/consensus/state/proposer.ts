@@ -1,0 +1,59 @@
+import { assert } from '../../base/assert.js'
+import type { Height, ReplicaId } from '../../types/index.js'
+
+/**
+ * What this replica needs to propose when it leads.
+ *
+ * Invariants:
+ * - Within a regency, `nextFree` only grows, so a leader proposes once per height (rule N1).
+ * - `nextFree` lies above every bound height and every final block that is executed here.
+ */
+export class Proposer {
+  /** Height of the next proposal. */
+  nextFree: Height
+  /** The next proposal begins with the lane after this one. */
+  lanePointer: ReplicaId = -1
+  last: { readonly atMs: number; readonly transactions: number } = { atMs: Number.NEGATIVE_INFINITY, transactions: 0 }
+  /** End of the wait for a fuller proposal. */
+  dueMs: number | undefined
+  /** Moving average of the time from the arrival of a batch to its finality, ms. */
+  latencyMs = 0
+  /** Heights up to which empty blocks are proposed, by abstaining peer. */
+  readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
+
+  constructor(nextFree: Height) {
+    this.nextFree = nextFree
+  }
+
+  beginRegency(final: Height): void {
+    this.nextFree = final + 1
+  }
+
+  skipTo(height: Height): void {
+    this.nextFree = Math.max(this.nextFree, height)
+  }
+
+  /** Notes a proposal at the next free height, whose last batch belongs to a lane. */
+  notePropose(transactions: number, lastLane: ReplicaId | undefined, nowMs: number): void {
+    this.nextFree += 1
+    this.lanePointer = lastLane ?? this.lanePointer
+    this.last = { atMs: nowMs, transactions }
+    this.dueMs = undefined
+  }
+
+  waitUntil(dueMs: number | undefined): void {
+    this.dueMs = dueMs
+  }
+
+  noteLatency(ms: number): void {
+    this.latencyMs = this.latencyMs === 0 ? ms : this.latencyMs * 0.9 + ms * 0.1
+  }
+
+  grantEmptyBlocks(peer: ReplicaId, height: Height, nowMs: number): void {
+    this.emptyUntil.set(peer, { height, grantedMs: nowMs })
+  }
+
+  audit(executedFinal: Height, boundTop: Height): void {
+    assert(this.nextFree > executedFinal && this.nextFree > boundTop, 'a leader proposes only free heights')
+  }
+}

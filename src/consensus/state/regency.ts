@@ -1,0 +1,126 @@
+import { assert } from '../../base/assert.js'
+import type { Digest, Height, Regency, ReplicaId, Signed, Stop, StopData, Sync, WalRecord } from '../../types/index.js'
+import type { Quorum } from '../quorum.js'
+
+/** `syncing`: the regency is installed, and its SYNC is missing. */
+export type Phase = 'normal' | 'syncing'
+
+/** Last record of an orderly stop. */
+export type Mark = Extract<WalRecord, { kind: 'mark' }>
+
+/** Values that a SYNC binds in the current regency. */
+export interface Binding {
+  readonly base: Height
+  readonly top: Height
+  readonly digests: ReadonlyMap<Height, Digest>
+}
+
+const nothingAbove = (base: Height): Binding => ({ base, top: base, digests: new Map() })
+
+/**
+ * The regency in force, and the change that leads into it.
+ *
+ * Invariants:
+ * - `number` never decreases, so this replica never votes in an older regency again (rule R1).
+ * - Every regency but the first is `normal` only with its SYNC. The SYNC binds every height from its base to its top.
+ * - `installedBy` is a quorum of STOPs for this regency or a higher one, or empty if they are unknown.
+ * - `stopData` holds nothing of an older regency.
+ * - `mark` is gone once the log names the regency again (rule D4).
+ */
+export class RegencyInForce {
+  number: Regency
+  phase: Phase
+  /** On the patience clock. */
+  phaseSinceMs = 0
+  /** Whether the log names this regency. */
+  isLogged = false
+  /** Record of the orderly stop before this start, until this replica sends anything (rule D4). */
+  mark: Mark | undefined
+  installedBy: readonly Signed<Stop>[] = []
+  /** STOPDATA for a regency that this replica leads. */
+  readonly stopData = new Map<ReplicaId, Signed<StopData>>()
+  /** Time at which this replica last sent its own STOPDATA. */
+  stopDataSentMs = Number.NEGATIVE_INFINITY
+  /** The SYNC, and its signed form unless this replica just created it. */
+  sync: Sync | undefined
+  signedSync: Signed<Sync> | undefined
+  /** This replica sent a SYNC of this regency before an orderly stop. */
+  syncedBefore: boolean
+  binding: Binding
+  /** The leader contradicted itself, or proposed something that a correct leader never proposes. */
+  leaderAtFault: 'evidence' | 'refused' | undefined
+
+  /** @param base the height below the view */
+  constructor(number: Regency, base: Height, mark: Mark | undefined) {
+    this.number = number
+    this.phase = number > 1 ? 'syncing' : 'normal'
+    this.mark = mark
+    this.syncedBefore = mark?.synced ?? false
+    this.binding = nothingAbove(base)
+  }
+
+  /** Enters a higher regency, and waits for its SYNC. */
+  enter(number: Regency, installedBy: readonly Signed<Stop>[], final: Height, patienceMs: number): void {
+    assert(number > this.number, 'the regency only grows')
+    this.number = number
+    this.phase = 'syncing'
+    this.phaseSinceMs = patienceMs
+    this.isLogged = false
+    this.installedBy = installedBy
+    this.sync = undefined
+    this.signedSync = undefined
+    this.syncedBefore = false
+    this.binding = nothingAbove(final)
+    this.leaderAtFault = undefined
+    for (const [sender, { message }] of this.stopData) if (message.regency < number) this.stopData.delete(sender)
+  }
+
+  /** Resumes normal operation with the SYNC of this regency. */
+  open(signed: Signed<Sync>, binding: Binding, patienceMs: number): void {
+    assert(this.phase === 'syncing' && signed.message.regency === this.number, 'one SYNC opens its own regency')
+    this.phase = 'normal'
+    this.phaseSinceMs = patienceMs
+    this.sync = signed.message
+    this.signedSync = signed
+    this.binding = binding
+    this.leaderAtFault = undefined
+  }
+
+  noteLogged(): void {
+    this.isLogged = true
+    this.mark = undefined
+  }
+
+  noteStopData(signed: Signed<StopData>): void {
+    this.stopData.set(signed.sender, signed)
+  }
+
+  noteOwnStopData(nowMs: number): void {
+    this.stopDataSentMs = nowMs
+  }
+
+  noteOwnSync(sync: Sync): void {
+    assert(this.sync === undefined && !this.syncedBefore, 'a leader sends one SYNC per regency')
+    this.sync = sync
+  }
+
+  blame(fault: 'evidence' | 'refused'): void {
+    this.leaderAtFault = fault
+  }
+
+  audit(quorum: Quorum): void {
+    const { binding, installedBy, number, phase, sync } = this
+    assert(phase === 'syncing' || number === 1 || sync?.regency === number, 'an open regency has its SYNC')
+    assert(phase === 'normal' || binding.digests.size === 0, 'only a SYNC binds values')
+    assert(binding.digests.size === binding.top - binding.base, 'a SYNC binds heights without a gap')
+    for (const height of binding.digests.keys()) {
+      assert(height > binding.base && height <= binding.top, 'a SYNC binds only heights above its base')
+    }
+    const installers = new Set(
+      installedBy.filter(({ message }) => message.regency >= number).map(({ sender }) => sender),
+    )
+    assert(installedBy.length === 0 || installers.size >= quorum.votes, 'a quorum of STOPs installs a regency')
+    for (const { message } of this.stopData.values()) assert(message.regency >= number, 'old STOPDATA is dropped')
+    assert(this.mark === undefined || !this.isLogged, 'the mark ends with the first new record')
+  }
+}
