@@ -73,7 +73,9 @@ function auditMessage(state: CoreState, { message }: Extract<Effect, { kind: 'se
 
 /** The next leader must learn of everything that this replica has accepted (rule R4). */
 function auditStopData(state: CoreState, message: StopData): void {
-  assert(stopDataProblem(message, state.options) === undefined, 'a STOPDATA is well-formed')
+  // A block of this regency shows that its SYNC exists. Then the STOPDATA only asks for that SYNC.
+  const isLate = message.base.regency === message.regency
+  assert(isLate || stopDataProblem(message, state.options) === undefined, 'a STOPDATA is well-formed')
   assert(state.regency.isLogged || state.regency.number <= state.abstaining.begun.regency, 'a promise is in the log')
   for (const { height, ownAccept } of state.instances.values()) {
     if (ownAccept === undefined) continue

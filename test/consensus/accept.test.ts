@@ -111,7 +111,7 @@ describe('N5: ACCEPT', () => {
     expect(placeOf(effects, 'accept', 'record')).toBeLessThan(placeOf(effects, 'accept', 'message'))
     expect(one.log.at(-1)).toMatchObject({
       kind: 'accept',
-      prepared: { height: 1, regency: 1, digest: value.digest },
+      prepared: { cid: 1, regency: 1, digest: value.digest },
       value: value.bytes,
       header: headerOf('', value.digest),
     })
@@ -200,7 +200,7 @@ describe('N6: a certificate', () => {
     expect(kinds(one.give(3, { ...accept, regency: 2 }))).not.toContain('final')
     expect(all(one.give(2, accept), 'final')).toEqual([])
     expect(all(one.give(3, { ...accept, regency: 1 }), 'final')).toMatchObject([
-      { certificate: { height: 1, header: one.header(1) } },
+      { certificate: { cid: 1, header: one.header(1) } },
     ])
   })
 

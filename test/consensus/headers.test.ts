@@ -87,6 +87,6 @@ describe('N8: headers that differ', () => {
     one.learn(finality(2, 3, one.value(2).digest, second))
     one.learn(finality(1, 3, other.digest, first))
     const effects = one.step({ kind: 'value', value: other })
-    expect(all(effects, 'final').at(-1)).toMatchObject({ certificate: { height: 2, header: second } })
+    expect(all(effects, 'final').at(-1)).toMatchObject({ certificate: { cid: 2, header: second } })
   })
 })

@@ -41,7 +41,7 @@ describe('T2: the question for the bounds', () => {
 
   it('counts a final height only with its proof', () => {
     const one = lost()
-    const certificate = { ...new OneReplica(0).certificateOf(1), height: 3, digest: 'd', header: 'h' }
+    const certificate = { ...new OneReplica(0).certificateOf(1), cid: 3, digest: 'd', header: 'h' }
     one.hear(0, {})
     one.hear(1, {})
     one.hear(3, { final: 1_000_000 })

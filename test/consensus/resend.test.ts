@@ -41,7 +41,7 @@ describe('L6: repetition', () => {
     const effects = one.wait(600)
     expect(all(effects, 'send-certificate')[0]).toMatchObject({
       to: [0, 1, 3],
-      certificate: { kind: 'write', height: 1 },
+      certificate: { kind: 'write', cid: 1 },
     })
     expect(all(effects, 'relay')[0]).toMatchObject({
       to: [0, 1, 3],

@@ -323,7 +323,7 @@ describe('R7: the result of a SYNC', () => {
       [3, {}],
     ])
     expect(sent(effects, 'write')).toEqual([])
-    expect(all(effects, 'final')).toMatchObject([{ certificate: { height: 1 } }])
+    expect(all(effects, 'final')).toMatchObject([{ certificate: { cid: 1 } }])
   })
 
   it('lets the new leader propose above it', () => {
@@ -364,7 +364,7 @@ describe('R9: a SYNC with a base below a certified height', () => {
     one.decide(1)
     const effects = one.changeTo(3, NONE)
     expect(all(effects, 'send-certificate')).toMatchObject([
-      { to: 'view', certificate: { height: 1, kind: 'accept', header: one.header(1) } },
+      { to: 'view', certificate: { cid: 1, kind: 'accept', header: one.header(1) } },
     ])
   })
 })

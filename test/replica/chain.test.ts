@@ -186,7 +186,7 @@ describe('a certificate', () => {
     const mark = told.length
     chain.makeFinal(certify(blocks[2]))
     expect(since(mark)).toEqual(['final 1', 'final 2', 'final 3'])
-    expect(chain.finalBlock(1)?.finality).toMatchObject({ certificate: { height: 3 }, headers: [{}, {}] })
+    expect(chain.finalBlock(1)?.finality).toMatchObject({ certificate: { cid: 3 }, headers: [{}, {}] })
     expect(chain.finalBlock(4)).toBeUndefined()
     await until(() => told.includes('written 3'), 'the run')
     expect(tip()).toBe(3)
