@@ -70,7 +70,7 @@ export const ERROR_GROUPS = {
         remedy: 'Choose one from the list in the message.',
       },
       'sim/stale-mutant': {
-        title: 'The text that a planted bug replaces does not occur exactly once in the built program',
+        title: 'A planted bug does not fit exactly one place in the built program',
         remedy: 'Update the bug in `src/sim/planted/`.',
       },
     },

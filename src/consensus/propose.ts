@@ -13,8 +13,9 @@ import { logRegency } from './write.js'
 /** Number of transactions in a proposal that indicates load, and the time for which it does, ms. */
 const BUSY_TRANSACTIONS = 32
 const BUSY_MS = 500
-/** Shortest and longest wait for a fuller proposal under load, ms. */
+/** Shortest wait for a fuller proposal under load, ms. */
 const GATHER_MS_MIN = 5
+/** Longest wait for a fuller proposal, ms. */
 const GATHER_MS_MAX = 60
 /** Minimum interval between empty blocks for abstaining peers, ms. */
 const EMPTY_EVERY_MS = 100

@@ -18,7 +18,7 @@ const page = readFileSync('docs/reference/limits.md', 'utf8')
 
 /** A constant with MAX or MIN in its name, and the line above it. */
 const BOUND = /(?<=^(.*)\n)(?:export )?const ([A-Z0-9_]+_(?:MAX|MIN)(?:_[A-Z]+)*)\b/gm
-const EXEMPT = /^(consensus|sim|sealed|codec\/generated)\//
+const EXEMPT = /^(sim|sealed|codec\/generated)\//
 
 const uncommented = (source: string): string[] =>
   [...source.matchAll(BOUND)].flatMap(([, above = '', name = '']) => (above.endsWith('*/') ? [] : name))

@@ -65,7 +65,7 @@ function report(event: ReplicaEvent): void {
 
 function noteInput(input: Input): void {
   if (input.kind === 'executed') told.push(`executed ${input.block.height} for ${input.token}`)
-  if (input.kind === 'adopted') told.push(`installed to ${input.certificate.cid}, ${input.kept ? 'kept' : 'dropped'}`)
+  if (input.kind === 'adopted') told.push(`adopted to ${input.certificate.cid}, ${input.kept ? 'kept' : 'dropped'}`)
 }
 
 /** A ledger whose writes wait for the disk. */

@@ -1,7 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs'
+import { parseSync } from 'rolldown/utils'
 import { describe, expect, it } from 'vitest'
+import { variantsOf } from '../../src/sim/planted/anchor.js'
 import { MUTANTS } from '../../src/sim/planted/mutants.js'
-import { countOf, runPlanted } from '../../src/sim/planted/run.js'
+import { placeOf, readProgram, runPlanted } from '../../src/sim/planted/run.js'
 import { SIMULATED } from '../../src/sim/planted/simulated.js'
 import { TESTED } from '../../src/sim/planted/tested.js'
 
@@ -31,10 +33,52 @@ describe('planted bugs', () => {
     expect(result).toMatchObject({ planted: 1, found: 1, control: true, mutants: [{ kind: 'test' }] })
   })
 
-  it.each(MUTANTS)('$name matches exactly one place in the compiled program', ({ file, find, replace }) => {
-    // `npm test` compiles this file before it runs the tests.
-    const built = readFileSync(new URL(`../../dist/src/${file}`, import.meta.url), 'utf8')
-    expect(countOf(built, find)).toBe(1)
-    expect(replace).not.toBe(find)
+  // `npm test` compiles the program before it runs the tests.
+  const program = readProgram('.')
+
+  it.each(MUTANTS)('$name changes one place of the compiled program, which stays valid code', (mutant) => {
+    const { code, planted } = placeOf(program, mutant)
+    expect(planted).not.toBe(code)
+    expect(parseSync('planted.js', planted).errors).toEqual([])
+  })
+})
+
+describe('the anchor of a planted bug', () => {
+  const edit = { in: 'Votes.count', find: '$ALL.length >= $QUORUM', replace: '$ALL.length >= $QUORUM - 1' }
+  const bug = { name: 'few', rule: 'N6', about: 'Too few.', ...edit }
+
+  it('survives new names, formatting, comments and neighbours', () => {
+    expect(variantsOf('class Votes { count(q) { return this.all.length >= q } }', edit)).toEqual([
+      'class Votes { count(q) { return this.all.length >= q - 1 } }',
+    ])
+    const refactored = `
+      const other = (list) => list.length >= 1
+      export class Votes {
+        isEmpty() { return !(this.#cast.length >= 1) }
+        /** A quorum, in μs. */
+        count({ quorum }) {
+          return this.#cast.length
+            >= quorum.votes
+        }
+      }`
+    const [planted, ...more] = variantsOf(refactored, edit)
+    expect(planted).toBe(refactored.trim().replace(/length\s+>= quorum.votes/, 'length >= quorum.votes - 1'))
+    expect(more).toEqual([])
+  })
+
+  it.each([
+    ['function f(a) { return a }', 'function f(a) { return 0; { return a } }', 'return 0'],
+    ['export const f = (a) => a', 'export const f = (a) => { return 0; return a }', 'return 0'],
+    ['const e = 1, f = 5', 'const e = 1, f = 0', '0'],
+  ])('without a pattern, begins a function or sets a constant: %s', (code, planted, replace) => {
+    expect(variantsOf(code, { in: 'f', replace })).toEqual([planted])
+  })
+
+  it('is stale if it fits no place, or two', () => {
+    const code = 'class Votes { count(q) { return this.all.length >= q } }'
+    const programOf = (...codes) => new Map(codes.map((one, i) => [`${i}.js`, one]))
+    expect(placeOf(programOf('', code), bug).path).toBe('1.js')
+    expect(() => placeOf(programOf(code.replace('count', 'tally')), bug)).toThrow('fits 0 places in Votes.count')
+    expect(() => placeOf(programOf(code, code), bug)).toThrow('fits 2 places')
   })
 })

@@ -2,8 +2,9 @@ import type { ReplicaId } from '../../types/index.js'
 
 /** Excess of fetched batches over others at which a lane loses its standing. */
 const STRIKES_MAX = 3
-/** Duration of the first loss, ms. It doubles with each further loss, up to eight times. */
+/** Duration of the first loss, ms. */
 const LOST_MS = 60_000
+/** Number of further losses that each double it. */
 const LOST_DOUBLINGS_MAX = 3
 /** Time with standing after which losses are forgotten, ms. */
 const CLEAN_MS = 600_000

@@ -15,7 +15,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
     parts
   const isOrderly = health.isRunning && cores.changing === undefined
   // A resignation needs a record of the log, and the reserve of a full disk is for the mark.
-  if (isOrderly && !disk.isShort) await handOver(parts)
+  if (isOrderly && !disk.isShort) await stepDown(parts)
   if (health.isRunning) health.state = 'stopped'
   submissions.stop()
   lane.stop()
@@ -44,7 +44,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
  * Resigns if this replica leads, and waits until the others have installed the next regency. A fixed pause could be too
  * short for the STOP to arrive over a slow link.
  */
-async function handOver({ clock, context, cores, health, runner, transport }: ReplicaParts): Promise<void> {
+async function stepDown({ clock, context, cores, health, runner, transport }: ReplicaParts): Promise<void> {
   const { core } = cores
   const { regency } = core.status()
   const effects = core.resign()

@@ -1,17 +1,13 @@
 import type { PlanOptions } from '../plan.js'
+import type { Edit } from './anchor.js'
 
 /** A bug planted into the built program, to check that the simulator or a test finds it. */
-export interface Mutant {
+export interface Mutant extends Edit {
   readonly name: string
   /** The broken rule: an id of docs/internals/consensus.md, or a promise of the surrounding code. */
   readonly rule: string
   /** Description of the bug. */
   readonly about: string
-  /** File under dist/src. */
-  readonly file: string
-  /** Must occur in the file exactly once. */
-  readonly find: string
-  readonly replace: string
   /** Plans that reveal it: with changes of the view, or with a certain Byzantine replica. */
   readonly plans?: Pick<PlanOptions, 'grows' | 'strategy'>
   /** First seed to try; 1 by default. */

@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process'
-import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { EtalonError } from '../../base/errors.js'
 import type { BatchResult } from '../batch.js'
+import { variantsOf } from './anchor.js'
 import type { Mutant } from './mutant.js'
 import { MUTANTS } from './mutants.js'
 
@@ -111,17 +112,37 @@ async function search(root: string, { test, firstSeed = 1, plans }: Mutant): Pro
  * Plants the bug, and returns a function that removes it.
  * @throws EtalonError `sim/stale-mutant`
  */
-function plant(root: string, { name, file, find, replace }: Mutant): () => void {
-  const path = join(root, 'dist/src', file)
-  const text = readFileSync(path, 'utf8')
-  if (countOf(text, find) !== 1) {
-    throw new EtalonError('sim/stale-mutant', `${name}: its text does not occur exactly once in ${file}`)
-  }
-  writeFileSync(path, text.split(find).join(replace))
-  return () => writeFileSync(path, text)
+function plant(root: string, mutant: Mutant): () => void {
+  const { path, code, planted } = placeOf(readProgram(root), mutant)
+  writeFileSync(path, planted)
+  return () => writeFileSync(path, code)
 }
 
-export const countOf = (text: string, part: string): number => text.split(part).length - 1
+/** Returns the compiled modules of the product, by path. */
+export function readProgram(root: string): ReadonlyMap<string, string> {
+  const folder = join(root, 'dist/src')
+  const isProduct = (file: string): boolean => file.endsWith('.js') && !file.startsWith(`sim${sep}`)
+  // The compiler leaves the output of deleted sources behind.
+  const hasSource = (file: string): boolean => existsSync(join(root, 'src', file.replace(/js$/, 'ts')))
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(isProduct).filter(hasSource)
+  return new Map(files.map((file) => [join(folder, file), readFileSync(join(folder, file), 'utf8')]))
+}
+
+/**
+ * Returns the module of a bug, without and with it.
+ * @throws EtalonError `sim/stale-mutant`
+ */
+export function placeOf(
+  program: ReadonlyMap<string, string>,
+  mutant: Mutant,
+): { readonly path: string; readonly code: string; readonly planted: string } {
+  const places = [...program].flatMap(([path, code]) =>
+    variantsOf(code, mutant).map((planted) => ({ path, code, planted })),
+  )
+  const [place] = places
+  if (place !== undefined && places.length === 1) return place
+  throw new EtalonError('sim/stale-mutant', `${mutant.name}: it fits ${places.length} places in ${mutant.in}, not one`)
+}
 
 function simulate(root: string, firstSeed: number, seeds: number, { grows = false, strategy }: Plans = {}) {
   const args = ['--seeds', seeds, '--first-seed', firstSeed, '--hours', HOURS, '--dense', '--brief', '--json']

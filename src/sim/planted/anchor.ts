@@ -1,0 +1,55 @@
+import { Lang, parse, type SgNode } from '@ast-grep/napi'
+
+/**
+ * A change of the program, anchored in a declaration and in the syntax of the code. It names no file and no text, so it
+ * survives moved code, new formatting, comments, and new names for everything that its pattern leaves open.
+ */
+export interface Edit {
+  /** A function, class or constant of a module, or `Class.method`. */
+  readonly in: string
+  /**
+   * A pattern of ast-grep that matches one place in it. `$A` stands for any node, `$$$A` for any list. Without a pattern,
+   * `replace` becomes the first statement of the function, or the value of the constant.
+   */
+  readonly find?: string
+  /** May use the variables of the pattern. */
+  readonly replace: string
+}
+
+/** Returns the code with the edit, once for each place that the edit fits. */
+export function variantsOf(code: string, edit: Edit): readonly string[] {
+  const [name = '', method] = edit.in.split('.')
+  if (!code.includes(name)) return []
+  const root = parse(Lang.JavaScript, code).root()
+  const declared = root.children().flatMap(declarationsIn).filter(isNamed(name))
+  const scopes = method === undefined ? declared : declared.flatMap(membersOf).filter(isNamed(method))
+  return scopes.flatMap((scope) => changesIn(scope, edit)).map(([node, text]) => root.commitEdits([node.replace(text)]))
+}
+
+function declarationsIn(statement: SgNode): readonly SgNode[] {
+  const declaration = statement.field('declaration') ?? statement
+  return declaration.is('lexical_declaration') ? declaration.children() : [declaration]
+}
+
+const membersOf = (declaration: SgNode): readonly SgNode[] => declaration.field('body')?.children() ?? []
+
+const isNamed =
+  (name: string) =>
+  (node: SgNode): boolean =>
+    node.field('name')?.text() === name
+
+function changesIn(scope: SgNode, { find, replace }: Edit): readonly (readonly [SgNode, string])[] {
+  if (find !== undefined) return scope.findAll(find).map((match) => [match, filledIn(replace, match)])
+  const value = scope.field('value')
+  const body = (value ?? scope).field('body')
+  if (body === null) return value === null ? [] : [[value, replace]]
+  const rest = body.is('statement_block') ? body.text() : `return ${body.text()}`
+  return [[body, `{ ${replace}; ${rest} }`]]
+}
+
+function filledIn(template: string, match: SgNode): string {
+  return template.replace(/(\$\$\$|\$)([A-Z]+)/g, (_, kind: string, name: string) => {
+    const nodes = kind === '$' ? [match.getMatch(name)] : match.getMultipleMatches(name)
+    return nodes.map((node) => node?.text()).join(' ')
+  })
+}
