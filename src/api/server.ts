@@ -43,8 +43,9 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     trustProxy: !proxies.isEmpty && proxies.includes,
     clientErrorHandler: answerClientError,
     forceCloseConnections: true,
-    // A wrong type is an error of the caller and is not coerced.
-    ajv: { customOptions: { coerceTypes: false, removeAdditional: false } },
+    // A wrong type is an error of the caller and is not coerced. The schemas are constants, and compiling the
+    // meta-schema to check them would slow every start.
+    ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })
   const { connectionsMax = CONNECTIONS_MAX } = options

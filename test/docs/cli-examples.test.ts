@@ -1,9 +1,10 @@
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
 import { LocalCluster } from '../../dist/src/node/local-cluster.js'
-import { matches, Shell, type Step, stepsOf } from '../support/console.js'
+import { matches, type Step, stepsOf } from '../support/console.js'
+import { Terminal } from '../support/terminal.js'
 
 /** Every example of the command line reference, in the order of the page, against one network. */
 
@@ -45,7 +46,7 @@ const steps = stepsOf(page).filter(({ command }) => startOf(LEFT_OUT, command) =
 
 let cluster: LocalCluster
 let folder: string
-let shell: Shell
+let shell: Terminal
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-reference-'))
@@ -55,13 +56,7 @@ beforeAll(async () => {
     config: { snapshotEveryBlocks: 1 },
   })
   await cluster.start()
-  const bin = join(folder, 'bin')
-  mkdirSync(bin)
-  const program = join(bin, 'etalon')
-  writeFileSync(program, `#!/bin/sh\nexec '${process.execPath}' '${resolve('dist/bundle/cli/main.js')}' "$@"\n`)
-  chmodSync(program, 0o755)
-  shell = new Shell(folder, {
-    PATH: `${bin}:${process.env.PATH ?? ''}`,
+  shell = new Terminal(folder, {
     HOME: folder,
     XDG_CONFIG_HOME: folder,
     XDG_STATE_HOME: folder,

@@ -1,19 +1,12 @@
-import {
-  chmodSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { fileURLToPath } from 'node:url'
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
+import { temporaryFolder } from '../cli/support.js'
 import { matches, Shell, stepsOf } from '../support/console.js'
 import { Processes } from '../support/processes.js'
+import { Terminal } from '../support/terminal.js'
 
 /** The worked examples of docs/contracts, command by command, against a network of four replica processes. */
 
@@ -23,7 +16,6 @@ const WITHOUT: readonly string[] = ['fuel-worlds.md']
 /** Changes who takes part, so it comes last. */
 const LAST = 'governance.md'
 
-const CLI = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
 const pages = readdirSync(PAGES)
   .filter((page) => page.endsWith('.md') && !WITHOUT.includes(page))
   .sort((a, b) => Number(a === LAST) - Number(b === LAST) || (a < b ? -1 : 1))
@@ -38,18 +30,12 @@ describe('worked examples', () => {
   beforeAll(async () => {
     processes = await Processes.start(4)
     folder = mkdtempSync(join(tmpdir(), 'etalon-examples-'))
-    const bin = join(folder, 'bin')
-    mkdirSync(bin)
-    const program = join(bin, 'etalon')
-    writeFileSync(program, `#!/bin/sh\nexec '${process.execPath}' '${CLI}' "$@"\n`)
-    chmodSync(program, 0o755)
     const { cluster } = processes
     const genesis = join(folder, 'genesis.json')
     writeFileSync(genesis, JSON.stringify(cluster.genesis))
     const [first] = cluster.genesis.organizations
     keys = dirname(dirname(cluster.adminKeyFile(first?.id ?? '')))
     environment = {
-      PATH: `${bin}:${process.env.PATH ?? ''}`,
       ETALON_URL: [0, 1, 2, 3].map((id) => processes.url(id)).join(' '),
       ETALON_GENESIS: genesis,
     }
@@ -66,7 +52,7 @@ describe('worked examples', () => {
     const cwd = join(folder, page)
     mkdirSync(join(cwd, '.etalon'), { recursive: true })
     symlinkSync(keys, join(cwd, '.etalon', 'up'))
-    const shell = new Shell(cwd, environment)
+    const shell = new Terminal(cwd, environment)
     try {
       for (const { line, command, expected } of steps) {
         const output = await shell.run(command)
@@ -81,6 +67,7 @@ describe('worked examples', () => {
 })
 
 describe('the runner of examples', () => {
+  const at = temporaryFolder()
   const page = [
     'text',
     '```console',
@@ -120,6 +107,14 @@ describe('the runner of examples', () => {
     [['a', '…'], 'b\n', false],
   ])('takes %j for %j: %s', (expected, output, ok) => {
     expect(matches(expected, output)).toBe(ok)
+  })
+
+  it('passes arguments, both streams and the exit status between a shell and the program', async () => {
+    const terminal = new Terminal(at('.'))
+    onTestFinished(() => terminal.close())
+    expect(await terminal.run('etalon --version | sed s/^/v/; echo $?')).toBe(`v${RELEASE}\n0\n`)
+    expect(await terminal.run("etalon 'no such' 2>/dev/null; echo $?")).toBe('2\n')
+    expect(await terminal.run("etalon 'no such' >/dev/null")).toContain("unknown command 'no such'")
   })
 
   it('finds out a command that prints something else', async () => {

@@ -1,13 +1,4 @@
-import {
-  chmodSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
@@ -22,7 +13,6 @@ import { Terminal } from '../support/terminal.js'
  */
 
 const PAGES = resolve('docs/how-to')
-const PROGRAM = resolve('dist/bundle/cli/main.js')
 /** Ports in the pages. */
 const PORTS = /\b[48]00[1-9]\b/g
 
@@ -41,11 +31,7 @@ beforeAll(async () => {
   const free = await freePorts(18)
   for (const [i, port] of free.entries()) ports.set(`${i < 9 ? 400 : 800}${(i % 9) + 1}`, port)
   folder = mkdtempSync(join(tmpdir(), 'etalon-journeys-'))
-  const bin = join(folder, 'bin')
-  mkdirSync(bin)
-  writeFileSync(join(bin, 'etalon'), `#!/bin/sh\nexec '${process.execPath}' '${PROGRAM}' "$@"\n`)
-  chmodSync(join(bin, 'etalon'), 0o755)
-  terminal = new Terminal(folder, { PATH: `${bin}:${process.env.PATH ?? ''}` })
+  terminal = new Terminal(folder)
 })
 
 afterEach(({ task }) => {
@@ -58,7 +44,6 @@ afterEach(({ task }) => {
 
 afterAll(() => {
   terminal.close()
-  process.chdir(resolve(PAGES, '../..'))
   rmSync(folder, { recursive: true, force: true })
 })
 

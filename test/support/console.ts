@@ -1,4 +1,5 @@
 import { type ChildProcess, spawn } from 'node:child_process'
+import type { Duplex } from 'node:stream'
 
 /** A command in a documentation page, and the output that the page shows for it. */
 export interface Step {
@@ -60,13 +61,21 @@ const quoted = (text: string): string => text.replaceAll(/[\\^$.*+?()[\]{}|]/g, 
 
 /** A shell that runs commands one after another, and returns the output of each, including errors. */
 export class Shell {
+  /** Descriptor 3 of the shell. */
+  protected readonly channel: Duplex
   readonly #bash: ChildProcess
   #output = ''
   #wake: () => void = () => undefined
   #ended = false
 
   constructor(cwd: string, env: Readonly<Record<string, string>>) {
-    this.#bash = spawn('bash', ['--noprofile', '--norc'], { cwd, env: { ...process.env, ...env }, detached: true })
+    this.#bash = spawn('bash', ['--noprofile', '--norc'], {
+      cwd,
+      env: { ...process.env, ...env },
+      detached: true,
+      stdio: ['pipe', 'pipe', 'ignore', 'pipe'],
+    })
+    this.channel = this.#bash.stdio[3] as Duplex
     const take = (data: Buffer): void => {
       this.#output += data.toString()
       this.#wake()
