@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { defineConfig, type Plugin, type TestProjectInlineConfiguration } from 'vitest/config'
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
@@ -20,18 +21,39 @@ const compiled: Plugin = {
   },
 }
 
-/** Tests of code that runs in the process of the test. */
-const CODE =
-  'test/{api,attack,base,chain,cli,client,codec,consensus,contracts,crypto,formats,history,ledger,node,p2p,protocol,replica,rooms,verify}/**/*.test.ts'
-
 /** Tests that replace modules, which works with sources only, and in a process of their own. */
-const MOCKING = 'test/node/tracing.test.ts'
-
-/** Tests that have the same result on every version of Node. CI runs them on one version. */
-const PORTABLE = 'test/{{docs,model,sim}/**/*,history/planted}.test.ts'
+const MOCKING = 'test/node/tracing-missing.test.ts'
 
 /** Tests that need the released builds or the registry. Only `npm run test:releases` runs them. */
 const RELEASES = 'test/releases/**/*.test.ts'
+
+/** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
+const LONG = [
+  'process/journeys',
+  'process/reconfiguration',
+  'process/snapshot-join',
+  'process/up',
+  'process/total-crash',
+  'process/recovery',
+  'process/paused-follower',
+].map((name) => `test/${name}.test.ts`)
+
+/** Files that take long. All workers would wait for them if they started last. */
+const FIRST = [
+  ...LONG,
+  'test/dashboard/',
+  'test/process/',
+  'test/examples/',
+  'test/interface',
+  'planted',
+  'test/model/',
+]
+
+/** Files whose searches are larger in `npm run test:long`. */
+const searches = (): string[] =>
+  readdirSync(at('test'), { recursive: true, encoding: 'utf8' })
+    .map((name) => `test/${name}`)
+    .filter((path) => path.endsWith('.test.ts') && readFileSync(at(path), 'utf8').includes('/support/search.js'))
 
 const project = (name: string, test: TestProjectInlineConfiguration['test']) => ({
   extends: true as const,
@@ -39,14 +61,23 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
   test: { ...test, name },
 })
 
-/** Files that take minutes, most of which they wait. All workers would wait for them if they started last. */
-const LONG = /test\/(process\/journeys|docs\/examples)\.test\.ts$/
+/** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
+function projectsOf(tier: string | undefined): TestProjectInlineConfiguration[] {
+  if (tier === 'releases') return [project('releases', { include: [RELEASES] })]
+  if (tier === 'long') return [project('long', { include: [...LONG, ...searches()] })]
+  // One project, because each one starts its own workers, which load the program again.
+  const exclude = [MOCKING, RELEASES, ...(tier === 'short' ? LONG : [])]
+  return [
+    project('checkout', { include: ['test/**/*.test.ts'], exclude }),
+    { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },
+  ]
+}
 
 class LongestFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const sorted = await super.sort(files)
-    const isLong = ({ moduleId }: TestSpecification): boolean => LONG.test(moduleId)
-    return [...sorted.filter(isLong), ...sorted.filter((file) => !isLong(file))]
+    const rank = ({ moduleId }: TestSpecification): number =>
+      [...FIRST, ''].findIndex((part) => moduleId.includes(part))
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
   }
 }
 
@@ -65,20 +96,12 @@ export default defineConfig({
     testTimeout: 600_000,
     hookTimeout: 600_000,
     pool: 'forks',
-    // Tests of processes wait for most of their time.
-    maxWorkers: 3,
+    // Tests of networks wait for half of their time.
+    maxWorkers: 4,
     sequence: { sequencer: LongestFirst },
     // Files share processes, so that each process loads the program once.
     isolate: false,
     server: { deps: { external: [/\/dist\/(src|bench)\//] } },
-    projects:
-      process.env.ETALON_TEST_RELEASES === '1'
-        ? [project('releases', { include: [RELEASES] })]
-        : [
-            project('code', { include: [CODE], exclude: [MOCKING, PORTABLE] }),
-            project('portable', { include: [PORTABLE] }),
-            project('processes', { include: ['test/**/*.test.ts'], exclude: [CODE, PORTABLE, MOCKING, RELEASES] }),
-            { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },
-          ],
+    projects: projectsOf(process.env.ETALON_TEST_TIER),
   },
 })

@@ -9,7 +9,27 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = (path) => join(root, 'node_modules', path)
 const [command, ...rest] = process.argv.slice(2)
 
-const QUICK = ['chain', 'client', 'codec', 'consensus', 'crypto', 'formats', 'protocol', 'rooms']
+const QUICK = [
+  'chain',
+  'client',
+  'codec',
+  'consensus',
+  'contracts',
+  'crypto',
+  'formats',
+  'ledger',
+  'protocol',
+  'replica',
+  'rooms',
+]
+
+/** Runs a tier of vitest.config.ts on the program that was just compiled. */
+function tests(tier, paths = []) {
+  Object.assign(process.env, { ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: tier })
+  // Every process would spend a tenth of a second on these certificates. Only installations reach a registry.
+  if (tier !== 'releases') delete process.env.NODE_EXTRA_CA_CERTS
+  return [[bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]]
+}
 
 const COMMANDS = {
   up: () => [[join(root, 'dist/bundle/cli/main.js'), 'up', ...rest]],
@@ -17,14 +37,19 @@ const COMMANDS = {
   worlds: () => [[join(root, 'dist/bench/worlds/main.js'), ...rest]],
   chaos: () => [[join(root, 'dist/bench/chaos/main.js'), ...rest]],
   bench: () => [[join(root, 'dist/bench/main.js'), ...rest]],
-  test: () => [[bin('vitest/vitest.mjs'), 'run', ...rest]],
-  // Unit tests of the pure rooms, the formats and the codec: under a minute on two quiet cores.
-  quick: () => [[bin('vitest/vitest.mjs'), 'run', ...QUICK.map((room) => `test/${room}/`), ...rest]],
+  // A file that is named runs even if it is a long one.
+  test: () => tests(rest.some((word) => word.includes('test/')) ? 'named' : 'short'),
+  quick: () =>
+    tests(
+      'short',
+      QUICK.map((folder) => `test/${folder}/`),
+    ),
+  long: () => tests('long'),
   // Tests against the released builds, which need the git history.
   releases: () => {
     for (const commit of RELEASES) releasedBuild(commit)
-    Object.assign(process.env, { ETALON_RELEASES: releasesFolder, ETALON_TEST_RELEASES: '1' })
-    return [[bin('vitest/vitest.mjs'), 'run', ...rest]]
+    process.env.ETALON_RELEASES = releasesFolder
+    return tests('releases')
   },
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [[bin('typedoc/bin/typedoc')]],
@@ -65,8 +90,6 @@ if (steps === undefined) {
 // The terminal sends it to the child as well.
 process.on('SIGINT', () => undefined)
 setup()
-// Tests load the program that was just compiled. See vitest.config.ts.
-if (['test', 'quick', 'releases'].includes(command)) process.env.ETALON_TEST_COMPILED = '1'
 for (const args of steps()) {
   const code = await hand(args)
   if (code !== 0) process.exit(code)

@@ -7,6 +7,7 @@ import { openWriteAheadLog } from '../../src/ledger/index.js'
 import type { NodeParts } from '../../src/node/create-node.js'
 import { until } from '../support/in-process.js'
 import { RealNode } from '../support/real-node.js'
+import { shortOrLong } from '../support/search.js'
 
 let node: RealNode
 
@@ -307,11 +308,12 @@ describe('the ledger', () => {
 
   it('with one changed byte is refused, or opens with a prefix of the same chain', async () => {
     const whole = await growAndCopy()
+    const places = shortOrLong(2, 8)
     let refused = 0
     for (const name of files()) {
       const { size } = statSync(file(name))
-      for (let i = 0; i < 8 && i < size; i++) {
-        const at = Math.floor((i * size) / 8)
+      for (let i = 0; i < places && i < size; i++) {
+        const at = Math.floor((i * size) / places)
         const bytes = readFileSync(file(name))
         bytes[at] = (bytes[at] ?? 0) ^ 0x40
         writeFileSync(file(name), bytes)

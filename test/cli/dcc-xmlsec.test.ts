@@ -3,13 +3,14 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
 import { Random } from '../../src/base/random.js'
 import { readCertificateFile } from '../../src/verify/dcc/file.js'
+import { cases, shortOrLong } from '../support/search.js'
 import { newSigner, signedDcc, unsignedDcc } from '../support/signed-dcc.js'
 import { hasXmlsec, Xmlsec } from '../support/xmlsec.js'
 import { temporaryFolder } from './support.js'
 
 /** Generated certificates, signed by xmlsec1 and then changed, get the same verdict from etalon as from xmlsec1. */
 
-const SEEDS = Number(process.env.ETALON_SEEDS ?? 12)
+const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(2, 12))
 const DS = 'http://www.w3.org/2000/09/xmldsig#'
 const EXCLUSIVE = 'http://www.w3.org/2001/10/xml-exc-c14n#'
 const FILTER_2 = 'http://www.w3.org/2002/06/xmldsig-filter2'
@@ -174,6 +175,6 @@ describe('the reader of certificates', () => {
       const file = Buffer.from(signed.slice(0, at) + text + signed.slice(at + length))
       if (codeOf(file) === 'valid') expect(readCertificateFile(file).certificate).toMatchObject(fields)
     })
-    fc.assert(damage, { seed: 1, numRuns: 1_500 })
+    fc.assert(damage, { ...cases(1_500), seed: 1 })
   })
 })

@@ -5,6 +5,7 @@ import { EtalonError } from '../../src/base/errors.js'
 import { inTank, type LevelOptions, readLevels } from '../../src/cli/commands/fuel/levels.js'
 import { reportOf } from '../../src/cli/commands/fuel/read.js'
 import { measuredVolume } from '../../src/client/index.js'
+import { cases } from '../support/search.js'
 import { inProcess, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -166,7 +167,7 @@ describe('a log of tank levels', () => {
         outcomes.add(error.code)
       }
     })
-    fc.assert(property, { seed: 47, numRuns: 400 })
+    fc.assert(property, { ...cases(400), seed: 47 })
     expect([...outcomes]).toEqual(expect.arrayContaining(['result', 'cli/bad-table']))
   })
 })

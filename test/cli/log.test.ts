@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
+import { NodeCluster } from '../support/node-cluster.js'
 import { newSigner, signedDcc, unsignedDcc } from '../support/signed-dcc.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
@@ -11,11 +11,11 @@ const at = temporaryFolder()
 const up = at('up')
 const vector = (name: string): string => `test/vectors/dcc/${name}.xml`
 
-let cluster: LocalCluster
+let cluster: NodeCluster
 let key: string
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: up, replicas: 1 })
+  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
   await cluster.start()
   key = cluster.adminKeyFile('nmi')
   for (const [category, subject] of [
@@ -27,7 +27,7 @@ beforeAll(async () => {
     await log('append', category, subject, 'text', '--key', key)
   }
 })
-afterAll(() => cluster?.stop('SIGKILL'))
+afterAll(() => cluster?.stop())
 
 const log = (...args: readonly string[]) => inProcess('log', ...args, '--up', up)
 

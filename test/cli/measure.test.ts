@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-// The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../contracts/measuring-support.js'
+// The compiled program. `npm test` compiles before it tests.
+import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** test/docs runs docs/explanation/contracts/measuring.md against four replicas. These tests cover errors. */
@@ -13,15 +13,15 @@ const PARAMETERS = JSON.stringify({ brake: BRAKE_PARAMETERS })
 const INPUTS = JSON.stringify({ brake: CAR })
 const PROPOSE = ['propose', 'brake', '1.0.0', PARAMETERS, '--algorithm', 'brake-2', '--certificate', 'X'] as const
 
-let cluster: LocalCluster
+let cluster: NodeCluster
 let key: string
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: up, replicas: 3 })
+  cluster = await NodeCluster.prepare({ folder: up, replicas: 3 })
   await cluster.start()
   key = cluster.adminKeyFile('maker')
 })
-afterAll(() => cluster?.stop('SIGKILL'))
+afterAll(() => cluster?.stop())
 
 const measure = (...args: readonly string[]) => inProcess('measure', ...args, '--up', up)
 

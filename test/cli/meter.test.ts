@@ -2,8 +2,6 @@ import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-// The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { READABLE_MESSAGE } from '../../src/cli/receipt-text.js'
 import { batchOf } from '../../src/client/index.js'
 import { nobleSuite } from '../../src/crypto/index.js'
@@ -12,22 +10,24 @@ import { possessionStatement } from '../../src/domain/pki/statements.js'
 import { BEGIN, END, key as stationKey, stationRecord } from '../contracts/pki-station.js'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
 import { edl40Sml, mennekesXml } from '../support/meter-records.js'
+// The compiled program. `npm test` compiles before it tests.
+import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** Runs `etalon meter` against a replica in a network of four organizations. */
 
 const at = temporaryFolder()
-let cluster: LocalCluster
+let cluster: NodeCluster
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
+  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
   const [replica] = await cluster.start()
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
 })
 afterAll(async () => {
   vi.unstubAllEnvs()
-  await cluster?.stop('SIGKILL')
+  await cluster?.stop()
 })
 
 const keyFile = (organization: string) => join(at('up'), organization, 'admin.key.json')

@@ -3,7 +3,7 @@ import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
+import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -11,19 +11,19 @@ const up = at('up')
 const PROPOSAL = JSON.stringify({ instrument: 'm-1', type: 'meter', pem: 'x', possession: 'x' })
 const ENTRY = JSON.stringify({ category: 'note', subject: 'first', payload: 'hello' })
 
-let cluster: LocalCluster
+let cluster: NodeCluster
 let url: string
 let key: string
 let genesis: string
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: up, replicas: 1 })
+  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
   const [replica] = await cluster.start()
   url = replica?.url ?? ''
   key = cluster.adminKeyFile('nmi')
   genesis = at('up', 'genesis.json')
 })
-afterAll(() => cluster?.stop('SIGKILL'))
+afterAll(() => cluster?.stop())
 
 beforeEach(() => {
   vi.stubEnv('ETALON_URL', '')

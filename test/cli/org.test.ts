@@ -1,9 +1,9 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
-// The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
+// The compiled program. `npm test` compiles before it tests.
+import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js'
 
 /**
@@ -12,17 +12,17 @@ import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js
  */
 
 const at = temporaryFolder()
-let cluster: LocalCluster
+let cluster: NodeCluster
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
+  cluster = await NodeCluster.prepare({ folder: at('up'), replicas: 1, organizations: 4 })
   const [replica] = await cluster.start()
   vi.stubEnv('ETALON_URL', replica?.url ?? '')
   vi.stubEnv('ETALON_GENESIS', at('up', 'genesis.json'))
 })
 afterAll(async () => {
   vi.unstubAllEnvs()
-  await cluster?.stop('SIGKILL')
+  await cluster?.stop()
 })
 
 const adminKey = (organization: string) => join(at('up'), organization, 'admin.key.json')

@@ -2,7 +2,7 @@ import { generateKeyPairSync } from 'node:crypto'
 import { readFileSync, statSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 // The compiled program. `npm test` compiles before it tests.
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
+import { NodeCluster } from '../support/node-cluster.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** test/docs runs docs/explanation/contracts/privacy.md against four replicas. These tests cover errors. */
@@ -11,11 +11,11 @@ const at = temporaryFolder()
 const up = at('up')
 const secret = at('sum.key.json')
 
-let cluster: LocalCluster
+let cluster: NodeCluster
 let key: string
 
 beforeAll(async () => {
-  cluster = await LocalCluster.prepare({ folder: up, replicas: 1 })
+  cluster = await NodeCluster.prepare({ folder: up, replicas: 1 })
   await cluster.start()
   key = cluster.adminKeyFile('nmi')
   // The keys of test/vectors/paillier, because creating one takes long.
@@ -25,7 +25,7 @@ beforeAll(async () => {
   const [first] = vectors.keys
   writeFileSync(secret, JSON.stringify({ format: 'etalon-paillier-1', p: first?.p, q: first?.q }), { mode: 0o600 })
 })
-afterAll(() => cluster?.stop('SIGKILL'))
+afterAll(() => cluster?.stop())
 
 const privacy = (...args: readonly string[]) => inProcess('privacy', ...args, '--up', up)
 const fails = (code: string, exit = 1) => ({ exit, stderr: expect.stringContaining(`error ${code}`) })

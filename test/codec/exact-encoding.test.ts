@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { concatBytes, equalBytes } from '../../src/base/bytes.js'
 import { decodeTransaction, TRANSACTION_BODY } from '../../src/codec/transaction.js'
 import { decodeExact, decodeWire, encodeWire, wire } from '../../src/codec/wire.js'
+import { cases } from '../support/search.js'
 import { CONTEXT, encodedTransaction } from './samples.js'
 
 /** Whoever relays a transaction must not be able to change its bytes. Its id covers only the body. */
@@ -78,6 +79,6 @@ describe('decodeExact', () => {
       if (!Number.isSafeInteger(validUntilMs)) return
       expect(decodeExact(wire.TransactionBody, TRANSACTION_BODY, changed) !== undefined).toBe(isReproduced(changed))
     })
-    fc.assert(property, { numRuns: 20_000 })
+    fc.assert(property, cases(20_000))
   })
 })

@@ -3,6 +3,7 @@ import protobuf from 'protobufjs/minimal.js'
 import { describe, expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
 import { NameReader } from '../../src/codec/name-reader.js'
+import { cases } from '../support/search.js'
 
 function read(reader: protobuf.Reader, end: number): string {
   reader.len = end
@@ -26,7 +27,7 @@ describe('NameReader', () => {
     const property = fc.property(fc.oneof(texts, fc.uint8Array()), (text) => {
       for (const missing of [0, 0, 1]) expectSame(text, missing)
     })
-    fc.assert(property, { numRuns: 1_000 })
+    fc.assert(property, cases(1_000))
   })
 
   it('tells names apart that share a slot', () => {

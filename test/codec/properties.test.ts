@@ -36,6 +36,7 @@ import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../src/code
 import { decodeWire, wire } from '../../src/codec/wire.js'
 import type { Certificate, FinalityCertificate, Message, PreparedCertificate, StopData } from '../../src/types/index.js'
 import { plain } from '../support/plain.js'
+import { cases } from '../support/search.js'
 import { CONTEXT, encodedTransaction, NETWORK_ID, sha256, signed } from './samples.js'
 
 const count = fc.maxSafeNat()
@@ -273,7 +274,7 @@ function check<T>(arbitrary: fc.Arbitrary<T>, holds: (input: T) => void): void {
   const property = fc.property(arbitrary, (input) => {
     holds(input)
   })
-  fc.assert(property, { numRuns: 200 })
+  fc.assert(property, cases(200))
 }
 
 describe('encoding and decoding preserves', () => {

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { recordStatement, timedRecordStatement } from '../../src/domain/pki/statements.js'
+import { cases } from '../support/search.js'
 import { jwsOf, MeterChain, ocmfOf, testKey } from './pki-support.js'
 
 /** Records in each format, and the three verdicts on them. */
@@ -329,7 +330,7 @@ it('no record makes the contract fail', () => {
       expect(code).toMatch(/^(|pki\/[a-z-]+|runtime\/invalid-arguments)$/)
       expect(chain.faults).toEqual([])
     }),
-    { numRuns: 400 },
+    cases(400),
   )
 })
 

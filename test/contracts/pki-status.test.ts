@@ -8,6 +8,7 @@ import {
   standingOf,
   statusAt,
 } from '../../src/domain/pki/key-status.js'
+import { cases } from '../support/search.js'
 import { MeterChain, testKey } from './pki-support.js'
 
 /**
@@ -176,7 +177,7 @@ describe('statusAt', () => {
           }
         }
       }),
-      { numRuns: 100 },
+      cases(100),
     )
     expect([...seen].sort()).toEqual(
       ['active', 'expired', 'proposed', 'retired', 'revoked', 'seal-broken', 'suspended', 'unknown'].sort(),
@@ -201,7 +202,7 @@ describe('statusAt', () => {
           }
         }
       }),
-      { numRuns: 30 },
+      cases(30),
     )
   })
 })

@@ -23,6 +23,7 @@ import { pki } from '../../src/contracts/pki/contract.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import type { Transaction } from '../../src/types/index.js'
+import { cases } from '../support/search.js'
 import { Chain, genesisOf, MemoryState, p256Key, transaction } from './support.js'
 
 const NOTHING = object({})
@@ -334,7 +335,7 @@ describe('determinism', () => {
         expect(second).toEqual(first)
         expect(chain.runtime.execute(block, copies, chain.state)).toEqual(first)
       }),
-      { numRuns: 40 },
+      cases(40),
     )
   })
 

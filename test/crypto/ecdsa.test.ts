@@ -8,6 +8,7 @@ import { CURVES } from '../../src/crypto/curves.js'
 import { curvePoint, type EcdsaScheme, isCompactSignature, signatureFromDer } from '../../src/crypto/ecdsa.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
+import { shortOrLong } from '../support/search.js'
 
 interface Vector {
   readonly curve: EcdsaCurve
@@ -87,7 +88,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
 
   it('agree on valid signatures, with low and high s', () => {
     const n = BigInt(`0x${toHex(order)}`)
-    for (let i = 0; i < 6; i++) {
+    for (let i = 0; i < shortOrLong(1, 6); i++) {
       const { message, signature } = signed()
       expect(verdict(scheme, key, message, signature)).toBe(true)
       const s = n - BigInt(`0x${toHex(signature.subarray(width))}`)
@@ -97,7 +98,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
   })
 
   it('agree on flipped bits in keys and signatures', () => {
-    for (let i = 0; i < 24; i++) {
+    for (let i = 0; i < shortOrLong(4, 24); i++) {
       const { message, signature } = signed()
       const point = key.slice()
       const target = random.pick([point, signature])
@@ -144,7 +145,7 @@ describe.each(ECDSA_CURVES)('OpenSSL and noble on %s', (curve) => {
   it('agree on mutated DER', () => {
     const message = random.bytes(20)
     const der = new Uint8Array(sign('sha256', message, privateKey))
-    for (let i = 0; i < 60; i++) {
+    for (let i = 0; i < shortOrLong(8, 60); i++) {
       const mutated = der.slice()
       mutated[random.below(der.length)] = random.below(256)
       verdict({ ...scheme, encoding: 'der' }, key, message, mutated.subarray(0, der.length - random.below(2)))

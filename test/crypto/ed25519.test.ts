@@ -5,6 +5,7 @@ import { concatBytes, equalBytes, fromHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
 import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
+import { shortOrLong } from '../support/search.js'
 
 /** All replicas must judge a signature alike, so the three implementations must agree on every input. */
 const SUITES = { native: nativeSuite, openSsl: openSslSuite, noble: nobleSuite }
@@ -113,7 +114,7 @@ describe('forged edge cases', () => {
   })
 
   it('agree that a flipped bit invalidates a signature', () => {
-    for (let i = 0; i < 300; i++) {
+    for (let i = 0; i < shortOrLong(30, 300); i++) {
       const it = signed(1 + random.below(60))
       const bit = 1 << random.below(8)
       const what = random.pick(['key', 'message', 'signature'] as const)
@@ -122,7 +123,7 @@ describe('forged edge cases', () => {
   })
 
   it('agree on random points and scalars', () => {
-    for (let i = 0; i < 150; i++) {
+    for (let i = 0; i < shortOrLong(15, 150); i++) {
       verdict({ key: random.bytes(32), message: random.bytes(8), signature: random.bytes(64) })
       const it = signed()
       verdict({ ...it, signature: concatBytes(it.signature.subarray(0, 32), random.bytes(32)) })

@@ -8,6 +8,7 @@ import type { CryptoSuite } from '../../src/crypto/index.js'
 import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { p256Point } from '../../src/crypto/p256.js'
+import { shortOrLong } from '../support/search.js'
 
 const SUITES = [nativeSuite, openSslSuite, nobleSuite]
 const ORDER = p256.Point.Fn.ORDER
@@ -70,7 +71,7 @@ const derOf = (r: bigint, s: bigint) => sequence(integer(r), integer(s))
 
 describe('transactions: compressed key, r || s, low S', () => {
   it('accept low S and reject high S', () => {
-    for (let i = 0; i < 20; i++) {
+    for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, r, s } = signed()
       expect(verdict('verifyP256', compressed, message, compactOf(r, s))).toBe(true)
       expect(verdict('verifyP256', compressed, message, compactOf(r, ORDER - s))).toBe(false)
@@ -105,7 +106,7 @@ describe('transactions: compressed key, r || s, low S', () => {
   })
 
   it('agree on flipped bits', () => {
-    for (let i = 0; i < 60; i++) {
+    for (let i = 0; i < shortOrLong(12, 60); i++) {
       const { message, compressed, r, s } = signed()
       const signature = compactOf(r, s)
       const target = random.pick([compressed, signature])
@@ -118,7 +119,7 @@ describe('transactions: compressed key, r || s, low S', () => {
 
 describe('instruments: any key encoding, DER, low or high S', () => {
   it('accept both encodings of the key and both values of S', () => {
-    for (let i = 0; i < 20; i++) {
+    for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { message, compressed, uncompressed, r, s } = signed()
       for (const key of [compressed, uncompressed]) {
         expect(verdict('verifyP256Der', key, message, derOf(r, s))).toBe(true)
@@ -129,7 +130,7 @@ describe('instruments: any key encoding, DER, low or high S', () => {
   })
 
   it('accept signatures made by OpenSSL', () => {
-    for (let i = 0; i < 20; i++) {
+    for (let i = 0; i < shortOrLong(4, 20); i++) {
       const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
       const key = new Uint8Array(publicKey.export({ format: 'der', type: 'spki' }).subarray(26))
       const message = random.bytes(50)
@@ -200,7 +201,7 @@ describe('instruments: any key encoding, DER, low or high S', () => {
 
   it('agree on mutated DER', () => {
     expect(verdict('verifyP256Der', uncompressed, message, good)).toBe(true)
-    for (let i = 0; i < 400; i++) {
+    for (let i = 0; i < shortOrLong(60, 400); i++) {
       const der = good.slice()
       for (let n = 0; n <= random.below(2); n++) der[random.below(der.length)] = random.below(256)
       verdict('verifyP256Der', uncompressed, message, der.subarray(0, der.length - random.below(2)))
@@ -271,7 +272,7 @@ describe('points', () => {
   })
 
   it('agree on random points', () => {
-    for (let i = 0; i < 60; i++) {
+    for (let i = 0; i < shortOrLong(12, 60); i++) {
       const key = concatBytes(Uint8Array.of(2 + random.below(3)), random.bytes(random.chance(0.5) ? 32 : 64))
       expect(verdict('verifyP256Der', key, message, derOf(r, s))).toBe(false)
     }

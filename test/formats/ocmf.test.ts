@@ -12,6 +12,7 @@ import { parsePublicKey } from '../../src/formats/public-key.js'
 import { RECORD_LENGTH_MAX } from '../../src/formats/records/record.js'
 import { parseUnit } from '../../src/formats/units.js'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
+import { cases } from '../support/search.js'
 
 interface Vector {
   readonly curve: string
@@ -148,7 +149,7 @@ describe('what is not a record', () => {
       fc.property(fc.nat(record.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 6 }), (at, cut, text) => {
         parseOcmf(record.slice(0, at) + text + record.slice(at + cut))
       }),
-      { numRuns: 2_000 },
+      cases(2_000),
     )
   })
 })
@@ -282,7 +283,7 @@ describe('JSON with the original text of numbers', () => {
         }
         if (!good) expect(parseJsonText(text)).toHaveProperty('problem')
       }),
-      { numRuns: 2_000 },
+      cases(2_000),
     )
   })
 

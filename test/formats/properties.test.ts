@@ -6,10 +6,11 @@ import { recordFileText } from '../../src/formats/containers/file-text.js'
 import { isProblem } from '../../src/formats/problem.js'
 import { type MeterRecord, RECORD_LENGTH_MAX } from '../../src/formats/records/record.js'
 import { PARSERS, type Parser, RECORD_PARSERS } from '../support/parser-samples.js'
+import { shortOrLong } from '../support/search.js'
 
 /** Every parser returns a result or a problem for any input. */
 
-const RUNS = { seed: 20_260_301, numRuns: 250 }
+const RUNS = { seed: 20_260_301, numRuns: shortOrLong(50, 250) }
 
 const TOKENS = [...'{}[]"\\|;:,.<>/&=()-+*0 \n\0\uD800', 'ff', '00', '7f', '9'.repeat(30), '1e999', 'null', '__proto__']
 
@@ -77,7 +78,7 @@ describe.each(Object.entries<Parser>(RECORD_PARSERS))('a changed record of %s', 
       compared += 1
       expect(shown(record)).toEqual(shown(original))
     })
-    fc.assert(property, { ...RUNS, numRuns: 600 })
+    fc.assert(property, { ...RUNS, numRuns: shortOrLong(120, 600) })
     expect(compared).toBeGreaterThan(0)
   })
 })

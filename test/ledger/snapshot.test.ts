@@ -12,6 +12,7 @@ import {
 import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
 import { heightKey, metaKey, spaceRange, stateKey, treeKey } from '../../src/ledger/keyspaces.js'
 import { LIMITS } from '../../src/types/index.js'
+import { cases } from '../support/search.js'
 import {
   appendBlocks,
   digestOf,
@@ -88,7 +89,7 @@ describe('forged snapshot data', () => {
         const same = JSON.stringify(decoded.chunks) === JSON.stringify(manifest.chunks)
         expect(ledger.staging.rootOf(decoded.chunks) === stateRoot).toBe(same)
       }),
-      { numRuns: 300 },
+      cases(300),
     )
     for (let i = 0; i < manifest.chunks.length; i++) {
       expect(ledger.staging.rootOf(manifest.chunks.toSpliced(i, 1))).not.toBe(stateRoot)
@@ -109,7 +110,7 @@ describe('forged snapshot data', () => {
         if (chunk === undefined || toHex(encodeChunk(chunk)) === toHex(bytes)) return
         expect(await target.staging.putChunk(root, chunk)).toBe(false)
       }),
-      { numRuns: 40 },
+      cases(40),
     )
     const [one, other] = [chunks[0] ?? expect.fail(), chunks[1] ?? expect.fail()]
     const lies: StateChunk[] = [

@@ -7,6 +7,7 @@ import { utf8 } from '../../src/base/bytes.js'
 import { type LevelLedger, stateRootOf, verifyLedger } from '../../src/ledger/index.js'
 import { StagedTree } from '../../src/ledger/staged-tree.js'
 import type { NewBlock, StagedState, StateChange } from '../../src/ports.js'
+import { cases } from '../support/search.js'
 import {
   appendBlocks,
   certificateOf,
@@ -186,7 +187,7 @@ describe('any sequence of staging, dropping and writing', () => {
         expect((await verifyLedger({ database }, { suite })).problems).toEqual([])
         await ledger.close()
       }),
-      { numRuns: 60 },
+      cases(60),
     ))
 
   function stateOf(before: ReadonlyMap<string, Uint8Array>, changes: readonly StateChange[]): Map<string, Uint8Array> {

@@ -4,6 +4,7 @@ import { toHex, utf8 } from '../../src/base/bytes.js'
 import { bitAt, EMPTY_HASH, stateKeyHash, verifyStateProof } from '../../src/crypto/sparse-merkle.js'
 import { StateTree, stateRootOf } from '../../src/ledger/state-tree.js'
 import type { StateChange } from '../../src/ports.js'
+import { cases } from '../support/search.js'
 import { sha256 } from './support.js'
 
 type State = ReadonlyMap<string, Uint8Array>
@@ -75,7 +76,7 @@ test('computes the defined roots and proofs after any sequence of writes and rem
       fresh.apply([...state].map(([key, value]) => ({ key, value })))
       expect(new Map([...stored.rows].sort())).toEqual(new Map([...fresh.rows].sort()))
     }),
-    { numRuns: 150 },
+    cases(150),
   )
 })
 

@@ -7,6 +7,7 @@ import { heightKey, metaKey, readIndexKey, spaceRange } from '../../src/ledger/k
 import { openRow } from '../../src/ledger/rows.js'
 import type { TransactionLocation } from '../../src/ports.js'
 import type { Digest } from '../../src/types/index.js'
+import { cases } from '../support/search.js'
 import { appendBlocks, digestOf, memoryDatabase, nextRun, openWith, suite, watched } from './support.js'
 
 const problemsOf = async (database: Database) => (await verifyLedger({ database }, { suite })).problems
@@ -195,7 +196,7 @@ describe('the transaction index', () => {
         expect(await problemsOf(model.database)).toEqual([])
         await model.ledger.close()
       }),
-      { numRuns: 30 },
+      cases(30),
     )
   })
 
@@ -224,7 +225,7 @@ describe('the transaction index', () => {
         expect(isDamaged).toBe(false)
         await model.ledger.close()
       }),
-      { numRuns: 20 },
+      cases(20),
     )
   })
 
@@ -248,7 +249,7 @@ describe('the transaction index', () => {
         expect(await problemsOf(model.database)).toEqual([])
         await model.ledger.close()
       }),
-      { numRuns: 20 },
+      cases(20),
     )
   })
 

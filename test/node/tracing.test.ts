@@ -5,9 +5,7 @@ import {
   type ReadableSpan,
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-base'
-import { afterAll, beforeAll, expect, it, vi } from 'vitest'
-import type { NodeConfig } from '../../src/node/config.js'
-import { createTracing } from '../../src/node/tracing.js'
+import { afterAll, beforeAll, expect, it } from 'vitest'
 import type { Logger } from '../../src/ports.js'
 import { silent, until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
@@ -34,7 +32,10 @@ beforeAll(async () => {
   await Promise.all(REPLICAS.map((id) => network.start(id, logger)))
 })
 
-afterAll(() => network.close())
+afterAll(async () => {
+  await network.close()
+  trace.disable()
+})
 
 const spansOf = (id: string) =>
   exporter.getFinishedSpans().filter(({ attributes }) => attributes['etalon.transaction'] === id)
@@ -68,17 +69,4 @@ it('does not stop the replica if the exporter fails', async () => {
   isFailing = false
   await network.append(0, 'afterwards')
   expect(REPLICAS.map((id) => network.get(id).replica.status().health)).toEqual(REPLICAS.map(() => 'running'))
-})
-
-it('reports that the SDK or the API is missing', async () => {
-  const create = (share: number) =>
-    createTracing({ tracing: { share } } as NodeConfig, { id: 0, organization: 'nmi' }, logger)
-  trace.disable()
-  expect(await create(1)).toBeTypeOf('function')
-  expect(warnings.at(-1)).toMatch(/no OpenTelemetry SDK is registered/)
-  vi.doMock('@opentelemetry/api', () => {
-    throw new Error('not installed')
-  })
-  await expect(create(1)).rejects.toMatchObject({ code: 'config/no-opentelemetry' })
-  expect(await create(0)).toBeUndefined()
 })

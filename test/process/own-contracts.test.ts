@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { createDevelopmentNetwork } from '../../src/node/network-files.js'
-import { lastJson, type Outcome, spawned, temporaryFolder } from '../cli/support.js'
+import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../cli/support.js'
 import { Processes } from '../support/processes.js'
 
 /** The example runs from a folder without `node_modules`, as it does beside a global installation. */
@@ -14,7 +14,7 @@ const GENESIS = at('network', 'genesis.json')
 const WEIGHT = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
 let processes: Processes
 
-const etalon = (...args: string[]) => spawned(args)
+const etalon = (...args: string[]) => (args[0] === 'start' ? spawned(args) : inProcess(...args))
 
 function compileExample(): void {
   mkdirSync(at('modules'))
@@ -56,7 +56,7 @@ describe('a running network with a module', () => {
       ['--module', MODULE],
       ['--up', at('network')],
     ]
-    const answers = await Promise.all(sources.map((source) => etalon('contracts', 'weights', ...source, '--json')))
+    const answers = await Promise.all(sources.map((source) => spawned(['contracts', 'weights', ...source, '--json'])))
     const [first, ...others] = answers.map(lastJson)
     expect(first).toMatchObject({ name: 'weights', version: '1.0.0', code: expect.stringMatching(/^[0-9a-f]{64}$/) })
     for (const { versions: _, ...other } of others) expect(first).toMatchObject(other)

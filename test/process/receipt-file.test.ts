@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { LightClient, parseGenesis } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { jsonMutations } from '../support/json-mutations.js'
-import { Processes } from '../support/processes.js'
+import { Nodes } from '../support/processes.js'
 
 let folder: string
 let light: LightClient
@@ -13,20 +13,20 @@ let light: LightClient
 /** Only two files leave the network, which is deleted before the verification. */
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-receipt-'))
-  const processes = await Processes.start(4)
+  const nodes = await Nodes.start(4)
   let failed = true
   try {
     const entry = { category: 'calibration', subject: 'meter-1 °C', payload: '21.5' }
-    const done = await processes.client(0).submit('logbook', 'append', entry)
+    const done = await nodes.client(0).submit('logbook', 'append', entry)
     expect(done.status).toBe('done')
     writeFileSync(join(folder, 'done.json'), done.file)
-    const refused = await processes.client(1).submit('logbook', 'append', { ...entry, payloadHash: '00'.repeat(32) })
+    const refused = await nodes.client(1).submit('logbook', 'append', { ...entry, payloadHash: '00'.repeat(32) })
     expect(refused).toMatchObject({ status: 'refused', code: 'logbook/hash-mismatch' })
     writeFileSync(join(folder, 'refused.json'), refused.file)
-    writeFileSync(join(folder, 'genesis.json'), readFileSync(join(processes.cluster.folder, 'genesis.json')))
+    writeFileSync(join(folder, 'genesis.json'), readFileSync(join(nodes.cluster.folder, 'genesis.json')))
     failed = false
   } finally {
-    await processes.close(failed)
+    await nodes.close(failed)
   }
   light = new LightClient(parseGenesis(readFileSync(join(folder, 'genesis.json'), 'utf8')), nativeSuite)
 })

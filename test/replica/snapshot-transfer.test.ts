@@ -16,6 +16,7 @@ import { SnapshotTransfer } from '../../src/replica/transfer/snapshot-transfer.j
 import { type FinalityCertificate, type Height, LIMITS, type ReplicaId, type Verified } from '../../src/types/index.js'
 import { certificateOf, memoryDatabase, openWith, sha256 } from '../ledger/support.js'
 import { silent, statusOf, testGenesis } from '../support/in-process.js'
+import { cases } from '../support/search.js'
 
 const genesis = testGenesis(4, { window: 2, dedupWindowMs: 1_000 })
 const context: ReplicaContext = contextOf(genesis, genesis.replicas[3] ?? expect.fail(), nativeSuite)
@@ -301,7 +302,7 @@ describe('the transfer of a snapshot', () => {
           else expect(fetch.target.tip().header.height).toBe(0)
         },
       ),
-      { numRuns: 24 },
+      cases(24),
     )
   })
 

@@ -18,6 +18,7 @@ import type { WalRecord } from '../../src/types/index.js'
 import { LedgerAudit } from '../../src/verify/ledger-audit.js'
 import { ByzantineMember } from '../support/byzantine.js'
 import { InProcessNetwork, silent, statusOf, testReplica, until } from '../support/in-process.js'
+import { cases } from '../support/search.js'
 
 let network: InProcessNetwork
 afterEach(async () => {
@@ -222,7 +223,7 @@ describe('a block with its receipts', () => {
         expect(decoded.receipts.map(toHex)).toEqual(block.receipts.map(toHex))
         expect(toHex(decoded.record.sealed.bytes)).toBe(toHex(block.record.sealed.bytes))
       }),
-      { numRuns: 300 },
+      cases(300),
     )
     const other = ledger.whole(1) ?? expect.fail()
     for (const lying of [

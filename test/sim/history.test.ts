@@ -5,6 +5,7 @@ import { History } from '../../src/sim/history.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { makePlan, type Plan } from '../../src/sim/plan.js'
 import { runSeed } from '../../src/sim/run-seed.js'
+import { shortOrLong } from '../support/search.js'
 
 const HOURS = 0.03
 const quiet: Round = { lastsMs: 15_000, restMs: 2_000, faults: [] }
@@ -24,7 +25,8 @@ describe('a history', () => {
 
   it('has no violations under faults, and acknowledges transactions', async () => {
     const results = []
-    for (let seed = 1; seed <= 5; seed++) results.push((await runSeed(seed, HOURS, makePlan(seed, HOURS))).result)
+    for (let seed = 1; seed <= shortOrLong(3, 5); seed++)
+      results.push((await runSeed(seed, HOURS, makePlan(seed, HOURS))).result)
     expect(results.flatMap(({ violations }) => violations)).toEqual([])
     for (const { acknowledged, height, events } of results) {
       expect(acknowledged).toBeGreaterThan(0)

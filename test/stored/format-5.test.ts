@@ -1,11 +1,11 @@
 import { closeSync, openSync, readdirSync, rmSync } from 'node:fs'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { readContexts } from '../../src/cli/contexts.js'
 import { pendingTransaction } from '../../src/cli/pending.js'
 import { EtalonClient, parseReceiptCode, readMemberKey } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { spawned } from '../cli/support.js'
+import { NodeCluster } from '../support/node-cluster.js'
 import { eventually } from '../support/processes.js'
 import {
   describeFolder,
@@ -86,7 +86,7 @@ async function resume(
 ): Promise<number> {
   vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
   const logTo = openSync(at('replicas.log'), 'a')
-  const cluster = await LocalCluster.prepare({ folder: at(folder), replicas: 4, logTo })
+  const cluster = await NodeCluster.prepare({ folder: at(folder), replicas: 4, logTo })
   try {
     const urls = (await cluster.start()).map(({ url }) => url)
     const identity = readMemberKey(textOf(cluster.adminKeyFile('nmi')))

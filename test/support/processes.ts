@@ -6,6 +6,7 @@ import { type ClusterOptions, LocalCluster } from '../../dist/src/node/local-clu
 import { EtalonClient, type Identity } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { createSigner } from '../../src/node/signer.js'
+import { NodeCluster } from './node-cluster.js'
 
 const LOG_TAIL_LENGTH = 4_000
 /** Shorter than the timeout of a test, so that a test reports what it waited for. */
@@ -35,39 +36,34 @@ export interface BlockDocument {
   readonly receipts: readonly { readonly transaction: string; readonly status: string }[]
 }
 
-/** The replica processes of one test, with their folder and their log. */
-export class Processes {
-  readonly cluster: LocalCluster
+/** The replicas of one test, with their folder and their log. */
+abstract class Replicas<Cluster extends LocalCluster | NodeCluster> {
+  readonly cluster: Cluster
   readonly #folder: string
 
-  private constructor(cluster: LocalCluster, folder: string) {
+  protected constructor(cluster: Cluster, folder: string) {
     this.cluster = cluster
     this.#folder = folder
   }
 
   /** @param api further fields of `api` in the config of each replica */
-  static async start(replicas: number, options: Partial<ClusterOptions> = {}, api: object = {}): Promise<Processes> {
-    const folder = mkdtempSync(join(tmpdir(), 'etalon-process-'))
-    const logTo = openSync(join(folder, 'replicas.log'), 'a')
-    const cluster = await LocalCluster.prepare({ folder, replicas, logTo, ...options })
-    const processes = new Processes(cluster, folder)
-    for (const { organization } of cluster.genesis.replicas) {
-      const path = join(cluster.folder, organization, 'config.json')
+  protected async launch(api: object): Promise<this> {
+    for (const { organization } of this.cluster.genesis.replicas) {
+      const path = join(this.cluster.folder, organization, 'config.json')
       const config = JSON.parse(readFileSync(path, 'utf8')) as { readonly api: object }
       writeFileSync(path, JSON.stringify({ ...config, api: { ...config.api, ...api } }))
     }
     try {
-      await cluster.start()
+      await this.cluster.start()
     } catch (error) {
-      await processes.close(true)
+      await this.close(true)
       throw error
     }
-    return processes
+    return this
   }
 
-  /** Ends every process by its handle and removes the folder. Prints the end of the log if the test failed. */
+  /** Ends every replica and removes the folder. Prints the end of the log if the test failed. */
   async close(failed: boolean): Promise<void> {
-    for (const { id } of this.cluster.running()) this.cluster.signal(id, 'SIGCONT')
     if (failed) {
       const statuses = await Promise.allSettled(this.cluster.running().map(({ id }) => this.status(id)))
       const shown = statuses.map((status) => JSON.stringify(status.status === 'fulfilled' ? status.value : 'no answer'))
@@ -129,7 +125,33 @@ export class Processes {
   }
 }
 
-function adminIdentity(cluster: LocalCluster, id: number): Identity {
+function newFolder(): { readonly folder: string; readonly logTo: number } {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-process-'))
+  return { folder, logTo: openSync(join(folder, 'replicas.log'), 'a') }
+}
+
+/** Replicas in processes of their own, for tests that kill or pause them, or that are about the program. */
+export class Processes extends Replicas<LocalCluster> {
+  static async start(replicas: number, options: Partial<ClusterOptions> = {}, api: object = {}): Promise<Processes> {
+    const place = newFolder()
+    return new Processes(await LocalCluster.prepare({ ...place, replicas, ...options }), place.folder).launch(api)
+  }
+
+  override close(failed: boolean): Promise<void> {
+    for (const { id } of this.cluster.running()) this.cluster.signal(id, 'SIGCONT')
+    return super.close(failed)
+  }
+}
+
+/** Replicas in the process of the test, for tests that only need a network. */
+export class Nodes extends Replicas<NodeCluster> {
+  static async start(replicas: number, options: Partial<ClusterOptions> = {}, api: object = {}): Promise<Nodes> {
+    const place = newFolder()
+    return new Nodes(await NodeCluster.prepare({ ...place, replicas, ...options }), place.folder).launch(api)
+  }
+}
+
+function adminIdentity(cluster: LocalCluster | NodeCluster, id: number): Identity {
   const organization = cluster.genesis.organizations[id]?.id ?? ''
   const file = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
     readonly seed: string

@@ -3,12 +3,13 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
 import { xmlText } from '../../src/verify/dcc/xml-encoding.js'
 import { type EvidenceOptions, verifyEvidence } from '../../src/verify/index.js'
+import { shortOrLong } from '../support/search.js'
 import { signedContainer } from '../support/signed-container.js'
 import { FROM_MS, newSigner, revocationList, signedDcc, unsignedDcc } from '../support/signed-dcc.js'
 
 /** Any input gives a result or a coded error, and no damage makes a file say something that was not signed. */
 
-const RUNS = { seed: 25, numRuns: Number(process.env.ETALON_PROPERTY_RUNS ?? 150) }
+const RUNS = { seed: 25, numRuns: Number(process.env.ETALON_PROPERTY_RUNS ?? shortOrLong(30, 150)) }
 
 /** Returns the result, or `undefined` for a coded error. */
 async function attempt<T>(task: () => T | Promise<T>): Promise<T | undefined> {

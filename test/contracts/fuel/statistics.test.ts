@@ -30,6 +30,7 @@ import {
 import { byVehicle } from '../../../src/contracts/fuel/statistics/readings.js'
 import { groupsOf, likelyFraud } from '../../../src/contracts/fuel/statistics/shares.js'
 import { readingWeights } from '../../../src/contracts/fuel/statistics/weights.js'
+import { cases } from '../../support/search.js'
 
 const volume = fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER })
 
@@ -39,7 +40,7 @@ describe('integers', () => {
       fc.property(volume, volume, (a, b) => {
         expect(Math.abs(lnRatioPpm(a, b) - 1e6 * (Math.log(a) - Math.log(b)))).toBeLessThan(0.5 + 1e-6)
       }),
-      { numRuns: 3_000 },
+      cases(3_000),
     )
   })
 
@@ -54,7 +55,7 @@ describe('integers', () => {
           expect(lnRatioPpm(b, a) + lnRatioPpm(a, b)).toBe(0)
         },
       ),
-      { numRuns: 3_000 },
+      cases(3_000),
     )
   })
 
@@ -74,7 +75,7 @@ describe('integers', () => {
       fc.property(fc.integer({ min: 0, max: 30_000_000 }), (micro) => {
         expect(Math.abs(expNegativePpm(micro) - 1e6 * Math.exp(-micro / 1e6))).toBeLessThan(20)
       }),
-      { numRuns: 3_000 },
+      cases(3_000),
     )
   })
 
@@ -158,7 +159,7 @@ describe('linear systems in fixed point', () => {
           )
         })
       }),
-      { numRuns: 60 },
+      cases(60),
     )
   })
 
