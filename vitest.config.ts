@@ -36,6 +36,8 @@ const LONG = [
   'process/total-crash',
   'process/recovery',
   'process/paused-follower',
+  'sim/command',
+  'interface-check',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Files that take long. All workers would wait for them if they started last. */
@@ -90,7 +92,7 @@ export default defineConfig({
     ],
   },
   test: {
-    setupFiles: ['src/base/polyfill.ts'],
+    setupFiles: ['src/base/polyfill.ts', 'test/support/loopback-only.ts'],
     reporters: ['default', './test/support/count-reporter.ts'],
     // A hung test must end at some time. No test may fail because the machine is slow.
     testTimeout: 600_000,

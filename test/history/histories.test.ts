@@ -8,6 +8,7 @@ import { fileOf, type History, historyNames, readHistory } from './files.js'
 import { declaredBy, reachedBy } from './reach.js'
 import { record } from './record.js'
 import { replay } from './replay.js'
+import { shortOrLong } from '../support/search.js'
 
 /** SHA-256 of each history. A line is never changed or removed: a difference in a replay is a bug of the build. */
 const PINNED: Readonly<Record<string, string>> = {
@@ -109,7 +110,7 @@ describe('the histories', () => {
 })
 
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519.
-it.each(['pki@2.0.0', 'governance@2.2.0'])('has the same outcomes with the suite of noble: %s', async (name) => {
+it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'governance@2.2.0']))('has the same outcomes with the suite of noble: %s', async (name) => {
   const entries = entriesOf(name)
   const scenario = entries.slice(
     0,

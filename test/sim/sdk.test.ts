@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../src/client/index.js'
 import { SdkHistory, type SdkResult } from './sdk/history.js'
+import { isLong, shortOrLong } from '../support/search.js'
 
 /** `ETALON_SDK_SEEDS=1000` searches longer. */
-const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? 6) }, (_, i) => i + 1)
+const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? shortOrLong(2, 6)) }, (_, i) => i + 1)
 
 describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
   const results: SdkResult[] = []
@@ -14,7 +15,7 @@ describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
     expect(result.problems).toEqual([])
   })
 
-  it('has met every fault and every outcome', () => {
+  if (isLong) it('has met every fault and every outcome', () => {
     const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
     const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
     const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']
@@ -46,7 +47,7 @@ describe('the checker', () => {
     expect(await firstProblem(Credulous, 'reported as not executed')).toBeDefined()
   })
 
-  it('catches a client that believes the refusal of its first replica', async () => {
+  if (isLong) it('catches a client that believes the refusal of its first replica', async () => {
     class Hasty extends EtalonClient {
       constructor(options: ConstructorParameters<typeof EtalonClient>[0]) {
         super({ ...options, urls: options.urls.slice(0, 1) })

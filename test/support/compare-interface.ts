@@ -1,0 +1,9 @@
+import { spawnSync } from 'node:child_process'
+
+/** Compares a compiled program, by default this one, with test/fixtures/interface. */
+export function compare(...args: readonly string[]) {
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/interface.mjs', ...args], {
+    encoding: 'utf8',
+  })
+  return { status, stderr, findings: stdout.split('\n').filter(Boolean) }
+}
