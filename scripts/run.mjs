@@ -21,29 +21,45 @@ const QUICK = [
   'protocol',
   'replica',
   'rooms',
-]
+].map((folder) => `test/${folder}/`)
 
 /** Runs a tier of vitest.config.ts on the program that was just compiled. */
 function tests(tier, paths = []) {
   Object.assign(process.env, { ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: tier })
   // Every process would spend a tenth of a second on these certificates. Only installations reach a registry.
   if (tier !== 'releases') delete process.env.NODE_EXTRA_CA_CERTS
-  return [[bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]]
+  return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
+/** Two lists that run side by side. The check of imports plants files in src, so all that scan src are in its list. */
+const CHECKS = [
+  [
+    [bin('@biomejs/biome/bin/biome'), 'ci', '.', ...(process.stdout.isTTY ? [] : ['--colors=off'])],
+    [bin('typescript/bin/tsc'), '-p', 'tsconfig.check.json'],
+    [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
+    [join(root, 'scripts/check-imports.mjs')],
+    [bin('knip/bin/knip.js')],
+  ],
+  [
+    [bin('typescript/bin/tsc'), '-p', 'dashboard/tsconfig.json'],
+    [bin('typescript/bin/tsc'), '-p', 'examples/tsconfig.json'],
+    [join(root, 'scripts/codegen.mjs'), '--check'],
+    [join(root, 'scripts/reference.mjs'), '--check'],
+    [bin('typedoc/bin/typedoc'), '--emit', 'none', '--logLevel', 'Warn'],
+    [bin('publint/src/cli.js'), '--strict'],
+  ],
+]
+
+/** Each command returns the arguments of one program. */
 const COMMANDS = {
-  up: () => [[join(root, 'dist/bundle/cli/main.js'), 'up', ...rest]],
-  sim: () => [[join(root, 'dist/src/sim/main.js'), ...rest]],
-  worlds: () => [[join(root, 'dist/bench/worlds/main.js'), ...rest]],
-  chaos: () => [[join(root, 'dist/bench/chaos/main.js'), ...rest]],
-  bench: () => [[join(root, 'dist/bench/main.js'), ...rest]],
+  up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
+  sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
+  worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
+  chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
+  bench: () => [join(root, 'dist/bench/main.js'), ...rest],
   // A file that is named runs even if it is a long one.
-  test: () => tests(rest.some((word) => word.includes('test/')) ? 'named' : 'short'),
-  quick: () =>
-    tests(
-      'short',
-      QUICK.map((folder) => `test/${folder}/`),
-    ),
+  test: () => tests(rest.some((word, i) => word.includes('test/') && rest[i - 1] !== '--exclude') ? 'named' : 'short'),
+  quick: () => tests('short', QUICK),
   long: () => tests('long'),
   // Tests against the released builds, which need the git history.
   releases: () => {
@@ -52,21 +68,8 @@ const COMMANDS = {
     return tests('releases')
   },
   // From the compiled declarations, which is seven times as fast as from the sources.
-  api: () => [[bin('typedoc/bin/typedoc')]],
-  'pack-client': () => [[join(root, 'scripts/pack-client.mjs'), ...rest]],
-  check: () => [
-    [bin('@biomejs/biome/bin/biome'), 'ci', '.', ...(process.stdout.isTTY ? [] : ['--colors=off'])],
-    [bin('typescript/bin/tsc'), '-p', 'tsconfig.check.json'],
-    [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
-    [bin('typescript/bin/tsc'), '-p', 'dashboard/tsconfig.json'],
-    [bin('typescript/bin/tsc'), '-p', 'examples/tsconfig.json'],
-    [join(root, 'scripts/check-imports.mjs')],
-    [bin('knip/bin/knip.js')],
-    [join(root, 'scripts/codegen.mjs'), '--check'],
-    [join(root, 'scripts/reference.mjs'), '--check'],
-    [bin('typedoc/bin/typedoc'), '--emit', 'none', '--logLevel', 'Warn'],
-    [bin('publint/src/cli.js'), '--strict'],
-  ],
+  api: () => [bin('typedoc/bin/typedoc')],
+  'pack-client': () => [join(root, 'scripts/pack-client.mjs'), ...rest],
 }
 
 /** Signals go on to the child, which ends in its own time; its exit status becomes ours. */
@@ -82,15 +85,22 @@ function hand(args) {
   })
 }
 
-const steps = COMMANDS[command]
-if (steps === undefined) {
-  process.stderr.write(`unknown command ${command}: one of ${Object.keys(COMMANDS).join(', ')}\n`)
+/** Runs programs one after another until one fails, and returns its exit status. */
+async function inTurn(steps) {
+  for (const args of steps) {
+    const code = await hand(args)
+    if (code !== 0) return code
+  }
+  return 0
+}
+
+const names = [...Object.keys(COMMANDS), 'check']
+if (!names.includes(command)) {
+  process.stderr.write(`unknown command ${command}: one of ${names.join(', ')}\n`)
   process.exit(2)
 }
 // The terminal sends it to the child as well.
 process.on('SIGINT', () => undefined)
 setup()
-for (const args of steps()) {
-  const code = await hand(args)
-  if (code !== 0) process.exit(code)
-}
+const codes = await Promise.all(command === 'check' ? CHECKS.map(inTurn) : [hand(COMMANDS[command]())])
+process.exitCode = codes.find((code) => code !== 0) ?? 0

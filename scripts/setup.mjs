@@ -3,7 +3,7 @@
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -61,9 +61,11 @@ function compile(checkTypes) {
     ...(checkTypes ? [] : ['--noCheck']),
   ])
   // The compiler leaves out code that is JavaScript already.
-  const generated = 'src/codec/generated'
-  mkdirSync(join(root, 'dist', generated), { recursive: true })
-  copyFileSync(join(root, generated, 'wire.js'), join(root, 'dist', generated, 'wire.js'))
+  const [from, to] = ['.', 'dist'].map((folder) => join(root, folder, 'src/codec/generated/wire.js'))
+  // Another command may be loading the copy.
+  if (existsSync(to) && readFileSync(to).equals(readFileSync(from))) return
+  mkdirSync(dirname(to), { recursive: true })
+  copyFileSync(from, to)
 }
 
 /** Bundles the program unless the bundle is newer than everything that it is made from. */
