@@ -31,14 +31,25 @@ const RELEASES = 'test/releases/**/*.test.ts'
 const LONG = [
   'process/journeys',
   'process/reconfiguration',
+  'dashboard/dashboard',
   'process/snapshot-join',
   'process/up',
   'process/total-crash',
   'process/recovery',
   'process/paused-follower',
+  'process/leader-crash',
+  'history/planted',
   'sim/command',
   'interface-check',
 ].map((name) => `test/${name}.test.ts`)
+
+/** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
+const SLOW = [
+  'test/consensus/histories.test.ts',
+  'test/contracts/{sealed,fuel/worlds}.test.ts',
+  'test/ledger/{on-disk,snapshot}.test.ts',
+  'test/replica/{bounds,old-copy,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
+]
 
 /** Files that take long. All workers would wait for them if they started last. */
 const FIRST = [
@@ -64,11 +75,12 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 })
 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
-function projectsOf(tier: string | undefined): TestProjectInlineConfiguration[] {
+function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project('releases', { include: [RELEASES] })]
   if (tier === 'long') return [project('long', { include: [...LONG, ...searches()] })]
+  const leftOut = { quick: SLOW, short: LONG }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
-  const exclude = [MOCKING, RELEASES, ...(tier === 'short' ? LONG : [])]
+  const exclude = [MOCKING, RELEASES, ...leftOut]
   return [
     project('checkout', { include: ['test/**/*.test.ts'], exclude }),
     { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },

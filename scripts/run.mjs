@@ -31,11 +31,13 @@ function tests(tier, paths = []) {
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
-/** Two lists that run side by side. The check of imports plants files in src, so all that scan src are in its list. */
+/**
+ * Two lists that run side by side. The check of imports plants files in src, so all that scan src are in its list. The
+ * set-up has checked the types of src and bench.
+ */
 const CHECKS = [
   [
     [bin('@biomejs/biome/bin/biome'), 'ci', '.', ...(process.stdout.isTTY ? [] : ['--colors=off'])],
-    [bin('typescript/bin/tsc'), '-p', 'tsconfig.check.json'],
     [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
     [join(root, 'scripts/check-imports.mjs')],
     [bin('knip/bin/knip.js')],
@@ -59,7 +61,7 @@ const COMMANDS = {
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],
   // A file that is named runs even if it is a long one.
   test: () => tests(rest.some((word, i) => word.includes('test/') && rest[i - 1] !== '--exclude') ? 'named' : 'short'),
-  quick: () => tests('short', QUICK),
+  quick: () => tests('quick', QUICK),
   long: () => tests('long'),
   // Tests against the released builds, which need the git history.
   releases: () => {

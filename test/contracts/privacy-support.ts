@@ -21,6 +21,8 @@ export const meterKey = remembered((_meter: string): TestKey => testKey('p256', 
 /** An encryption takes 30 ms. */
 const encrypted = remembered((value: number): string => encryptReading(PUBLIC.n, value))
 
+const opened = remembered((product: string) => openProduct(SECRET, product))
+
 /** Registers a meter with an active key in pki. */
 export function activate(chain: Chain, meter: string): void {
   const proposal = { instrument: meter, type: 'energy meter', ...newKey(meter, meterKey(meter)) }
@@ -78,7 +80,7 @@ export class Privacy {
   }
 
   open(args: object = {}, from = 'grid'): Result {
-    const opening = openProduct(SECRET, this.product)
+    const opening = opened(this.product)
     return this.chain.send('privacy.openCohort', { from, args: { cohort: 'street-7', ...opening, ...args } })
   }
 

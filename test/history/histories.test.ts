@@ -3,12 +3,12 @@ import { readFileSync } from 'node:fs'
 import { afterAll, describe, expect, it } from 'vitest'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { KEY_CURVES } from '../../src/formats/public-key.js'
+import { shortOrLong } from '../support/search.js'
 import { THIS_BUILD } from './build.js'
 import { fileOf, type History, historyNames, readHistory } from './files.js'
 import { declaredBy, reachedBy } from './reach.js'
 import { record } from './record.js'
 import { replay } from './replay.js'
-import { shortOrLong } from '../support/search.js'
 
 /** SHA-256 of each history. A line is never changed or removed: a difference in a replay is a bug of the build. */
 const PINNED: Readonly<Record<string, string>> = {
@@ -110,16 +110,19 @@ describe('the histories', () => {
 })
 
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519.
-it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'governance@2.2.0']))('has the same outcomes with the suite of noble: %s', async (name) => {
-  const entries = entriesOf(name)
-  const scenario = entries.slice(
-    0,
-    entries.findIndex(([step], index) => index > 0 && 'genesis' in step),
-  )
-  expect(scenario.length).toBeGreaterThan(100)
-  const found = await replay({ ...THIS_BUILD, suite: nobleSuite }, scenario)
-  if (found !== undefined) expect.fail(found)
-})
+it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'governance@2.2.0']))(
+  'has the same outcomes with the suite of noble: %s',
+  async (name) => {
+    const entries = entriesOf(name)
+    const scenario = entries.slice(
+      0,
+      entries.findIndex(([step], index) => index > 0 && 'genesis' in step),
+    )
+    expect(scenario.length).toBeGreaterThan(100)
+    const found = await replay({ ...THIS_BUILD, suite: nobleSuite }, scenario)
+    if (found !== undefined) expect.fail(found)
+  },
+)
 
 it('has the same outcomes on a build that also has a newer version', async () => {
   const first = THIS_BUILD.BUILT_IN_CONTRACTS.filter(({ name }) => name === 'identity').slice(0, 1)

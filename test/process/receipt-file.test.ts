@@ -6,6 +6,7 @@ import { LightClient, parseGenesis } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { jsonMutations } from '../support/json-mutations.js'
 import { Nodes } from '../support/processes.js'
+import { shortOrLong } from '../support/search.js'
 
 let folder: string
 let light: LightClient
@@ -50,7 +51,7 @@ describe.each(['done', 'refused'])('the receipt file of a transaction with the s
   it('does not verify with any changed byte', () => {
     const file = read()
     for (let at = 0; at < file.length; at++) {
-      for (const bit of [0, 1, 5]) {
+      for (const bit of shortOrLong([0], [0, 1, 5])) {
         const flipped = Buffer.from(file)
         flipped[at] = (file[at] ?? 0) ^ (1 << bit)
         if (verifies(flipped)) expect.fail(`bit ${bit} of byte ${at} makes no difference`)

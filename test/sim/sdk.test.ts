@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { type EncodedTransaction, EtalonClient, type EtalonError } from '../../src/client/index.js'
-import { SdkHistory, type SdkResult } from './sdk/history.js'
 import { isLong, shortOrLong } from '../support/search.js'
+import { SdkHistory, type SdkResult } from './sdk/history.js'
 
 /** `ETALON_SDK_SEEDS=1000` searches longer. */
 const SEEDS = Array.from({ length: Number(process.env.ETALON_SDK_SEEDS ?? shortOrLong(2, 6)) }, (_, i) => i + 1)
@@ -15,12 +15,13 @@ describe('the SDK among replicas that lag, lie, prune and fall silent', () => {
     expect(result.problems).toEqual([])
   })
 
-  if (isLong) it('has met every fault and every outcome', () => {
-    const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
-    const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
-    const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']
-    expect([...faults, ...outcomes].filter((name) => !met.has(name))).toEqual([])
-  })
+  if (isLong)
+    it('has met every fault and every outcome', () => {
+      const met = new Set(results.flatMap(({ counts }) => Object.keys(counts)))
+      const faults = ['lagging', 'no-quorum', 'down', 'silent', 'wrong-clock', 'read/behind', 'block/pruned']
+      const outcomes = ['final', 'not-executed', 'unknown', 'doubt-answered', 'doubt-unknown', 'confirmed']
+      expect([...faults, ...outcomes].filter((name) => !met.has(name))).toEqual([])
+    })
 
   it('repeats a history exactly', async () => {
     expect(await new SdkHistory(1).run()).toEqual(results[0])
@@ -47,12 +48,13 @@ describe('the checker', () => {
     expect(await firstProblem(Credulous, 'reported as not executed')).toBeDefined()
   })
 
-  if (isLong) it('catches a client that believes the refusal of its first replica', async () => {
-    class Hasty extends EtalonClient {
-      constructor(options: ConstructorParameters<typeof EtalonClient>[0]) {
-        super({ ...options, urls: options.urls.slice(0, 1) })
+  if (isLong)
+    it('catches a client that believes the refusal of its first replica', async () => {
+      class Hasty extends EtalonClient {
+        constructor(options: ConstructorParameters<typeof EtalonClient>[0]) {
+          super({ ...options, urls: options.urls.slice(0, 1) })
+        }
       }
-    }
-    expect(await firstProblem(Hasty, 'executed twice')).toBeDefined()
-  })
+      expect(await firstProblem(Hasty, 'executed twice')).toBeDefined()
+    })
 })

@@ -140,7 +140,10 @@ describe('the network of release 0.1.0', () => {
       )
       expect(await run(`fuel reveal /files/fuel-opening.json ${admin}`)).toMatchObject({ status: 'refused' })
       expect((await client.state('pki/instruments/meter-77')).value).toMatchObject({ operator: 'utility' })
-      const running = await etalon(at, 'export --config /network/nmi/config.json --out /running.jsonl')
+      // The lock of a file holds only against other processes.
+      const running = await etalon(at, 'export --config /network/nmi/config.json --out /running.jsonl', (...args) =>
+        spawned(args),
+      )
       expect(running.json).toMatchObject({ error: { code: 'ledger/locked' } })
       await run('export --out /online.jsonl')
     })
