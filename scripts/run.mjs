@@ -56,6 +56,10 @@ const CHECKS = [
 const COMMANDS = {
   up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
   sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
+  model: () => [
+    [bin('rolldown/bin/cli.mjs'), 'test/model/main.ts', '-p', 'node', '-o', 'dist/model.mjs', '--log-level', 'silent'],
+    [join(root, 'dist/model.mjs'), ...rest],
+  ],
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],

@@ -38,7 +38,8 @@ function auditInstance(state: CoreState, instance: Instance): void {
   assert(executed !== undefined || height > heights.executedFinal || !hasVoted(instance), 'final blocks stay executed')
   if (ownWrite?.regency === regency.number) {
     assert(regency.isLogged || regency.mark !== undefined, 'the log names the regency of every WRITE')
-    const bound = regency.binding.digests.get(height)
+    // After an orderly stop, a Byzantine leader can send another SYNC for the same regency.
+    const bound = regency.number > state.abstaining.begun.regency ? regency.binding.digests.get(height) : undefined
     assert(bound === undefined || bound === ownWrite.digest, 'a WRITE respects the SYNC')
   }
   if (ownAccept === undefined) return

@@ -169,13 +169,13 @@ async function runOne(seed: number, hours: number, of: PlanOptions, plan: Plan, 
 }
 
 async function runMutants(names: readonly string[], json: boolean): Promise<number> {
-  const result = await runPlanted(names, ({ name, found, kind, seed, seconds }) => {
-    say(
-      `${name}: ${found ? `found in ${seconds} s, ${kind}${seed === undefined ? '' : ` at seed ${seed}`}` : `NOT FOUND in ${seconds} s`}`,
-    )
+  const result = await runPlanted(names, ({ name, found, kind, seed, assertion, seconds }) => {
+    const how = `${assertion === undefined ? kind : `assertion "${assertion}"`}${seed === undefined ? '' : ` at seed ${seed}`}`
+    say(`${name}: ${found ? `found in ${seconds} s, ${how}` : `NOT FOUND in ${seconds} s`}`)
   })
-  const { planted, found, control } = result
-  say(`${found} of ${planted} planted bugs found; without them, the same checks ${control ? 'pass' : 'FAIL'}`)
+  const { planted, found, asserted, control } = result
+  say(`${found} of ${planted} planted bugs found, ${asserted} of them by an assertion`)
+  say(`without them, the same checks ${control ? 'pass' : 'FAIL'}`)
   if (json) process.stdout.write(`${JSON.stringify(result)}\n`)
   return found === planted && control ? 0 : 1
 }

@@ -60,6 +60,12 @@ export function syncRegency(s: State, c: Model, replica: Replica): void {
   if (m.view === 1 && d.tip < c.last) writeLedger(s, replica, c.last, true)
 }
 
+/** D4: ACCEPT and STOPDATA leave nothing unlogged, so in the regency of the log they need not end the mark. */
+export function syncNewRegency(s: State, c: Model, replica: Replica): void {
+  const { memory: m, disk: d } = replica
+  if (d.view !== m.view || d.regency !== m.regency || !d.mark) syncRegency(s, c, replica)
+}
+
 /** N7: writes final blocks up to `k`, which must have its own certificate. */
 export function flush(s: State, c: Model, x: number, k: number): boolean {
   const replica = replicaOf(s, x)

@@ -22,6 +22,7 @@ import {
   type State,
   VOID,
 } from './state.js'
+import { lowestToAccept } from './votes.js'
 
 export interface Bounds {
   readonly scope: Scope
@@ -158,6 +159,7 @@ function actionsOf(s: State, c: Model, x: number, bounds: Bounds): Action[] {
     if (prepared !== 0) add('prepare', k, prepared)
     add('accept', k)
   }
+  if (lowestToAccept(m) <= m.final) add('accept', lowestToAccept(m))
   if (c.eager) add('execute')
   for (const cert of s.certificates) if (bounds.settles || certHeight(cert) < c.heights) add('learn', cert)
   if (m.exec < m.final) add('fetch')

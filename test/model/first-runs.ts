@@ -2,7 +2,7 @@ import type { PlantName } from './plants.js'
 
 /**
  * The first run that reveals each planted bug. These numbers change with the generators and with the model.
- * ETALON_MODEL_RUNS finds them again (docs/internals/testing.md).
+ * `npm run model -- plants` finds them again.
  */
 export const FIRST_RUN: Readonly<Partial<Record<PlantName, number>>> = {
   'write-quorum': 947,
@@ -59,10 +59,23 @@ export const FIRST_RUN: Readonly<Partial<Record<PlantName, number>>> = {
   'request-unsynced': 2,
   'g-of-old-life': 1294,
   'one-answer': 20963,
-  'return-at-h': 574,
+  'return-at-h': 1402,
   'return-at-h-w': 3709,
   'abstention-end-sticks': 635,
   'abstainer-promises': 2842,
   'asks-genesis-view': 67,
   'certificate-of-another-view': 74,
 }
+
+/** Bugs that no run reveals. plants.ts says why. */
+export const NOT_FOUND: readonly PlantName[] = [
+  'window-without-blocks',
+  'header-unsynced',
+  'no-proven-regency',
+  'proven-regency-without-sync',
+  'names-own-regency',
+  'base-from-memory',
+  'dataless-lock-replaces',
+  'outcome-behind-gap',
+  'stopdata-up-to-g',
+]

@@ -20,7 +20,7 @@ import {
   startOf,
   withDigit,
 } from './state.js'
-import { boundValue } from './votes.js'
+import { boundValue, lowestToAccept } from './votes.js'
 
 const USUAL: Readonly<Record<Kind, number>> = {
   propose: 40,
@@ -109,7 +109,7 @@ export function drawAction(s: State, c: Model, taste: Taste, random: Random): Ac
     case 'prepare':
       return drawPrepare(s, c, x, random)
     case 'accept':
-      return act('accept', x, random.chance(0.6) ? m.final + 1 + random.below(c.w) : m.final + 1)
+      return act('accept', x, random.chance(0.6) ? m.final + 1 + random.below(c.w) : lowestToAccept(m))
     case 'learn':
       return s.certificates.length === 0 ? undefined : act('learn', x, random.pick(s.certificates))
     case 'flush':
@@ -117,7 +117,7 @@ export function drawAction(s: State, c: Model, taste: Taste, random: Random): Ac
         ? undefined
         : act('flush', x, random.chance(0.5) ? m.exec : m.tip + 1 + random.below(m.exec - m.tip))
     case 'request':
-      return act('request', x, drawWish(s, c, x, random))
+      return act('request', x, drawRequest(s, c, x, random))
     case 'install':
       return drawInstall(s, c, x)
     case 'sendSync':
@@ -164,7 +164,7 @@ function drawPrepare(s: State, c: Model, x: number, random: Random): Action | un
   return value === 0 ? undefined : act('prepare', x, k, value | (old ? regency << 2 : 0))
 }
 
-export function drawWish(s: State, c: Model, x: number, random: Random): number {
+export function drawRequest(s: State, c: Model, x: number, random: Random): number {
   const m = memoryOf(s, x)
   const next = (c.plant === 'free-request' ? Math.max(m.regency, m.request) : m.regency) + 1
   if (random.chance(0.5)) {

@@ -230,7 +230,7 @@ const lost: History = {
 
 /** R0 and R1 decided h1. R0 loses its disk, and reports no lock in STOPDATA(2), above G (T2). B = R3. */
 const silent: History = {
-  name: 'silent',
+  name: 'abstainer',
   plant: 'abstainer-promises',
   broken: 'agreement',
   scope: { ...SCOPE, byz: 3, lost: 1 },

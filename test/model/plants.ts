@@ -121,14 +121,14 @@ export const PLANTS = {
   'return-at-h-w': plant('T2', 'votes again above H + W', {
     scope: { lost: 1, change: 0, w: 2, heights: 10, regencies: 3 },
   }),
-  'abstention-end-sticks': plant('T2', 'the silence ended stays ended when its certificate is lost', {
+  'abstention-end-sticks': plant('T2', 'an abstention that ended stays ended when its certificate is lost', {
     from: ['same1', 50],
   }),
-  'abstainer-promises': plant('T2', 'a silent replica sends STOPDATA above G', LOST),
+  'abstainer-promises': plant('T2', 'an abstaining replica sends STOPDATA above G', LOST),
   // Not found: no known history shows that this half of T2 is necessary.
   'stopdata-up-to-g': plant('T2', 'STOPDATA for a regency up to G', LOST),
   'asks-genesis-view': plant('T2', 'H and G are not asked again in a new view', { from: ['lostview', 60] }),
-  'certificate-of-another-view': plant('T2', 'a certificate of another view ends the silence', {
+  'certificate-of-another-view': plant('T2', 'a certificate of another view ends the abstention', {
     from: ['lostview2', 60],
   }),
 } as const satisfies Readonly<Record<string, Plant>>

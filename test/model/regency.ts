@@ -1,5 +1,5 @@
 /** The regency change: STOP, STOPDATA, SYNC and the values that a SYNC binds (R1 to R10). */
-import { enterProven, enterRegency, setFinal, syncRegency, withValue } from './disk.js'
+import { enterProven, enterRegency, setFinal, syncNewRegency, syncRegency, withValue } from './disk.js'
 import {
   abstains,
   byzantineIn,
@@ -104,7 +104,7 @@ export function repeatStopData(s: State, c: Model, x: number): boolean {
 function sendStopData(s: State, c: Model, x: number): boolean {
   const replica = replicaOf(s, x)
   const { memory: m } = replica
-  if (c.plant !== 'stopdata-unsynced') syncRegency(s, c, replica)
+  if (c.plant !== 'stopdata-unsynced') syncNewRegency(s, c, replica)
   if (m.tip < startOf(c, m.view)) return false
   const fromMemory = c.plant === 'base-from-memory'
   const base = fromMemory ? m.final : m.tip

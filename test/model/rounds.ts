@@ -7,6 +7,7 @@ import { type Action, act } from './actions.js'
 import { drawChoice, offered, preparedValue } from './generate.js'
 import { stopsFor, windowTop } from './knowledge.js'
 import { isCorrect, leaderOf, type Model, memoryOf, quorumIn, type State } from './state.js'
+import { lowestToAccept } from './votes.js'
 
 /** Performs an action if it is allowed. Returns false otherwise. */
 export type Do = (action: Action) => boolean
@@ -48,7 +49,7 @@ function thinVote(s: State, c: Model, taste: RoundTaste, random: Random, go: Do,
   }
   if (random.chance(0.5)) {
     const x = random.pick(correct)
-    go(act('accept', x, memoryOf(s, x).final + 1))
+    go(act('accept', x, lowestToAccept(memoryOf(s, x))))
   }
 }
 

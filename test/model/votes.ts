@@ -1,7 +1,6 @@
 /** The normal case: PROPOSE, WRITE, prepared, execution, ACCEPT, certificates (N2 to N8, R8). */
-import { setFinal, startView, syncRegency, withValue } from './disk.js'
+import { setFinal, startView, syncNewRegency, syncRegency, withValue } from './disk.js'
 import {
-  abstains,
   byzantineIn,
   canBeHad,
   checkDurable,
@@ -107,7 +106,7 @@ export function write(s: State, c: Model, x: number, k: number, value: number): 
  */
 export function prepare(s: State, c: Model, x: number, k: number, value: number, regency: number): boolean {
   const { memory: m, disk: d } = replicaOf(s, x)
-  if (m.halted || k <= m.final || k > windowTop(c, m) || !isMember(c, m.view, x) || abstains(c, m)) return false
+  if (m.halted || k <= m.final || k > windowTop(c, m) || !isMember(c, m.view, x)) return false
   if (regency !== m.regency && !(c.plant === 'old-lock-overwrites' && regency < m.regency)) return false
   const lock = lockOf(m.view, regency, value)
   if (at(m.locks, k) === lock || !isPrepared(s, c, m.view, k, regency, value)) return false
@@ -224,16 +223,28 @@ function acceptable(c: Model, m: Core, k: number, isTop: boolean): number {
   return lock === 0 ? digit(m.wrote, k) : lockValue(lock)
 }
 
+const acceptBase = (c: Model, m: Core): number => (c.plant === 'open-above-memory' ? m.final : m.tip)
+
+/** Returns the lowest height that a replica may still accept: a final one if it is locked in this regency. */
+export function lowestToAccept(m: Core): number {
+  for (let k = m.tip + 1; k <= m.final; k++) {
+    if (at(m.accepted, k) === 0)
+      return at(m.locks, k) === lockOf(m.view, m.regency, digit(m.chain, k)) ? k : m.final + 1
+  }
+  return m.final + 1
+}
+
 /** N5: the chain of an ACCEPT for `k`, or 0 if it may not be sent. */
 function chainToAccept(c: Model, m: Core, k: number): number {
-  const base = c.plant === 'open-above-memory' ? m.final : m.tip
+  const base = acceptBase(c, m)
   const bound = c.plant !== 'accept-outside-window' && c.plant !== 'window-for-write-only'
   if (bound && k > clamped(c, m, base + c.w)) return 0
-  // Heights that are final here but not durable are still open. Each must have been accepted in this regency before a
-  // height above them can be.
-  for (let j = base + 1; j <= m.final; j++) {
-    if (at(m.accepted, j) === 0 || at(m.accepted, j) - 1 !== upTo(m.chain, j)) return 0
+  // Heights that are final here but not durable are still open. Each is accepted in this regency, before or now.
+  for (let j = base + 1; j <= Math.min(k, m.final); j++) {
+    const isKnown = at(m.accepted, j) !== 0
+    if (isKnown ? at(m.accepted, j) - 1 !== upTo(m.chain, j) : acceptable(c, m, j, true) !== digit(m.chain, j)) return 0
   }
+  if (k <= m.final) return upTo(m.chain, k)
   let chain = m.chain
   for (let j = m.final + 1; j <= k; j++) {
     const value = acceptable(c, m, j, j === k)
@@ -251,11 +262,12 @@ export function accept(s: State, c: Model, x: number, k: number): boolean {
   const { memory: m, disk: d } = replica
   if (k < 1 || k >= c.rows) return false
   if (at(m.accepted, k) !== 0) return repeatAccept(s, c, x, k)
-  if (k <= m.final || m.exec < m.final || !mayVote(c, m, x)) return false
+  const base = acceptBase(c, m)
+  if (k <= base || (k > m.final && m.exec < m.final) || !mayVote(c, m, x)) return false
   const chain = chainToAccept(c, m, k)
   if (chain === 0) return false
-  syncRegency(s, c, replica)
-  for (let j = m.final + 1; j <= k; j++) {
+  syncNewRegency(s, c, replica)
+  for (let j = base + 1; j <= k; j++) {
     if (at(m.accepted, j) !== 0) continue
     m.accepted[j] = upTo(chain, j) + 1
     if (c.plant !== 'header-unsynced') d.accepted[j] = at(m.accepted, j)

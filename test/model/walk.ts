@@ -50,17 +50,23 @@ function drawScope(walk: Walk, random: Random): Scope {
   return { ...scope, byz }
 }
 
+/** Returns what performs the actions of a run. */
+export type Performer = (s: State, c: Model) => (action: Action) => boolean
+
+const inModel: Performer = (s, c) => (action) => apply(s, c, action)
+
 /** Executes one run, until a property is violated or the steps are used up. */
-export function walkOnce(walk: Walk, run: number): Run {
+export function walkOnce(walk: Walk, run: number, performer = inModel): Run {
   const random = new Random(run)
   const c = modelOf(drawScope(walk, random), ROOM)
   const s = initialState(c)
+  const perform = performer(s, c)
   const actions: Action[] = []
   const steps = walk.steps ?? 120
   let broken = ''
   const go = (action: Action): boolean => {
     if (broken !== '' || s.broken !== '' || actions.length >= steps) return false
-    if (!apply(s, c, action)) return false
+    if (!perform(action)) return false
     actions.push(action)
     return true
   }

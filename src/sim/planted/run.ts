@@ -24,12 +24,16 @@ export interface MutantResult {
   /** Kind of the first violation, and the seed that reveals it. The kind is `test` if a test failed. */
   readonly kind?: string
   readonly seed?: number
+  /** The assertion of the product that failed before any check noticed the bug. */
+  readonly assertion?: string
   readonly seconds: number
 }
 
 export interface PlantedResult {
   readonly planted: number
   readonly found: number
+  /** Number of bugs that an assertion of the product caught first. */
+  readonly asserted: number
   /** Whether the unmodified program passes the seeds and tests that found a bug. */
   readonly control: boolean
   readonly mutants: readonly MutantResult[]
@@ -65,7 +69,9 @@ export async function runPlanted(
     }
     const mutants = [...results.values()]
     const control = await holds(copy, results)
-    return { planted: chosen.length, found: mutants.filter(({ found }) => found).length, control, mutants }
+    const found = mutants.filter((mutant) => mutant.found).length
+    const asserted = mutants.filter(({ assertion }) => assertion !== undefined).length
+    return { planted: chosen.length, found, asserted, control, mutants }
   } finally {
     rmSync(copy, { recursive: true, force: true })
   }
@@ -91,7 +97,7 @@ async function tryMutant(root: string, mutant: Mutant): Promise<MutantResult> {
   return { name: mutant.name, ...verdict, seconds: Math.round((performance.now() - startMs) / 100) / 10 }
 }
 
-type Verdict = Pick<MutantResult, 'found' | 'kind' | 'seed'>
+type Verdict = Pick<MutantResult, 'found' | 'kind' | 'seed' | 'assertion'>
 
 /** No check has run. The program may not even load. */
 const NO_RESULT: Verdict = { found: false, kind: 'no-result' }
@@ -100,12 +106,19 @@ async function search(root: string, { test, firstSeed = 1, plans }: Mutant): Pro
   if (test !== undefined) {
     const report = await runTests(root, [test])
     if (report === undefined || report.numTotalTests === 0) return NO_RESULT
-    return report.numFailedTests > 0 ? { found: true, kind: 'test' } : { found: false }
+    const [failure] = report.testResults.flatMap((file) => file.assertionResults).flatMap((one) => one.failureMessages)
+    return failure === undefined ? { found: false } : { found: true, kind: 'test', ...assertionIn(failure) }
   }
   const result = await simulate(root, firstSeed, SEEDS_MAX, plans)
   if (result === undefined) return NO_RESULT
   const [failure] = result.failures
-  return failure === undefined ? { found: false } : { found: true, kind: failure.kind, seed: failure.seed }
+  if (failure === undefined) return { found: false }
+  return { found: true, kind: failure.kind, seed: failure.seed, ...assertionIn(failure.detail) }
+}
+
+function assertionIn(failure: string): Pick<Verdict, 'assertion'> {
+  const [, assertion] = /AssertionFailed: (.*)/.exec(failure) ?? []
+  return assertion === undefined ? {} : { assertion }
 }
 
 /**
@@ -155,7 +168,7 @@ function simulate(root: string, firstSeed: number, seeds: number, { grows = fals
 interface TestReport {
   readonly success: boolean
   readonly numTotalTests: number
-  readonly numFailedTests: number
+  readonly testResults: readonly { readonly assertionResults: readonly { readonly failureMessages: string[] }[] }[]
 }
 
 function runTests(root: string, files: readonly string[]) {

@@ -311,4 +311,22 @@ export const TESTED: readonly Mutant[] = [
     replace: 'return',
     test: 'consensus/catch-up.test.ts',
   },
+  {
+    name: 'bar-of-one-window',
+    rule: 'D3',
+    about: 'A barred replica votes again one window above the final height, and not two.',
+    in: 'isBeyond',
+    find: '2 * $WINDOW',
+    replace: '$WINDOW',
+    test: 'model/cores.test.ts',
+  },
+  {
+    name: 'mark-forgets-writes',
+    rule: 'D4',
+    about: 'After an orderly stop, a replica has forgotten its WRITEs.',
+    in: 'instancesOf',
+    find: '$_.noteOwnWrite($_)',
+    replace: '',
+    test: 'model/cores.test.ts',
+  },
 ]

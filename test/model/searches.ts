@@ -1,0 +1,118 @@
+/** The searches that the tests run briefly, and `npm run model` at any length. */
+import { Random } from '../../src/base/random.js'
+import { Disagreement } from './compare.js'
+import type { Bounds } from './exhaust.js'
+import { HISTORIES } from './histories.js'
+import { Lockstep } from './lockstep.js'
+import { PLANTS, type Plant, type PlantName } from './plants.js'
+import type { Scope } from './state.js'
+import { VARIANTS, type Variant } from './variants.js'
+import { report, scopeText, type Walk, walkOnce } from './walk.js'
+
+/** Runs are numbered, and the number is the seed. */
+export interface Runs {
+  readonly first: number
+  readonly runs: number
+}
+
+const numbers = ({ first, runs }: Runs): number[] => Array.from({ length: runs }, (_, i) => first + i)
+
+/** @returns the number of certificates in all runs @throws with a shortened schedule if a property is violated */
+export function walkMany(walk: Walk, runs: Runs): number {
+  let certificates = 0
+  for (const run of numbers(runs)) {
+    const found = walkOnce(walk, run)
+    if (found.broken !== '') throw new Error(report(run, found))
+    certificates += found.state.certificates.length
+  }
+  return certificates
+}
+
+/** The walks that can drive real cores. A core serves one view. */
+export const CORE_VARIANTS: readonly Variant[] = VARIANTS.filter(
+  ({ walk }) => (walk.scope.change ?? walk.beginning?.scope.change ?? 0) === 0,
+).map(({ name, walk }) => ({ name, walk: { ...walk, scope: { ...walk.scope, change: 0 }, progress: false } }))
+
+/** @returns the number of compared messages by kind, and of decisions @throws if the cores and the model disagree */
+export function driveCores(walk: Walk, runs: Runs): Record<string, number> {
+  const sums: Record<string, number> = {}
+  for (const run of numbers(runs)) {
+    for (const [kind, count] of Object.entries(driveOnce(walk, run))) sums[kind] = (sums[kind] ?? 0) + count
+  }
+  return sums
+}
+
+function driveOnce(walk: Walk, run: number): Record<string, number> {
+  const random = new Random(run)
+  const planned = [...(walk.beginning?.actions ?? [])]
+  const lines: string[] = []
+  let counts = {}
+  // A real leader proposes as early as it may. It takes the value that the written history gives it next.
+  const choose = (x: number, k: number): number =>
+    planned.find((next) => next.kind === 'propose' && next.x === x && next.a === k)?.b ?? 1 + random.below(2)
+  try {
+    const { broken } = walkOnce(walk, run, (s, c) => {
+      const lockstep = new Lockstep(s, c, choose)
+      counts = lockstep.comparison.counts
+      lines.push(scopeText(c))
+      return (action) => {
+        lines.push(JSON.stringify(action))
+        const isDone = lockstep.perform(action)
+        planned.shift()
+        return isDone
+      }
+    })
+    if (broken !== '') throw new Disagreement(broken)
+  } catch (cause) {
+    throw new Error([`run ${run}: ${cause}`, ...lines].join('\n  '), { cause })
+  }
+  return counts
+}
+
+export function walkWith(name: PlantName): Walk {
+  const { scope, from, only }: Plant = PLANTS[name]
+  const walk: Walk = { scope: { ...scope, plant: name }, ...(only === undefined ? {} : { only }) }
+  if (from === undefined) return walk
+  const history = HISTORIES.find((one) => one.name === from[0])
+  if (history === undefined) throw new Error(`there is no history ${from[0]}`)
+  const beginning = { scope: history.scope, actions: history.actions.slice(0, from[1]) }
+  return { ...walk, beginning, steps: from[1] + 60 }
+}
+
+/** Returns the first run that reveals a planted bug. */
+export const firstRunOf = (name: PlantName, runs: Runs): number | undefined =>
+  numbers(runs).find((run) => walkOnce(walkWith(name), run).broken !== '')
+
+const ONE_HEIGHT: Scope = {
+  w: 1,
+  heights: 1,
+  regencies: 2,
+  byz: 0,
+  change: 0,
+  changeAt: 1,
+  orderly: false,
+  lost: 0,
+  eager: false,
+  freeStops: true,
+  plant: undefined,
+}
+
+export const bounds = (scope: Partial<Scope>, crashes: number, maxStates: number, settles = false): Bounds => ({
+  scope: { ...ONE_HEIGHT, ...scope },
+  crashes,
+  settles,
+  maxStates,
+})
+
+export const largerBounds = (states: number): readonly Bounds[] => [
+  bounds({ byz: 2 }, 0, states),
+  bounds({ byz: 0 }, 1, states),
+  bounds({ byz: 1 }, 1, states),
+  bounds({ byz: 2 }, 1, states),
+  bounds({ byz: 0, orderly: true }, 1, states),
+  bounds({ byz: 0 }, 0, states, true),
+  bounds({ byz: -1 }, 0, states),
+  bounds({ byz: 3, regencies: 3 }, 0, states),
+  bounds({ byz: 2, heights: 2 }, 0, states),
+  bounds({ byz: 2, heights: 2, w: 2 }, 0, states),
+]
