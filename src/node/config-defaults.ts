@@ -5,7 +5,7 @@ import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../replica/index.js'
 import type { NodeConfig, NodeConfigFile } from './config.js'
 import { memoryLimitBytes, workersWithin } from './memory.js'
 
-/** Defaults of optional settings that depend on nothing else. */
+/** Defaults of options that depend on nothing else. */
 export const DEFAULTS = {
   contracts: [],
   peers: {},
@@ -27,7 +27,7 @@ export const verifyWorkersDefault = (
   memoryBytes = memoryLimitBytes(),
 ): number => Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
 
-/** Returns a config with the default of every optional setting. `null` means none, or no limit. */
+/** Returns a config with the default of every option. `null` means none, or no limit. */
 export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
   const founder = genesisDocument.replicas.find(({ id }) => id === config.replica)
   return {

@@ -36,7 +36,7 @@ import { checkFoundingKeys } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { FileKeyRing } from './key-ring.js'
 import { readReplicaKeys } from './keystore.js'
-import { LiveSettings } from './live-settings.js'
+import { LiveOptions } from './live-options.js'
 import { addedVersions, noteContracts } from './missing-contracts.js'
 import { divideOpenFiles } from './open-files.js'
 import { replicaInfo } from './replica-info.js'
@@ -68,7 +68,7 @@ export interface TunedOptions extends NodeOptions {
   readonly proposals?: Partial<typeof DEFAULT_PROPOSALS>
   readonly budgets?: Partial<PeerBudgetOptions>
   /** The caller keeps them to reload them. Default: those of the config. */
-  readonly settings?: LiveSettings
+  readonly live?: LiveOptions
   /** Wraps the transport of the replica. */
   readonly wrapTransport?: (transport: Transport, context: ReplicaContext, keys: KeyRing) => Transport
 }
@@ -192,9 +192,9 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
     opened.splice(0, opened.length, { close: () => replica.stop() })
     await replica.start()
     warnOfUnknownPeers(config, context.views.peers(), options.logger)
-    const { settings = new LiveSettings(config) } = options
+    const { live = new LiveOptions(config) } = options
     const api = await createApi(
-      { ...config.api, tls: settings.tls, connectionsMax: openFiles.api },
+      { ...config.api, tls: live.tls, connectionsMax: openFiles.api },
       {
         replica,
         context,
@@ -202,8 +202,8 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
         runtime,
         logger: options.logger,
         counters: () => allCounters(counters, transport),
-        authenticate: (token) => settings.authenticate(token),
-        quotaOf: (client) => settings.quotaOf(client),
+        authenticate: (token) => live.authenticate(token),
+        quotaOf: (client) => live.quotaOf(client),
         onWritten: (listener) => blocks.onWritten(listener),
       },
     )

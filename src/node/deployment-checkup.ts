@@ -8,7 +8,7 @@ const HOUR_MS = 3_600_000
 /** A `firstStartBefore` that is further ahead protects too late. */
 const FIRST_START_AHEAD_MS_MAX = 7 * 24 * HOUR_MS
 
-/** Returns warnings of settings with which a replica starts, but fails later. */
+/** Returns warnings of options with which a replica starts, but fails later. */
 export function deploymentFindings(config: NodeConfig, memoryBytes = memoryLimitBytes()): readonly Finding[] {
   return [...mountedKey(config), ...listening(config), ...memory(memoryBytes)]
 }

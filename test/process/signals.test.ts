@@ -26,13 +26,13 @@ it('a replica reloads its config on SIGHUP, opens no debugger on SIGUSR1, and st
   await once(channel, 'open')
 
   node.configure({ ...withToken('new'), logLevel: 'info', retainBlocks: 5 })
-  await reload(/reloaded the config.*\n.*"settings":"retainBlocks".*need a restart/)
+  await reload(/reloaded the config.*\n.*"options":"retainBlocks".*need a restart/)
   expect([await read('old'), await read('new')]).toEqual([401, 200])
   channel.send(encodeChannelRequest([]))
   expect((await once(channel, 'close'))[0]).toBe(1008)
 
   writeFileSync(node.path('config.json'), '{')
-  await reload(/not JSON.*the old settings stay in force/)
+  await reload(/not JSON.*the old options stay in force/)
   expect(await read('new')).toBe(200)
 
   replica.child.kill('SIGTERM')

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
 import { LastingNode } from '../../node/lasting-node.js'
-import { LiveSettings } from '../../node/live-settings.js'
+import { LiveOptions } from '../../node/live-options.js'
 import { adjustableLogger } from '../../node/logger.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
 import { command } from '../command.js'
@@ -37,8 +37,8 @@ export const start = command('start')
     const organization =
       config.genesisDocument.replicas.find(({ id }) => id === config.replica)?.organization ?? config.organization
     const logger = adjustableLogger(config.logLevel ?? DEFAULTS.logLevel, { replica: config.replica })
-    const settings = new LiveSettings(config)
-    process.on('SIGHUP', () => settings.reload(path, logger))
+    const live = new LiveOptions(config)
+    process.on('SIGHUP', () => live.reload(path, logger))
     let halted = false
     const onHalt = (): void => {
       halted = true
@@ -52,7 +52,7 @@ export const start = command('start')
     process.umask(OWNER_ONLY)
     const node = await LastingNode.start(config, {
       logger,
-      settings,
+      live,
       onHalt,
       ...(abandonHeader === undefined ? {} : { abandonedHeader: abandonHeader }),
     })

@@ -7,11 +7,11 @@ import { withDefaults } from './config-defaults.js'
 import type { AdjustableLogger } from './logger.js'
 import { tokenHash } from './network-files.js'
 
-/** Settings that change without a restart. */
+/** Options that change without a restart. */
 const LIVE = ['clients', 'logLevel', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']
 
-/** The settings that a running replica looks up whenever it needs them, so that a reload can replace them. */
-export class LiveSettings {
+/** The options that a running replica looks up whenever it needs them, so that a reload can replace them. */
+export class LiveOptions {
   readonly #started: NodeConfig
   readonly #tls: TlsFiles | undefined
   #names = new Map<string, string>()
@@ -45,15 +45,15 @@ export class LiveSettings {
     try {
       config = readConfig(path)
     } catch (error) {
-      logger.error(problemFields(error), 'cannot reload the config; the old settings stay in force')
+      logger.error(problemFields(error), 'cannot reload the config; the old options stay in force')
       return
     }
     logger.level = withDefaults(config).logLevel
     this.#useClients(config)
     this.#useCertificate(config.api.tls, logger)
     logger.info({ clients: this.#names.size, logLevel: logger.level }, 'reloaded the config')
-    const settings = needingRestart(this.#started, config).join(', ')
-    if (settings !== '') logger.warn({ settings }, 'these changed settings need a restart')
+    const options = needingRestart(this.#started, config).join(', ')
+    if (options !== '') logger.warn({ options }, 'these changed options need a restart')
   }
 
   #useClients(config: NodeConfig): void {
@@ -63,7 +63,7 @@ export class LiveSettings {
     this.#requestsPerSecond = withDefaults(config).api.requestsPerSecond
   }
 
-  /** A broken certificate does not hold back the other settings, because one of them may revoke a token. */
+  /** A broken certificate does not hold back the other options, because one of them may revoke a token. */
   #useCertificate(files: TlsFiles | undefined, logger: Logger): void {
     if (files === undefined || this.#tls === undefined) return
     try {
@@ -78,15 +78,15 @@ export class LiveSettings {
 const problemFields = (error: unknown): LogFields =>
   error instanceof EtalonError ? { code: error.code, problem: error.message } : { problem: String(error) }
 
-/** Returns the names of the settings that differ and that a reload cannot apply. A default equals its absence. */
+/** Returns the names of the options that differ and that a reload cannot apply. A default equals its absence. */
 function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[] {
-  const [before, after] = [settingsOf(started), settingsOf(next)]
+  const [before, after] = [optionsOf(started), optionsOf(next)]
   return Object.keys({ ...before, ...after }).filter(
     (name) => !LIVE.includes(name) && !isDeepStrictEqual(before[name], after[name]),
   )
 }
 
-function settingsOf(config: NodeConfig): Readonly<Record<string, unknown>> {
+function optionsOf(config: NodeConfig): Readonly<Record<string, unknown>> {
   const { api, ...rest } = withDefaults(config)
   const ofApi = Object.entries({ ...api, tls: api.tls !== null }).map(([name, value]) => [`api.${name}`, value])
   return { ...rest, ...Object.fromEntries(ofApi), genesis: config.genesisDocument }

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { REQUESTS_PER_SECOND_MAX } from '../../src/api/index.js'
 import { readConfig } from '../../src/node/config.js'
 import { startNode } from '../../src/node/create-node.js'
-import { LiveSettings } from '../../src/node/live-settings.js'
+import { LiveOptions } from '../../src/node/live-options.js'
 import { tokenHash } from '../../src/node/network-files.js'
 import type { LogFields } from '../../src/ports.js'
 import { silent } from '../support/in-process.js'
@@ -22,23 +22,23 @@ beforeEach(async () => {
 })
 afterEach(() => node.close())
 
-function reload(settings: LiveSettings) {
+function reload(live: LiveOptions) {
   const problems: LogFields[] = []
   const note = (fields: LogFields) => void problems.push(fields)
   const logger = { ...silent, level: 'warn', warn: note, error: note }
-  settings.reload(path, logger)
+  live.reload(path, logger)
   return { level: logger.level, problems }
 }
 
 describe('a reload', () => {
   it('replaces tokens, quotas and the log level', () => {
-    const settings = new LiveSettings(readConfig(path))
-    expect([settings.quotaOf('billing'), settings.quotaOf('')]).toEqual([5, REQUESTS_PER_SECOND_MAX])
+    const live = new LiveOptions(readConfig(path))
+    expect([live.quotaOf('billing'), live.quotaOf('')]).toEqual([5, REQUESTS_PER_SECOND_MAX])
     const clients = [{ name: 'billing', tokenHash: tokenHash('new'), requestsPerSecond: 9 }]
     node.configure({ clients, logLevel: 'debug', api: { ...node.config().api, requestsPerSecond: 3 } })
-    expect(reload(settings)).toEqual({ level: 'debug', problems: [] })
-    expect([settings.authenticate('old'), settings.authenticate('new')]).toEqual([undefined, 'billing'])
-    expect([settings.quotaOf('billing'), settings.quotaOf('')]).toEqual([9, 3])
+    expect(reload(live)).toEqual({ level: 'debug', problems: [] })
+    expect([live.authenticate('old'), live.authenticate('new')]).toEqual([undefined, 'billing'])
+    expect([live.quotaOf('billing'), live.quotaOf('')]).toEqual([9, 3])
   })
 
   it.each([
@@ -46,20 +46,20 @@ describe('a reload', () => {
     ['config/invalid', 'not JSON', () => writeFileSync(path, '{"format":')],
     ['config/unreadable', 'config.json', () => rmSync(path)],
   ])('keeps everything after %s (%s)', (code, why, spoil) => {
-    const settings = new LiveSettings(readConfig(path))
+    const live = new LiveOptions(readConfig(path))
     spoil()
-    expect(reload(settings)).toEqual({ level: 'warn', problems: [{ code, problem: expect.stringContaining(why) }] })
-    expect(settings.authenticate('old')).toBe('billing')
+    expect(reload(live)).toEqual({ level: 'warn', problems: [{ code, problem: expect.stringContaining(why) }] })
+    expect(live.authenticate('old')).toBe('billing')
   })
 
-  it('names the settings that need a restart, each time, but no default that was written out', () => {
-    const settings = new LiveSettings(readConfig(path))
+  it('names the options that need a restart, each time, but no default that was written out', () => {
+    const live = new LiveOptions(readConfig(path))
     const api = { ...node.config().api, port: 1, tls: writeCertificate(node.path(), 'a.example') }
     node.configure({ retainBlocks: 7, sync: true, api })
     const genesis = JSON.parse(readFileSync(node.genesisPath, 'utf8'))
     writeFileSync(node.genesisPath, JSON.stringify({ ...genesis, network: 'other' }))
     for (const _ of [1, 2]) {
-      const names = String(reload(settings).problems[0]?.settings).split(', ')
+      const names = String(reload(live).problems[0]?.options).split(', ')
       expect(names.sort()).toEqual(['api.port', 'api.tls', 'genesis', 'retainBlocks'])
     }
   })
@@ -67,8 +67,8 @@ describe('a reload', () => {
   it('serves a certificate from other files, and keeps it if the next ones are broken', async () => {
     const { api } = node.config()
     node.configure({ api: { ...api, tls: writeCertificate(node.path(), 'a.example') } })
-    const settings = new LiveSettings(readConfig(path))
-    const running = await startNode(readConfig(path), { logger: silent, settings })
+    const live = new LiveOptions(readConfig(path))
+    const running = await startNode(readConfig(path), { logger: silent, live })
     const served = () =>
       new Promise((resolve, reject) => {
         const socket = connect({ host: api.host, port: api.port, rejectUnauthorized: false }, () => {
@@ -80,11 +80,11 @@ describe('a reload', () => {
       expect(await served()).toBe('a.example')
       const tls = writeCertificate(node.path(), 'b.example')
       node.configure({ api: { ...api, tls } })
-      expect(reload(settings).problems).toEqual([])
+      expect(reload(live).problems).toEqual([])
       await eventually(async () => (await served()) === 'b.example', 'the new certificate')
       node.configure({ api: { ...api, tls: { ...tls, key: 'a.example.key' } }, clients: [] })
-      expect(reload(settings).problems).toMatchObject([{ code: 'api/bad-certificate' }])
-      expect([settings.tls, settings.authenticate('old'), await served()]).toEqual([tls, undefined, 'b.example'])
+      expect(reload(live).problems).toMatchObject([{ code: 'api/bad-certificate' }])
+      expect([live.tls, live.authenticate('old'), await served()]).toEqual([tls, undefined, 'b.example'])
     } finally {
       await running.stop()
     }
