@@ -40,7 +40,13 @@ const LONG = [
   'process/leader-crash',
   'history/planted',
   'sim/command',
+  'sim/adversary',
   'interface-check',
+  'replica/old-copy',
+  'api/generated-requests',
+  'process/wrong-clock',
+  'process/live-backup',
+  'process/outcome-unknown',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
@@ -48,7 +54,7 @@ const SLOW = [
   'test/consensus/histories.test.ts',
   'test/contracts/{sealed,fuel/worlds}.test.ts',
   'test/ledger/{on-disk,snapshot}.test.ts',
-  'test/replica/{bounds,old-copy,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
+  'test/replica/{bounds,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
 ]
 
 /** Files that take long. All workers would wait for them if they started last. */
@@ -78,7 +84,7 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project('releases', { include: [RELEASES] })]
   if (tier === 'long') return [project('long', { include: [...LONG, ...searches()] })]
-  const leftOut = { quick: SLOW, short: LONG }[tier] ?? []
+  const leftOut = { quick: [...LONG, ...SLOW], short: LONG }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
   const exclude = [MOCKING, RELEASES, ...leftOut]
   return [

@@ -141,8 +141,8 @@ describe('V5: a light client', () => {
   it('accepts a view only up to its last height', async () => {
     const [one] = (await links()) as [ViewLink]
     const light = new LightClient(network.genesis, nativeSuite)
-    const later = { ...one.certificate, height: one.certificate.cid + 1 }
-    const sealed = { ...one.sealed, header: { ...one.sealed.header, height: later.height } }
+    const later = { ...one.certificate, cid: one.certificate.cid + 1 }
+    const sealed = { ...one.sealed, header: { ...one.sealed.header, height: later.cid } }
     const finality = { headers: [], certificate: later }
     expect(light.headerProblem(sealed, finality)).toMatch(/signature/)
     light.follow([one])

@@ -44,6 +44,7 @@ describe('etalon events', () => {
   })
 
   it('follows new blocks, resumes after a lost connection, and ends with Ctrl-C', async () => {
+    const others = process.listeners('SIGINT')
     const real = globalThis.fetch
     let lost = 0
     globalThis.fetch = (...request) => {
@@ -57,7 +58,8 @@ describe('etalon events', () => {
       await network.append(0, 'five')
       await until(() => lost > 0 && network.get(0).replica.status().finalized >= 5, 'a lost connection')
       await until(() => said(process.stdout.write).includes('"height":5'), 'the event of block 5')
-      process.emit('SIGINT', 'SIGINT')
+      // Listeners of libraries that other tests have loaded would end this process.
+      for (const listener of process.listeners('SIGINT')) if (!others.includes(listener)) listener('SIGINT')
       const outcome = await following
       expect(outcome.exit).toBe(0)
       expect(outcome.stderr).toMatch(/does not answer; retrying\nresumed from block 5\n/)

@@ -2,8 +2,8 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { matches, type Step, stepsOf } from '../support/console.js'
-import { NodeCluster } from '../support/node-cluster.js'
 import { Terminal } from '../support/terminal.js'
 
 /** Every example of the command line reference, in the order of the page, against one network. */
@@ -44,13 +44,13 @@ const STOPPED = /^etalon (ledger verify|snapshot (export|import)|backup|restore)
 const page = readFileSync(PAGE, 'utf8').replaceAll('```\n$ ', '```console\n$ ')
 const steps = stepsOf(page).filter(({ command }) => startOf(LEFT_OUT, command) === undefined)
 
-let cluster: NodeCluster
+let cluster: LocalCluster
 let folder: string
 let shell: Terminal
 
 beforeAll(async () => {
   folder = mkdtempSync(join(tmpdir(), 'etalon-reference-'))
-  cluster = await NodeCluster.prepare({
+  cluster = await LocalCluster.prepare({
     folder: join(folder, '.etalon', 'up'),
     replicas: 4,
     config: { snapshotEveryBlocks: 1 },
@@ -65,7 +65,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   shell?.close()
-  await cluster?.stop()
+  await cluster?.stop('SIGKILL')
   rmSync(folder, { recursive: true, force: true })
 })
 

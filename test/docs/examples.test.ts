@@ -5,10 +5,10 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { RELEASE } from '../../src/base/release.js'
 import { temporaryFolder } from '../cli/support.js'
 import { matches, Shell, stepsOf } from '../support/console.js'
-import { Nodes } from '../support/processes.js'
+import { Processes } from '../support/processes.js'
 import { Terminal } from '../support/terminal.js'
 
-/** The worked examples of docs/contracts, command by command, against a network of four replicas. */
+/** The worked examples of docs/contracts, command by command, against a network of four replica processes. */
 
 const PAGES = 'docs/explanation/contracts'
 /** Pages without an example of their own. */
@@ -21,28 +21,28 @@ const pages = readdirSync(PAGES)
   .sort((a, b) => Number(a === LAST) - Number(b === LAST) || (a < b ? -1 : 1))
 
 describe('worked examples', () => {
-  let nodes: Nodes
+  let processes: Processes
   let folder: string
   let failed = false
   let keys: string
   let environment: Record<string, string>
 
   beforeAll(async () => {
-    nodes = await Nodes.start(4)
+    processes = await Processes.start(4)
     folder = mkdtempSync(join(tmpdir(), 'etalon-examples-'))
-    const { cluster } = nodes
+    const { cluster } = processes
     const genesis = join(folder, 'genesis.json')
     writeFileSync(genesis, JSON.stringify(cluster.genesis))
     const [first] = cluster.genesis.organizations
     keys = dirname(dirname(cluster.adminKeyFile(first?.id ?? '')))
     environment = {
-      ETALON_URL: [0, 1, 2, 3].map((id) => nodes.url(id)).join(' '),
+      ETALON_URL: [0, 1, 2, 3].map((id) => processes.url(id)).join(' '),
       ETALON_GENESIS: genesis,
     }
   })
 
   afterAll(async () => {
-    await nodes.close(failed)
+    await processes.close(failed)
     rmSync(folder, { recursive: true, force: true })
   })
 

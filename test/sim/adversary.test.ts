@@ -4,7 +4,6 @@ import { DRAWN_STRATEGIES, STRATEGIES } from '../../src/sim/adversary/strategies
 import { LASTING } from '../../src/sim/fault.js'
 import { makePlan, type Plan } from '../../src/sim/plan.js'
 import { runSeed } from '../../src/sim/run-seed.js'
-import { shortOrLong } from '../support/search.js'
 
 const HOURS = 0.03
 
@@ -31,7 +30,7 @@ const away = {
 const withAdversary = (strategy: (typeof STRATEGIES)[number], target: number): Plan => {
   const { link } = makePlan(1, HOURS)
   const adversaries = [{ target, strategy }]
-  if (strategy !== 'drip-snapshot') return { n: 4, link, rounds: shortOrLong([round], [round, round]), adversaries }
+  if (strategy !== 'drip-snapshot') return { n: 4, link, rounds: [round, round], adversaries }
   return { n: 4, link, rounds: [away, away], adversaries, snapshots: { everyBlocks: 2, retainBlocks: 1 } }
 }
 

@@ -8,7 +8,7 @@ import type { Genesis } from '../../src/types/index.js'
 
 /**
  * The network of a `LocalCluster`, with the same files, disks and sockets, whose nodes run in this process. A node starts
- * in a tenth of the time of a process. It cannot be killed or paused, and a synchronous child process blocks it.
+ * in a tenth of the time of a process. It cannot be killed or paused, and whatever blocks this process blocks it too.
  */
 export class NodeCluster {
   readonly folder: string
