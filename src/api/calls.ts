@@ -129,7 +129,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
         return reply.code(202).send({ transaction: id, validUntil: validUntilMs })
       }
       const known = await settled
-      if (known.kind === 'refused') throw new ProblemError(known.code, known.detail, known.retryAfterMs)
+      if (known.kind === 'refused') throw ProblemError.reported(known)
       return reply.type('application/json').send(receiptFile(modules, known.block, known.index))
     },
   )

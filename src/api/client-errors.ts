@@ -1,9 +1,10 @@
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
+import type { ErrorCode } from '../base/error-catalogue.js'
 import { problem } from './problems.js'
 
 /** Codes of Node for requests that do not reach the routes. All others are requests that are not HTTP. */
-const CODES: Readonly<Record<string, readonly [code: string, detail: string]>> = {
+const CODES: Readonly<Record<string, readonly [code: ErrorCode, detail: string]>> = {
   ERR_HTTP_REQUEST_TIMEOUT: ['api/request-timeout', 'the request did not arrive in time'],
   HPE_HEADER_OVERFLOW: ['api/too-large', 'the headers of the request are too long'],
 }

@@ -1,4 +1,4 @@
-import { problem } from './problems.js'
+import { reportedProblem } from './problems.js'
 
 /**
  * Answers of each route, for the OpenAPI document only. Answers are not filtered by these schemas, so a newer replica
@@ -265,7 +265,7 @@ function described(route: string, operation: Operation): Operation {
 function problemsOf(codes: readonly string[]): Json {
   const byStatus = new Map<number, readonly string[]>()
   for (const code of codes) {
-    const { status } = problem(code, '')
+    const { status } = reportedProblem(code, '')
     byStatus.set(status, [...(byStatus.get(status) ?? []), code])
   }
   const content = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }

@@ -1,4 +1,4 @@
-import { ERRORS, type ErrorEntry } from '../base/error-catalogue.js'
+import { ERRORS, type ErrorCode, type ErrorEntry } from '../base/error-catalogue.js'
 import type { RefusalEntry } from '../contracts/index.js'
 
 /** A problem document (RFC 9457) with a stable code and a remedy. docs/reference/errors.md lists all codes. */
@@ -23,11 +23,14 @@ const UNKNOWN: ErrorEntry = {
 const CONTRACT_STATUS = 422
 const IDENTITY_STATUS = 403
 
+/** Builds the problem document of an error of the API. */
+export const problem = (code: ErrorCode, detail: string): Problem => reportedProblem(code, detail)
+
 /**
- * Builds the problem document of an error code.
+ * Builds the problem document of a code that the replica or a contract reported.
  * @param refusal the entry of the contract if it refused the call
  */
-export function problem(code: string, detail: string, retryAfterMs?: number, refusal?: RefusalEntry): Problem {
+export function reportedProblem(code: string, detail: string, retryAfterMs?: number, refusal?: RefusalEntry): Problem {
   const { title, remedy, status = CONTRACT_STATUS }: ErrorEntry = CATALOGUE[code] ?? refusal ?? UNKNOWN
   return {
     type: `urn:etalon:problem:${code}`,
@@ -46,9 +49,14 @@ export class ProblemError extends Error {
   readonly code: string
   readonly retryAfterMs: number | undefined
 
-  constructor(code: string, detail: string, retryAfterMs?: number) {
+  constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
     super(detail)
     this.code = code
     this.retryAfterMs = retryAfterMs
+  }
+
+  /** A refusal that the replica or a contract reported. */
+  static reported({ code, detail, retryAfterMs }: Pick<Problem, 'code' | 'detail' | 'retryAfterMs'>): ProblemError {
+    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code })
   }
 }

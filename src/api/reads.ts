@@ -69,7 +69,7 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       await atLeast(modules, query)
       const { height } = ledger.tip().header
       const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
-      if (!answer.ok) throw new ProblemError(answer.code, answer.detail)
+      if (!answer.ok) throw ProblemError.reported(answer)
       return { height, value: answer.value }
     },
   )

@@ -10,7 +10,7 @@ import { httpServer } from './http-server.js'
 import { measured, metricsOf } from './metrics.js'
 import type { ApiModules, ApiOptions } from './modules.js'
 import { answerUnknownRoutes } from './not-found.js'
-import { type Problem, ProblemError, problem } from './problems.js'
+import { type Problem, ProblemError, problem, reportedProblem } from './problems.js'
 import { TrustedProxies } from './proxies.js'
 import { registerRoutes } from './routes.js'
 import { TlsCertificate } from './tls-certificate.js'
@@ -95,7 +95,7 @@ function send(reply: FastifyReply, body: Problem): FastifyReply {
 
 function problemOf(error: FastifyError | ProblemError, { logger, runtime }: ApiModules): Problem {
   if (error instanceof ProblemError) {
-    return problem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
+    return reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
   }
   if (error.statusCode === 413) return problem('api/too-large', error.message)
   if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)

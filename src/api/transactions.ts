@@ -7,7 +7,7 @@ import { formatProvenReceipt } from '../codec/proven-receipt.js'
 import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../replica/index.js'
 import { type Digest, type Height, LIMITS } from '../types/index.js'
 import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
-import { ProblemError, problem } from './problems.js'
+import { ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
 import { isUnchanged } from './unchanged.js'
 
@@ -73,7 +73,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       }
       const settles = request.query.settle === 'true'
       const outcome = await submit(request.body, { ...clientOf(modules, request.headers.authorization), settles })
-      if (outcome.kind === 'refused') throw new ProblemError(outcome.code, outcome.detail, outcome.retryAfterMs)
+      if (outcome.kind === 'refused') throw ProblemError.reported(outcome)
       return reply.type('application/json').send(fileOf(outcome))
     },
   )
@@ -96,7 +96,7 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
         const outcome = await submit(bytes, submitter)
         if (outcome.kind === 'final') return { receipt: fileOf(outcome) }
         const { code, detail, retryAfterMs } = outcome
-        return { problem: problem(code, detail, retryAfterMs, modules.runtime.explain(code)) }
+        return { problem: reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code)) }
       })
       return { results: await Promise.all(results) }
     },

@@ -18,13 +18,16 @@ export interface CodecContext {
   readonly sha256: Sha256
 }
 
+type TransactionCode = `transaction/${'malformed' | 'too-large' | 'wrong-network' | 'bad-signature'}`
+type RefusedCode = TransactionCode | `batch/${'malformed' | 'too-large' | 'omitted'}`
+
 /** Why external bytes were rejected: a stable code and a human-readable detail. */
-export interface Refused {
-  readonly refused: string
+export interface Refused<Code extends RefusedCode = RefusedCode> {
+  readonly refused: Code
   readonly detail: string
 }
 
-const refuse = (refused: string, detail: string): Refused => ({ refused, detail })
+const refuse = <Code extends RefusedCode>(refused: Code, detail: string): Refused<Code> => ({ refused, detail })
 
 export const isRefused = (value: object): value is Refused => 'refused' in value
 
@@ -76,7 +79,7 @@ export function encodeTransaction(body: Uint8Array, signature: Uint8Array): Uint
 }
 
 /** Decodes a transaction and checks its bounds. Does not verify its signature. */
-export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Transaction | Refused {
+export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Transaction | Refused<TransactionCode> {
   if (bytes.length > LIMITS.transactionBytesMax) {
     return refuse('transaction/too-large', `${bytes.length} bytes; at most ${LIMITS.transactionBytesMax}`)
   }
@@ -104,7 +107,10 @@ export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Tra
   }
 }
 
-function readAuthentication(body: wire.TransactionBody, signature: Uint8Array): Authentication | Refused {
+function readAuthentication(
+  body: wire.TransactionBody,
+  signature: Uint8Array,
+): Authentication | Refused<TransactionCode> {
   if (body.keyType === 0) {
     if (signature.length !== 0 || body.publicKey.length !== 0) {
       return refuse('transaction/malformed', 'a vouched transaction carries neither key nor signature')

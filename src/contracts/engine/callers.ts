@@ -1,5 +1,6 @@
 import { type KeyType, LIMITS, type Transaction } from '../../types/index.js'
 import type { Caller, StateView } from './contract.js'
+import type { RuntimeRefusalCode } from './describe.js'
 import { shown } from './schema.js'
 import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } from './system-contracts.js'
 
@@ -7,6 +8,11 @@ import { type IdentityTables, type OrganizationEntry, type ReadText, stateOf } f
 export interface RefusalInfo {
   readonly code: string
   readonly detail: string
+}
+
+/** A refusal by the runtime, before or instead of the contract. */
+export interface RuntimeRefusal extends RefusalInfo {
+  readonly code: RuntimeRefusalCode
 }
 
 interface KeyHolder {
@@ -28,8 +34,8 @@ const KEYS_MAX = 65_536
 export class Callers {
   readonly #identity: IdentityTables
   readonly #state: StateView
-  readonly #keys = new Map<string, KeyHolder | RefusalInfo>()
-  readonly #organizations = new Map<string, Vouching | RefusalInfo>()
+  readonly #keys = new Map<string, KeyHolder | RuntimeRefusal>()
+  readonly #organizations = new Map<string, Vouching | RuntimeRefusal>()
 
   constructor(identity: IdentityTables, read: ReadText) {
     this.#identity = identity
@@ -42,13 +48,13 @@ export class Callers {
     this.#organizations.clear()
   }
 
-  of({ organization, authentication }: Transaction): Caller | RefusalInfo {
+  of({ organization, authentication }: Transaction): Caller | RuntimeRefusal {
     return authentication.mode === 'signed'
       ? this.#signed(authentication.publicKey, authentication.keyType, organization)
       : this.#vouched(authentication.client, organization)
   }
 
-  #signed(publicKey: string, keyType: KeyType, organization: string): Caller | RefusalInfo {
+  #signed(publicKey: string, keyType: KeyType, organization: string): Caller | RuntimeRefusal {
     let holder = this.#keys.get(publicKey)
     if (holder === undefined) {
       holder = this.#holderOf(publicKey)
@@ -61,7 +67,7 @@ export class Callers {
     return { code: 'identity/wrong-organization', detail: `the key belongs to ${holder.caller.organization}` }
   }
 
-  #vouched(client: string, organization: string): Caller | RefusalInfo {
+  #vouched(client: string, organization: string): Caller | RuntimeRefusal {
     let vouching = this.#organizations.get(organization)
     if (vouching === undefined) {
       const record = this.#organizationOf(organization)
@@ -84,7 +90,7 @@ export class Callers {
     return caller
   }
 
-  #holderOf(publicKey: string): KeyHolder | RefusalInfo {
+  #holderOf(publicKey: string): KeyHolder | RuntimeRefusal {
     const key = this.#identity.keys.get(this.#state, publicKey)
     if (key === undefined) return unknownKey(publicKey)
     const { organization, name: member, kind, keyType } = key
@@ -96,7 +102,7 @@ export class Callers {
     return { keyType, caller: { organization, roles: record.roles, member, kind, mode: 'signed' } }
   }
 
-  #organizationOf(id: string): OrganizationEntry | RefusalInfo {
+  #organizationOf(id: string): OrganizationEntry | RuntimeRefusal {
     const record = this.#identity.organizations.get(this.#state, id)
     if (record === undefined) {
       return { code: 'identity/unknown-organization', detail: `${shown(id)} is not in organizations` }
@@ -106,6 +112,6 @@ export class Callers {
   }
 }
 
-function unknownKey(publicKey: string): RefusalInfo {
+function unknownKey(publicKey: string): RuntimeRefusal {
   return { code: 'identity/unknown-key', detail: `${shown(publicKey)} is not an enrolled key` }
 }

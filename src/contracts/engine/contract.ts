@@ -128,8 +128,8 @@ export interface RefusalEntry {
 /** Refusals by code. */
 export type Refusals = Readonly<Record<string, RefusalEntry>>
 
-/** A method with arguments `A` and result `J`. Write it with {@link defineMethod}. */
-export interface Method<A = unknown, J extends Json = Json> {
+/** A method with arguments `A`, result `J` and refusals `R`. Write it with {@link defineMethod}. */
+export interface Method<A = unknown, J extends Json = Json, R extends string = string> {
   /** One sentence. */
   readonly summary: string
   /** Closed (`additionalProperties: false`), with a bound on every string, number and list. */
@@ -146,15 +146,19 @@ export interface Method<A = unknown, J extends Json = Json> {
   readonly events: readonly string[]
   /** Codes with which it may refuse. The contract must describe them. */
   readonly refusals: readonly string[]
+  /** Never set. It carries the codes of `refusals` for the compiler. */
+  readonly refusalCode?: R
   /** Executes a call. The result becomes part of the receipt. */
   handler(ctx: MethodContext, args: never): J
 }
 
 /** A read of the final state. It does not go through consensus. Write it with {@link defineQuery}. */
-export interface Query<A = unknown, J extends Json = Json> {
+export interface Query<A = unknown, J extends Json = Json, R extends string = string> {
   readonly summary: string
   readonly args: Schema<A>
   readonly refusals: readonly string[]
+  /** Never set. It carries the codes of `refusals` for the compiler. */
+  readonly refusalCode?: R
   /** Answers the query. */
   handler(ctx: QueryContext, args: never): Promise<J> | J
 }
@@ -177,13 +181,13 @@ export interface Query<A = unknown, J extends Json = Json> {
  * })
  */
 export function defineMethod<A, const R extends string, const E extends string, const J extends Json>(
-  method: Omit<Method, 'args' | 'refusals' | 'events' | 'handler'> & {
+  method: Omit<Method, 'args' | 'refusals' | 'refusalCode' | 'events' | 'handler'> & {
     readonly args: Schema<A>
     readonly refusals: readonly R[]
     readonly events: readonly E[]
     handler(ctx: MethodContext<R, E>, args: NoInfer<A>): J
   },
-): Method<A, J> {
+): Method<A, J, NoInfer<R>> {
   return method
 }
 
@@ -198,20 +202,20 @@ export function defineMethod<A, const R extends string, const E extends string, 
  * })
  */
 export function defineQuery<A, const R extends string, const J extends Json>(
-  query: Omit<Query, 'args' | 'refusals' | 'handler'> & {
+  query: Omit<Query, 'args' | 'refusals' | 'refusalCode' | 'handler'> & {
     readonly args: Schema<A>
     readonly refusals: readonly R[]
     handler(ctx: QueryContext<R>, args: NoInfer<A>): Promise<J> | J
   },
-): Query<A, J> {
+): Query<A, J, NoInfer<R>> {
   return query
 }
 
 /**
  * Definition of a contract: its methods, queries, events, refusals and settings. `examples/own-contract` shows a complete
- * one.
+ * one. With `satisfies Contract<keyof typeof refusals>`, the compiler rejects a method or query that lists another code.
  */
-export interface Contract {
+export interface Contract<R extends string = string> {
   /** Lower-case letters, digits and hyphens. Also the prefix of its keys in the state. */
   readonly name: string
   /** Form 1.0.0. Must change whenever the behaviour changes. */
@@ -229,8 +233,8 @@ export interface Contract {
   readonly events: Readonly<Record<string, string>>
   /** Every refusal by its code, `<contract>/<what-is-wrong>`. */
   readonly refusals: Refusals
-  readonly methods: Readonly<Record<string, Method>>
-  readonly queries: Readonly<Record<string, Query>>
+  readonly methods: Readonly<Record<string, Method<unknown, Json, R>>>
+  readonly queries: Readonly<Record<string, Query<unknown, Json, R>>>
   readonly settings?: ContractSettings
   /** Returns its initial state, computed from the genesis document. */
   genesis?(genesis: Genesis): readonly { readonly key: string; readonly value: Json }[]

@@ -139,3 +139,5 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Run `etalon contracts CONTRACT METHOD` to see who may call the method.',
   },
 } as const satisfies Refusals
+
+export type RuntimeRefusalCode = keyof typeof RUNTIME_REFUSALS

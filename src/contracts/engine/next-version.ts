@@ -1,9 +1,9 @@
 import { assert } from '../../base/assert.js'
 import type { Contract } from './contract.js'
 
-/** What a version changes. Everything else stays as it is. */
-export type ContractChanges = Pick<Contract, 'version'> &
-  Partial<Omit<Contract, 'name' | 'version' | 'follows' | 'byVotes' | 'writes'>>
+/** What a version changes. Everything else stays as it is. `R` are the codes of all its refusals. */
+export type ContractChanges<R extends string = string> = Pick<Contract, 'version'> &
+  Partial<Omit<Contract<R>, 'name' | 'version' | 'follows' | 'byVotes' | 'writes'>>
 
 /**
  * Returns a new version of a contract. Methods, queries, events and refusals are added to those of the previous version,

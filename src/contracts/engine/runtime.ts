@@ -5,7 +5,7 @@ import type { ContractVersion, Digest, Genesis, Height, Receipt, Transaction } f
 import { checkArguments, parseArguments } from './arguments.js'
 import { BlockState, readText, StateUnreadable } from './block-state.js'
 import { type BlockContext, Call, encodeOutput, Refusal } from './call.js'
-import { Callers, type RefusalInfo } from './callers.js'
+import { Callers, type RuntimeRefusal } from './callers.js'
 import { canonicalBytes, compareUtf8 } from './canonical.js'
 import type { Caller, Json, Method, Query, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
@@ -63,11 +63,11 @@ interface Judged {
   readonly prepared: Prepared
 }
 
-type Prepared = RefusalInfo | { readonly entry: Entry<Method>; readonly args: unknown }
+type Prepared = RuntimeRefusal | { readonly entry: Entry<Method>; readonly args: unknown }
 
 const EMPTY = new Uint8Array(0)
 const NO_EVENTS: readonly never[] = []
-const FAULT_DETAIL = 'the contract failed; nothing was changed'
+const FAULT: RuntimeRefusal = { code: 'runtime/contract-fault', detail: 'the contract failed; nothing was changed' }
 
 class ContractRuntime implements Runtime {
   readonly #options: EngineOptions
@@ -179,7 +179,7 @@ class ContractRuntime implements Runtime {
     return callers
   }
 
-  admit(transaction: Transaction, reader: StateReader, height: Height): RefusalInfo | undefined {
+  admit(transaction: Transaction, reader: StateReader, height: Height): RuntimeRefusal | undefined {
     const by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
     const prepared = this.#prepare(transaction, by)
     this.#judged.set(transaction, { by, prepared })
@@ -246,7 +246,7 @@ class ContractRuntime implements Runtime {
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {
     this.#options.onFault?.({ contract: transaction.contract, method: transaction.method, error })
     // Message and type of the error are excluded, because they differ between versions of V8.
-    return refusedReceipt(transaction, { code: 'runtime/contract-fault', detail: FAULT_DETAIL })
+    return refusedReceipt(transaction, FAULT)
   }
 
   async query(contract: string, name: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer> {
@@ -255,7 +255,7 @@ class ContractRuntime implements Runtime {
     const entry = registered.queries.get(name)
     if (entry === undefined) return { ok: false, ...unknown('query', `${contract}/${name}`) }
     const checked = checkArguments(args)
-    if ('problem' in checked) return { ok: false, code: 'runtime/invalid-arguments', detail: checked.problem }
+    if ('problem' in checked) return { ok: false, ...invalidArguments(checked.problem) }
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
     const guarded = new GuardedReader(reader)
     try {
@@ -270,7 +270,7 @@ class ContractRuntime implements Runtime {
       if (error instanceof StateUnreadable) throw error
       if (error instanceof Refusal) return { ok: false, code: error.code, detail: error.detail }
       this.#options.onFault?.({ contract, method: name, error })
-      return { ok: false, code: 'runtime/contract-fault', detail: FAULT_DETAIL }
+      return { ok: false, ...FAULT }
     }
   }
 
@@ -303,7 +303,7 @@ class ContractRuntime implements Runtime {
 }
 
 /** Returns the caller if the method accepts it, else the refusal. */
-function authorized({ roles, kinds }: Method, caller: Caller | RefusalInfo): Caller | RefusalInfo {
+function authorized({ roles, kinds }: Method, caller: Caller | RuntimeRefusal): Caller | RuntimeRefusal {
   if ('code' in caller) return caller
   if (roles !== 'any' && !roles.some((role) => caller.roles.includes(role))) {
     return {
@@ -320,16 +320,17 @@ function authorized({ roles, kinds }: Method, caller: Caller | RefusalInfo): Cal
   return caller
 }
 
-function unknown(what: 'contract' | 'method' | 'query', name: string): RefusalInfo {
+function unknown(what: 'contract' | 'method' | 'query', name: string): RuntimeRefusal {
   return { code: `runtime/unknown-${what}`, detail: `unknown ${what} ${shown(name)}` }
 }
 
-function unfit({ definition }: Entry<Method | Query>, value: unknown): RefusalInfo {
-  const detail = explain(definition.args, value) ?? 'the arguments do not match the schema'
-  return { code: 'runtime/invalid-arguments', detail }
+function unfit({ definition }: Entry<Method | Query>, value: unknown): RuntimeRefusal {
+  return invalidArguments(explain(definition.args, value) ?? 'the arguments do not match the schema')
 }
 
-function refusedReceipt({ id }: Transaction, { code, detail }: RefusalInfo): Receipt {
+const invalidArguments = (detail: string): RuntimeRefusal => ({ code: 'runtime/invalid-arguments', detail })
+
+function refusedReceipt({ id }: Transaction, { code, detail }: RuntimeRefusal | Refusal): Receipt {
   return { transaction: id, status: 'refused', code, detail, result: EMPTY, events: NO_EVENTS }
 }
 
@@ -359,7 +360,7 @@ function examine(
     }
   }
   const parsed = parseArguments(args)
-  if ('problem' in parsed) return { code: 'runtime/invalid-arguments', detail: parsed.problem }
+  if ('problem' in parsed) return invalidArguments(parsed.problem)
   if (!entry.fits(parsed.value)) return unfit(entry, parsed.value)
   return { entry, args: parsed.value }
 }

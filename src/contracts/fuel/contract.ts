@@ -49,4 +49,4 @@ export const fuel = {
   },
   queries,
   settings,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

@@ -28,4 +28,4 @@ export const governance = {
   methods: { propose, vote, withdraw, announceKey, ready },
   queries,
   genesis: genesisEntries,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

@@ -23,4 +23,4 @@ export const identity = {
   methods: { enroll, retire, rotate },
   queries,
   genesis: genesisEntries,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

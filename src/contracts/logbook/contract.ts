@@ -25,4 +25,4 @@ export const logbook = {
   refusals,
   methods: { append, record, registerDcc, revokeDcc },
   queries,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

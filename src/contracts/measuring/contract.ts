@@ -29,4 +29,4 @@ export const measuring = {
   refusals,
   methods: { propose, approve, withdraw, register, retire, measure },
   queries,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

@@ -55,4 +55,4 @@ export const pki = {
   },
   queries,
   settings,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

@@ -43,4 +43,4 @@ export const privacy = {
   },
   queries,
   settings,
-} satisfies Contract
+} satisfies Contract<keyof typeof refusals>

@@ -1,4 +1,5 @@
 import { equalBytes } from '../../base/bytes.js'
+import type { ErrorCode } from '../../base/error-catalogue.js'
 import { timeText } from '../../base/time-text.js'
 import type { Skipped } from '../../chain/index.js'
 import { decodeTransaction, isRefused } from '../../codec/transaction.js'
@@ -61,7 +62,7 @@ export class Submissions {
   #incoming: Incoming[] = []
   #verifying = 0
   /** Refusal for all clients, once this replica accepts nothing more. */
-  #stopped: Omit<Refusal, 'kind'> | undefined
+  #stopped: OwnRefusal | undefined
 
   constructor(context: ReplicaContext, modules: SubmissionModules) {
     this.#context = context
@@ -121,7 +122,7 @@ export class Submissions {
     return this.#latencies.latest
   }
 
-  #precheck(transaction: Transaction, submitter: Submitter): Omit<Refusal, 'kind'> | undefined {
+  #precheck(transaction: Transaction, submitter: Submitter): OwnRefusal | undefined {
     const { authentication, organization, validUntilMs } = transaction
     const nowMs = this.timeMs
     const { dedupWindowMs, clockDriftMsMax } = this.#context.genesis.parameters
@@ -215,7 +216,7 @@ export class Submissions {
     const { finalState, final } = this.#modules.chain
     const refusal = this.#modules.runtime.admit(transaction, finalState, final + 1)
     if (refusal !== undefined) {
-      this.#refuse(listener, refusal.code, refusal.detail)
+      this.#answerRefused(listener, refusal.code, refusal.detail)
       return
     }
     if (!this.#modules.lane.add(transaction)) {
@@ -234,7 +235,12 @@ export class Submissions {
     } else waiting.listeners.push(listener)
   }
 
-  #refuse(listener: Listener, code: string, detail: string, retryAfterMs?: number): void {
+  #refuse(listener: Listener, code: ErrorCode, detail: string, retryAfterMs?: number): void {
+    this.#answerRefused(listener, code, detail, retryAfterMs)
+  }
+
+  /** @param code of this replica, or of its runtime */
+  #answerRefused(listener: Listener, code: string, detail: string, retryAfterMs?: number): void {
     this.#modules.counters.add(`refused.${code}`)
     answer(listener, { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
   }
@@ -302,13 +308,13 @@ export class Submissions {
    * @param pending the answer for transactions that peers may already have; its code must leave their outcome open
    * @param future the answer for all others
    */
-  stop(pending: Omit<Refusal, 'kind'> = stopping(), future = pending): void {
+  stop(pending: OwnRefusal = stopping(), future = pending): void {
     this.#stopped = future
     const { code, detail, retryAfterMs } = pending
     for (const id of [...this.#waiting.keys()]) this.#abandon(id, code, detail, retryAfterMs)
   }
 
-  #abandon(id: Digest, code: string, detail: string, retryAfterMs?: number): void {
+  #abandon(id: Digest, code: ErrorCode, detail: string, retryAfterMs?: number): void {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return
     this.#waiting.delete(id)
@@ -316,21 +322,24 @@ export class Submissions {
   }
 }
 
-function stopping(): Omit<Refusal, 'kind'> {
+/** A refusal that the replica gives itself. The catalogue of errors has its code. */
+type OwnRefusal = Omit<Refusal, 'kind'> & { readonly code: ErrorCode }
+
+function stopping(): OwnRefusal {
   const detail = 'this replica is shutting down; use another one'
   return { code: 'replica/stopping', detail, retryAfterMs: RETRY_AFTER_MS }
 }
 
-export function diskFull(): Omit<Refusal, 'kind'> {
+export function diskFull(): OwnRefusal {
   const detail = 'the disk of this replica is full; use another one'
   return { code: 'replica/disk-full', detail, retryAfterMs: DISK_RETRY_AFTER_MS }
 }
 
-function busy(): Omit<Refusal, 'kind'> {
+function busy(): OwnRefusal {
   return { code: 'replica/busy', detail: 'too many transactions are waiting here', retryAfterMs: RETRY_AFTER_MS }
 }
 
 /** The answer to clients after the replica halted. It does not resume without an operator. */
-export function halted(problem: string): Omit<Refusal, 'kind'> {
+export function halted(problem: string): OwnRefusal {
   return { code: 'replica/halted', detail: problem, retryAfterMs: DISK_RETRY_AFTER_MS }
 }

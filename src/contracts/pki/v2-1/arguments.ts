@@ -29,9 +29,9 @@ export const RECORD = {
 const AnyRecord = object(RECORD)
 
 /** Returns a method that takes a record of any format as the proof of possession of a new key. */
-export function withAnyRecord<A extends { readonly record?: unknown }, J extends Json>(
-  method: Method<A, J>,
-): Method<{ [K in keyof A]: K extends 'record' ? Static<typeof AnyRecord> : A[K] }, J> {
+export function withAnyRecord<A extends { readonly record?: unknown }, J extends Json, R extends string>(
+  method: Method<A, J, R>,
+): Method<{ [K in keyof A]: K extends 'record' ? Static<typeof AnyRecord> : A[K] }, J, R> {
   const properties = { ...method.args.properties, record: Type.Optional(AnyRecord) }
   return { ...method, args: object(properties) as never }
 }

@@ -2,6 +2,7 @@ import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { pki } from '../contract.js'
 import { addKey, propose } from '../methods/proposal.js'
 import { emergencyRotate, rotate } from '../methods/rotation.js'
+import type { PkiRefusal } from '../refusals.js'
 import { anchor } from './anchor.js'
 import { withAnyRecord } from './arguments.js'
 import { verify } from './verify.js'
@@ -17,7 +18,7 @@ export const changes = {
     anchor,
   },
   queries: { verify },
-} satisfies ContractChanges
+} satisfies ContractChanges<PkiRefusal>
 
 /** Reads the records of all formats, and judges each register by itself. */
 export const pki21 = nextVersion(pki, changes)
