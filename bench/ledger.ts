@@ -5,14 +5,16 @@ import { join } from 'node:path'
 import { toHex } from '../src/base/bytes.js'
 import { filesIn } from '../src/cli/backup-files.js'
 import { encodeReceipt, sealHeader } from '../src/codec/block.js'
-import { NO_DIGEST } from '../src/codec/statements.js'
 import { MerkleTree } from '../src/crypto/index.js'
 import { nativeSuite as suite } from '../src/crypto/native.js'
-import { openLedger, stateRootOf } from '../src/ledger/index.js'
+import { openLedger } from '../src/ledger/index.js'
+import { stateRootOf } from '../src/ledger/state-tree.js'
 import type { Ledger, NewBlock } from '../src/ports.js'
 import { SNAPSHOT_EVERY_BLOCKS } from '../src/replica/options.js'
 import { processUsage } from './process-usage.js'
 import { VerifyProbe } from './verify-probe.js'
+
+const NO_DIGEST = '00'.repeat(32)
 
 export interface LedgerBenchOptions {
   readonly blocks: number

@@ -42,14 +42,18 @@ const PLANTED = [
   ['client', "import '../replica/index.js'", 'the-client-knows-nothing-of-the-node'],
   ['contracts/engine', "import '../identity/records.js'", 'the-engine-knows-no-contract'],
   ['client', "import '../contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],
+  ['node', "import type { B } from './other.js'\nexport type A = B[]", 'no-cycles'],
 ]
 for (const [room, code, rule] of PLANTED) {
   const folder = mkdtempSync(join('src', room, 'planted-'))
   try {
     const file = join(folder, 'planted.ts')
     writeFileSync(file, `${code.replace("'../", "'../../")}\n`)
+    // Closes a circle of types if the planted file imports it.
+    writeFileSync(join(folder, 'other.ts'), "import type { A } from './planted.js'\nexport type B = { a: A }\n")
     const { violations: planted } = await violations([join('src', room, basename(folder))])
-    if (!planted.some((violation) => violation.rule.name === rule)) fail(`the import check misses a planted ${rule}`)
+    if (!planted.some((it) => it.rule.name === rule && it.from.startsWith(folder)))
+      fail(`the import check misses a planted ${rule}`)
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -41,6 +41,8 @@ const CHECKS = [
     [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
     [join(root, 'scripts/check-imports.mjs')],
     [bin('knip/bin/knip.js')],
+    // Without tests, simulator and benchmarks: the package must not ship code that only they use.
+    [bin('knip/bin/knip.js'), '--production', '--no-tag-hints'],
   ],
   [
     [bin('typescript/bin/tsc'), '-p', 'dashboard/tsconfig.json'],

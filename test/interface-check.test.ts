@@ -54,7 +54,7 @@ const CHANGES: Readonly<Record<string, Plant>> = {
     'types ReplicaStatus.waiting: may now be absent',
   ],
   'a result that may be null': [
-    'node/embed.d.ts',
+    'node/interface.d.ts',
     'readonly url: string',
     '$& | null',
     'types Node.url: may now be null',

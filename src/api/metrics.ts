@@ -1,19 +1,12 @@
 import { Counter, collectDefaultMetrics, Gauge, Histogram, type Metric, Registry } from 'prom-client'
 import { COUNTER_FAMILIES, familyOf, metricOf } from './counter-families.js'
-import type { ApiModules } from './modules.js'
+import type { ApiModules, Metrics } from './modules.js'
 import type { TlsCertificate } from './tls-certificate.js'
 
 type Peer = ReturnType<ApiModules['replica']['peers']>[number]
 
 /** Upper bounds for the time from submission to outcome, seconds. */
 const LATENCY_SECONDS = [0.005, 0.01, 0.02, 0.05, 0.1, 0.2, 0.5, 1, 2, 5, 10, 30]
-
-/** Metrics of a replica. */
-export interface Metrics {
-  readonly registry: Registry
-  /** Time from the submission of a transaction to its outcome. */
-  readonly submissions: Histogram<'outcome'>
-}
 
 /** Creates the metrics of the replica itself. Gauges and counters read their values when a monitor collects them. */
 export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {

@@ -1,10 +1,10 @@
+import type { Histogram, Registry } from 'prom-client'
 import Type from 'typebox'
 import type { Runtime } from '../contracts/index.js'
 import type { Ledger, Logger } from '../ports.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
 import { REPLICA_CLIENT } from '../types/index.js'
 import type { HeightGate } from './height-gate.js'
-import type { Metrics } from './metrics.js'
 import { ProblemError } from './problems.js'
 import type { TlsFiles } from './tls-certificate.js'
 
@@ -56,6 +56,13 @@ export interface ApiOptions {
   readonly reads?: 'open' | 'members' | undefined
   /** Time in which a whole request must arrive, ms; 30 s by default. */
   readonly requestMs?: number | undefined
+}
+
+/** Metrics of a replica. */
+export interface Metrics {
+  readonly registry: Registry
+  /** Time from the submission of a transaction to its outcome. */
+  readonly submissions: Histogram<'outcome'>
 }
 
 /** The parts that routes use: the node, and the gate where reads wait. */

@@ -7,7 +7,6 @@ export {
   transactionTree,
 } from './block-body.js'
 export {
-  certificateProblem,
   chainProblem,
   finalityProblem,
   isCertificateOf,

@@ -30,9 +30,6 @@ export const kindOfNumber = (number: number): MessageKind | 'batch' | undefined 
 const STATEMENT_TAG = utf8('etalon/consensus/2')
 const STATEMENT_LENGTH = STATEMENT_TAG.length + 32 + 4 + 1 + 8 + 8 + 32 + 32
 
-/** The digest used where there is nothing to name. */
-export const NO_DIGEST: Digest = '00'.repeat(32)
-
 export interface Statement {
   readonly view: ViewId
   readonly kind: MessageKind | 'batch'

@@ -1,5 +1,5 @@
 export type { CoreStatus } from './core-status.js'
 export type { AcceptedHeader, HeaderConflict } from './header-conflict.js'
 export * from './interface.js'
-export { leaderOf, type Quorum, quorumOf } from './quorum.js'
+export { type Quorum, quorumOf } from './quorum.js'
 export { ReplicaCore } from './replica-core.js'

@@ -123,7 +123,7 @@ function loadSodium(): SodiumNative | undefined {
 
 const sodium = loadSodium()
 
-function suiteOf(native: SodiumNative | undefined): CryptoSuite {
+export function suiteOf(native: SodiumNative | undefined): CryptoSuite {
   if (native === undefined) {
     return { sha256, verifyEd25519: verifyEd25519OpenSsl, verifyP256, verifyEcdsa }
   }
@@ -140,6 +140,3 @@ function suiteOf(native: SodiumNative | undefined): CryptoSuite {
 
 /** The node's suite: libsodium if its prebuilt binary loads, otherwise OpenSSL. */
 export const nativeSuite: CryptoSuite = suiteOf(sodium)
-
-/** The implementation without libsodium. Exported so that tests can compare both. */
-export const openSslSuite: CryptoSuite = suiteOf(undefined)

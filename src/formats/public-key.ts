@@ -177,12 +177,6 @@ function parseDidKey(text: string): PublicKey | Problem {
   return { problem: 'the did:key is not of Ed25519, secp256k1, P-256, P-384 or P-521' }
 }
 
-/** Returns the did:key of a key, or `undefined` for curves without a multicodec number. */
-export function didKeyOf(key: Pick<PublicKey, 'curve' | 'compressed'>): string | undefined {
-  const multikey = multikeyOf(key)
-  return multikey === undefined ? undefined : `did:key:${multikey}`
-}
-
 /** `publicKeyMultibase` of a Multikey (W3C Controlled Identifiers 1.0): multicodec number and key in base58btc. */
 export function multikeyOf({ curve, compressed }: Pick<PublicKey, 'curve' | 'compressed'>): string | undefined {
   const code = MULTICODEC.find(([name]) => name === curve)?.[1]

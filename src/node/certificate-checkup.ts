@@ -1,8 +1,8 @@
 import { TlsCertificate } from '../api/tls-certificate.js'
 import { EtalonError } from '../base/errors.js'
 import { timeText } from '../base/time-text.js'
-import type { Finding } from './checkup.js'
 import type { NodeConfig } from './config.js'
+import type { Finding } from './finding.js'
 
 /** Checks the files of the certificate of the API, if it has one. */
 export function checkCertificate({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {

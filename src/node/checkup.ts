@@ -10,6 +10,7 @@ import type { NodeConfig } from './config.js'
 import { configuredRuntime, openConfiguredLedger } from './configured-ledger.js'
 import { deploymentFindings } from './deployment-checkup.js'
 import { diskOf } from './disk.js'
+import type { Finding } from './finding.js'
 import { foundingKeyFindings } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
 import { readReplicaKeys } from './keystore.js'
@@ -21,17 +22,6 @@ import { refuseUnreadable } from './run-note.js'
 import { selfTest, slowCurvesText } from './self-test.js'
 import { unknownPeersText } from './unknown-peers.js'
 import { currentKeyFile, refuseReadOnlyKeys } from './writable-keys.js'
-
-/** One thing that a replica needs, and whether this machine has it. */
-export interface Finding {
-  readonly what: string
-  readonly isGood: boolean
-  /** Worth a look, but possibly intended. */
-  readonly isWarning?: boolean
-  readonly text: string
-  /** What to do, if something is missing. */
-  readonly remedy?: string
-}
 
 const MIB = 1024 * 1024
 

@@ -92,7 +92,7 @@ export interface NodeConfigFile {
   readonly tracing?: { readonly share: number }
 }
 
-const ConfigSchema = Type.Object(
+export const ConfigSchema = Type.Object(
   {
     format: Type.Literal('etalon-config-1'),
     replica: Type.Integer({ minimum: 0 }),
@@ -157,9 +157,6 @@ const ConfigSchema = Type.Object(
   } satisfies Record<keyof NodeConfigFile, TSchema>,
   Closed,
 )
-
-/** Names of all fields. docs/reference/configuration.md explains each. */
-export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
 
 /** A config with absolute paths, and the genesis that it names. */
 export interface NodeConfig extends NodeConfigFile {

@@ -1,6 +1,6 @@
 import type { Logger } from '../ports.js'
-import type { Finding } from './checkup.js'
 import type { NodeConfig } from './config.js'
+import type { Finding } from './finding.js'
 import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from './memory.js'
 
 const MIB = 1024 * 1024

@@ -6,8 +6,8 @@ import { fileText } from '../base/file-text.js'
 import type { Logger } from '../ports.js'
 import type { Genesis } from '../types/index.js'
 import { readBounded, SETUP_FILE_BYTES_MAX } from './bounded-file.js'
-import type { Finding } from './checkup.js'
 import type { NodeConfig } from './config.js'
+import type { Finding } from './finding.js'
 
 /**
  * Compares the member keys that a genesis holds for an organization with those that the organization created. All founders

@@ -1,6 +1,6 @@
 import { BlockList, isIP } from 'node:net'
-import type { Finding } from './checkup.js'
 import type { NodeConfig } from './config.js'
+import type { Finding } from './finding.js'
 
 const LOOPBACK = new BlockList()
 LOOPBACK.addSubnet('127.0.0.0', 8)

@@ -1,4 +1,4 @@
-import { generateKeyPair, privateKeyFromProtobuf, privateKeyFromRaw, privateKeyToProtobuf } from '@libp2p/crypto/keys'
+import { generateKeyPair, privateKeyFromProtobuf, privateKeyFromRaw } from '@libp2p/crypto/keys'
 import type { Ed25519PrivateKey, PrivateKey } from '@libp2p/interface'
 import { peerIdFromPrivateKey, peerIdFromString } from '@libp2p/peer-id'
 import { concatBytes } from '../base/bytes.js'
@@ -14,16 +14,6 @@ const SEED_BYTES = 32
 /** Generates a key from the system's randomness. */
 export function generateTransportKey(): Promise<TransportKey> {
   return generateKeyPair('Ed25519')
-}
-
-/** libp2p's protobuf form of a private key (68 bytes). Secret. */
-export function encodeTransportKey(key: TransportKey): Uint8Array {
-  return privateKeyToProtobuf(key)
-}
-
-/** The 32-byte seed from which the key can be restored. Secret. */
-export function transportKeySeed(key: TransportKey): Uint8Array {
-  return key.raw.slice(0, SEED_BYTES)
 }
 
 /**

@@ -85,8 +85,5 @@ export const TURN_BYTES_MAX = 2 * WRITE_BYTES_MAX
 /** Frames of one stream that are handled before other streams get their turn. */
 export const TURN_FRAMES_MAX = 1024
 
-/** Window of a stream in the memory network. */
-export const INITIAL_WINDOW_BYTES = 256 * KIB
-
 /** Streams that a peer may have open per connection: three classes, pings, and room for streams that are closing. */
 export const INBOUND_STREAMS_MAX = 16

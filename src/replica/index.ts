@@ -3,7 +3,6 @@ export type { ReplicaEvent } from './events.js'
 export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'
 export { type FinalBlock, loadFinalBlock } from './execution/final-block.js'
 export { expulsionOf } from './expulsion.js'
-export { defaultBudgets } from './intake/peer-budgets.js'
 export type {
   OnOutcome,
   Outcome,
@@ -23,7 +22,7 @@ export {
   SNAPSHOT_EVERY_BLOCKS,
   type SnapshotOptions,
 } from './options.js'
-export { highestAccept, neededHeight, reachedHeight } from './ordering/rolled-back.js'
+export { highestAccept, reachedHeight } from './ordering/rolled-back.js'
 export { leftBehindError, type ViewInForce, ViewSchedule } from './ordering/view-schedule.js'
 export { type RecoveredViewRecord, recoveryChanges } from './recovery/recovery-changes.js'
 export { Replica } from './replica.js'

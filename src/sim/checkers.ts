@@ -23,8 +23,8 @@ import {
   type Transaction,
   type ViewId,
 } from '../types/index.js'
+import type { Acknowledged } from './acknowledged.js'
 import { ProposalBoundsCheck } from './bounds-check.js'
-import type { Acknowledged } from './workload.js'
 
 /** A checker returns a violation or nothing. No checker trusts the production code's own reports. */
 export type Problem = string | undefined

@@ -1,8 +1,8 @@
 import type { Ledger } from '../ports.js'
 import type { BlockRecord, Height } from '../types/index.js'
+import type { Acknowledged } from './acknowledged.js'
 import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.js'
 import type { ViolationKind } from './violation.js'
-import type { Acknowledged } from './workload.js'
 
 export type Report = (kind: ViolationKind, problem: Problem) => void
 

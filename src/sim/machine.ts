@@ -7,7 +7,6 @@ import { type DatabaseCopy, SimDatabase } from './database.js'
 import { type DiskCopy, SimDisk } from './disk.js'
 import type { SimKeyRing } from './key-ring.js'
 import type { Address } from './network.js'
-import type { OldDisk } from './old-disks.js'
 import type { SimProcess } from './process.js'
 
 /** A running replica. */
@@ -116,4 +115,16 @@ export function mayHalt(machine: Machine, code: string): boolean {
   if (machine.byzantine || machine.forgetful) return true
   if (HALTS_OF_DAMAGED_DISK.includes(code)) return machine.faulty
   return HALTS_OF_FAILING_DISK.includes(code) && machine.disk.failed
+}
+
+/**
+ * A disk that was replaced with a copy made since the last start. Nothing on it reveals this; only the other replicas
+ * can (rule T1). They may not know either, because they were restarted meanwhile or heard nothing. So the replica
+ * counts as Byzantine until it is told.
+ */
+export interface OldDisk {
+  /** It has voted since. */
+  hasVoted: boolean
+  /** So many others hold its votes that any Q - 1 answers must reveal them. */
+  mustBeTold: boolean
 }

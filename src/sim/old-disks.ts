@@ -1,18 +1,6 @@
 import { quorumOf } from '../consensus/index.js'
 import type { Signed } from '../types/index.js'
-import { type Backup, isByzantine, type Machine } from './machine.js'
-
-/**
- * A disk that was replaced with a copy made since the last start. Nothing on it reveals this; only the other replicas
- * can (rule T1). They may not know either, because they were restarted meanwhile or heard nothing. So the replica
- * counts as Byzantine until it is told.
- */
-export interface OldDisk {
-  /** It has voted since. */
-  hasVoted: boolean
-  /** So many others hold its votes that any Q - 1 answers must reveal them. */
-  mustBeTold: boolean
-}
+import { type Backup, isByzantine, type Machine, type OldDisk } from './machine.js'
 
 /**
  * Whatever the first Q - 1 answers are, one of them names an ACCEPT that no log from the time of the copy can contain.

@@ -1,12 +1,13 @@
 import type { Random } from '../base/random.js'
 import { decodeReceipt } from '../codec/block.js'
 import { governanceKeys, type ProposalRecord } from '../contracts/index.js'
+import type { Acknowledged } from './acknowledged.js'
 import { organizationName } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
 import type { Machine } from './machine.js'
 import { EPOCH_MS } from './process.js'
 import type { SimMs } from './scheduler.js'
-import type { Acknowledged, Workload } from './workload.js'
+import type { Workload } from './workload.js'
 import type { World } from './world.js'
 
 /** Time before the first change of the view and between two changes, ms. */

@@ -1,6 +1,7 @@
 import type { Random } from '../base/random.js'
 import type { FinalBlock, Outcome } from '../replica/index.js'
-import type { Digest, Height, TimeMs } from '../types/index.js'
+import type { Digest, TimeMs } from '../types/index.js'
+import type { Acknowledged } from './acknowledged.js'
 import type { Machine } from './machine.js'
 import type { Address } from './network.js'
 import { EPOCH_MS } from './process.js'
@@ -8,15 +9,6 @@ import type { SimMs } from './scheduler.js'
 import { digestOf } from './trace.js'
 import { type Call, type MadeTransaction, TransactionMaker } from './transactions.js'
 import type { World } from './world.js'
-
-/** The final receipt that a client was given. */
-export interface Acknowledged {
-  readonly id: Digest
-  readonly height: Height
-  readonly index: number
-  readonly receipt: Uint8Array
-  readonly at: SimMs
-}
 
 /** A client received a receipt for this block from a machine. */
 export type OnAcknowledged = (acknowledged: Acknowledged, machine: Machine, block: FinalBlock) => void

@@ -2,7 +2,7 @@ import { ed25519Signer, p256Signer } from '../../src/client/keys.js'
 import { makeValue, sealHeader } from '../../src/codec/block.js'
 import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/codec/consensus.js'
 import { DEFAULT_PARAMETERS } from '../../src/codec/genesis.js'
-import { batchDigest, NO_DIGEST, transactionId, transactionStatement } from '../../src/codec/statements.js'
+import { batchDigest, transactionId, transactionStatement } from '../../src/codec/statements.js'
 import {
   encodeBatch,
   encodeBatchBody,
@@ -24,6 +24,8 @@ import type {
   Signed,
   StopData,
 } from '../../src/types/index.js'
+
+const NO_DIGEST = '00'.repeat(32)
 
 /** Fixed inputs of the golden vectors. They do not depend on a clock, on randomness or on the machine. */
 

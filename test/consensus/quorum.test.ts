@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { leaderOf, quorumOf } from '../../src/consensus/index.js'
+import { quorumOf } from '../../src/consensus/index.js'
+import { leaderOf } from '../../src/consensus/quorum.js'
 import { testView } from './cluster.js'
 
 describe('quorums, for n from 1 to 100', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { certificateProblem } from '../../src/chain/index.js'
+import { certificateProblem } from '../../src/chain/certificates.js'
 import { chooseForRegency, isProven, neededProofs, stopDataProblem } from '../../src/consensus/regency-choice.js'
 import type { Certificate, StopData } from '../../src/types/index.js'
 import { baseAt, finality, lock, prepared, proofsOf, stopDataOf } from '../protocol/one-replica.js'

@@ -1,5 +1,6 @@
 import { expectTypeOf, it } from 'vitest'
-import type { Json, Method, Query } from '../../src/contracts/engine/contract.js'
+import { type Contract, defineMethod, type Json, type Method, type Query } from '../../src/contracts/engine/contract.js'
+import { object } from '../../src/contracts/engine/type.js'
 import type { fuel } from '../../src/contracts/fuel/contract.js'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.js'
 import type { governance } from '../../src/contracts/governance/contract.js'
@@ -53,4 +54,20 @@ it('declared calls and those of the schemas and handlers are assignable to each 
   const toInferred = (calls: DeclaredCalls): InferredCalls => calls
   expectTypeOf(toDeclared).toBeFunction()
   expectTypeOf(toInferred).toBeFunction()
+})
+
+it('a method fits only a contract that has its refusal codes, or one that leaves them open', () => {
+  const method = defineMethod({
+    summary: 'Refuses.',
+    args: object({}),
+    roles: 'any',
+    events: [],
+    refusals: ['own/unknown'],
+    handler: (ctx) => ctx.refuse('own/unknown', ''),
+  })
+  expectTypeOf({ method }).toExtend<Contract<'own/unknown' | 'own/exists'>['methods']>()
+  expectTypeOf({ method }).not.toExtend<Contract<'own/exists'>['methods']>()
+  expectTypeOf({ method }).toExtend<Contract['methods']>()
+  // Programs for release 0.1.0 know the codes as a list of any texts.
+  expectTypeOf(method.refusals.includes('any text')).toBeBoolean()
 })

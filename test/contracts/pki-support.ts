@@ -12,8 +12,8 @@ import {
   recordStatement,
   rotationStatement,
 } from '../../src/domain/pki/statements.js'
-import { toBase64Url } from '../../src/formats/base64url.js'
 import type { KeyCurve } from '../../src/formats/public-key.js'
+import { toBase64Url } from '../support/encodings.js'
 import { Chain, type Result } from './support.js'
 
 export interface TestKey {

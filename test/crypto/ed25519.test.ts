@@ -3,8 +3,9 @@ import { sha512 } from '@noble/hashes/sha2.js'
 import { describe, expect, it } from 'vitest'
 import { concatBytes, equalBytes, fromHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
-import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
+import { openSslSuite } from '../support/openssl-suite.js'
 import { shortOrLong } from '../support/search.js'
 
 /** All replicas must judge a signature alike, so the three implementations must agree on every input. */

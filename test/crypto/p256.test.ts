@@ -5,9 +5,10 @@ import { concatBytes, fromHex, toHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
 import { signatureFromDer } from '../../src/crypto/ecdsa.js'
 import type { CryptoSuite } from '../../src/crypto/index.js'
-import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { p256Point } from '../../src/crypto/p256.js'
+import { openSslSuite } from '../support/openssl-suite.js'
 import { shortOrLong } from '../support/search.js'
 
 const SUITES = [nativeSuite, openSslSuite, nobleSuite]

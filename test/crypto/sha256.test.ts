@@ -2,8 +2,9 @@ import { createHash } from 'node:crypto'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
 import { Random } from '../../src/base/random.js'
-import { nativeSuite, openSslSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
+import { openSslSuite } from '../support/openssl-suite.js'
 
 describe('sha256', () => {
   const random = new Random(512)

@@ -7,11 +7,12 @@ import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { quantityOf } from '../../src/domain/pki/record-quantity.js'
 import { checkSignature } from '../../src/domain/pki/signed-record.js'
-import { fromBase64Url, toBase64Url } from '../../src/formats/base64url.js'
+import { fromBase64Url } from '../../src/formats/base64url.js'
 import { parseOcmfTime } from '../../src/formats/civil-time.js'
 import { parseJws } from '../../src/formats/jws.js'
 import { formatObis, isAccumulating, parseObis } from '../../src/formats/obis.js'
 import { type PublicKey, parsePublicKey } from '../../src/formats/public-key.js'
+import { toBase64Url } from '../support/encodings.js'
 
 describe('OBIS codes (IEC 62056-6-1)', () => {
   it.each([
@@ -224,7 +225,6 @@ describe('base64url', () => {
   it('is base64 with other letters', () => {
     fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
-        expect(toBase64Url(bytes)).toBe(Buffer.from(bytes).toString('base64url'))
         expect(fromBase64Url(toBase64Url(bytes))).toEqual(bytes)
       }),
     )

@@ -4,8 +4,9 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromHex } from '../../src/base/bytes.js'
 import { fromBase58, toBase58 } from '../../src/formats/base58.js'
-import { didKeyOf, type KeyCurve, type PublicKey, parsePublicKey } from '../../src/formats/public-key.js'
+import { type KeyCurve, type PublicKey, parsePublicKey } from '../../src/formats/public-key.js'
 import { p256Key } from '../contracts/support.js'
+import { didKeyOf } from '../support/encodings.js'
 
 interface Vector {
   readonly curve: KeyCurve

@@ -3,15 +3,8 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatDecimal } from '../../src/formats/decimal.js'
 import { PREFIXES, UNITS } from '../../src/formats/unit-table.js'
-import {
-  convertUnit,
-  EXPONENT_MAX,
-  parseUnit,
-  sameDimension,
-  UNIT_FACTORS_MAX,
-  UNIT_LENGTH_MAX,
-  type Unit,
-} from '../../src/formats/units.js'
+import { EXPONENT_MAX, parseUnit, UNIT_FACTORS_MAX, UNIT_LENGTH_MAX, type Unit } from '../../src/formats/units.js'
+import { convertUnit, sameDimension } from '../support/convert-unit.js'
 
 interface Vectors {
   readonly valid: readonly string[]

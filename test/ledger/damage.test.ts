@@ -2,8 +2,17 @@ import { cp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises
 import { expect, test } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
 import { sealHeader } from '../../src/codec/block.js'
-import { type Database, KEY_SPACES, openLedger, TAIL_BLOCKS, verifyLedger } from '../../src/ledger/index.js'
-import { describeKey, heightKey, indexKey, metaKey, spaceRange, stateKey } from '../../src/ledger/keyspaces.js'
+import { type Database, openLedger, verifyLedger } from '../../src/ledger/index.js'
+import {
+  describeKey,
+  heightKey,
+  indexKey,
+  KEY_SPACES,
+  metaKey,
+  spaceRange,
+  stateKey,
+} from '../../src/ledger/keyspaces.js'
+import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
 import { openRow, sealRow } from '../../src/ledger/rows.js'
 import {
   appendBlocks,

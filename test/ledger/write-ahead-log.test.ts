@@ -3,13 +3,8 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { AssertionFailed } from '../../src/base/assert.js'
 import { utf8 } from '../../src/base/bytes.js'
-import {
-  LOG_RECORD_BYTES_MAX,
-  type LogFileSystem,
-  nodeLogFileSystem,
-  openWriteAheadLog,
-} from '../../src/ledger/index.js'
-import { FRAME_HEADER_LENGTH, LOG_HEADER_LENGTH } from '../../src/ledger/log-format.js'
+import { type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../../src/ledger/index.js'
+import { FRAME_HEADER_LENGTH, LOG_HEADER_LENGTH, LOG_RECORD_BYTES_MAX } from '../../src/ledger/log-format.js'
 import { MemoryDisk } from './memory-disk.js'
 import { inFolder } from './support.js'
 

@@ -1,23 +1,15 @@
 import { generateKeyPair, privateKeyToProtobuf } from '@libp2p/crypto/keys'
 import { describe, expect, it } from 'vitest'
 import { backoffMs } from '../../src/p2p/backoff.js'
-import {
-  decodeTransportKey,
-  encodeTransportKey,
-  generateTransportKey,
-  isTransportPeerId,
-  peerIdOf,
-  transportKeySeed,
-} from '../../src/p2p/keys.js'
+import { decodeTransportKey, generateTransportKey, isTransportPeerId, peerIdOf } from '../../src/p2p/keys.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { protocolIds } from '../../src/p2p/protocol-ids.js'
 
 describe('transport keys', () => {
   it('can be restored from its protobuf form and from its seed', async () => {
     const key = await generateTransportKey()
-    const seed = transportKeySeed(key)
-    expect(seed).toHaveLength(32)
-    for (const bytes of [encodeTransportKey(key), seed]) {
+    const seed = key.raw.slice(0, 32)
+    for (const bytes of [privateKeyToProtobuf(key), seed]) {
       const decoded = await decodeTransportKey(bytes)
       expect(decoded.equals(key)).toBe(true)
       expect(peerIdOf(decoded)).toBe(peerIdOf(key))

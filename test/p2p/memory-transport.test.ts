@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { createMemoryNetwork } from '../../src/p2p/memory-transport.js'
 import type { ReplicaId } from '../../src/types/index.js'
+import { createMemoryNetwork } from '../support/memory-transport.js'
 import { transportCompliance } from './compliance.js'
 import { type Fabric, frameOf, mesh, NETWORK_ID, type NodeOptions, sendAll, TestNode, until } from './harness.js'
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { certificateProblem } from '../../src/chain/index.js'
+import { certificateProblem } from '../../src/chain/certificates.js'
 import { quorumOf } from '../../src/consensus/index.js'
 import {
   chooseForRegency,

@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import type { Ledger } from '../../src/ports.js'
 import type { ReplicaStatus } from '../../src/replica/index.js'
+import type { Acknowledged } from '../../src/sim/acknowledged.js'
 import {
   Agreement,
   acknowledgedProblem,
@@ -12,7 +13,7 @@ import {
   leftoverProblem,
 } from '../../src/sim/checkers.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
-import { type Acknowledged, Workload } from '../../src/sim/workload.js'
+import { Workload } from '../../src/sim/workload.js'
 import { World } from '../../src/sim/world.js'
 import type { BlockRecord } from '../../src/types/index.js'
 

@@ -32,7 +32,6 @@ import { genesisBlock } from '../../src/node/genesis-block.js'
 import { inlineVerifier } from '../../src/node/signature-pool.js'
 import { createSigner } from '../../src/node/signer.js'
 import { systemClock } from '../../src/node/system-clock.js'
-import { createMemoryNetwork, type MemoryNetwork } from '../../src/p2p/memory-transport.js'
 import type { KeyRing, Ledger, Logger, Signer, WriteAheadLog } from '../../src/ports.js'
 import {
   contextOf,
@@ -44,6 +43,7 @@ import {
   type SnapshotOptions,
 } from '../../src/replica/index.js'
 import { type Genesis, ROLES } from '../../src/types/index.js'
+import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
 import { remembered } from './remembered.js'
 
 export const silent: Logger = {

@@ -29,4 +29,4 @@ export function subjectOf(transaction: Transaction): Subject | undefined {
 }
 
 export const SubjectLink = ({ of }: { readonly of: Subject | undefined }) =>
-  of?.hasPage === true ? <a href={`#/instrument/${encodeURIComponent(of.name)}`}>{of.name}</a> : <>{of?.name ?? '–'}</>
+  of?.hasPage === true ? <a href={`#/instrument/${encodeURIComponent(of.name)}`}>{of.name}</a> : (of?.name ?? '–')

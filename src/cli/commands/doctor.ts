@@ -1,6 +1,7 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
-import { checkMachine, checkStart, type Finding } from '../../node/checkup.js'
+import { checkMachine, checkStart } from '../../node/checkup.js'
 import { readConfig } from '../../node/config.js'
+import type { Finding } from '../../node/finding.js'
 import { ownStatus } from '../../node/own-api.js'
 import { peerFinding } from '../../node/peer-checkup.js'
 import { FREE_BYTES_MIN } from '../../replica/index.js'

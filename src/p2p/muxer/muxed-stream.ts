@@ -1,14 +1,21 @@
 import { AbstractStream, type SendResult } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
-import type { Muxer } from './muxer.js'
 
 /** Maximum number of chunks that wait for a reader. Each takes more memory than its bytes, which may be one. */
 export const UNREAD_CHUNKS_MAX = 32_768
 
+/** What a stream needs of its `Muxer`. */
+interface FrameSender {
+  sendData(stream: MuxedStream, pieces: readonly Uint8Array[]): boolean
+  sendCredit(stream: MuxedStream, bytes: number): void
+  sendEnd(stream: MuxedStream): void
+  sendReset(stream: MuxedStream): void
+}
+
 /** A stream of a connection that `Muxer` divides. */
 export class MuxedStream extends AbstractStream {
   readonly number: number
-  readonly #muxer: Muxer
+  readonly #muxer: FrameSender
   readonly #windowBytes: number
   /** Bytes that the peer still accepts. */
   #credit: number
@@ -19,7 +26,7 @@ export class MuxedStream extends AbstractStream {
 
   /** @param windowBytes bytes that either side may send before it gets new credit */
   constructor(
-    muxer: Muxer,
+    muxer: FrameSender,
     number: number,
     windowBytes: number,
     init: ConstructorParameters<typeof AbstractStream>[0],

@@ -1,11 +1,12 @@
 import { concatBytes } from '../../base/bytes.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
 import { encodeFrame, type Frame } from '../../codec/frame.js'
-import { NO_DIGEST } from '../../codec/statements.js'
 import { encodeWire, wire } from '../../codec/wire.js'
 import { LIMITS, type Message, type ReplicaId, type Signed } from '../../types/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
+
+const NO_DIGEST = '00'.repeat(32)
 
 /** Forged votes sent with each message, and fetches sent with each status. */
 const FORGED = 4

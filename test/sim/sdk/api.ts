@@ -1,6 +1,6 @@
 import type { FastifyInstance } from 'fastify'
 import type { RouteModules } from '../../../src/api/modules.js'
-import { ProblemError, problem } from '../../../src/api/problems.js'
+import { ProblemError, reportedProblem } from '../../../src/api/problems.js'
 import { readRoutes } from '../../../src/api/reads.js'
 import { transactionRoutes } from '../../../src/api/transactions.js'
 import type { Runtime } from '../../../src/contracts/index.js'
@@ -19,7 +19,7 @@ export interface SimAnswer {
 }
 
 export const refusal = (code: string, detail = code, retryAfterMs?: number): SimAnswer => {
-  const document = problem(code, detail, retryAfterMs)
+  const document = reportedProblem(code, detail, retryAfterMs)
   return { status: document.status, text: JSON.stringify(document) }
 }
 
@@ -31,7 +31,7 @@ const POLL_MS = 50
 /** The routes of the real API on a simulated replica. Only the server and the wait for heights are replaced. */
 export function simApi(running: Running, runtime: Runtime): (request: SimRequest) => Promise<SimAnswer> {
   const { replica, ledger, context, process } = running
-  const reached = async (height: number, code: string) => {
+  const reached = async (height: number, code: 'state/not-final' | 'read/behind') => {
     for (let waitedMs = 0; ledger.tip().header.height < height; waitedMs += POLL_MS) {
       if (waitedMs >= WAIT_MS) throw new ProblemError(code, `height ${height} is not final here yet`, 1_000)
       replica.flush()

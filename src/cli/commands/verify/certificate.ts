@@ -3,7 +3,7 @@ import { readTrustFiles } from '../../certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
 import { certificateRows, signatureRows } from '../../signature-text.js'
 import { card } from '../../table.js'
-import type { VerifyOptions } from './index.js'
+import type { VerifyOptions } from './options.js'
 
 /** Verifies the signature and the signer of a calibration certificate, and prints the verdict. */
 export function printCertificate(bytes: Uint8Array, { trust, crl, json }: VerifyOptions): void {

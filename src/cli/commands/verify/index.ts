@@ -1,27 +1,8 @@
 import { EtalonError } from '../../../base/errors.js'
 import { KINDS } from '../../../verify/kind.js'
-import type { OptionsOf } from '../../command.js'
-import { checking, collect } from '../../command.js'
 import { CheckFailed, errorDocument, failUnless, printJson, say, sayError, usage } from '../../output.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
-
-const declared = checking('verify')
-  .argument('<file>', 'receipt, proof, export, signed meter records, calibration certificate, or data folder')
-  .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
-  .option(
-    '--page <file>',
-    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given',
-  )
-  .option('--public-key <file>', 'public key of the meter, for signed records (default: the key that the file states)')
-  .option('--curve <name>', 'curve of a public key that is only a point')
-  .option(
-    '--trust <file>',
-    'trust anchors for the signer of a certificate, X.509 in PEM or DER, may be repeated',
-    collect,
-  )
-  .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
-
-export type VerifyOptions = OptionsOf<typeof declared>
+import { declared, type VerifyOptions } from './options.js'
 
 /** Finds out what a file is, and verifies it without a network. */
 export const verify = declared.action(async (path, options) => {

@@ -15,7 +15,7 @@ import { valueText } from '../../value-text.js'
 import { verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
 import type { Evidence } from './evidence-file.js'
-import type { VerifyOptions } from './index.js'
+import type { VerifyOptions } from './options.js'
 
 /** Verifies a file that a network has signed against its genesis, and prints the verdict. */
 export async function printProven(

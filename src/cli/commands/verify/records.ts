@@ -4,7 +4,7 @@ import type { GivenKey } from '../../../verify/records.js'
 import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
-import type { VerifyOptions } from './index.js'
+import type { VerifyOptions } from './options.js'
 
 /** Verifies a signed record or a container of them, and prints the verdicts. */
 export function printRecords(bytes: Uint8Array, options: VerifyOptions): void {

@@ -1,7 +1,7 @@
 import { divide, mulDiv, squareRoot } from './integers.js'
 import { type Factors, factor, SOLUTION_ONE, solve, UNIT } from './linear.js'
 import { at, type ByVehicle, byVehicle, type Readings } from './readings.js'
-import { readingWeights, type WeightRules } from './weights.js'
+import { type Noise, readingWeights, type WeightRules } from './weights.js'
 
 /**
  * Model: y = dispenser + vehicle + noise. Dispensers are fixed effects, vehicles are random effects around a common
@@ -17,14 +17,6 @@ export interface Fit {
   readonly weights: readonly number[]
   readonly factors: Factors
   readonly noise: Noise
-}
-
-/** Standard deviations, ppm. */
-export interface Noise {
-  /** Noise of one reading. */
-  readonly readingPpm: number
-  /** Noise between vehicles. */
-  readonly vehiclePpm: number
 }
 
 export interface FitRules extends WeightRules {

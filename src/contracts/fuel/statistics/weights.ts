@@ -1,7 +1,14 @@
-import type { Noise } from './fit.js'
 import { mulDiv, squareRoot } from './integers.js'
 import { UNIT } from './linear.js'
 import { at, type ByVehicle, type Readings } from './readings.js'
+
+/** Standard deviations, ppm. */
+export interface Noise {
+  /** Noise of one reading. */
+  readonly readingPpm: number
+  /** Noise between vehicles. */
+  readonly vehiclePpm: number
+}
 
 export interface WeightRules {
   /** Readings of one vehicle at one dispenser with full weight. */

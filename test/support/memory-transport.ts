@@ -1,12 +1,12 @@
-import { assert } from '../base/assert.js'
-import type { FrameHandler, TrafficClass, Transport } from '../ports.js'
-import type { ReplicaId, ReplicaInfo } from '../types/index.js'
-import { TransportCounters } from './counters.js'
-import { FrameReader } from './frame-reader.js'
-import { DEFAULT_LIMITS, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
+import { assert } from '../../src/base/assert.js'
+import { TransportCounters } from '../../src/p2p/counters.js'
+import { FrameReader } from '../../src/p2p/frame-reader.js'
+import { DEFAULT_LIMITS, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from '../../src/p2p/limits.js'
+import { OutgoingLink } from '../../src/p2p/outgoing-link.js'
+import { PeerSet } from '../../src/p2p/peer-set.js'
+import type { FrameHandler, TrafficClass, Transport } from '../../src/ports.js'
+import type { ReplicaId, ReplicaInfo } from '../../src/types/index.js'
 import { MemoryPipe } from './memory-pipe.js'
-import { OutgoingLink } from './outgoing-link.js'
-import { PeerSet } from './peer-set.js'
 
 export interface MemoryTransportOptions {
   readonly self: ReplicaId
@@ -19,7 +19,7 @@ export interface MemoryTransportOptions {
 }
 
 /**
- * Transports within one process, without sockets, for tests and demonstrations. Outboxes, framing, back-pressure,
+ * Transports within one process, without sockets, for tests. Outboxes, framing, back-pressure,
  * admission and counters are those of the libp2p transport. Connecting takes one turn of the event loop and never fails
  * by itself.
  */

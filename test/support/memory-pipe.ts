@@ -1,5 +1,6 @@
-import { INITIAL_WINDOW_BYTES } from './limits.js'
-import type { ReceiveEnd, SendEnd } from './stream-ends.js'
+import type { ReceiveEnd, SendEnd } from '../../src/p2p/stream-ends.js'
+
+const INITIAL_WINDOW_BYTES = 256 * 1024
 
 /**
  * One direction of a stream within a process, with both its ends. Data is read in a later turn than it was written, in

@@ -1,0 +1,4 @@
+import { suiteOf } from '../../src/crypto/native.js'
+
+/** The suite of a node on a platform without libsodium. */
+export const openSslSuite = suiteOf(undefined)
