@@ -140,7 +140,7 @@ describe('the event log of a system', () => {
   })
 })
 
-/** docs/explanation/contracts/measuring.md, "Roller brake tester": the fault of the published prototype and its correction. */
+/** docs/explanation/contracts/measuring.md, "Algorithms": the fault of the published prototype and its correction. */
 describe('a faulty version and its successor', () => {
   const poor = { ...CAR, axles: CAR.axles.map((axle) => ({ ...axle, leftForceNewton: 900, rightForceNewton: 880 })) }
 
