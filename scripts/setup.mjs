@@ -2,7 +2,16 @@
 // Uses nothing but Node, since nothing else may be there yet.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
-import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 
@@ -60,12 +69,22 @@ function compile(checkTypes) {
     join(root, 'tsconfig.json'),
     ...(checkTypes ? [] : ['--noCheck']),
   ])
+  removeOrphans()
   // The compiler leaves out code that is JavaScript already.
   const [from, to] = ['.', 'dist'].map((folder) => join(root, folder, 'src/codec/generated/wire.js'))
   // Another command may be loading the copy.
   if (existsSync(to) && readFileSync(to).equals(readFileSync(from))) return
   mkdirSync(dirname(to), { recursive: true })
   copyFileSync(from, to)
+}
+
+/** The compiler keeps the output of sources that were moved or deleted, and npm would pack it. */
+function removeOrphans() {
+  for (const file of readdirSync(join(root, 'dist/src'), { recursive: true, encoding: 'utf8' })) {
+    const name = /^(.*)\.(js|js\.map|d\.ts)$/.exec(file)?.[1]
+    if (name === undefined || ['ts', 'js'].some((type) => existsSync(join(root, 'src', `${name}.${type}`)))) continue
+    rmSync(join(root, 'dist/src', file), { force: true })
+  }
 }
 
 /** Bundles the program unless the bundle is newer than everything that it is made from. */

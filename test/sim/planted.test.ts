@@ -76,7 +76,7 @@ describe('the anchor of a planted bug', () => {
 
   it('is stale if it fits no place, or two', () => {
     const code = 'class Votes { count(q) { return this.all.length >= q } }'
-    const programOf = (...codes) => new Map(codes.map((one, i) => [`${i}.js`, one]))
+    const programOf = (...codes: string[]) => new Map(codes.map((one, i) => [`${i}.js`, one]))
     expect(placeOf(programOf('', code), bug).path).toBe('1.js')
     expect(() => placeOf(programOf(code.replace('count', 'tally')), bug)).toThrow('fits 0 places in Votes.count')
     expect(() => placeOf(programOf(code, code), bug)).toThrow('fits 2 places')

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process'
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, sep } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -135,9 +135,7 @@ function plant(root: string, mutant: Mutant): () => void {
 export function readProgram(root: string): ReadonlyMap<string, string> {
   const folder = join(root, 'dist/src')
   const isProduct = (file: string): boolean => file.endsWith('.js') && !file.startsWith(`sim${sep}`)
-  // The compiler leaves the output of deleted sources behind.
-  const hasSource = (file: string): boolean => existsSync(join(root, 'src', file.replace(/js$/, 'ts')))
-  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(isProduct).filter(hasSource)
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(isProduct)
   return new Map(files.map((file) => [join(folder, file), readFileSync(join(folder, file), 'utf8')]))
 }
 
