@@ -51,9 +51,10 @@ const LONG = [
 
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
 const SLOW = [
-  'test/consensus/histories.test.ts',
+  'test/consensus/{histories,standing}.test.ts',
   'test/contracts/{sealed,fuel/worlds}.test.ts',
-  'test/ledger/{on-disk,snapshot}.test.ts',
+  'test/ledger/{on-disk,snapshot,transaction-index}.test.ts',
+  'test/protocol/pitfalls-network.test.ts',
   'test/replica/{bounds,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
 ]
 

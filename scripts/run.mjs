@@ -45,12 +45,12 @@ const CHECKS = [
     [bin('knip/bin/knip.js'), '--production', '--no-tag-hints'],
   ],
   [
+    [bin('publint/src/cli.js'), '--strict'],
     [bin('typescript/bin/tsc'), '-p', 'dashboard/tsconfig.json'],
     [bin('typescript/bin/tsc'), '-p', 'examples/tsconfig.json'],
     [join(root, 'scripts/codegen.mjs'), '--check'],
     [join(root, 'scripts/reference.mjs'), '--check'],
     [bin('typedoc/bin/typedoc'), '--emit', 'none', '--logLevel', 'Warn'],
-    [bin('publint/src/cli.js'), '--strict'],
   ],
 ]
 

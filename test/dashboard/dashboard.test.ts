@@ -60,6 +60,12 @@ async function open(address: string): Promise<Page> {
   return page
 }
 
+/** A route may still be answering a request of the page. */
+async function close(page: Page): Promise<void> {
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
+  await page.close()
+}
+
 test.skipIf(!isInstalled)('a newcomer opens the dashboard and lets the browser verify a reading', async () => {
   const page = await open('')
   await page.getByText('Blocks become final').waitFor()
@@ -71,7 +77,7 @@ test.skipIf(!isInstalled)('a newcomer opens the dashboard and lets the browser v
   await page.getByText('may sign readings').waitFor()
   await page.getByRole('link', { name: 'Proof' }).first().click()
   await page.getByText('Your browser checked this receipt. Replicas that signed its block: 1').waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first one', async () => {
@@ -81,7 +87,7 @@ test.skipIf(!isInstalled)('a reader follows the list of blocks down to the first
   await page.getByRole('link', { name: '2', exact: true }).waitFor()
   expect(await page.getByRole('row').count()).toBe(3)
   expect(await page.getByRole('link', { name: 'Older blocks' }).count()).toBe(0)
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its way', async () => {
@@ -95,7 +101,7 @@ test.skipIf(!isInstalled)('the browser rejects a receipt that was changed on its
     .first()
     .click()
   await page.getByRole('alert').waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, and repeats the analysis', async () => {
@@ -123,7 +129,7 @@ test.skipIf(!isInstalled)('the page about fuel opens on the cheating dispenser, 
   const regions = page.getByRole('region', { name: 'Regions' })
   expect(await regions.locator('[aria-current]').textContent()).toBe('north')
   expect(await regions.getByRole('link').first().textContent()).toBe('south')
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the page about measuring computes an old result again from its raw data', async () => {
@@ -138,7 +144,7 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   await page.getByLabel('Raw data, as a file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
   await compute.click()
   await page.getByText('Your browser computed the same result.').waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the page about the logbook finds entries, and says how to read their text', async () => {
@@ -166,7 +172,7 @@ test.skipIf(!isInstalled)('the page about the logbook finds entries, and says ho
   await repair.getByRole('link', { name: 'Proof' }).click()
   await page.getByText('Your browser checked this receipt').waitFor()
   expect(await page.getByText(command).isVisible()).toBe(true)
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it again', async () => {
@@ -181,7 +187,7 @@ test.skipIf(!isInstalled)('a reader saves a page with its filters, and opens it 
   await bookmarks.selectOption('What was approved')
   await page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' }).waitFor()
   expect(page.url()).toMatch(/#\/governance\?status=approved$/)
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the page about governance shows missing votes, and links the given ones', async () => {
@@ -191,14 +197,14 @@ test.skipIf(!isInstalled)('the page about governance shows missing votes, and li
   const proposal = page.getByRole('row').filter({ hasText: 'Every organization may enroll vehicles' })
   await proposal.getByRole('link', { name: 'nmi' }).click()
   await page.getByText('Event governance/voted').waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the page about privacy lets the browser check a sum', async () => {
   const page = await open('privacy')
   await page.getByRole('link', { name: 'Check the sum' }).click()
   await page.getByText(/Your browser checked the sum of street-7: [0-9]+ W h from 6 meters/).waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('a demo that is started again continues, and repeats nothing', async () => {
@@ -244,7 +250,7 @@ test.skipIf(!isInstalled)(
       await expected.waitFor()
     }
     expect(page.url()).toMatch(/\?to=2020-01-01$/)
-    await page.close()
+    await close(page)
   },
 )
 
@@ -265,7 +271,7 @@ test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filt
   await column('Height').getByRole('link').click()
   const row = page.getByRole('region', { name: 'Transactions' }).getByRole('row').nth(1)
   expect(await row.textContent()).toMatch(new RegExp(`executedpki/endorsed.*${instrument}notified$`))
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('no page stays green while its replica does not answer', async () => {
@@ -293,7 +299,7 @@ test.skipIf(!isInstalled)('no page stays green while its replica does not answer
   await page.getByRole('link', { name: 'Governance' }).click()
   await page.getByRole('cell', { name: 'approved' }).first().waitFor()
   expect([await alert.count(), await green()]).toEqual([1, 0])
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('the header is one row at any width, and its menu leads to every page', async () => {
@@ -310,7 +316,7 @@ test.skipIf(!isInstalled)('the header is one row at any width, and its menu lead
   await links.getByText('Organizations').click()
   await page.getByRole('heading', { name: 'Organizations' }).waitFor()
   expect(await links.count()).toBe(0)
-  await page.close()
+  await close(page)
 })
 
 /** Lets the replica answer as a member of a larger network, in which the last member has been silent for an hour. */
@@ -350,7 +356,7 @@ test.skipIf(!isInstalled)(
       expect(Math.floor(silentMs / 3_600_000)).toBe(1)
       await page.emulateMedia({ colorScheme })
       expect(await violations(page), colorScheme).toEqual([])
-      await page.close()
+      await close(page)
     }
   },
 )
@@ -374,7 +380,7 @@ test.skipIf(!isInstalled)('the overview shows the figures of its replica, and wh
   expect(await changes.count()).toBe(0)
   leaderChanges = [{ regency: 4, leader: 0, timeMs: 1_790_000_000_000, cause: 'resign' }]
   await changes.getByRole('row').filter({ hasText: 'the old leader stopped in order' }).waitFor()
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('no page is wider than a phone, and no table hides a column there', async () => {
@@ -391,7 +397,7 @@ test.skipIf(!isInstalled)('no page is wider than a phone, and no table hides a c
       )
     expect(await wide(), address).toEqual([])
   }
-  await page.close()
+  await close(page)
 })
 
 test.skipIf(!isInstalled)('no page has serious accessibility violations', async () => {
@@ -403,7 +409,7 @@ test.skipIf(!isInstalled)('no page has serious accessibility violations', async 
   }
   await page.emulateMedia({ colorScheme: 'dark' })
   expect(await violations(page), 'dark').toEqual([])
-  await page.close()
+  await close(page)
 })
 
 test('the pages stay small', () => {
