@@ -92,7 +92,7 @@ export interface NodeConfigFile {
   readonly tracing?: { readonly share: number }
 }
 
-export const ConfigSchema = Type.Object(
+const ConfigSchema = Type.Object(
   {
     format: Type.Literal('etalon-config-1'),
     replica: Type.Integer({ minimum: 0 }),
@@ -157,6 +157,12 @@ export const ConfigSchema = Type.Object(
   } satisfies Record<keyof NodeConfigFile, TSchema>,
   Closed,
 )
+
+/**
+ * Names of all fields. Exporting the schema would make every program that imports the package compile its types.
+ * @internal
+ */
+export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
 
 /** A config with absolute paths, and the genesis that it names. */
 export interface NodeConfig extends NodeConfigFile {

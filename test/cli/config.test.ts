@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { ConfigSchema } from '../../src/node/config.js'
+import { CONFIG_FIELDS } from '../../src/node/config.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
@@ -25,7 +25,7 @@ it('shows every setting with its value and origin, but no secret', async () => {
   expect(shown.exit).toBe(0)
   const { settings } = lastJson(shown) as unknown as { readonly settings: readonly Setting[] }
   const names = new Set(settings.map(({ name }) => name.replace(/\..*/, '')))
-  expect([...names].sort()).toEqual([...Object.keys(ConfigSchema.properties), 'ETALON_PASSPHRASE_FILE'].sort())
+  expect([...names].sort()).toEqual([...CONFIG_FIELDS, 'ETALON_PASSPHRASE_FILE'].sort())
   expect(settings).toEqual(
     expect.arrayContaining([
       { name: 'logLevel', value: 'warn', origin: 'file' },

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { ConfigSchema } from '../../src/node/config.js'
+import { CONFIG_FIELDS } from '../../src/node/config.js'
 
 it('docs/reference/configuration.md has every field of the config, and no other', () => {
   const page = readFileSync('docs/reference/configuration.md', 'utf8')
   const rows = [...page.matchAll(/^\| `([A-Za-z]+)` \|/gm)].map(([, field]) => String(field))
-  expect(rows.toSorted()).toEqual(Object.keys(ConfigSchema.properties).toSorted())
+  expect(rows.toSorted()).toEqual(CONFIG_FIELDS.toSorted())
 })
