@@ -42,6 +42,7 @@ const LONG = [
   'sim/command',
   'sim/adversary',
   'interface-check',
+  'types',
   'replica/old-copy',
   'api/generated-requests',
   'process/wrong-clock',

@@ -149,12 +149,14 @@ export class Lockstep {
     const m = memoryOf(this.#s, x)
     const leader = leaderOf(this.#c, 0, m.regency)
     const isAllowed = this.#allows(action)
-    if (!isAllowed || height > this.#c.heights) return false
+    // A Byzantine leader also proposes what must get no vote.
+    if ((!isAllowed && leader !== this.#c.byz) || height > this.#c.heights) return false
     const isFirst = !this.#real(x).core.namesValue(digestAt(height, 3 - value))
     this.#step(x, messageFrom(leader, { kind: 'propose', height, regency: m.regency, value: valueAt(height, value) }))
     this.#serveValues(x)
-    agree(digit(m.wrote, height) !== 0 || !isFirst || !this.#votes(x), x, `no WRITE for ${digestAt(height, value)}`)
-    return true
+    const isDue = isAllowed && isFirst && this.#votes(x)
+    agree(!isDue || digit(m.wrote, height) !== 0, x, `no WRITE for ${digestAt(height, value)}`)
+    return isAllowed
   }
 
   #prepare(x: number, height: number, value: number): boolean {
