@@ -3,7 +3,7 @@
   <dcc:administrativeData>
     <dcc:dccSoftware>
       <dcc:software>
-        <dcc:name><dcc:content lang="en">By hand</dcc:content></dcc:name>
+        <dcc:name><dcc:content lang="en">Written for this project</dcc:content></dcc:name>
         <dcc:release>1.0</dcc:release>
       </dcc:software>
     </dcc:dccSoftware>
@@ -72,13 +72,13 @@
       </dcc:results>
     </dcc:measurementResult>
   </dcc:measurementResults>
-<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>/ctobVHbf07ur/I33WvTRRkpNXukZz8mFr+ElxJ6Eec=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>j8BPouXhEhyYv8w2kRgzg45V+pAAd4aMKfD3WZ1kGgwvrvuecYRMjmpz8zHm+MAHQbHJm4/deCJT12tYMm7dag==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIBjjCCATSgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
+<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>awNXroxnd+3ESDFR2dSCt/6g6UG/5Zt/SDrEP5nqaq4=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>KIpQHS9M2iq728coAmB/bPUcqXzuDHfEv9gC//o27Wlbnj2AiE8moPG4argkAX8z/sn1ioTSOH6XqBJkXvchgw==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIBjjCCATSgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
 A1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzARBgNV
 BAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAwWjBQ
 MQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBv
 ZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwWjAUBgcqhkjOPQIBBgkr
-JAMDAggBAQcDQgAEW4GzTHsg4pDcVduZQARBADlS+QS1T0Fk076iWqPu7f1cn0q5
-isPswPwPxtN12zn8LxdpnyuKVtXsZnXw1IlPyzAKBggqhkjOPQQDAgNIADBFAiB5
-Ujw4uwirVite6oTGjK8pqvk0wP6GxXrPgU+0oURHHgIhAIPy0StFun1o0JUY9q7l
-90K/fXDSqXZAOacRhdpYTfM8
+JAMDAggBAQcDQgAEnXWDNNRdQ2hBaSEMyNXwALYGOgD5b4OL3LNRJ9Or7balrMtH
+f9KGcaC7wzaC9T16aw5XQQMNftzNYNfhVA3VrzAKBggqhkjOPQQDAgNIADBFAiAR
+F8ZnlZ5NXfVMVkRbZOdDN7JVbTltdK+zjUutTEa05AIhAIhoANSWIcbQn6pn9reY
+eTEy4fWM8POsD39XXYs4t+gm
 </ds:X509Certificate></ds:X509Data></ds:KeyInfo></ds:Signature></dcc:digitalCalibrationCertificate>

@@ -3,7 +3,7 @@
   <dcc:administrativeData>
     <dcc:dccSoftware>
       <dcc:software>
-        <dcc:name><dcc:content lang="en">By hand</dcc:content></dcc:name>
+        <dcc:name><dcc:content lang="en">Written for this project</dcc:content></dcc:name>
         <dcc:release>1.0</dcc:release>
       </dcc:software>
     </dcc:dccSoftware>
@@ -72,13 +72,13 @@
       </dcc:results>
     </dcc:measurementResult>
   </dcc:measurementResults>
-<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>78CmJYDVwJPg+CI5K/GCeflQKeOHCe2cZr5NIO6wJ/Y=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>lHDAJfYKELEVxQD7sRKK4tAmXdgrvBN/V9kpzcAUwOsuol6nRB61JYEkzAaw5x9OlJKd5lEOiFVTMZsSjIXh5g==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIBjjCCATOgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
+<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>AF+q0LzDa0OFCCLNkn0kz/8JaulkP+VBEvnBdaobKNE=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>1el1a9pnCR7+QhSYy7cds/1mNCXw1Nx2N8oZsUxd+BffFFnLYgtQpBZLVES/q8b/d4RCOb4FsUckyoBv8H8DWA==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIBjDCCATOgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
 A1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzARBgNV
 BAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAwWjBQ
 MQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBv
 ZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwWTATBgcqhkjOPQIBBggq
-hkjOPQMBBwNCAAQBhJaj9vyRfnYXUhbKooLIqfe3+jU+O09J7g6IBL/3RG3+UUFl
-LnWAc57U6dnJMI19wQ7paOatFr++2ABJECs9MAoGCCqGSM49BAMCA0kAMEYCIQD7
-S4QEw6EHiDgWzmP3IaH3tS2eenOYXnKWmzo5Sw44yAIhAPCuE+OcGpXsk7m4VlVG
-APySmmdQU4TyJZuYRMd8gF9T
+hkjOPQMBBwNCAASLdNYRltymDQupHP54KzfQe9AjC68ED28F1Fs8FwwAG3wVAkw/
+/+37bI1KwvjxlALpxXBai95D0atxppCmZimeMAoGCCqGSM49BAMCA0cAMEQCIGkS
+FwqDByuXbs51/cH+vP0tUxxxm9RA6iWLEnQgWPClAiBoZwW+XyVLrf6Oe/jEy/DW
+rpUuHwm2KeF5GV8Ut7jKGg==
 </ds:X509Certificate></ds:X509Data></ds:KeyInfo></ds:Signature></dcc:digitalCalibrationCertificate>

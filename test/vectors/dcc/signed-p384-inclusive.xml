@@ -3,7 +3,7 @@
   <dcc:administrativeData>
     <dcc:dccSoftware>
       <dcc:software>
-        <dcc:name><dcc:content lang="en">By hand</dcc:content></dcc:name>
+        <dcc:name><dcc:content lang="en">Written for this project</dcc:content></dcc:name>
         <dcc:release>1.0</dcc:release>
       </dcc:software>
     </dcc:dccSoftware>
@@ -72,14 +72,14 @@
       </dcc:results>
     </dcc:measurementResult>
   </dcc:measurementResults>
-<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/TR/2001/REC-xml-c14n-20010315"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha384"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/TR/2001/REC-xml-c14n-20010315"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>7VUqwzcW5YvnMQ+GGAGQYuwIjkRKbep2EkM/toESyH4=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>qM3PmoTq3I1vEgnTW782+Iq382t8UGWp9BuBnS+7kOfNm7gzzuK2EmI//lJnQsm6lXVex4v4iBCR5AvzS3AkC2ffsYFQesxajLJFIFEIIrNIO4aQrwXD8MCqNCwLtLci</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIByzCCAVCgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
+<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/TR/2001/REC-xml-c14n-20010315"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#ecdsa-sha384"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/TR/2001/REC-xml-c14n-20010315"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>4ZCJDdGW9hcVHgnTTqqx817cMsXt9NxJ26KRBiEqboE=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>H/fn+qfnWX+z0ns1uXlU7gAqghAxLU/TRHduXUF5PPjC4UxsbRfYY1QTNlTaS/g+LMkIbJ8DGO41E8lATUcpNkJ4HfYsKzULr3KHYSUXVWaVoeXduQ5tLN+krZa6Yok2</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIByzCCAVCgAwIBAgIBKjAKBggqhkjOPQQDAjBQMQswCQYDVQQGEwJERTEsMCoG
 A1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzARBgNV
 BAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAwWjBQ
 MQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBv
 ZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwdjAQBgcqhkjOPQIBBgUr
-gQQAIgNiAASZOlLNrmyhb/tl9626948XogXfAYc+ib/sleskaGV17yG9m5HSU+UA
-ojCnWCrgOJbi5PW7d480nkj4otmeacAtejzWI5lXxae02J8Onh01yJ2NHk+V31mp
-e2+NrtlCrrswCgYIKoZIzj0EAwIDaQAwZgIxAKze22f/VQENrnBPOmSC/N9PpRz8
-7oX65Sl0+G1a+bH7Cq7/vC5tFU0YxwQG2QubRAIxALCKul1MyKXB0cAqUr6TE11e
-nAZspwrU8iWR0cV+fvkl4O8Z4g+OhJwrGtRFEKxi5w==
+gQQAIgNiAAQBEjD/fOl3s4Plo3T43n5gqvq7OZVTYjYfdL5Ez5RduQ/FOs4AuIun
+VhBDWTwp58BJCxRmS8w0fnCmdDdIXlGvpDQJeI7OV0ku+bPR+DVxQV07nw82TdLS
+ZN7yAe6J0LwwCgYIKoZIzj0EAwIDaQAwZgIxAIlyf90LyccxRsubcUW0WUxOC0/h
+Sv9wUMSmAguvEIS5nZPSw2jF2/n8hwZAvYoH+AIxALTMOlBAITJmB7ZKxa5cHlxJ
+7qYyV+X5GyST8+TTydGjyjbFpcU0JM0XtXGThT3N8A==
 </ds:X509Certificate></ds:X509Data></ds:KeyInfo></ds:Signature></dcc:digitalCalibrationCertificate>

@@ -3,7 +3,7 @@
   <dcc:administrativeData>
     <dcc:dccSoftware>
       <dcc:software>
-        <dcc:name><dcc:content lang="en">By hand</dcc:content></dcc:name>
+        <dcc:name><dcc:content lang="en">Written for this project</dcc:content></dcc:name>
         <dcc:release>1.0</dcc:release>
       </dcc:software>
     </dcc:dccSoftware>
@@ -72,21 +72,21 @@
       </dcc:results>
     </dcc:measurementResult>
   </dcc:measurementResults>
-<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#rsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>bMR5cTRyaUim8ySuEaVpSM0QTO0wrqGjTG+Fc2XGVQU=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>EhKixHT0CyG/d5GGcbiuy3zkbNfh0Cv/88ahc4Ff9O9qS2+yMm83iZvmbnCCcr+BO8YqPE+4ZbcTeQ33MoBlnDqsEPJNzUE1BcXuTqTnH+ej4cg1tSRPKfCXo7DXqbevllpbabvGuneU87mmVIOcium+/zYIt9COVQuZlyUyoelPKH42yQuf0IRogOuY2k6orC+nH6js5sM7f0NmOUDbqHxjZd8X33aBLSm/0EZFeLbqk6hzOtjgtsUSnhJe8Z+v53FZm0TI9NWjr8JzeYHpypZeXBxSyzceFxCo23294dPlEn3l+pDQI3C12103h+Gt8LnGkL/sVw7WXpqAHYtplQ==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIDGTCCAgGgAwIBAgIBKjANBgkqhkiG9w0BAQsFADBQMQswCQYDVQQGEwJERTEs
+<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2006/12/xml-c14n11"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#rsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2006/12/xml-c14n11"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>hVJwHHc/DhNuUGqs7N8Y3WhUKnn2PkUIVb3Dyoap9qs=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>L06QOPdKh1A5rqX74kQI0CGQMXcC+2S4Vs+34B5mHWja1svd1Wh7AdhTk0POPAQkbbcna5AQmFmOk44iVMqHi+E73t+EKMCF+GwvajBEtMIX7Vfzq4vYVROXQXAVTopogb7HA/fwLm5qA1dP4jIbSToaovjNWS8nEQlV8mKApuY7j3otIYCcawd8YokRB4UlcCuwfJWWWyvDQwZ7nqn5tBlAXQIpOLExecrxW5DpwyMEfLnZewF8/kSE0eOkEiCh2HyE8Ss93iXP5cG9vaIun0nhoXPQtjYD30seXhrBC6vKbBlnAWJ9VaiABnK/sebRORzEejmWrW59uHS0ozrXBA==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIDGTCCAgGgAwIBAgIBKjANBgkqhkiG9w0BAQsFADBQMQswCQYDVQQGEwJERTEs
 MCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzAR
 BgNVBAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAw
 WjBQMQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9y
 eSBvZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwggEiMA0GCSqGSIb3
-DQEBAQUAA4IBDwAwggEKAoIBAQCOwkMhfjETD9FhwIISnk3DPssl3aiqD7GpUn+i
-AIgHD0gJO2tBGSUBfwYwjAg3XhdZpYxTP8/jhnQRSmv7mNeHZigovd8dNYrUEbdN
-dhZ8rcuu0AgciEhsNv8IECQ/ZdDFCLSYFgP/3QYV5r++DuY/NpgH9dZsuk1BBdNL
-xskOfeclJjwkIT18gJ206Vre71BlwX87g4309ZNYBKA3qiqinKMNVWbuvDWNsHTc
-R1AFO9zdpQCJbqxGnb/CDtAi+P+LtA8fCe3TdA9AibSqhl/nBEpxRDL30+W1HDJX
-42tDSkq7JCfqx5t17N4da7SFxKPmAnsEK3JjKxnTtiHyNilvAgMBAAEwDQYJKoZI
-hvcNAQELBQADggEBAIq7V2xAyafq9aigWBnMHk3Xzj7o2IiVtqmyCLlQZzOJElgU
-mpa6w/NfTsvA8Lm+zAsmt2JkfmzYPtYkfwSqEzg8PPY2QurtlynwntfpnCaKOORC
-+oeoWrAjDY1zQYZAuoAeDwI4H73kNv6+rn9oUMZ5ZN+tDMsgp/aBiMXLzle40NaW
-9UIG0Np1A/CykLoZUKZHUz71PiMFaIF0EKh8RGyfwuJ3VpixLXlWmpF6U1AKZCiX
-9B+9gfKnRHsT51c/A6DRxd1/TbxHzbDXiWchpWTzYOM8MRvVz2ZV3ke8fALSP87B
-MpnVBQkiXthtQNyo9hSvWQ3qVt/2nytJegAlWv4=
+DQEBAQUAA4IBDwAwggEKAoIBAQCtkB3HJ3FLyjtWKDmh9QiRT6byAnbxrovoP24l
+fsNvQjb1T8DIEZ4UBs47kuHJbJQkvaWTMxR123F7wW/H147NhcRgQ56Hd4zOo1D1
+mS3Ay6UYUNkV99nO3mqOt77IOHKU2BoT38ZkPJ1XA50pU3VaE33KRLbcUTKVTRXL
+yOMVywzkCZI2cMQc5134IWkKhxiD5Ha6RiCyoxNv66tJYFVXhY4ZoetZe5Turokz
+ZxIjncoAIzhPFLtkNN40mR0cfpvFlLV1mkVIg4qdfNvo1OsIy6cGbkd8hr7jK5lb
+pSSSvDHpn5yIgWSkE7J0t3ESLYNAwAWcXhsgCA/lkn7U+p1HAgMBAAEwDQYJKoZI
+hvcNAQELBQADggEBAIHQhIO5/x0nY+uwyfIzCTZv+yj915c/4pN9/dtBG6Ufks4d
+0TnMuK7wuUXQcTXBTyZQRDB1OnDFpMyMHKML1yBiMcT4w2uEtZEWK3zlU56Y/Ser
+YP5L0BtzlUMXrVXPhqyjGC37R0aHER6pwIKQh+qFWtT0U/WoVcrX69TwG3KdpPfk
+0yGDGSyjg3zTdq0ouaMxF7yaP0S4f0gSAfem2Qp66hZ2/CKUwqbadLd1MYUbZlf3
+fqVvzixjgRVkJfIvFm1mtC5KiveUaBFqDboFq+o4guAqZOdVkMv62Oug7LGLyVGt
+Nz/424YI+5Ro6Wu3pi6z+CeAvNGRqrqUDXhvOlQ=
 </ds:X509Certificate></ds:X509Data></ds:KeyInfo></ds:Signature></dcc:digitalCalibrationCertificate>

@@ -1,9 +1,9 @@
-<?xml version='1.0' encoding='UTF-8'?>
+<?xml version="1.0" encoding="UTF-8"?>
 <dcc:digitalCalibrationCertificate xmlns:dcc="https://ptb.de/dcc" xmlns:si="https://ptb.de/si" schemaVersion="3.3.0">
   <dcc:administrativeData>
     <dcc:dccSoftware>
       <dcc:software>
-        <dcc:name><dcc:content lang="en">By hand</dcc:content></dcc:name>
+        <dcc:name><dcc:content lang="en">Written for this project</dcc:content></dcc:name>
         <dcc:release>1.0</dcc:release>
       </dcc:software>
     </dcc:dccSoftware>
@@ -72,9 +72,26 @@
       </dcc:results>
     </dcc:measurementResult>
   </dcc:measurementResults>
-<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#" Id="sig"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#rsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>L3vX5ycOFzXgDfaJqkW/0qguvXyLybi93OyLS3doFWY=</ds:DigestValue></ds:Reference><ds:Reference URI="#properties" Type="http://uri.etsi.org/01903#SignedProperties"><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>Sm3OY03AlMNODeG2bJNZwusANn+1sP5Tjy++kjVyWLg=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>ucH0wyo1lo6V8Nlia3pdKkSU/R2jI0TKD2VD5jgp4WZg4bDLTRRnijlhtfq+fmsl
-gHGL+9/GEL3JxBylIUhCoFs7ZqBqjoN3afgUQDvo63OlVlsnnSl7Vu4hcofxWWO+
-lz0JzVm50/3d0h9vnL7+f5amfPIFFScPF9CAy5k/NYKNuMKje51PQnYJUI7r1FM3
-1QNcek7cKVY06YGawoVgCZSwdpIBYKNGhDOiOTSru1mHlIgWA2WfrRgrB4k3FIE8
-v3aq67iXppwD4GNVg+kL1GnsWRZbkobODWLCxIXmpdRh8M/RQ6SYyX3bbQ/ubwjB
-FBPiYLdqzNRfirNLxp//eg==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIDGTCCAgGgAwIBAgIBKjANBgkqhkiG9w0BAQsFADBQMQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAwWjBQMQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwggEiMA0GCSqGSIb3DQEBAQUAA4IBDwAwggEKAoIBAQDQ6HG2Nfl9e+IvnK2AO3bUKxhII7lyUrM/NKy8joup/e442z1KwAagibs+sjwOT1q9MSKUkjR2CRfvmEQq6KUDJn4I7aEC4XYwmaCbONqcq66uh0zqmD+U4AAZLCaR8pdYZBDLJ0k2DCAcR+aXN8fJ3NjWluUsnBZggBoxiaNIYMxamZ0Q4C+516Mavt5e3eIpgdJMz9rLOs+/OcG2LLow1LLJIKfcH9W4tj0qBCAjQ1x6BTj9HeVdXlJOQQM7AOylE9RRha6m0SRzOuRDctZlWGmAMVn2Dp1J0QCQWmhfJhhE4LKUZtW7XeMqUQ8RKp6zGVy+h3WBkfP2wKKG61hlAgMBAAEwDQYJKoZIhvcNAQELBQADggEBAFIhfbtyILN2BhaoMVem6nGmPZlevR9MUyhbLGi4kFK19rCTjzQ0CrMwTbAtMoIUGUSN0+l4uhmwNrsNxoOjxPrWqG/kRSY9cMpJEvpFkhheGrG6RFScuTNQsU2r65nKEnDNpILWSSlJ/0wcUzZpBdS+wZiYcBQMpE/tz87+ZiaE0nsMHKfOEY+wlpsi3zF8oxpM4NwFRYviZHvvF9EQEGAzdjdI09j2RYPnMEGq4AL/RNhq5Jq3HYTtZ9k9fNCYgymhVTnJ45Ya8jyXli/UHSGyFK1vzA2sIV3dF18jllfsAKJmjVN7VXpmRkfMYj2p6xKBXvEaf6wguQCEFWI0v8Y=</ds:X509Certificate></ds:X509Data></ds:KeyInfo><ds:Object><xades:QualifyingProperties xmlns:xades="http://uri.etsi.org/01903/v1.3.2#" Target="#sig"><xades:SignedProperties Id="properties"><xades:SignedSignatureProperties><xades:SigningTime>2026-03-06T10:00:00Z</xades:SigningTime></xades:SignedSignatureProperties></xades:SignedProperties></xades:QualifyingProperties></ds:Object></ds:Signature></dcc:digitalCalibrationCertificate>
+<ds:Signature xmlns:ds="http://www.w3.org/2000/09/xmldsig#" Id="sig"><ds:SignedInfo><ds:CanonicalizationMethod Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"/><ds:SignatureMethod Algorithm="http://www.w3.org/2001/04/xmldsig-more#rsa-sha256"/><ds:Reference URI=""><ds:Transforms><ds:Transform Algorithm="http://www.w3.org/2000/09/xmldsig#enveloped-signature"/><ds:Transform Algorithm="http://www.w3.org/2001/10/xml-exc-c14n#"/></ds:Transforms><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>jM2ADwrBPu4RGcz/s6mItx/7D9M7ND7JD+ILhEDUSZI=</ds:DigestValue></ds:Reference><ds:Reference URI="#properties" Type="http://uri.etsi.org/01903#SignedProperties"><ds:DigestMethod Algorithm="http://www.w3.org/2001/04/xmlenc#sha256"/><ds:DigestValue>Sm3OY03AlMNODeG2bJNZwusANn+1sP5Tjy++kjVyWLg=</ds:DigestValue></ds:Reference></ds:SignedInfo><ds:SignatureValue>hHeQPtvKr2AlGaT70ecZ4Vq+b+i1SwoiOaK1OfjvVVhwYE1okcW0CvWOcLXiy6jB
+HQM0iAnxUGTexIUeBg8pzzL142oM5b/p483omIpQlRebG1iVqL01AoxAzNcfLDW9
+nZD6OG4cbogcAx2P3orSTRseAtxEaGJYKVxjjqiy6RrLfd2aU75OoBsnj9TZnJ9K
+n3ylyxVOFJFlnrovREWSSPE4EOHwIoHUUh8bOtua9zkkfqbyypGDQk6TiNpHp868
+hkhHebnpRMXoSU/zbdqwiyWrITuuyLL/e9f/2ivJuPC8K2FDjae3sEl614kzRlSX
+vzPnN4zR4bL0jmgl5fz/lA==</ds:SignatureValue><ds:KeyInfo><ds:X509Data><ds:X509Certificate>MIIDGTCCAgGgAwIBAgIBKjANBgkqhkiG9w0BAQsFADBQMQswCQYDVQQGEwJERTEs
+MCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9yeSBvZiB0aGUgTm9ydGgxEzAR
+BgNVBAMMCkRDQyBzaWduZXIwHhcNMjYwMTAxMDAwMDAwWhcNNDYwMTAxMDAwMDAw
+WjBQMQswCQYDVQQGEwJERTEsMCoGA1UECgwjQ2FsaWJyYXRpb24gTGFib3JhdG9y
+eSBvZiB0aGUgTm9ydGgxEzARBgNVBAMMCkRDQyBzaWduZXIwggEiMA0GCSqGSIb3
+DQEBAQUAA4IBDwAwggEKAoIBAQDSsOGGyJUmqrsVni8Zb9aSTZdN2lqkjWkAJOL1
+C7jmdiRTpHP3Pqv1r+VLCi5T9PHBrDNIBHhkn4KvIpdu2TPPxiLktW/vKA9o37jj
+ZuzRZPZDJdBBYZpAIhgOH4HxTJpMDiiOglaqaj7UGj2/pTDOroqtu/tOEBt9jwx5
+XQbPdblYACo+AsElI1Zxu/zDwQUlyo4kQqPr4FwrzZ87U3M8nFej+cURqATsWSBf
+6wTk58Yw/katXrF3VjoRd5IcbLQB0VJSUF9WLleL/fwDaRjUAzYBI7sghCWu+Npj
+NtNgTpAWPBK7snOeD35uL/Ri9yU+oigl8s4RSwwEt+x8e8mvAgMBAAEwDQYJKoZI
+hvcNAQELBQADggEBAKh3rJqlul0Q/RUO0E4hbdvzMeS0yl1fgU66KfR+dUPc9c5A
+YX3tBLTZ0LolcwOSkn5LL7Nomq40NhILE0YS1Em0srtVnV7CASVQdpUaaq0eCvQR
+p3wB6qGZoBFgAuPvV9lN/06otEEYKFHPkhugZ1Ykcb9Zywh6rJkvjZdzypwmw5lr
+br1KC/jjoTvoJVmcfNCFH7m0FS15XEqQ5vPQGPtTkimBLClUX4cSTrg7dUb1ralP
+A0QdYMSYzEalmFLc1b6nyz7uC/Uni7iXi9Cxdz35qa7JWpU1O6WL0aWfpDrBrt1X
+/b8sikRo86BM87wpbNdTGMbGBbU1RzWTY3AjA0E=
+</ds:X509Certificate></ds:X509Data></ds:KeyInfo><ds:Object><xades:QualifyingProperties xmlns:xades="http://uri.etsi.org/01903/v1.3.2#" Target="#sig"><xades:SignedProperties Id="properties"><xades:SignedSignatureProperties><xades:SigningTime>2026-03-06T10:00:00Z</xades:SigningTime></xades:SignedSignatureProperties></xades:SignedProperties></xades:QualifyingProperties></ds:Object></ds:Signature></dcc:digitalCalibrationCertificate>
