@@ -31,15 +31,11 @@ function tests(tier, paths = []) {
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
-/**
- * Two lists that run side by side. The check of imports plants files in src, so all that scan src are in its list. The
- * set-up has checked the types of src and bench.
- */
+/** Two lists that run side by side. The set-up has checked the types of src and bench. */
 const CHECKS = [
   [
     [bin('@biomejs/biome/bin/biome'), 'ci', '.', ...(process.stdout.isTTY ? [] : ['--colors=off'])],
     [bin('typescript/bin/tsc'), '-p', 'tsconfig.browser.json'],
-    [join(root, 'scripts/check-imports.mjs')],
     [bin('knip/bin/knip.js')],
     // Without tests, simulator and benchmarks: the package must not ship code that only they use.
     [bin('knip/bin/knip.js'), '--production', '--no-tag-hints'],
@@ -58,10 +54,7 @@ const CHECKS = [
 const COMMANDS = {
   up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
   sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
-  model: () => [
-    [bin('rolldown/bin/cli.mjs'), 'test/model/main.ts', '-p', 'node', '-o', 'dist/model.mjs', '--log-level', 'silent'],
-    [join(root, 'dist/model.mjs'), ...rest],
-  ],
+  model: () => [join(root, 'scripts/model.mjs'), ...rest],
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],
@@ -102,6 +95,12 @@ async function inTurn(steps) {
   return 0
 }
 
+async function check() {
+  const failed = (await Promise.all(CHECKS.map(inTurn))).find((code) => code !== 0)
+  // It plants files in src, so nothing may run beside it.
+  return failed ?? hand([join(root, 'scripts/check-imports.mjs')])
+}
+
 const names = [...Object.keys(COMMANDS), 'check']
 if (!names.includes(command)) {
   process.stderr.write(`unknown command ${command}: one of ${names.join(', ')}\n`)
@@ -110,5 +109,4 @@ if (!names.includes(command)) {
 // The terminal sends it to the child as well.
 process.on('SIGINT', () => undefined)
 setup()
-const codes = await Promise.all(command === 'check' ? CHECKS.map(inTurn) : [hand(COMMANDS[command]())])
-process.exitCode = codes.find((code) => code !== 0) ?? 0
+process.exitCode = await (command === 'check' ? check() : hand(COMMANDS[command]()))
