@@ -53,10 +53,11 @@ const LONG = [
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
 const SLOW = [
   'test/consensus/{histories,standing}.test.ts',
-  'test/contracts/{sealed,fuel/worlds}.test.ts',
+  'test/contracts/{privacy,sealed,fuel/worlds}.test.ts',
+  'test/crypto/paillier.test.ts',
   'test/ledger/{on-disk,snapshot,transaction-index}.test.ts',
   'test/protocol/pitfalls-network.test.ts',
-  'test/replica/{bounds,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
+  'test/replica/{bounds,lost-disk,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
 ]
 
 /** Files that take long. All workers would wait for them if they started last. */
