@@ -321,6 +321,16 @@ const TEXTS = {
     'Datensatz {position} von {count} von {instrument} gehört zum Stapel, aber seine Unterschrift wurde nicht geprüft.',
     'O registo {position} de {count} de {instrument} pertence ao lote, mas a sua assinatura não foi verificada.',
   ],
+  fleetRecordValid: [
+    'Valid: this is a record of {instrument}, and the key was entitled to sign it. The ledger did not check its counter.',
+    'Gültig: Das ist ein Datensatz von {instrument}, und der Schlüssel durfte ihn unterschreiben. Das Netz hat seinen Zähler nicht geprüft.',
+    'Válido: este é um registo de {instrument}, e a chave podia assiná-lo. A rede não verificou o seu contador.',
+  ],
+  recordCounterUnchecked: [
+    '{organization} anchored the record in a batch of many instruments. The ledger did not check the counter, so a replayed or missing record is not excluded.',
+    '{organization} hat den Datensatz in einem Stapel vieler Messgeräte verankert. Das Netz hat den Zähler nicht geprüft. Ein wiederholter oder fehlender Datensatz ist daher nicht ausgeschlossen.',
+    '{organization} ancorou o registo num lote de muitos instrumentos. A rede não verificou o contador, pelo que não se exclui um registo repetido ou em falta.',
+  ],
   recordAnchored: [
     'The network anchored the batch at height {height}, at {time}.',
     'Das Netz hat den Stapel auf Höhe {height} verankert, um {time}.',

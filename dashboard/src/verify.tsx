@@ -3,6 +3,7 @@ import { useState } from 'preact/hooks'
 import { toHex } from '../../src/base/bytes.js'
 import { judgeAnchored } from '../../src/client/anchored-key.js'
 import { readBatchRecord } from '../../src/client/batch-record.js'
+import { readFleetRecord } from '../../src/client/fleet-record.js'
 import { LightClient } from '../../src/client/light-client.js'
 import { readStateFile } from '../../src/client/state-file.js'
 import { verifiedReceipt } from '../../src/client/verified-receipt.js'
@@ -28,7 +29,7 @@ import { currentLanguage, t } from './texts.js'
 interface Files {
   readonly genesis?: string
   readonly receipt?: string
-  /** Record of a batch, as `etalon meter extract` writes it. */
+  /** Record of a batch, as `etalon meter extract` writes it, or of a fleet batch. */
   readonly record?: string
   /** State file of an instrument. */
   readonly state?: string
@@ -54,15 +55,15 @@ const KINDS = {
   'etalon-genesis': 'genesis',
   'etalon-receipt': 'receipt',
   'etalon-batch-record': 'record',
+  'etalon-fleet-record': 'record',
   'etalon-state': 'state',
 } as const satisfies Record<string, keyof Files>
 type Kind = (typeof KINDS)[keyof typeof KINDS]
 
-/** Recognizes a file by the format that it names. */
-function kindOf(text: string): Kind | undefined {
-  const [, format = ''] = /"format":\s*"([a-z-]+)-[0-9]+"/.exec(text) ?? []
-  return KINDS[format as keyof typeof KINDS]
-}
+/** Returns the format that a file names, without its number. */
+const formatOf = (text: string): string | undefined => /"format":\s*"([a-z-]+)-[0-9]+"/.exec(text)?.[1]
+
+const kindOf = (text: string): Kind | undefined => KINDS[formatOf(text) as keyof typeof KINDS]
 
 async function readFile(file: File): Promise<Files> {
   if (file.type.startsWith('image/')) return readPicture(file)
@@ -132,7 +133,10 @@ function Result({ genesis, receipt, record, state, problem }: Files) {
   if (genesis === undefined) return <Verdict text={t('noGenesis')} />
   try {
     const light = new LightClient(parseGenesis(genesis))
-    if (record !== undefined) return <BatchRecord {...readBatchRecord(light, nobleSuite, record, state)} />
+    if (record !== undefined) {
+      const read = formatOf(record) === 'etalon-fleet-record' ? readFleetRecord : readBatchRecord
+      return <BatchRecord {...read(light, nobleSuite, record, state)} />
+    }
     if (receipt === undefined) return <StateAlone light={light} state={state ?? ''} />
     const checked = check(light, genesis, receipt)
     return state === undefined ? <Checked {...checked} /> : <Judged light={light} checked={checked} state={state} />

@@ -17,6 +17,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   disclosure: 1,
   encrypted: 1,
   envelope: 1,
+  'fleet-record': 1,
   founder: 1,
   'fuel-opening': 1,
   genesis: 1,

@@ -9,7 +9,7 @@ import { type BatchLegalVerdict, judgeInAllZones } from '../domain/pki/batch-ver
 import { assess, type RecordFinding } from '../domain/pki/findings/findings.js'
 import type { InstrumentRecord } from '../domain/pki/key-status.js'
 import { judgeRecord } from '../domain/pki/record-verdict.js'
-import type { BareRecord, CryptographicVerdict } from '../domain/pki/signed-record.js'
+import type { BareRecord, CryptographicVerdict, SignedRecord } from '../domain/pki/signed-record.js'
 import { isProblem } from '../formats/problem.js'
 import type { Height, TimeMs } from '../types/index.js'
 import type { LightClient } from './light-client.js'
@@ -86,30 +86,39 @@ export function readBatchRecord(
   otherState?: string,
 ): BatchRecordVerdict {
   const { record, index, path, receipt, instrument: ownState } = parse(text)
+  const { batch, root, anchored } = batchOfReceipt<AnchoredBatch>(light, receipt, 'pki/batch-anchored')
+  const { count, instrument, key, firstCounter, lastCounter } = batch
+  if (!isInBatch(suite.sha256, { root, count }, record, index, siblingsOf(path))) {
+    throw notProven('the record is not in the batch')
+  }
+  const facts = { record, instrument, key, index, count, anchored }
+  const verdicts = judgeByStates(light, suite, facts, [ownState, otherState], ({ counter }) =>
+    counter === undefined || counter < firstCounter || counter > lastCounter
+      ? `the counter of the record is not within ${firstCounter} to ${lastCounter}`
+      : undefined,
+  )
+  return { ...facts, ...verdicts }
+}
+
+/** Verifies a receipt, and returns the data of the event that anchored a batch. @throws EtalonError `proof/not-proven` */
+export function batchOfReceipt<T extends { readonly root: string }>(
+  light: LightClient,
+  receipt: string,
+  eventName: 'pki/batch-anchored' | 'pki/records-anchored',
+): { readonly batch: T; readonly root: Uint8Array; readonly anchored: BatchRecordVerdict['anchored'] } {
   const read = light.readReceipt(receipt)
   if ('problem' in read) throw notProven(read.problem)
-  const { receipt: outcome, sealed } = read.proven
-  const event = outcome.events.find(({ name }) => name === 'pki/batch-anchored')
-  if (event === undefined) throw notProven('the receipt does not belong to a batch')
-  const batch = JSON.parse(fromUtf8(event.data) ?? '') as AnchoredBatch
-  const { count, instrument, key } = batch
-  const siblings = path.map((sibling) => fromBase64(sibling) ?? new Uint8Array())
-  const tree = { root: fromHex(batch.root, 32) ?? new Uint8Array(), count }
-  if (!isInBatch(suite.sha256, tree, record, index, siblings)) throw notProven('the record is not in the batch')
-  const { height, timeMs } = sealed.header
-  const facts = { record, instrument, key, index, count, anchored: { height, timeMs } }
-  const state = newestState(light, suite, instrument, [ownState, otherState])
-  if (state === undefined) {
-    return {
-      ...facts,
-      cryptographic: { verdict: 'not-checked', problem: 'the file does not contain the keys of the instrument' },
-      legal: null,
-      knownAtHeight: null,
-      quality: { findings: [] },
-    }
+  const event = read.proven.receipt.events.find(({ name }) => name === eventName)
+  if (event === undefined) {
+    throw notProven(`the receipt does not belong to a ${eventName === 'pki/batch-anchored' ? 'batch' : 'fleet batch'}`)
   }
-  return { ...facts, ...judge(light, suite, { ...batch, height, timeMs }, record, state) }
+  const batch = JSON.parse(fromUtf8(event.data) ?? '') as T
+  const { height, timeMs } = read.proven.sealed.header
+  return { batch, root: fromHex(batch.root, 32) ?? new Uint8Array(), anchored: { height, timeMs } }
 }
+
+export const siblingsOf = (path: readonly string[]): readonly Uint8Array[] =>
+  path.map((sibling) => fromBase64(sibling) ?? new Uint8Array())
 
 interface AnchoredBatch {
   readonly instrument: string
@@ -144,14 +153,27 @@ function newestState(
   return states.sort((a, b) => b.height - a.height)[0]
 }
 
-function judge(
+/**
+ * Judges a record that is in a batch by the newest of the state files of its instrument.
+ * @param problemOf returns why the batch cannot contain this record
+ * @throws EtalonError `proof/not-proven`, and as `readStateFile`
+ */
+export function judgeByStates(
   light: LightClient,
   suite: CryptoSuite,
-  batch: AnchoredBatch & { readonly height: Height; readonly timeMs: TimeMs },
-  record: BareRecord,
-  { keys, height: knownAtHeight }: ProvenKeys,
+  facts: Pick<BatchRecordVerdict, 'record' | 'instrument' | 'key' | 'anchored'>,
+  states: readonly (string | undefined)[],
+  problemOf: (signed: SignedRecord, keys: InstrumentRecord) => string | undefined,
 ): Pick<BatchRecordVerdict, 'cryptographic' | 'legal' | 'knownAtHeight' | 'quality'> {
-  const { instrument, key: number, timeMs: anchoredMs, firstCounter, lastCounter } = batch
+  const { record, instrument, key: number, anchored } = facts
+  const state = newestState(light, suite, instrument, states)
+  if (state === undefined) {
+    const problem = 'the file does not contain the keys of the instrument'
+    const cryptographic = { verdict: 'not-checked', problem } as const
+    return { cryptographic, legal: null, knownAtHeight: null, quality: { findings: [] } }
+  }
+  const { keys, height: knownAtHeight } = state
+  const anchoredMs = anchored.timeMs
   const { serial } = keys
   const judged = judgeRecord(suite, keys, { ...record, instrument }, { number, anchoredMs }, readAnyRecord)
   if (isProblem(judged)) {
@@ -162,13 +184,11 @@ function judge(
   const legal = { ...judgeInAllZones(keys, judged, anchoredMs), knownAtHeight }
   const latestMs = anchoredMs + light.genesis.parameters.clockDriftMsMax
   const { findings } = assess(signed, { curve: key.curve, serial, last: undefined, latestMs })
-  const { counter } = signed
-  if (counter === undefined || counter < firstCounter || counter > lastCounter) {
-    throw notProven(`the counter of the record is not within ${firstCounter} to ${lastCounter}`)
-  }
+  const problem = problemOf(signed, keys)
+  if (problem !== undefined) throw notProven(problem)
   return {
     cryptographic: { verdict: cryptographic, ...(signed.unchecked && { problem: signed.unchecked }) },
-    legal: knownAtHeight < batch.height ? withOldState(legal) : legal,
+    legal: knownAtHeight < anchored.height ? withOldState(legal) : legal,
     knownAtHeight,
     quality: { findings },
   }
@@ -182,32 +202,45 @@ const withOldState = (legal: BatchLegalVerdict): BatchLegalVerdict =>
   legal.status === 'revoked' ? legal : { ...legal, verdict: 'undecided', undecided: 'proof-too-old' }
 
 function parse(text: string): BatchRecordFile {
-  let file: Partial<BatchRecordFile> = {}
-  try {
-    file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<BatchRecordFile>
-  } catch {
-    // The file is not JSON, and is rejected below.
-  }
-  refuseNewer(newerFormat(file, 'the record of a batch'))
-  const { format, record, index, path, receipt, instrument } = file
-  const isRead =
-    format === 'etalon-batch-record-1' &&
-    isBareRecord(record) &&
-    Number.isSafeInteger(index) &&
-    Array.isArray(path) &&
-    path.every((it) => typeof it === 'string') &&
-    typeof receipt === 'string' &&
-    (instrument === undefined || typeof instrument === 'string')
-  if (!isRead) {
+  const file = parseRecordFile<BatchRecordFile>(text)
+  if (file.format !== 'etalon-batch-record-1' || !isBareRecord(file.record) || !hasProofs(file, file.instrument)) {
     throw new EtalonError('proof/not-a-proof', 'this is not a record of a batch', {
-      remedy: 'Use a file written by `etalon meter extract`.',
+      remedy: 'Use a file written by `etalon meter extract`. `etalon verify` takes other kinds of proofs.',
     })
   }
-  const unknown =
-    Object.keys(file).find((name) => !MEMBERS.includes(name)) ??
-    Object.keys(record).find((name) => !RECORD_MEMBERS.includes(name))
-  if (unknown !== undefined) throw notProven(`the member ${unknown.slice(0, 64)} is not covered by the proof`)
-  return file as BatchRecordFile
+  return demandCovered(file as BatchRecordFile, MEMBERS)
 }
 
-const notProven = (problem: string): EtalonError => new EtalonError('proof/not-proven', problem)
+/** Returns the members of a file, and none if it is not JSON. @throws EtalonError `release/newer` */
+export function parseRecordFile<T>(text: string): Partial<T> {
+  let file: Partial<T> = {}
+  try {
+    file = (parseExactJson(withoutMark(text)) ?? {}) as Partial<T>
+  } catch {
+    // The caller rejects a file without members.
+  }
+  refuseNewer(newerFormat(file, 'the record of a batch'))
+  return file
+}
+
+/** Returns whether the proofs in a file have the right types. */
+export const hasProofs = (
+  { index, path, receipt }: Partial<Pick<BatchRecordFile, 'index' | 'path' | 'receipt'>>,
+  state: unknown,
+): boolean =>
+  Number.isSafeInteger(index) &&
+  Array.isArray(path) &&
+  path.every((it) => typeof it === 'string') &&
+  typeof receipt === 'string' &&
+  (state === undefined || typeof state === 'string')
+
+/** Returns a file that has only members which its proof covers. @throws EtalonError `proof/not-proven` */
+export function demandCovered<T extends { readonly record: BareRecord }>(file: T, members: readonly string[]): T {
+  const unknown =
+    Object.keys(file).find((name) => !members.includes(name)) ??
+    Object.keys(file.record).find((name) => !RECORD_MEMBERS.includes(name))
+  if (unknown !== undefined) throw notProven(`the member ${unknown.slice(0, 64)} is not covered by the proof`)
+  return file
+}
+
+export const notProven = (problem: string): EtalonError => new EtalonError('proof/not-proven', problem)

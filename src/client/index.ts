@@ -102,6 +102,14 @@ export {
   endOfChain,
   eventsOfChain,
 } from './event-chain.js'
+export { anchoredRootStateKey, type FleetBatch, type FleetEntry, fleetBatchOf, fleetLeaf } from './fleet-batch.js'
+export {
+  type FleetProofs,
+  type FleetRecordFile,
+  type FleetRecordVerdict,
+  fleetRecordFile,
+  readFleetRecord,
+} from './fleet-record.js'
 export {
   commitArguments,
   commitReading,

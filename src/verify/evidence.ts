@@ -3,10 +3,12 @@ import { fileText, withoutMark } from '../base/file-text.js'
 import { outcomeOf } from '../client/batch-record.js'
 import {
   type BatchRecordVerdict,
+  type FleetRecordVerdict,
   LightClient,
   type LogExport,
   type ProvenState,
   readBatchRecord,
+  readFleetRecord,
   readStateFile,
 } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
@@ -43,6 +45,7 @@ export type EvidenceVerdict =
   | ({ readonly kind: 'receipt' } & ReceiptVerdict)
   | ({ readonly kind: 'state'; readonly valid: true } & ProvenState)
   | ({ readonly kind: 'batch-record'; readonly valid: boolean } & BatchRecordVerdict)
+  | ({ readonly kind: 'fleet-record'; readonly valid: boolean } & FleetRecordVerdict)
   | ({ readonly kind: 'log-export'; readonly valid: true } & LogExport)
   | ({ readonly kind: 'block-export' } & ExportSummary)
   | ({ readonly kind: 'records' } & RecordsVerdict)
@@ -101,6 +104,10 @@ async function verifyProven(
       return { kind, valid: true, ...readStateFile(light, nativeSuite.sha256, text) }
     case 'batch-record': {
       const verdict = readBatchRecord(light, nativeSuite, text, proof)
+      return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
+    }
+    case 'fleet-record': {
+      const verdict = readFleetRecord(light, nativeSuite, text, proof)
       return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
     }
     case 'log-export':

@@ -10,6 +10,7 @@ export type EvidenceKind =
   | 'receipt'
   | 'state'
   | 'batch-record'
+  | 'fleet-record'
   | 'log-export'
   | 'block-export'
   | 'records'
@@ -23,6 +24,7 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     receipt: { name: 'a receipt', options: ['genesis', 'proof'] },
     state: { name: 'a proof of the state', options: ['genesis'] },
     'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof'] },
+    'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof'] },
     'log-export': { name: 'an export of the logbook', options: ['genesis'] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve'] },
@@ -33,6 +35,7 @@ const BY_FORMAT = new Map<unknown, EvidenceKind>([
   ['etalon-receipt-1', 'receipt'],
   ['etalon-state-1', 'state'],
   ['etalon-batch-record-1', 'batch-record'],
+  ['etalon-fleet-record-1', 'fleet-record'],
   ['etalon-log-export-1', 'log-export'],
 ])
 

@@ -7,7 +7,15 @@ import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { toBase64 } from '../../dist/src/base/bytes.js'
 import { verificationPage } from '../../dist/src/cli/verification-page.js'
-import { batchOf, EtalonClient, instrumentStateKey, recordStatement } from '../../dist/src/client/index.js'
+import {
+  batchOf,
+  EtalonClient,
+  fleetBatchOf,
+  fleetLeaf,
+  fleetRecordFile,
+  instrumentStateKey,
+  recordStatement,
+} from '../../dist/src/client/index.js'
 import { nativeSuite } from '../../dist/src/crypto/native.js'
 import { makeMeter, proposal, signText } from '../../dist/src/demo/meter.js'
 import { adminIdentity } from '../../dist/src/demo/world.js'
@@ -31,7 +39,7 @@ let processes: Processes
 let browser: Browser
 let page: Page
 /** Files of a reading whose key was revoked later, as of an earlier time. */
-const files = { genesis: '', note: '', refused: '', reading: '', old: '', newer: '', record: '' }
+const files = { genesis: '', note: '', refused: '', reading: '', old: '', newer: '', record: '', fleet: '' }
 let reading = ''
 let ofBatch = ''
 /** Transactions of the entries about a probe, which fill more than two pages of their table. */
@@ -75,6 +83,10 @@ beforeAll(async () => {
   const [proofs, instrument] = [batch.path(1).map(toBase64), await state()]
   const extracted = { record: records[1], index: 1, path: proofs, receipt: inBatch.file, instrument }
   files.record = JSON.stringify({ format: 'etalon-batch-record-1', ...extracted })
+  const inFleet = { instrument: METER, key: 1, record: records[0] as BareRecord }
+  const fleet = fleetBatchOf(nativeSuite.sha256, [fleetLeaf(nativeSuite.sha256, inFleet)])
+  const receipt = (await maker.submit('pki', 'anchorRecords', fleet.statement)).file
+  files.fleet = fleetRecordFile(inFleet, { index: 0, path: fleet.path(0), receipt, state: await state() })
   await maker.submit('pki', 'revoke', { instrument: METER, reason: 'stolen', invalidSinceMs: anchored.timeMs - 1 })
   files.newer = await state()
   files.reading = anchored.file
@@ -173,6 +185,12 @@ test.skipIf(!isInstalled)('a page without a server verifies the record that it c
   await says(/^Valid: this is record 2 of 2 in a batch of meter-7/)
   await openAlone(files.record, files.newer)
   await says(/^NOT VALID: the key was not entitled/)
+})
+
+test.skipIf(!isInstalled)('the page says that the counter of a record of a fleet batch was not checked', async () => {
+  await openAlone(files.fleet)
+  await says(/^Valid: this is a record of meter-7.*did not check its counter/)
+  await page.getByText('a replayed or missing record is not excluded').waitFor()
 })
 
 test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked later', async () => {

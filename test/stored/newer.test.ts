@@ -44,6 +44,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['disclosure', 'new', 'privacy verify-disclosure /new G'],
   ['encrypted', 'new', 'keys show /new'],
   ['envelope', 'new', 'privacy disclose /new --secret /files/recipient.key.json --out /out G'],
+  ['fleet-record', 'new', 'verify /new G'],
   ['founder', 'new', 'init genesis --network next --out /out /new'],
   ['fuel-opening', 'new', `fuel reveal /new ${SUBMIT}`],
   ['genesis', 'new', 'genesis /new'],

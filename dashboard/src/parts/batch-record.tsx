@@ -1,4 +1,5 @@
 import { type BatchRecordVerdict, outcomeOf } from '../../../src/client/batch-record.js'
+import type { FleetRecordVerdict } from '../../../src/client/fleet-record.js'
 import { readAnyRecord } from '../../../src/domain/pki/any-record.js'
 import { isProblem } from '../../../src/formats/problem.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
@@ -10,7 +11,7 @@ import { KeyVerdict, statusText } from './key-verdict.js'
 import { Verdict } from './verdict.js'
 
 /** One record of an anchored batch: whether it is valid, what it says, and what its file does not prove. */
-export function BatchRecord(verdict: BatchRecordVerdict) {
+export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
   const { record, instrument, key, index, count, anchored, cryptographic, legal, knownAtHeight, quality } = verdict
   const { height, timeMs } = anchored
   return (
@@ -36,6 +37,7 @@ export function BatchRecord(verdict: BatchRecordVerdict) {
       <Card title={t('notProvenTitle')}>
         <ul>
           <li>{t('recordTruth')}</li>
+          {'counter' in verdict && <li>{t('recordCounterUnchecked', { organization: verdict.organization })}</li>}
           <li>{knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight })}</li>
         </ul>
       </Card>
@@ -47,7 +49,7 @@ function sentenceOf(verdict: BatchRecordVerdict, place: object): { readonly text
   const { cryptographic, legal } = verdict
   switch (outcomeOf(verdict)) {
     case 'valid':
-      return { isGood: true, text: t('recordValid', { ...place }) }
+      return { isGood: true, text: t('counter' in verdict ? 'fleetRecordValid' : 'recordValid', { ...place }) }
     case 'undecided':
       return { text: t('recordUndecided', { ...place }) }
     case 'not-checked':

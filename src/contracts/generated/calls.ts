@@ -1294,6 +1294,13 @@ export interface PkiMethods {
     readonly lastCounter: number
     readonly entry: Digest
   }
+
+  /** Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters. */
+  anchorRecords(args: { readonly root: string; readonly count: number }): {
+    readonly entry: Digest
+    readonly root: string
+    readonly count: number
+  }
 }
 
 /** Queries of the contract `pki`. */
@@ -1482,6 +1489,14 @@ export interface PkiQueries {
       readonly last: Json
     }
   }
+
+  /** The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not. */
+  anchoredRoot(args: { readonly organization: string; readonly root: string }):
+    | (Moment & {
+        readonly transaction: Digest
+        readonly count: number
+      })
+    | null
 }
 
 /** Methods of the contract `privacy`. */

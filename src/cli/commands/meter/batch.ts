@@ -7,10 +7,12 @@ import {
   type BatchRecordFile,
   type BatchRecordVerdict,
   batchOf,
+  type FleetRecordVerdict,
   instrumentStateKey,
   LightClient,
   type ProvenReceipt,
   readBatchRecord,
+  readFleetRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { isBareRecord, readAnyRecord } from '../../../domain/pki/any-record.js'
@@ -167,11 +169,12 @@ export const checkRecord = checking('check-record')
   .action((path, options) => printBatchRecord(readTextFile(path), options))
 
 /** Verifies the file of a record, and prints the verdicts. @param more further fields of the JSON result */
-export function printBatchRecord(text: string, options: CheckOptions, more: object = {}): void {
+export function printBatchRecord(text: string, options: CheckOptions, more: { readonly kind?: string } = {}): void {
   const genesis = genesisOf(options)
   const light = new LightClient(genesis, nativeSuite)
   const newer = options.proof === undefined ? undefined : readTextFile(options.proof)
-  const it = readBatchRecord(light, nativeSuite, text, newer)
+  const read = more.kind === 'fleet-record' ? readFleetRecord : readBatchRecord
+  const it = read(light, nativeSuite, text, newer)
   const valid = outcomeOf(it) === 'valid'
   const { index, anchored, ...facts } = it
   const result = {
@@ -203,10 +206,17 @@ const TITLES = {
   'not-checked': 'anchored; signature not checked',
 } as const
 
-function checkedText(it: BatchRecordVerdict): string {
+function checkedText(it: BatchRecordVerdict | FleetRecordVerdict): string {
   const { instrument, index, count, anchored } = it
-  return card(`${TITLES[outcomeOf(it)]}: record ${index + 1} of ${count} of ${instrument}`, [
-    ['anchored', `in a batch at height ${anchored.height}, ${timeText(anchored.timeMs)}`],
+  const title = TITLES[outcomeOf(it)]
+  const when = `at height ${anchored.height}, ${timeText(anchored.timeMs)}`
+  if (!('counter' in it)) {
+    const rows = [['anchored', `in a batch ${when}`] as const, ...verdictRows(it)]
+    return card(`${title}: record ${index + 1} of ${count} of ${instrument}`, rows)
+  }
+  return card(`${title}: a record of ${escaped(instrument)}`, [
+    ['anchored', `by ${it.organization} ${when}, as record ${index + 1} of ${count} of a fleet batch`],
     ...verdictRows(it),
+    ['counter', it.counter.note],
   ])
 }

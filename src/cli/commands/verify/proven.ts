@@ -24,7 +24,9 @@ export async function printProven(
   options: VerifyOptions,
 ): Promise<void> {
   const text = bytes === undefined ? '' : fileText(bytes)
-  if (kind === 'batch-record') return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind })
+  if (kind === 'batch-record' || kind === 'fleet-record') {
+    return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind })
+  }
   const light = new LightClient(genesisOf(options), nativeSuite)
   switch (kind) {
     case 'receipt':
@@ -74,6 +76,9 @@ function printReceipt(light: LightClient, text: string, { proof: name, page, jso
 
 /** Says what the receipt of a batch does not prove. */
 function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, string])[] {
+  if (events.some(({ name }) => name === 'pki/records-anchored')) {
+    return [['not checked', 'the signatures and counters of the records in the batch; verify the proof of each record']]
+  }
   if (!events.some(({ name }) => name === 'pki/batch-anchored')) return []
   return [['not checked', 'the signatures of the records in the batch; see `etalon meter check-record`']]
 }

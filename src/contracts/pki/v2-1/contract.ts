@@ -4,6 +4,7 @@ import { addKey, propose } from '../methods/proposal.js'
 import { emergencyRotate, rotate } from '../methods/rotation.js'
 import type { PkiRefusal } from '../refusals.js'
 import { anchor } from './anchor.js'
+import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './anchor-records.js'
 import { withAnyRecord } from './arguments.js'
 import { verify } from './verify.js'
 
@@ -16,9 +17,12 @@ export const changes = {
     rotate: withAnyRecord(rotate),
     emergencyRotate: withAnyRecord(emergencyRotate),
     anchor,
+    anchorRecords,
   },
-  queries: { verify },
-} satisfies ContractChanges<PkiRefusal>
+  queries: { verify, anchoredRoot },
+  events: fleetEvents,
+  refusals: fleetRefusals,
+} satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>
 
 /** Reads the records of all formats, and judges each register by itself. */
 export const pki21 = nextVersion(pki, changes)

@@ -1,0 +1,57 @@
+import type { Digest } from '../../../types/index.js'
+import { Hash, Name } from '../../engine/argument-types.js'
+import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { object, Type } from '../../engine/type.js'
+import { BATCH_RECORDS_MAX } from '../methods/anchor.js'
+
+/** Fleet batches: one root over records of any instruments. The network never sees the records. */
+
+/** By organization, so that nobody can block the root of another one by anchoring it first. */
+const anchoredRoots = table<
+  Moment & { readonly transaction: Digest; readonly count: number },
+  [organization: string, root: Digest]
+>('roots')
+
+export const fleetEvents = {
+  'pki/records-anchored':
+    'A fleet batch: the root of a tree over records of any instruments, their number, and the organization. No signature and no counter was checked.',
+} as const
+
+export const fleetRefusals = {
+  'pki/already-anchored': {
+    title: 'The organization has already anchored this root',
+    remedy: 'Use the receipt of the first transaction. The detail and the query `anchoredRoot` name it.',
+  },
+} as const satisfies Refusals
+
+export const anchorRecords = defineMethod({
+  summary:
+    'Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters.',
+  args: object({ root: Hash, count: Type.Integer({ minimum: 1, maximum: BATCH_RECORDS_MAX }) }),
+  // A root changes nothing about an instrument. The proof of a record shows who anchored it.
+  roles: 'any',
+  events: ['pki/records-anchored'],
+  refusals: ['pki/already-anchored'],
+  handler(ctx, { root, count }) {
+    const { transaction, height, timeMs } = ctx
+    const { organization } = ctx.caller
+    const first = anchoredRoots.get(ctx.state, [organization, root])
+    if (first !== undefined) {
+      return ctx.refuse(
+        'pki/already-anchored',
+        `transaction ${first.transaction} at height ${first.height} anchored it`,
+      )
+    }
+    anchoredRoots.set(ctx.state, [organization, root], { transaction, count, height, timeMs })
+    ctx.emit('pki/records-anchored', { root, count, organization })
+    return { entry: transaction, root, count }
+  },
+})
+
+export const anchoredRoot = defineQuery({
+  summary: 'The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not.',
+  args: object({ organization: Name, root: Hash }),
+  refusals: [],
+  handler: (ctx, { organization, root }) => anchoredRoots.get(ctx.state, [organization, root]) ?? null,
+})
