@@ -48,6 +48,7 @@ const LONG = [
   'process/wrong-clock',
   'process/live-backup',
   'process/outcome-unknown',
+  'cli/meter-lists',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */

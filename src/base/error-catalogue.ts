@@ -499,6 +499,24 @@ export const ERROR_GROUPS = {
         title: 'A record to be anchored is not signed by the key of its instrument',
         remedy: 'Find out who changed the record. Anchor only what the instrument has signed.',
       },
+      'list/bad-row': {
+        title: 'A row of a list of instruments cannot be read, or has a value that the contract does not take',
+        remedy: 'Correct the row, and run the command again.',
+      },
+      'list/duplicate': {
+        title:
+          'Several rows of a list have the same public key, or the same instrument with other values. None of them was sent',
+        remedy: 'Find out which row is right, remove or correct the others, and run the command again.',
+      },
+      'list/conflict': {
+        title: 'The instrument of a row is registered with another key, with other values, or by another organization',
+        remedy: 'Compare the row with `etalon meter show`. Correct the row, or choose another id.',
+      },
+      'list/stopped': {
+        title: 'A command for a list was interrupted, or the network did not answer',
+        remedy:
+          'Run the same command again when `etalon status` shows that the network works. It skips the rows that are done.',
+      },
       'receipt/not-a-receipt': {
         title: 'The file is neither a receipt nor another kind of evidence',
         remedy: 'Pass a receipt, a proof, an export, signed meter records or a calibration certificate.',

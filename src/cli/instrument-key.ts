@@ -71,7 +71,7 @@ export function readInstrumentPublicKey(
 }
 
 /** Returns the SubjectPublicKeyInfo of a certificate. Its signature and its dates are not checked. */
-function certifiedKey(certificate: Buffer | string): string | undefined {
+export function certifiedKey(certificate: Buffer | string): string | undefined {
   try {
     return new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'der' }).toString('hex')
   } catch {

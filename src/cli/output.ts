@@ -9,6 +9,12 @@ export const EXIT = { ok: 0, failed: 1, usage: 2, unknown: 3, diskFailed: 4 } as
 /** Thrown by a command that has printed a negative result. Nothing more is printed. */
 export class CheckFailed extends Error {
   override readonly name = 'CheckFailed'
+  readonly exit: number
+
+  constructor(exit: number = EXIT.failed) {
+    super()
+    this.exit = exit
+  }
 }
 
 /** Ends a command with exit status 1 unless its check succeeded. Call it after printing the result. */

@@ -184,7 +184,7 @@ export async function run(args: readonly string[]): Promise<number> {
     await program.parseAsync(args, { from: 'user' })
     return EXIT.ok
   } catch (error) {
-    if (error instanceof CheckFailed) return EXIT.failed
+    if (error instanceof CheckFailed) return error.exit
     // Commander has already printed the help or the error.
     if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage
     sayError(error)

@@ -110,7 +110,7 @@ export function printReceipt(
 }
 
 /** Returns the remedy of a refusal by a built-in contract. */
-function remedyOf(code: string): string | undefined {
+export function remedyOf(code: string): string | undefined {
   const runtime: Refusals = RUNTIME_REFUSALS
   const contract = BUILT_IN_CONTRACTS.findLast(({ refusals }) => code in refusals)
   return (runtime[code] ?? contract?.refusals[code])?.remedy

@@ -1,6 +1,6 @@
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
-import { encodingOf, fileText } from '../../base/file-text.js'
+import { encodingOf } from '../../base/file-text.js'
 import { readBounded } from '../../node/bounded-file.js'
 import { unreadable } from '../files.js'
 import { readingsOf } from './numbers.js'
@@ -55,9 +55,8 @@ export function readTableText(path: string | 0): string {
 
 /** Decodes UTF-8, UTF-16 or Windows-1252. */
 export function tableText(bytes: Uint8Array): string {
-  if (encodingOf(bytes) !== 'utf-8') return fileText(bytes)
-  if (bytes[1] === 0 && bytes[3] === 0) return new TextDecoder('utf-16le').decode(bytes)
-  if (bytes[0] === 0 && bytes[2] === 0) return new TextDecoder('utf-16be').decode(bytes)
+  const wide = encodingOfStart(bytes)
+  if (wide !== undefined) return new TextDecoder(wide).decode(bytes)
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
   } catch {
@@ -65,10 +64,44 @@ export function tableText(bytes: Uint8Array): string {
   }
 }
 
+/** Returns the kind of UTF-16 that the first bytes of a file show, with or without a byte order mark. */
+export function encodingOfStart(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+  const marked = encodingOf(bytes)
+  if (marked !== 'utf-8') return marked
+  if (bytes[1] === 0 && bytes[3] === 0) return 'utf-16le'
+  return bytes[0] === 0 && bytes[2] === 0 ? 'utf-16be' : undefined
+}
+
+export const LINE_BREAK = /\r{0,2}\n|\r/
+
+/** Options of the parser, for a text whose line breaks are `\n`. */
+export const CSV_DIALECT = {
+  record_delimiter: '\n',
+  relax_column_count: true,
+  relax_quotes: true,
+  ltrim: true,
+  skip_empty_lines: true,
+} as const
+
+/** Returns the row of a record that has a filled cell. @param last line on which the record ends */
+export function rowOf(record: readonly string[], last: number): Row | undefined {
+  const cells = record.map((cell) => cell.trim().replace(/^"(.*)"$/, '$1'))
+  const breaks = record.join('').split('\n').length - 1
+  return cells.some((cell) => cell !== '') ? { line: last - breaks, cells } : undefined
+}
+
+export const badQuotes = (line: number): EtalonError =>
+  badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
+
+/** @throws EtalonError `cli/bad-table` */
+export function refuseBinary(text: string): void {
+  if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
+}
+
 /** Returns the rows that have a filled cell. @throws EtalonError `cli/bad-table` */
 export function rowsOf(text: string): Row[] {
-  if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
-  const lines = text.split(/\r{0,2}\n|\r/, TABLE_LINES_MAX + 2)
+  refuseBinary(text)
+  const lines = text.split(LINE_BREAK, TABLE_LINES_MAX + 2)
   if (lines.length > TABLE_LINES_MAX + 1) throw badTable(`the file has more than ${TABLE_LINES_MAX} lines`, SPLIT)
   const long = lines.findIndex((line) => line.length > LINE_LENGTH_MAX)
   if (long >= 0) throw badTable(`it has more than ${LINE_LENGTH_MAX} characters`, SPLIT, long + 1)
@@ -76,23 +109,18 @@ export function rowsOf(text: string): Row[] {
   let line = 1
   try {
     parse(lines.join('\n'), {
+      ...CSV_DIALECT,
       delimiter: separatorOf(lines),
-      record_delimiter: '\n',
-      relax_column_count: true,
-      relax_quotes: true,
-      ltrim: true,
-      skip_empty_lines: true,
       on_record: (record: string[], { lines: last }) => {
-        const cells = record.map((cell) => cell.trim().replace(/^"(.*)"$/, '$1'))
-        const breaks = record.join('').split('\n').length - 1
-        if (cells.some((cell) => cell !== '')) rows.push({ line: last - breaks, cells })
+        const row = rowOf(record, last)
+        if (row !== undefined) rows.push(row)
         line = last + 1
         return null
       },
     })
   } catch (error) {
     if (!(error instanceof CsvError)) throw error
-    throw badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
+    throw badQuotes(line)
   }
   return rows
 }
@@ -103,7 +131,7 @@ const SEPARATORS = ['\t', ';', '|', ','] as const
 const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
 
 /** Returns the separator that most lines and a header have. */
-function separatorOf(lines: readonly string[]): string {
+export function separatorOf(lines: readonly string[]): string {
   const head = lines
     .filter((line) => line.trim() !== '')
     .slice(0, HEAD_LINES_MAX)
@@ -128,7 +156,14 @@ export function naming<Result>(path: string, read: () => Result): Result {
   try {
     return read()
   } catch (error) {
+    return inFile(path)(error)
+  }
+}
+
+/** Returns a handler that throws an error again, with the path before a message about the file's content. */
+export const inFile =
+  (path: string) =>
+  (error: unknown): never => {
     if (!(error instanceof EtalonError) || !error.code.startsWith('cli/bad-')) throw error
     throw new EtalonError(error.code, `${path}: ${error.message}`, error.remedy, { cause: error })
   }
-}

@@ -82,7 +82,8 @@ export function columnNamed(titles: readonly string[], name: string): number {
   return index
 }
 
-const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) => cell !== '') + 1
+/** Returns the number of cells up to the last filled one. */
+export const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) => cell !== '') + 1
 
 /** Returns the number of cells up to the last number of a row, or `known` if that is more. */
 const numberWidth = (known: number, { cells }: Row): number =>
@@ -105,7 +106,8 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
   return best
 }
 
-function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
+/** Returns why a row that is not the header has no data, or nothing if it has. */
+export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
   if (cells[0]?.startsWith('#') && !/^#(?:\d|n\/?[adv]$)/i.test(cells[0])) return 'comment'
   if (SUMMARY.test(cells[0] ?? '')) return 'summary'

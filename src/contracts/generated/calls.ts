@@ -1,6 +1,6 @@
 // Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
 
-import type { HistoryEntry, KeyStatus } from '../../domain/pki/key-status.js'
+import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../domain/pki/key-status.js'
 import type { CryptographicVerdict } from '../../domain/pki/signed-record.js'
 import type { Digest } from '../../types/view.js'
 import type { AuditEntry } from '../engine/audit.js'
@@ -1497,6 +1497,9 @@ export interface PkiQueries {
         readonly count: number
       })
     | null
+
+  /** The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer. */
+  lookUp(args: { readonly instruments: readonly string[] }): readonly (InstrumentRecord | null)[]
 }
 
 /** Methods of the contract `privacy`. */

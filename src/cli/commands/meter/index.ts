@@ -1,5 +1,6 @@
 import { group } from '../../command.js'
 import { anchorBatch, checkRecord, extract } from './batch.js'
+import { importList } from './import.js'
 import {
   addKey,
   approveType,
@@ -24,6 +25,7 @@ import { verifyFile } from './verify-offline.js'
 
 export const meter = group('meter')
   .addCommand(propose)
+  .addCommand(importList)
   .addCommand(addKey)
   .addCommand(rotate)
   .addCommand(emergencyRotate)

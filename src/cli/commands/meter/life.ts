@@ -11,6 +11,7 @@ import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 import { optionalTime, readTime } from '../../times.js'
 import { explainingFormat, fieldRecords } from './field-records.js'
+import { demanded, forOneOrList, oneOrList } from './import.js'
 import { defined, INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
 
 /** Commands for the life cycle of instruments and their keys. */
@@ -140,27 +141,30 @@ export const endorse = submitting('endorse')
   .option('--since <time>', 'time since when the instrument has used the key (default: time of the block)')
   .action((instrument, options) => submitEvent('endorse', instrument, options))
 
-export const suspend = submitting('suspend')
-  .description('suspend a key, or without --number the instrument')
-  .argument(...INSTRUMENT)
-  .option('--number <n>', 'number of the key')
-  .requiredOption(...REASON)
-  .option(...SINCE)
-  .action((instrument, options) => submitEvent('suspend', instrument, options))
+const NEEDED = 'required, unless the list has it'
 
-export const resume = submitting('resume')
+export const suspend = forOneOrList('suspend')
+  .description('suspend a key, or without --number the instrument')
+  .option('--number <n>', 'number of the key')
+  .option('--reason <text>', `reason as text (${NEEDED})`)
+  .option(...SINCE)
+  .action(
+    oneOrList('suspend', (instrument, options) =>
+      submitEvent('suspend', instrument, { ...options, reason: demanded('--reason', options.reason) }),
+    ),
+  )
+
+export const resume = forOneOrList('resume')
   .description('end the suspension of a key, or without --number of the instrument')
-  .argument(...INSTRUMENT)
   .option('--number <n>', 'number of the key')
   .option(...REASON)
-  .action((instrument, options) => submitEvent('resume', instrument, options))
+  .action(oneOrList('resume', (instrument, options) => submitEvent('resume', instrument, options)))
 
-export const retire = submitting('retire')
+export const retire = forOneOrList('retire')
   .description('end the use of a key')
-  .argument(...INSTRUMENT)
   .option(...NUMBER)
   .option(...REASON)
-  .action((instrument, options) => submitEvent('retire', instrument, options))
+  .action(oneOrList('retire', (instrument, options) => submitEvent('retire', instrument, options)))
 
 export const breakSeal = submitting('break-seal')
   .description('record that the seal of an instrument is broken')
@@ -169,17 +173,18 @@ export const breakSeal = submitting('break-seal')
   .option(...SINCE)
   .action((instrument, options) => submitEvent('breakSeal', instrument, options))
 
-export const revoke = submitting('revoke')
+export const revoke = forOneOrList('revoke')
   .description('revoke a key from a past time on')
-  .argument(...INSTRUMENT)
   .option(...NUMBER)
-  .requiredOption('--since <time>', 'time from which signatures are invalid')
-  .requiredOption(...REASON)
-  .action(async (instrument, options) => {
-    const { number, reason, since } = options
-    const given = defined({ key: keyNumber(number), reason })
-    await submitCall('pki', 'revoke', { instrument, invalidSinceMs: readTime('--since', since), ...given }, options)
-  })
+  .option('--since <time>', `time from which signatures are invalid (${NEEDED})`)
+  .option('--reason <text>', `reason as text (${NEEDED})`)
+  .action(
+    oneOrList('revoke', async (instrument, options) => {
+      const invalidSinceMs = readTime('--since', demanded('--since', options.since))
+      const given = defined({ key: keyNumber(options.number), reason: demanded('--reason', options.reason) })
+      await submitCall('pki', 'revoke', { instrument, invalidSinceMs, ...given }, options)
+    }),
+  )
 
 export const rotate = withNewKey('rotate')
   .description('replace a key with a new key that the old key has signed')

@@ -6,6 +6,7 @@ import type { PkiRefusal } from '../refusals.js'
 import { anchor } from './anchor.js'
 import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './anchor-records.js'
 import { withAnyRecord } from './arguments.js'
+import { lookUp } from './look-up.js'
 import { verify } from './verify.js'
 
 /** @internal The types of calls are generated from this export. */
@@ -19,7 +20,7 @@ export const changes = {
     anchor,
     anchorRecords,
   },
-  queries: { verify, anchoredRoot },
+  queries: { verify, anchoredRoot, lookUp },
   events: fleetEvents,
   refusals: fleetRefusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>

@@ -1,0 +1,104 @@
+import { timeText } from '../../../base/time-text.js'
+import { KEY_USAGES } from '../../../domain/pki/key-status.js'
+import { KEY_CURVES } from '../../../formats/public-key.js'
+import { collect, submitting, submittingAs } from '../../command.js'
+import { usage } from '../../output.js'
+import { readTime } from '../../times.js'
+import { LIST_OPTIONS, type ListOptions, withListOptions } from './lists/list-options.js'
+import { keyNumber } from './options.js'
+
+/** Commands that take a list of instruments. An option gives the value for rows whose cell is empty or missing. */
+
+const REGISTERING = ['type', 'operator', 'approval', 'usage', 'validUntil', 'format'] as const
+const ENDORSING = ['since', 'number'] as const
+
+export const importList = withListOptions(
+  submittingAs('import')
+    .description('register the instruments of a list, or endorse them; a second run continues the first')
+    .argument(
+      '<file>',
+      'table with the columns instrument and public-key, and others named like the options of `propose`',
+    )
+    .option('--type <type>', 'type of the instruments')
+    .option('--operator <organization>', 'organization that operates the instruments (default: the manufacturer)')
+    .option('--approval <id>', 'type approval of the instruments')
+    .option(
+      '--usage <usage>',
+      `what the keys may sign, may be repeated: ${KEY_USAGES.join(', ')} (default: measure)`,
+      collect,
+    )
+    .option('--valid-until <time>', 'end of the validity of the keys')
+    .option('--curve <name>', `curve of public keys that are only a point: ${KEY_CURVES.join(', ')}`)
+    .option('--format <format>', 'format of the records, if their content does not show it (default: ocmf)')
+    .option('--endorse', 'endorse the keys for your organization, instead of registering them')
+    .option(
+      '--attest <source>',
+      'endorse and attest the keys: read off the `instrument`, or taken from a public `register`',
+    )
+    .option('--since <time>', 'for endorsements: time since when the instruments have used the keys')
+    .option('--number <n>', 'for endorsements: number of the key (default: the key in the row)'),
+).action(async (path, options) => {
+  const { type, operator, approval, curve, format, attest } = options
+  const isEndorsing = options.endorse === true || attest !== undefined
+  const other = (isEndorsing ? REGISTERING : ENDORSING).find((name) => options[name] !== undefined)
+  if (other !== undefined) {
+    const flag = `--${other.replace('U', '-u')}`
+    if (isEndorsing) throw usage(`${flag} does not apply to an endorsement`, 'Omit it. The manufacturer states it.')
+    throw usage(`${flag} applies only to an endorsement`, 'Add --endorse or --attest, or omit it.')
+  }
+  if (attest !== undefined && attest !== 'instrument' && attest !== 'register') {
+    throw usage(`--attest cannot be ${attest}`, 'Use instrument or register.')
+  }
+  if (isEndorsing) return await submitEvents('endorse', path, options)
+  const [{ submitList }, { register }] = await Promise.all([
+    import('./lists/submit-list.js'),
+    import('./lists/register.js'),
+  ])
+  const validUntil = isoTime('--valid-until', options.validUntil)
+  const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
+  await submitList(path, register, defaults, options)
+})
+
+type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
+type EventOptions = ListOptions &
+  Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve', string>>>
+
+async function submitEvents(method: EventMethod, path: string, options: EventOptions): Promise<void> {
+  const { reason, attest, curve } = options
+  const [{ submitList }, actions] = await Promise.all([import('./lists/submit-list.js'), import('./lists/events.js')])
+  const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
+  await submitList(path, actions[method], { reason, attest, curve, since, 'key-number': number }, options)
+}
+
+const isoTime = (option: string, text: string | undefined): string | undefined =>
+  text === undefined ? undefined : timeText(readTime(option, text))
+
+/** Begins a command for one instrument or for a list of them. */
+export const forOneOrList = (name: string) =>
+  withListOptions(
+    submitting(name)
+      .argument('[instrument]', 'id of the instrument, unless --list is given')
+      .option('--list <file>', 'table of instruments, or one id per line; a second run continues the first'),
+  )
+
+/** Returns the action of such a command. @param one submits the call for one instrument */
+export const oneOrList =
+  <Options extends EventOptions>(method: EventMethod, one: (instrument: string, options: Options) => Promise<void>) =>
+  async (instrument: string | undefined, options: Options): Promise<void> => {
+    const { list, out } = options
+    if (list !== undefined) {
+      if (instrument !== undefined) throw usage(`--list excludes the instrument ${instrument}`, 'Use one of them.')
+      if (out !== undefined) throw usage('--list excludes --out', 'A list has no single receipt. Use --report FILE.')
+      return await submitEvents(method, list, options)
+    }
+    if (instrument === undefined) throw usage('no instrument given', 'Name one, or use --list FILE.')
+    const [, [flags] = []] = Object.entries(LIST_OPTIONS).find(([name]) => name in options) ?? []
+    if (flags !== undefined) throw usage(`${flags.split(' ')[0]} needs --list`, 'Use --list FILE, or omit the option.')
+    await one(instrument, options)
+  }
+
+/** Returns an option that only a list can do without. @throws EtalonError `cli/usage` */
+export function demanded(flag: string, value: string | undefined): string {
+  if (value !== undefined) return value
+  throw usage(`required option ${flag} not specified`, `Add ${flag}.`)
+}

@@ -1,0 +1,28 @@
+import type { Command, OptionValues } from '@commander-js/extra-typings'
+import { collect, type SubmitOptions } from '../../../command.js'
+
+/** The options of all commands that take a list. */
+export interface ListOptions extends SubmitOptions {
+  readonly dryRun?: true
+  readonly report?: string
+  readonly column?: readonly string[]
+  readonly zone?: string
+  readonly timeout?: string
+}
+
+export const LIST_OPTIONS = {
+  dryRun: ['--dry-run', 'check the list against the network, and send nothing'],
+  report: ['--report <file>', 'write the refused rows to a CSV file, which can be corrected and passed again'],
+  column: ['--column <field=title>', 'read a field from the column with this title, may be repeated', collect],
+  zone: ['--zone <zone>', 'time zone of times in the list that have no offset, such as Europe/Berlin or +01:00'],
+  timeout: ['--timeout <duration>', 'stop if the network answers no row for this long (default: 1m)'],
+} as const
+
+/** Adds these options. Their type is stated, because the compiler cannot infer it for a generic command. */
+export function withListOptions<Args extends unknown[], Options extends OptionValues>(
+  to: Command<Args, Options>,
+): Command<Args, Options & Pick<ListOptions, keyof typeof LIST_OPTIONS>> {
+  const untyped = to as unknown as { option(...definition: readonly unknown[]): unknown }
+  for (const definition of Object.values(LIST_OPTIONS)) untyped.option(...definition)
+  return to as never
+}

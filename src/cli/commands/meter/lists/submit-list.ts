@@ -1,0 +1,208 @@
+import { Compile } from 'typebox/compile'
+import { EtalonError } from '../../../../base/errors.js'
+import { EtalonClient } from '../../../../client/index.js'
+import { explain } from '../../../../contracts/engine/schema.js'
+import { pki } from '../../../../contracts/pki/contract.js'
+import { changes } from '../../../../contracts/pki/v2-1/contract.js'
+import { nativeSuite } from '../../../../crypto/native.js'
+import { refuseExisting } from '../../../files.js'
+import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../../output.js'
+import { readerOf, submittingClient } from '../../../submit-call.js'
+import { inFile, quoted, type Row } from '../../../tables/records.js'
+import { titleList } from '../../../tables/table.js'
+import { type Zone, zoneNamed } from '../../../tables/zones.js'
+import type { Action, Refusal, Request } from './action.js'
+import { BadRow, Cells, type Defaults } from './cells.js'
+import { Duplicates } from './duplicates.js'
+import { type ListFile, openList } from './list-file.js'
+import type { ListOptions } from './list-options.js'
+import { type ReadRow, runList } from './list-run.js'
+import { Registry } from './registry.js'
+import { REPORT_TITLES, Report } from './report.js'
+import { Sender } from './sender.js'
+import { grouped, Tally } from './tally.js'
+
+/** Time between two lines of progress on a terminal, and elsewhere, ms. */
+const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const
+const METHODS = { ...pki.methods, ...changes.methods }
+
+type Reader = (row: Row) => Request | Refusal
+
+/**
+ * Reads a list twice: first to find its duplicates, and then to send its rows. Prints the result.
+ * @throws CheckFailed unless every row is done. Any other error comes before the first transaction.
+ */
+export async function submitList(
+  path: string,
+  action: Action,
+  defaults: Defaults,
+  options: ListOptions,
+): Promise<void> {
+  const timeoutMs = readDuration(options.timeout ?? '1m')
+  const zone = zoneOf(options.zone)
+  const submitting = submittingClient(options)
+  const { organization } = submitting.submitter.identity
+  refuseExisting(options.report)
+  const list = await openList(path, action.fields, options.column).catch(inFile(path))
+  demandFields(list, action, defaults)
+  sayColumns(list)
+  const [stop, abandon] = [new AbortController(), new AbortController()]
+  const { client } = readerOf(options, submitting.submitter)
+  const registry = new Registry(client, await client.height(), stop.signal)
+  const { roles, signed } = METHODS[action.method]
+  await registry.demandRole(organization, roles)
+  if (signed === true && submitting.submitter.token !== undefined) {
+    throw usage(`${action.method} needs the signature of a member`, 'Use --key FILE in place of the token.')
+  }
+
+  const isDry = options.dryRun === true
+  const tally = new Tally(action.done, isDry)
+  const read = readerFor(list, action, defaults, zone)
+  const duplicates = await survey(list, read, tally).catch(inFile(path))
+  const report = options.report === undefined ? undefined : new Report(options.report, list)
+  const sender = isDry ? undefined : senderOf(submitting, action, stop.signal, abandon.signal)
+  const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sender?.obstacle })
+  await runList(rowsToRun(list, read, duplicates), {
+    ...{ action, organization, registry, sender, tally, stop },
+    onRefused(rows) {
+      for (const [{ line }, refusal] of rows) tally.list(line, refusal)
+      report?.add(rows)
+    },
+  })
+  unwatch()
+  sender?.close()
+
+  const { json, text } = tally.result(path, report?.close(), stop.signal.reason)
+  printResult(options.json, json, text)
+  if (stop.signal.aborted) sayError(stop.signal.reason)
+  if (tally.unknown > 0) throw new CheckFailed(EXIT.unknown)
+  if (tally.done + tally.already < tally.rows) throw new CheckFailed()
+}
+
+function zoneOf(name: string | undefined): Zone | undefined {
+  const zone = name === undefined ? undefined : zoneNamed(name)
+  if (name === undefined || zone !== undefined) return zone
+  throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
+}
+
+function demandFields({ path, columns, titles }: ListFile, { needs }: Action, defaults: Defaults): void {
+  const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
+  if (field === undefined) return
+  const option = field in defaults ? `, or give all rows one value with --${field}` : ''
+  const remedy = `Name its column with --column ${field}=TITLE${option}.`
+  throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
+}
+
+/** A registration cannot be corrected, so the user must see which columns count. */
+function sayColumns({ columns, titles }: ListFile): void {
+  const used = [...columns].map(([field, i]) =>
+    titles[i] === field ? field : `${quoted(titles[i] ?? '')} as ${field}`,
+  )
+  const indexes = new Set(columns.values())
+  const ignored = titles.filter((title, i) => !indexes.has(i) && title !== '' && !REPORT_TITLES.includes(title))
+  say(`columns: ${used.join(', ')}${ignored.length === 0 ? '' : `; ignored: ${titleList(ignored)}`}`)
+}
+
+function readerFor(list: ListFile, action: Action, defaults: Defaults, zone: Zone | undefined): Reader {
+  const schema = METHODS[action.method].args
+  const validator = Compile(schema)
+  return (row) => {
+    try {
+      const request = action.read(new Cells(list, row, defaults, zone))
+      const { args } = request
+      if (validator.Check(args)) return request
+      throw new BadRow(explain(schema, args) ?? 'the values do not fit the method')
+    } catch (error) {
+      if (!(error instanceof BadRow)) throw error
+      return { code: 'list/bad-row', reason: error.reason }
+    }
+  }
+}
+
+/** Counts the rows, and finds the duplicates. */
+async function survey(list: ListFile, read: Reader, tally: Tally): Promise<Duplicates> {
+  const duplicates = new Duplicates()
+  const hide = showing(() => `${grouped(tally.rows)} rows checked`)
+  try {
+    for await (const row of list.rows((dropped) => tally.drop(dropped))) {
+      const request = read(row)
+      if ('args' in request) duplicates.add(row.line, request)
+      else duplicates.addUnreadable(row.line, row.cells[list.columns.get('instrument') ?? 0] ?? '')
+      if (duplicates.of(row.line) === 'repeated') tally.drop({ line: row.line, reason: 'repeated row' })
+      else tally.rows += 1
+    }
+  } finally {
+    hide()
+  }
+  return duplicates
+}
+
+async function* rowsToRun(list: ListFile, read: Reader, duplicates: Duplicates): AsyncGenerator<ReadRow> {
+  for await (const row of list.rows()) {
+    const duplicate = duplicates.of(row.line)
+    if (duplicate === 'repeated') continue
+    const request = read(row)
+    yield { row, read: 'args' in request ? (duplicate ?? request) : request }
+  }
+}
+
+function senderOf(
+  { client, genesis, submitter, urls }: ReturnType<typeof submittingClient>,
+  { method }: Action,
+  stopping: AbortSignal,
+  abandoned: AbortSignal,
+): Sender {
+  const replicas = urls.map(
+    (url) => () => new EtalonClient({ genesis, urls: [url], suite: nativeSuite, ...submitter }).channel(),
+  )
+  return new Sender({ encode: (args) => client.encode('pki', method, args), replicas, stopping, abandoned })
+}
+
+/** Shows a text from time to time, until the returned function is called. */
+function showing(text: (isTerminal: boolean) => string): () => void {
+  const wait = new WaitText()
+  const isTerminal = process.stderr.isTTY === true
+  const timer = setInterval(() => wait.show(text(isTerminal)), PROGRESS_MS[isTerminal ? 'terminal' : 'plain'])
+  return () => {
+    clearInterval(timer)
+    wait.end()
+  }
+}
+
+interface Watched {
+  readonly tally: Tally
+  readonly stop: AbortController
+  readonly abandon: AbortController
+  readonly timeoutMs: number
+  obstacle(): string | undefined
+}
+
+/** Shows the progress, and stops the run on a signal or without progress. Returns the function that ends this. */
+function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => void {
+  const startMs = performance.now()
+  const hide = showing((isTerminal) => {
+    const line = tally.progress(performance.now() - startMs, isTerminal)
+    return stop.signal.aborted ? `stopping at ${tally.settled} rows; Ctrl-C again gives up the answers in flight` : line
+  })
+  // Time is counted in checks, so that a process that was paused does not blame the network.
+  const checks = 10
+  let [settled, idle] = [0, 0]
+  const timer = setInterval(() => {
+    idle = tally.settled === settled ? idle + 1 : 0
+    settled = tally.settled
+    if (idle < checks) return
+    const cause = obstacle() === undefined ? '' : `; the last obstacle was: ${obstacle()}`
+    stop.abort(new EtalonError('list/stopped', `the network answered no row for ${timeoutMs / 1_000} s${cause}`))
+    abandon.abort()
+  }, timeoutMs / checks)
+  const onSignal = (signal: string): void => {
+    if (stop.signal.aborted) abandon.abort()
+    stop.abort(new EtalonError('list/stopped', `interrupted by ${signal}`))
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  return () => {
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+    clearInterval(timer)
+    hide()
+  }
+}

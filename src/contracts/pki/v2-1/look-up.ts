@@ -1,0 +1,28 @@
+import type { InstrumentRecord } from '../../../domain/pki/key-status.js'
+import { PAGE_MAX } from '../../engine/argument-types.js'
+import { encodeCanonical } from '../../engine/canonical.js'
+import { defineQuery } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Instrument } from '../arguments.js'
+import { instruments } from '../records.js'
+
+/** Characters of the records in one answer. With its brackets and commas, it stays within the limit of a result. */
+const ANSWER_LENGTH_MAX = 65_000
+
+export const lookUp = defineQuery({
+  summary:
+    'The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer.',
+  args: object({ instruments: Type.Array(Instrument, { minItems: 1, maxItems: PAGE_MAX }) }),
+  refusals: [],
+  handler(ctx, { instruments: ids }) {
+    const records: (InstrumentRecord | null)[] = []
+    let length = 0
+    for (const id of ids) {
+      const record = instruments.get(ctx.state, id) ?? null
+      length += encodeCanonical(record).length
+      if (length > ANSWER_LENGTH_MAX) break
+      records.push(record)
+    }
+    return records
+  },
+})

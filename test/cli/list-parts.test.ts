@@ -1,0 +1,206 @@
+import { ECDH } from 'node:crypto'
+import { appendFileSync, writeFileSync } from 'node:fs'
+import fc from 'fast-check'
+import { describe, expect, it, vi } from 'vitest'
+import { fromHex, toBase64 } from '../../src/base/bytes.js'
+import { suspend } from '../../src/cli/commands/meter/lists/events.js'
+import { readListKey } from '../../src/cli/commands/meter/lists/list-key.js'
+import { runList } from '../../src/cli/commands/meter/lists/list-run.js'
+import { Registry } from '../../src/cli/commands/meter/lists/registry.js'
+import { IN_FLIGHT_MAX, Sender } from '../../src/cli/commands/meter/lists/sender.js'
+import { Tally } from '../../src/cli/commands/meter/lists/tally.js'
+import { type Row, rowsOf, tableText } from '../../src/cli/tables/records.js'
+import { csvLine, unmarked } from '../../src/cli/tables/spreadsheet.js'
+import { TableFile } from '../../src/cli/tables/table-file.js'
+import type { EncodedTransaction, EtalonClient, Submitted } from '../../src/client/index.js'
+import { ECDSA_CURVES } from '../../src/crypto/curve-names.js'
+import { CURVES } from '../../src/crypto/curves.js'
+import { multikeyOf, parsePublicKey } from '../../src/formats/public-key.js'
+import { StationChain } from '../contracts/pki-station.js'
+import { testKey } from '../contracts/pki-support.js'
+import { temporaryFolder } from './support.js'
+
+const at = temporaryFolder()
+
+describe('a table that is read in pieces', () => {
+  async function rowsIn(file: TableFile): Promise<Row[]> {
+    const rows: Row[] = []
+    for await (const row of file.rows()) rows.push(row)
+    return rows
+  }
+  const open = (content: Uint8Array | string) => {
+    writeFileSync(at('table.csv'), content)
+    return TableFile.open(at('table.csv'))
+  }
+
+  it.each(['utf8', 'utf16le', 'latin1'] as const)('has the rows of the whole text in %s', async (encoding) => {
+    const row = `m;"${'x'.repeat(1_000)}\r\nb"\r\n`
+    const head = `id;note\r\n${row.repeat(250)}m;`
+    // A line break spans two pieces, and only the second piece shows that the text is not ASCII.
+    const bytes = Buffer.from(`${head.padEnd(256 * 1024 - 1, 'y')}\r\nZähler;ü\r\n`, encoding)
+    const rows = await rowsIn(await open(bytes))
+    expect(rows).toEqual(rowsOf(tableText(bytes)))
+    expect(rows.at(-1)).toEqual({ line: 503, cells: ['Zähler', 'ü'] })
+  })
+
+  it('names the line of a quote that is not closed, without reading on without bounds', async () => {
+    await expect(rowsIn(await open('id,key\na,b\nc,"d\ne,f\n'))).rejects.toThrow('line 3: a quote is not closed')
+    await expect(rowsIn(await open(`id,key\nc,"d\n${'e,f\n'.repeat(20_000)}`))).rejects.toThrow(
+      'line 2: the row has more',
+    )
+  })
+
+  it('refuses a file that changes between two passes, and a folder', async () => {
+    const file = await open('id\na\n')
+    appendFileSync(file.path, 'b\n')
+    await expect(rowsIn(file)).rejects.toThrow('it changed while it was read')
+    await expect(TableFile.open(at())).rejects.toThrow('it is a folder')
+  })
+})
+
+it('a cell of a report begins no formula, and reads as it was', () => {
+  const text = fc.string({ unit: fc.constantFrom(...'=+-@\'",;\t\n 01.ea'), maxLength: 8 })
+  fc.assert(
+    fc.property(text, (cell) => {
+      const line = csvLine([cell], ',')
+      expect(line).not.toMatch(/(?:^|[,;\t\n])[ "]*[=+@-]/)
+      expect(unmarked(line.slice(1, -3).replaceAll('""', '"'))).toBe(cell)
+    }),
+    { numRuns: 2_000, seed: 1 },
+  )
+})
+
+it.each(ECDSA_CURVES)('a compressed key of %s reads as the contract reads it', (curve) => {
+  const { compressed } = testKey(curve, 5)
+  const spki = toBase64(Buffer.concat([CURVES[curve].spki.compressed, fromHex(compressed) as Uint8Array]))
+  const did = multikeyOf({ curve, compressed })
+  const forms = [
+    spki,
+    `-----BEGIN PUBLIC KEY-----\n${spki}\n-----END PUBLIC KEY-----`,
+    ...(did ? [`did:key:${did}`] : []),
+  ]
+  const expected = parsePublicKey(compressed, curve)
+  const convert = vi.spyOn(ECDH, 'convertKey')
+  for (const form of forms) expect(readListKey(form, undefined)).toEqual(expected)
+  expect(readListKey(compressed.toUpperCase(), curve)).toEqual(expected)
+  expect(convert).toHaveBeenCalledTimes(forms.length + 1)
+  convert.mockRestore()
+  expect(readListKey(`02${'ff'.repeat(CURVES[curve].bytes)}`, curve)).toEqual({
+    problem: `the key is not a point of ${curve}`,
+  })
+})
+
+const final = (code = '') =>
+  ({ kind: 'final', proven: { receipt: { code, detail: '' }, sealed: { header: { height: 7 } } } }) as Submitted
+const refused = (code: string): Submitted => ({ kind: 'refused', code, detail: '', retryAfterMs: 1 })
+
+/** Returns a sender whose two replicas answer by a script, and what each of them received. */
+function scripted(answer: (count: number) => Submitted | Promise<Submitted>) {
+  const received: string[] = []
+  const stop = new AbortController()
+  let signed = 0
+  const replicas = ['a', 'b'].map((name) => async () => ({
+    submit: async ({ id }: { readonly id: string }) => await answer(received.push(`${name}${id}`)),
+    close: () => undefined,
+  }))
+  const encode = async () => ({ id: `${++signed}` }) as EncodedTransaction
+  return { received, stop, sender: new Sender({ encode, replicas, stopping: stop.signal, abandoned: stop.signal }) }
+}
+
+describe.concurrent('the sender', () => {
+  it.each<[string, Submitted, string]>([
+    ['the same bytes to a busy replica', refused('replica/busy'), 'a1'],
+    ['the same bytes to the next replica after a lost connection', { kind: 'lost' }, 'b1'],
+    ['the same bytes to the next replica if one has halted', refused('replica/halted'), 'b1'],
+    ['a new transaction for an expired one', refused('transaction/expired'), 'a2'],
+  ])('sends %s', async (_, first, second) => {
+    const { sender, received } = scripted((count) => (count === 1 ? first : final()))
+    expect(await sender.deliver({})).toMatchObject({ kind: 'final', code: '' })
+    expect(received).toEqual(['a1', second])
+  })
+
+  it.each<[Submitted, string]>([
+    [refused('replica/busy'), 'unsent'],
+    [{ kind: 'lost' }, 'unknown'],
+    [refused('runtime/invalid-arguments'), 'rejected'],
+  ])('knows after %j and a stop that the call is %s', async (answer, kind) => {
+    const { sender, stop } = scripted(() => {
+      stop.abort()
+      return answer
+    })
+    expect((await sender.deliver({})).kind).toBe(kind)
+  })
+
+  it('keeps many calls in flight, and fewer at a replica that is busy', async () => {
+    async function sendTo(capacity: number) {
+      const counts = { inFlight: 0, most: 0, busy: 0 }
+      const { sender } = scripted(async () => {
+        if (counts.inFlight >= capacity) {
+          counts.busy += 1
+          return refused('replica/busy')
+        }
+        counts.most = Math.max(counts.most, ++counts.inFlight)
+        await new Promise(setImmediate)
+        counts.inFlight -= 1
+        return final()
+      })
+      const all = await Promise.all(Array.from({ length: 4_000 }, () => sender.deliver({})))
+      expect(all.filter(({ kind }) => kind === 'final')).toHaveLength(4_000)
+      return counts
+    }
+    expect((await sendTo(Number.POSITIVE_INFINITY)).most).toBe(IN_FLIGHT_MAX)
+    expect((await sendTo(200)).busy).toBeLessThan(200)
+  })
+})
+
+describe('the look-up', () => {
+  const chain = new StationChain('2.1.0')
+  const ids = Array.from({ length: 100 }, (_, i) => `${i}`.padStart(96, 'm'))
+  const answers: number[] = []
+  const query = async (_: string, name: string, args: object) => {
+    const { value } = (await chain.ask(`pki.${name}`, args)) as unknown as { value: unknown[] }
+    answers.push(value.length)
+    return value
+  }
+  const stop = new AbortController()
+  const registry = new Registry({ query } as unknown as EtalonClient, 0, stop.signal)
+
+  it('asks again for the records that did not fit into one answer', async () => {
+    for (const [i, instrument] of ids.slice(1).entries()) {
+      const key = { publicKey: testKey('ed25519', 1).key.replace(/^../, (i + 16).toString(16)), curve: 'ed25519' }
+      const seals = Array.from('abcdefgh', (it) => it.repeat(32))
+      chain.send('pki.propose', { from: 'maker', args: { instrument, type: 'meter', seals, ...key } })
+    }
+    const records = await registry.records(ids)
+    expect(records.map((it) => it?.instrument)).toEqual([undefined, ...ids.slice(1)])
+    expect(answers).toHaveLength(2)
+  })
+
+  it('shows that a row is done whose transaction was executed before its answer was lost', async () => {
+    chain.enliven('twice', testKey('ed25519', 2))
+    const { sender } = scripted(() => {
+      chain.suspend('twice')
+      return final('pki/already-suspended')
+    })
+    const tally = new Tally('suspended', false)
+    async function* rows() {
+      yield { row: { line: 1, cells: [] }, read: { args: { instrument: 'twice', reason: 'r' }, key: undefined } }
+    }
+    await runList(rows(), {
+      action: suspend,
+      organization: 'body',
+      registry,
+      sender,
+      tally,
+      stop,
+      onRefused: () => undefined,
+    })
+    expect(tally).toMatchObject({ already: 1, refused: 0 })
+  })
+})
+
+it('the progress has a bar only on a terminal', () => {
+  const tally = Object.assign(new Tally('registered', false), { rows: 4_000, done: 999, refused: 1 })
+  expect(tally.progress(10_000, false)).toBe('1,000 of 4,000 rows, 1 refused, 30 s left')
+  expect(tally.progress(60_000, true)).toBe('[#####---------------] 1,000 of 4,000 rows, 1 refused, 3 min left')
+})
