@@ -61,6 +61,8 @@ beforeAll(async () => {
     XDG_CONFIG_HOME: folder,
     XDG_STATE_HOME: folder,
   })
+  // Replicas abstain until they have heard from each other, and the page shows a network that runs.
+  expect(await shell.run('etalon status --wait 100s >/dev/null 2>&1; echo $?')).toMatch(/^0\s*$/)
 })
 
 afterAll(async () => {
