@@ -1,22 +1,18 @@
 import { fork } from 'node:child_process'
-import { mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import { compare } from '../src/cli/compare.js'
 import { type ClusterReplica, LocalCluster } from '../src/node/local-cluster.js'
 import { developmentOrganization } from '../src/node/network-files.js'
 import type { Member } from '../src/types/index.js'
-import {
-  clientPublicKey,
-  type LoadMessage,
-  type LoadOrder,
-  type LoadResult,
-  REFUEL_PARTIES,
-  WARM_UP_CLIENTS,
-} from './load.js'
+import type { FleetOrder } from './fleet.js'
+import { type LoadMessage, type LoadResult, WARM_UP_CLIENTS } from './load.js'
 import { processUsage, restrictToCores } from './process-usage.js'
 import { cpuOf, NOTHING, type Totals, totals } from './totals.js'
 import { WarmUp } from './warm-up.js'
+import { clientPublicKey, FLEET_MAKER, type LoadOrder, REFUEL_PARTIES } from './workloads.js'
 
 export interface ClusterBenchOptions {
   readonly auth: 'signed' | 'vouched'
@@ -40,6 +36,12 @@ export interface ClusterBenchOptions {
    * the measurement.
    */
   readonly attack?: string
+  readonly fleet?: Omit<FleetOrder, 'file'>
+  readonly rate?: number | undefined
+  /** Folder of the network, which is kept for later runs. A temporary one by default. */
+  readonly keep?: string | undefined
+  /** Folder of the built checkout whose replicas run. The clients are always those of this one. */
+  readonly checkout?: string | undefined
 }
 
 export interface ClusterBenchResult {
@@ -47,6 +49,7 @@ export interface ClusterBenchResult {
   readonly p50Ms: number
   readonly p99Ms: number
   readonly cpuMicrosPerTxReplica: number
+  readonly mainMicrosPerTxReplica: number
   readonly cpuMicrosPerTxClient: number
   readonly cpuMicrosPerBlockReplica: number
   readonly verifyMicros: number
@@ -75,13 +78,15 @@ export async function benchCluster(
   options: ClusterBenchOptions,
   say: (text: string) => void,
 ): Promise<ClusterBenchResult> {
-  const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
+  const folder = options.keep ?? mkdtempSync(join(tmpdir(), 'etalon-bench-'))
+  mkdirSync(folder, { recursive: true })
   const log = join(folder, 'replicas.log')
-  const cluster = await LocalCluster.prepare({
+  const cluster = await (await clusterOf(options.checkout)).prepare({
     folder,
     replicas: options.replicas,
+    ...(options.fleet && { organizations: 4 }),
     members: membersOf(options),
-    parameters: { window: options.window },
+    parameters: { window: options.window, ...(options.fleet && { endorsements: 0 }) },
     ...(options.delayMs > 0 ? { linkDelayMs: options.delayMs } : {}),
     program: (id) =>
       options.attack === undefined || options.attack === 'none' || id !== ATTACKER
@@ -105,22 +110,31 @@ export async function benchCluster(
     throw error
   } finally {
     await cluster.stop()
-    rmSync(folder, { recursive: true, force: true })
+    if (options.keep === undefined) rmSync(folder, { recursive: true, force: true })
   }
+}
+
+async function clusterOf(checkout: string | undefined): Promise<typeof LocalCluster> {
+  if (checkout === undefined) return LocalCluster
+  const url = pathToFileURL(resolve(checkout, 'dist/src/node/local-cluster.js'))
+  return ((await import(url.href)) as { LocalCluster: typeof LocalCluster }).LocalCluster
 }
 
 /** Keys of the signing clients, distributed over the organizations. */
 function membersOf({ auth, workload, clients, replicas }: ClusterBenchOptions): Record<string, Member[]> {
   const members: Record<string, Member[]> = {}
+  const add = (id: string, index: number): void => {
+    const publicKey = clientPublicKey(index, id)
+    const others = members[id]?.filter((member) => member.publicKey !== publicKey) ?? []
+    members[id] = [...others, { name: `bench-${index}`, keyType: 'ed25519', publicKey, kind: 'client' }]
+  }
+  if (workload === 'fleet') add(FLEET_MAKER, 0)
   if (auth === 'vouched') return members
   const needed = workload === 'refuel' ? clients : Math.max(clients, WARM_UP_CLIENTS)
   for (let index = 0; index < needed; index++) {
     // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
     const own = workload === 'refuel' ? Object.values(REFUEL_PARTIES) : [developmentOrganization(index % replicas).id]
-    for (const id of own) {
-      const publicKey = clientPublicKey(index, id)
-      members[id] = [...(members[id] ?? []), { name: `bench-${index}`, keyType: 'ed25519', publicKey, kind: 'client' }]
-    }
+    for (const id of own) add(id, index)
   }
   return members
 }
@@ -138,6 +152,8 @@ async function measure(
       .map(({ organization, url }) => ({ organization, url, token: cluster.token(organization) })),
     auth: options.auth,
     workload: options.workload,
+    fleet: options.fleet && { ...options.fleet, file: join(cluster.folder, 'fleet.json') },
+    rate: options.rate,
     clients: options.clients,
     payloadBytes: options.payload,
     randomPayload: options.randomPayload,
@@ -156,7 +172,17 @@ async function measure(
   let leaderAtHalfTime: number | undefined
   let minutes: NodeJS.Timeout | undefined
   const warmUp = new WarmUp(options.warmUpSecondsMax, () => cpuOf(replicas))
+  const preparation: Record<string, { readonly cpuMicrosPerTxReplica: number; readonly verifyMicros: number }> = {}
+  let stepBegan = 0
   const result = await runLoad(order, {
+    preparing: ({ name, count }) => {
+      say(`preparing: ${name} of ${count} meters`)
+      stepBegan = cpuOf(replicas)
+    },
+    prepared: ({ name, count, verifyMicros }) => {
+      const cpuMicrosPerTxReplica = round((cpuOf(replicas) - stepBegan) / count / options.replicas)
+      preparation[name] = { cpuMicrosPerTxReplica, verifyMicros: round(verifyMicros) }
+    },
     isWarm: (finalized) => warmUp.isOver(finalized),
     begin: async () => {
       minutes = setInterval(() => {
@@ -188,6 +214,7 @@ async function measure(
     p50Ms: round(result.latenciesMs.p50),
     p99Ms: round(result.latenciesMs.p99),
     cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / options.replicas),
+    mainMicrosPerTxReplica: round((after.main - before.main) / finalized / options.replicas),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),
     cpuMicrosPerBlockReplica: round((after.cpu - before.cpu) / blocks / options.replicas),
     verifyMicros: round(result.verifyMicros),
@@ -200,6 +227,7 @@ async function measure(
     divergent,
     ...(options.killLeaderAtSeconds === undefined ? {} : { gapMs: round(result.gapMs) }),
     ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(result.tpsSecondHalf) }),
+    ...preparation,
     warmUp: { seconds: round(warmUp.seconds), steady: warmUp.isSteady },
     mainThreadShare: round((after.main - before.main) / (after.cpu - before.cpu), 2),
     refused: result.refused,
@@ -221,10 +249,14 @@ async function measure(
   }
 }
 
-const describe = ({ workload, payload }: ClusterBenchOptions): string =>
-  workload === 'refuel' ? 'refuels' : `payload ${payload} B`
+function describe({ workload, payload, fleet }: ClusterBenchOptions): string {
+  if (fleet !== undefined) return `${fleet.format} readings of ${fleet.meters} meters on ${fleet.curve}`
+  return workload === 'refuel' ? 'refuels' : `payload ${payload} B`
+}
 
 interface LoadHooks {
+  readonly preparing: (step: Extract<LoadMessage, { kind: 'preparing' }>) => void
+  readonly prepared: (step: Extract<LoadMessage, { kind: 'prepared' }>) => void
   /** Called every second with the number of finalized transactions. `true` starts the measurement. */
   readonly isWarm: (finalized: number) => boolean
   readonly begin: () => Promise<unknown>
@@ -238,6 +270,8 @@ function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<LoadResult> {
   return new Promise((resolve, reject) => {
     let ended: Promise<unknown> = Promise.resolve()
     child.on('message', (message: LoadMessage) => {
+      if (message.kind === 'preparing') hooks.preparing(message)
+      if (message.kind === 'prepared') hooks.prepared(message)
       if (message.kind === 'progress' && hooks.isWarm(message.finalized)) child.send('measure')
       if (message.kind === 'begin') {
         ended = hooks.begin()

@@ -1,40 +1,16 @@
 import '../src/base/polyfill.js'
-import { createHash, randomBytes } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { toHex } from '../src/base/bytes.js'
 import {
   type Channel,
   type EncodedTransaction,
   EtalonClient,
   encodeCall,
-  type Identity,
   parseGenesis,
   type Submitted,
 } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
-import { ed25519PublicKey } from '../src/crypto/native-keys.js'
-import { createSigner } from '../src/node/signer.js'
-import { type FuelCall, Refuelling, registrations } from './refuels.js'
 import { VerifyProbe } from './verify-probe.js'
-
-/** Options of the process that runs the clients. */
-export interface LoadOrder {
-  readonly genesis: string
-  readonly replicas: readonly { readonly organization: string; readonly url: string; readonly token: string }[]
-  readonly auth: 'signed' | 'vouched'
-  /**
-   * `append`: clients append logbook entries. `refuel`: every client is a vehicle that commits, waits for the
-   * declaration, and reveals.
-   */
-  readonly workload: 'append' | 'refuel'
-  readonly clients: number
-  readonly payloadBytes: number
-  /** Send random text, which LevelDB cannot compress, instead of one repeated letter. */
-  readonly randomPayload: boolean
-  readonly measureMs: number
-  /** Measure from the first transaction on, instead of waiting for the message `measure`. */
-  readonly atOnce: boolean
-}
+import { type LoadOrder, type Next, type Step, type Workload, workloadOf } from './workloads.js'
 
 /**
  * Number of clients before the measurement, if fewer are measured. One client alone would need half an hour until V8 has
@@ -50,6 +26,8 @@ const PROGRESS_MS = 1_000
 /** What the process that runs the clients sends to its parent. */
 export type LoadMessage =
   | { readonly kind: 'progress'; readonly finalized: number }
+  | { readonly kind: 'preparing'; readonly name: string; readonly count: number }
+  | { readonly kind: 'prepared'; readonly name: string; readonly count: number; readonly verifyMicros: number }
   | { readonly kind: 'begin' }
   | { readonly kind: 'half' }
   | { readonly kind: 'end' }
@@ -86,30 +64,19 @@ export interface LoadResult {
   readonly verifyMicros: number
 }
 
-/** Seed of the key of a benchmark client. It is not secret, so that genesis and load can derive it without a file. */
-export const clientSeed = (index: number, organization = ''): Uint8Array =>
-  createHash('sha256').update(`etalon bench client ${index} ${organization}`).digest()
-
-export const clientPublicKey = (index: number, organization = ''): string =>
-  toHex(ed25519PublicKey(clientSeed(index, organization)))
-
 const VALID_FOR_MS = 50_000
 const RECONNECT_MS = 200
-
-/** The next transaction of a client, and the index in `replicas` of the organization that sends it. */
-interface Next {
-  readonly home: number
-  readonly identity: Identity
-  readonly call: { readonly contract: string; readonly method: string; readonly args: unknown }
-}
+/** Pending transactions of the preparation. A replica accepts so many at any speed. */
+const PREPARED_AT_ONCE = 1_000
 
 /** Closed-loop clients: each has one pending transaction, and sends the next one as soon as the receipt is verified. */
 class Load {
   readonly #order: LoadOrder
   readonly #client: EtalonClient[]
   readonly #channels = new Map<number, Channel>()
-  readonly #payload: string
-  readonly #refuels: RefuelClients | undefined
+  readonly #workload: Workload
+  /** With a rate: when the next transaction is due. */
+  #dueMs = 0
   /** Clients with a higher index stop after their transaction. */
   #clients = 0
   #measuring = false
@@ -130,15 +97,12 @@ class Load {
     this.#client = order.replicas.map(
       ({ url, token }) => new EtalonClient({ genesis, urls: [url], token, suite: nativeSuite }),
     )
-    this.#payload = 'm'.repeat(order.payloadBytes)
-    this.#refuels = order.workload === 'refuel' ? new RefuelClients(order) : undefined
+    this.#workload = workloadOf(order)
   }
 
   async run(): Promise<LoadResult> {
     await Promise.all(this.#client.map((_, replica) => this.#connect(replica)))
-    for (const calls of this.#refuels?.registrations() ?? []) {
-      await Promise.all(calls.map((next) => this.#submitOnce(next)))
-    }
+    for (const step of this.#workload.preparation?.() ?? []) await this.#prepare(step)
     const { atOnce, clients, workload } = this.#order
     const warm = atOnce || workload === 'refuel' ? clients : Math.max(clients, WARM_UP_CLIENTS)
     this.#clients = warm
@@ -164,6 +128,7 @@ class Load {
     const seconds = (performance.now() - began) / 1_000
     tell({ kind: 'end' })
     this.#running = false
+    this.#workload.end?.()
     for (const channel of this.#channels.values()) channel.close()
     return {
       finalized: this.#finalized,
@@ -177,6 +142,18 @@ class Load {
       gapMs: this.#gapMs,
       verifyMicros: probe.microsPerVerify,
     }
+  }
+
+  async #prepare({ name, count, at }: Step): Promise<void> {
+    if (name !== undefined) tell({ kind: 'preparing', name, count })
+    const probe = new VerifyProbe()
+    let next = 0
+    const inTurn = async (): Promise<void> => {
+      while (next < count) await this.#submitOnce(at(next++))
+    }
+    await Promise.all(Array.from({ length: PREPARED_AT_ONCE }, inTurn))
+    probe.stop()
+    if (name !== undefined) tell({ kind: 'prepared', name, count, verifyMicros: probe.microsPerVerify })
   }
 
   /** Reports progress until the parent asks for the measurement. */
@@ -205,19 +182,17 @@ class Load {
   }
 
   async #next(index: number): Promise<void> {
+    if (this.#order.rate !== undefined) await this.#turn(this.#order.rate)
     if (!this.#running || index >= this.#clients) return
-    const next = (await this.#refuels?.next(index)) ?? this.#append(index)
+    const next = await this.#workload.next(index)
     this.#submit(index, next, this.#encode(next), performance.now(), 0)
   }
 
-  #append(index: number): Next {
-    const payload = this.#order.randomPayload ? randomText(this.#order.payloadBytes) : this.#payload
-    const args = { category: 'bench', subject: `client-${index}`, payload }
-    return {
-      home: index % this.#order.replicas.length,
-      identity: identityOf(this.#order, index),
-      call: { contract: 'logbook', method: 'append', args },
-    }
+  /** Waits until the next transaction is due. A delay of up to a second is made up for. */
+  async #turn(rate: number): Promise<void> {
+    const nowMs = performance.now()
+    this.#dueMs = Math.max(this.#dueMs + 1_000 / rate, nowMs - 1_000)
+    if (this.#dueMs > nowMs) await sleep(this.#dueMs - nowMs)
   }
 
   #encode({ identity, call }: Next): EncodedTransaction {
@@ -231,14 +206,13 @@ class Load {
     return encodeCall({ networkId, sha256: nativeSuite.sha256 }, identity, valid) as EncodedTransaction
   }
 
-  /** Prerequisites of the load. */
   #submitOnce(next: Next): Promise<void> {
     return new Promise((resolve, reject) => {
       this.#channels.get(next.home)?.submitThen(this.#encode(next), (submitted) => {
         if (submitted.kind === 'final' && submitted.proven.receipt.status === 'done') resolve()
         else if (submitted.kind === 'refused' && submitted.retryAfterMs > 0) {
           setTimeout(() => this.#submitOnce(next).then(resolve, reject), submitted.retryAfterMs)
-        } else reject(new Error(`${next.call.method} before the load: ${JSON.stringify(submitted)}`))
+        } else reject(new Error(`${next.call.method} before the load: ${failureOf(submitted)}`))
       })
     })
   }
@@ -272,7 +246,7 @@ class Load {
       return
     }
     const done = submitted.kind === 'final' && submitted.proven.receipt.status === 'done'
-    if (!done) this.#refuels?.startAnew(index)
+    if (!done) this.#workload.startAnew?.(index)
     if (!this.#measuring) this.#warm += 1
     else {
       const now = performance.now()
@@ -290,81 +264,8 @@ class Load {
   }
 }
 
-/**
- * Vehicles, each with the remaining calls of its current refuel. The first permitted organization enrols them, and
- * another one owns the dispensers.
- */
-class RefuelClients {
-  readonly #order: LoadOrder
-  readonly #cars: readonly Refuelling[]
-  readonly #waiting = new Map<number, FuelCall[]>()
-
-  constructor(order: LoadOrder) {
-    this.#order = order
-    this.#cars = Array.from({ length: order.clients }, (_, index) => new Refuelling(REFUEL_PARTIES, index))
-  }
-
-  /** Vouched in every mode: each organization has one client with a token. */
-  registrations(): Next[][] {
-    return registrations(REFUEL_PARTIES, this.#order.clients).map((calls) =>
-      calls.map((call) => this.#nextOf(call, { organization: call.from, client: 'client' })),
-    )
-  }
-
-  async next(index: number): Promise<Next> {
-    let calls = this.#waiting.get(index) ?? []
-    if (calls.length === 0) {
-      calls = [...(await (this.#cars[index] as Refuelling).next())]
-      this.#waiting.set(index, calls)
-    }
-    const call = calls.shift() as FuelCall
-    return this.#nextOf(call, identityIn(this.#order.auth, call.from, index))
-  }
-
-  /** Abandons a refuel after a refusal. */
-  startAnew(index: number): void {
-    this.#waiting.delete(index)
-  }
-
-  #nextOf({ from, method, args }: FuelCall, identity: Identity): Next {
-    const home = this.#order.replicas.findIndex(({ organization }) => organization === from)
-    if (home < 0) throw new Error(`the load of refuels needs a replica of ${from}`)
-    return { home, identity, call: { contract: 'fuel', method, args } }
-  }
-}
-
-/** Organizations of a development network that have the required roles. */
-export const REFUEL_PARTIES = { enroller: 'nmi', owner: 'utility' } as const
-
-function identityOf({ auth, replicas }: LoadOrder, index: number): Identity {
-  const { organization } = replicas[index % replicas.length] as { organization: string }
-  return identityIn(auth, organization, index)
-}
-
-/** Deriving a key costs more than the rest of a client's work for a transaction, so each key is derived once. */
-const identities = new Map<string, Identity>()
-
-function identityIn(auth: LoadOrder['auth'], organization: string, index: number): Identity {
-  if (auth === 'vouched') return { organization, client: 'client' }
-  const name = `${organization} ${index}`
-  const known = identities.get(name)
-  if (known !== undefined) return known
-  const { sign } = createSigner(clientSeed(index, organization))
-  const signer = { keyType: 'ed25519', publicKey: clientPublicKey(index, organization), sign } as const
-  const identity = { organization, signer }
-  identities.set(name, identity)
-  return identity
-}
-
-/** A call for random bytes would cost a tenth of a client's CPU time, so payloads are cut from a longer text. */
-let supply = ''
-
-function randomText(length: number): string {
-  if (supply.length < length) supply = randomBytes(48 * 1024).toString('base64')
-  const text = supply.slice(0, length)
-  supply = supply.slice(length)
-  return text
-}
+const failureOf = (submitted: Submitted): string =>
+  submitted.kind === 'final' ? submitted.proven.receipt.detail : JSON.stringify(submitted)
 
 const tell = (message: LoadMessage, done = (): void => {}): void => void process.send?.(message, done)
 
@@ -372,6 +273,7 @@ const sleep = (ms: number): Promise<void> => new Promise((resolve) => setTimeout
 
 if (process.send !== undefined && process.argv[2] === 'load') {
   process.once('message', async (order) => {
+    process.once('disconnect', () => process.exit(1))
     const result = await new Load(order as LoadOrder).run()
     tell({ kind: 'result', result }, () => process.exit(0))
   })

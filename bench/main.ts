@@ -2,7 +2,9 @@ import '../src/base/polyfill.js'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
+import type { ClusterBenchResult } from './cluster.js'
 import type { DiskOptions } from './disk.js'
+import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
 import type { LedgerBenchOptions } from './ledger.js'
 import { BenchError } from './report/bench-error.js'
 
@@ -84,9 +86,53 @@ program
       },
       say,
     )
-    if (flags.json === true) printJson(result)
-    else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
-    if (result.divergent > 0 || result.finalizedTransactions === 0) process.exitCode = 1
+    printRun(result, flags.json)
+  })
+
+function printRun(result: ClusterBenchResult, json: boolean | undefined): void {
+  if (json === true) printJson(result)
+  else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+  if (result.divergent > 0 || result.finalizedTransactions === 0) process.exitCode = 1
+}
+
+type FleetFlags = Omit<FleetOrder, 'file'> &
+  Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'seconds' | 'warmUp' | 'workers' | 'cores' | 'json'> & {
+    readonly rate?: number
+    readonly keep?: string
+    readonly checkout?: string
+  }
+
+program
+  .command('fleet')
+  .description('signed readings of a fleet of meters, through real replica processes')
+  .option('--meters <n>', 'meters that send their readings in turn', number(2, 50_000_000), 20_000)
+  .addOption(new Option('--curve <name>', 'curve of their keys').choices(Object.keys(FLEET_CURVES)).default('p256'))
+  .addOption(new Option('--format <name>', 'format of their records').choices(FLEET_FORMATS).default('ocmf'))
+  .addOption(new Option('--auth <mode>', 'authentication').choices(['signed', 'vouched']).default('vouched'))
+  .option('--clients <n>', 'closed-loop clients, at most half as many as meters', number(1, 50_000), 200)
+  .option('--rate <n>', 'at most so many readings per second', number(0.1, 1e6))
+  .option('--replicas <n>', 'replica processes', number(1, 31), 4)
+  .option('--seconds <s>', 'measured time', number(0.5, 86_400), 15)
+  .option('--warm-up <s>', 'longest warm-up', number(0, 600), 30)
+  .option('--workers <n>', 'worker threads per replica', number(0, 64))
+  .option('--cores <n>', 'restrict the replicas to so many cores', number(1, 1_024))
+  .option('--keep <folder>', 'keep the network in this folder; a later run continues with its fleet')
+  .option('--checkout <folder>', 'run the replicas of another built checkout')
+  .option('--json', 'the result as one line of JSON')
+  .action(async ({ meters, curve, format, warmUp, json, workers, cores, ...flags }: FleetFlags) => {
+    if (meters < 2 * flags.clients) throw new BenchError('--meters must be at least twice --clients')
+    const { benchCluster } = await import('./cluster.js')
+    const fixed = {
+      payload: 0,
+      randomPayload: false,
+      delayMs: 0,
+      window: 8,
+      sync: true,
+      killLeaderAtSeconds: undefined,
+    }
+    const fleet = { meters, curve, format }
+    const options = { ...fixed, ...flags, workers, cores, fleet, warmUpSecondsMax: warmUp }
+    printRun(await benchCluster({ ...options, workload: 'fleet' }, say), json)
   })
 
 program

@@ -39,11 +39,11 @@ import { Executor } from '../src/replica/execution/executor.js'
 import { contextOf } from '../src/replica/index.js'
 import { Measures } from '../src/replica/ordering/measures.js'
 import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/types/index.js'
-import { clientPublicKey, clientSeed } from './load.js'
 import type { Measure } from './measure.js'
 import { instrumentPublicKey, pkiCases } from './micro-pki.js'
 import { benchTransport } from './micro-transport.js'
 import { type FuelCall, Refuelling, registrations } from './refuels.js'
+import { clientPublicKey, clientSeed } from './workloads.js'
 
 const BLOCK = LIMITS.batchTransactionsMax
 const { sha256 } = nativeSuite
@@ -252,7 +252,13 @@ async function block(
     genesis: genesisBlock(genesis, runtime),
     suite: nativeSuite,
   })
-  const modules = { clock: systemClock, ledger, runtime, measures: new Measures(systemClock) }
+  const modules = {
+    clock: systemClock,
+    counters: { add: () => undefined },
+    ledger,
+    runtime,
+    measures: new Measures(systemClock),
+  }
   const executor = new Executor(context, modules)
   let height = 0
   const run = async (transactions: readonly Transaction[]): Promise<void> => {

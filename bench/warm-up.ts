@@ -20,7 +20,8 @@ interface Sample {
 export class WarmUp {
   readonly #secondsMax: number
   readonly #cpuMicros: () => number
-  readonly #startedMs = performance.now()
+  /** Time of the first call, which follows the preparation. */
+  #startedMs: number | undefined
   #last: Sample | undefined
   #steady = 0
   #endedMs: number | undefined
@@ -32,7 +33,7 @@ export class WarmUp {
   }
 
   get seconds(): number {
-    return ((this.#endedMs ?? this.#startedMs) - this.#startedMs) / 1_000
+    return ((this.#endedMs ?? 0) - (this.#startedMs ?? 0)) / 1_000
   }
 
   /** False if the time ran out before the cost of a transaction was steady. */
@@ -44,6 +45,7 @@ export class WarmUp {
   isOver(finalized: number): boolean {
     if (this.#endedMs !== undefined) return false
     const atMs = performance.now()
+    this.#startedMs ??= atMs
     if (this.#last === undefined || atMs - this.#last.atMs >= INTERVAL_MS) this.#compare(atMs, finalized)
     if (!this.isSteady && atMs - this.#startedMs < this.#secondsMax * 1_000) return false
     this.#endedMs = atMs

@@ -1,0 +1,133 @@
+import { createECDH, type ECDH, hash } from 'node:crypto'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
+import { toHex } from '../src/base/bytes.js'
+import { CURVES } from '../src/crypto/curves.js'
+import { possessionStatement, timedRecordStatement } from '../src/domain/pki/statements.js'
+
+/** Curves of meters in the field, with their names in OpenSSL and in OCMF. */
+export const FLEET_CURVES = {
+  p256: ['prime256v1', 'secp256r1'],
+  brainpoolP256r1: ['brainpoolP256r1', 'brainpool256r1'],
+  secp192r1: ['prime192v1', 'secp192r1'],
+  secp256k1: ['secp256k1', 'secp256k1'],
+  p384: ['secp384r1', 'secp384r1'],
+} as const
+
+export const FLEET_FORMATS = ['ocmf', 'etalon-2'] as const
+
+export interface FleetOrder {
+  readonly meters: number
+  readonly curve: keyof typeof FLEET_CURVES
+  readonly format: (typeof FLEET_FORMATS)[number]
+  /** Says how far an earlier run got with this fleet. */
+  readonly file: string
+}
+
+/** A prime above the size of every fleet. As a step, it visits all meters, in another order than that of their keys. */
+const STRIDE = 61_803_407
+
+/**
+ * Meters that send their readings in turn. They all sign with one nonce, which reveals their keys, and makes a signature
+ * twenty times cheaper for the clients, who share the cores with the replicas. It costs a verifier the same.
+ */
+export class Fleet {
+  readonly size: number
+  /** Whether the meters are not registered yet. */
+  readonly isNew: boolean
+  readonly #order: FleetOrder
+  readonly #ecdh: ECDH
+  readonly #groupOrder: bigint
+  readonly #firstKey: bigint
+  readonly #r: bigint
+  readonly #nonceInverse: bigint
+  /** Number of readings so far. */
+  #sent: number
+
+  /** @throws Error if the file belongs to another fleet */
+  constructor(order: FleetOrder) {
+    const { meters, curve, format, file } = order
+    const saved = existsSync(file)
+      ? (JSON.parse(readFileSync(file, 'utf8')) as FleetOrder & { sent: number })
+      : undefined
+    if (saved !== undefined && (saved.meters !== meters || saved.curve !== curve || saved.format !== format)) {
+      throw new Error(`the folder has a fleet of ${saved.meters} meters on ${saved.curve} that send ${saved.format}`)
+    }
+    this.size = meters
+    this.isNew = saved === undefined
+    this.#order = order
+    this.#sent = saved?.sent ?? 0
+    this.#ecdh = createECDH(FLEET_CURVES[curve][0])
+    this.#groupOrder = numberOf(toHex(CURVES[curve].order))
+    this.#firstKey = this.#groupOrder / 3n
+    const nonce = this.#groupOrder / 7n
+    this.#r = numberOf(this.#point(nonce).slice(2, 2 + 2 * CURVES[curve].bytes)) % this.#groupOrder
+    this.#nonceInverse = CURVES[curve].noble().Point.Fn.inv(nonce)
+    // If this run is killed, the next one must not repeat its counters.
+    if (!this.isNew) this.save(this.#sent + meters * 1_000_000)
+  }
+
+  save(sent = this.#sent): void {
+    const { file, ...fleet } = this.#order
+    writeFileSync(file, JSON.stringify({ ...fleet, sent }))
+  }
+
+  /** Returns the arguments of `pki.propose`. */
+  proposal(meter: number, organization: string): object {
+    const instrument = idOf(meter)
+    const publicKey = this.#point(this.#firstKey + BigInt(meter))
+    const possession = this.#sign(meter, possessionStatement(organization, instrument, publicKey)).toString('base64')
+    return { instrument, type: 'meter', serial: serialOf(meter), publicKey, curve: this.#order.curve, possession }
+  }
+
+  /** Returns the arguments of `pki.anchor` for the meter whose turn it is. */
+  nextReading(): object {
+    const meter = ((this.#sent % this.size) * STRIDE) % this.size
+    const counter = Math.floor(this.#sent / this.size) + 1
+    this.#sent += 1
+    const { format, curve } = this.#order
+    const instrument = idOf(meter)
+    const value = ((((meter * 7_919) % 9_000_000) + counter * (50 + (meter % 400))) / 1_000).toFixed(3)
+    const timeMs = Date.now()
+    if (format === 'etalon-2') {
+      const message = `{"value":${value},"unit":"\\\\kilo\\\\watt\\\\hour","obis":"1-0:1.8.0"}`
+      const clock = 'synchronized'
+      const signature = this.#sign(meter, timedRecordStatement(instrument, counter, timeMs, clock, message))
+      return { instrument, format, counter, timeMs, clock, message, signature: signature.toString('base64') }
+    }
+    const time = `${new Date(timeMs).toISOString().slice(0, 23).replace('.', ',')}+0000 S`
+    const reading = `{"TM":"${time}","RV":${value},"RI":"1-b:1.8.0","RU":"kWh","RT":"AC","EF":"","ST":"G"}`
+    const payload = `{"FV":"1.0","GI":"bench","GV":"1.4","PG":"F${counter}","MV":"bench","MS":"${serialOf(meter)}","RD":[${reading}]}`
+    const signature = this.#sign(meter, payload, 'sha256').toString('hex')
+    const message = `OCMF|${payload}|{"SA":"ECDSA-${FLEET_CURVES[curve][1]}-SHA256","SD":"${signature}"}`
+    return { instrument, format, message }
+  }
+
+  /** Returns the uncompressed public key in hexadecimal. */
+  #point(secret: bigint): string {
+    this.#ecdh.setPrivateKey(bytesOf(secret))
+    return this.#ecdh.getPublicKey('hex')
+  }
+
+  /** Returns an ECDSA signature in DER. */
+  #sign(meter: number, text: string, algorithm = this.#order.curve === 'p384' ? 'sha384' : 'sha256'): Buffer {
+    const digest = numberOf(hash(algorithm, text).slice(0, 2 * CURVES[this.#order.curve].bytes))
+    const s = (this.#nonceInverse * (digest + this.#r * (this.#firstKey + BigInt(meter)))) % this.#groupOrder
+    return derOf(0x30, Buffer.concat([integerOf(this.#r), integerOf(s)]))
+  }
+}
+
+const serialOf = (meter: number): string => `1EMH${String(meter).padStart(10, '0')}`
+const idOf = (meter: number): string => `meter-${serialOf(meter)}`
+const numberOf = (hex: string): bigint => BigInt(`0x${hex}`)
+
+function bytesOf(number: bigint): Buffer {
+  const hex = number.toString(16)
+  return Buffer.from(hex.length % 2 === 0 ? hex : `0${hex}`, 'hex')
+}
+
+const derOf = (tag: number, content: Buffer): Buffer => Buffer.concat([Buffer.of(tag, content.length), content])
+
+function integerOf(number: bigint): Buffer {
+  const bytes = bytesOf(number)
+  return derOf(0x02, (bytes[0] as number) < 0x80 ? bytes : Buffer.concat([Buffer.of(0), bytes]))
+}
