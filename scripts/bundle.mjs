@@ -26,7 +26,7 @@ const sealedOutside = {
 const bundle = await rolldown({
   input: {
     main: join(root, 'dist/src/cli/main.js'),
-    'signature-worker': join(root, 'dist/src/node/signature-worker.js'),
+    worker: join(root, 'dist/src/node/worker.js'),
   },
   platform: 'node',
   external: EXTERNAL,

@@ -74,6 +74,20 @@ export interface SignatureVerifier {
   close(): Promise<void>
 }
 
+/** The task of one transaction, with its arguments and its input as JSON. */
+export interface TaskJob {
+  readonly task: (args: never, input: never, crypto: never) => unknown
+  readonly args: string
+  readonly input: string
+}
+
+/** Threads that run the tasks of contracts ahead of execution. */
+export interface TaskWorkers {
+  readonly count: number
+  /** Returns the outputs as JSON, in the order of the jobs. An output is missing if the workers lack its task, or it threw. */
+  run(jobs: readonly TaskJob[]): Promise<readonly (string | undefined)[]>
+}
+
 /**
  * Traffic classes, one stream each, so that none blocks another: `consensus` (votes and proposals, small), `batch`
  * (transactions, large) and `transfer` (fetches, blocks and status).
@@ -237,6 +251,8 @@ export interface Ledger extends StateReader {
    * block.
    */
   oldest(): Height
+  /** Reads keys of the state together and off the main thread, so that `get` finds them in memory. Never rejects. */
+  prefetch(keys: readonly string[]): Promise<void>
   /**
    * Computes the state root after the changes, without writing.
    * @param on the staged state below, or the written state if absent

@@ -37,6 +37,8 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'signatures-made': 'Signatures made with the consensus key',
   snapshot: 'Parts of snapshots that were fetched, and how transfers ended',
   submissions: 'Transactions that clients submitted here',
+  'tasks-ahead': 'Tasks of contracts that a worker thread ran ahead of execution',
+  'tasks-late': 'Tasks of contracts for which execution did not wait any longer',
   transactions: 'Transactions in final blocks',
   'twins-noticed': 'Times at which another process with the key of a replica was noticed',
   'unknown-votes': 'Votes of this replica that its log lacks',

@@ -17,7 +17,7 @@ export type { RegisterValue } from '../domain/pki/session-quality.js'
 export type { CryptographicVerdict } from '../domain/pki/signed-record.js'
 export type { KeyCurve } from '../formats/public-key.js'
 export type { QuantityText } from '../formats/quantity.js'
-export type { StateChange, StateReader } from '../ports.js'
+export type { StateChange, StateReader, TaskJob } from '../ports.js'
 export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export type {
   Authentication,
@@ -41,6 +41,8 @@ export { StateUnreadable } from './engine/block-state.js'
 export type { RefusalInfo } from './engine/callers.js'
 export { canonicalBytes } from './engine/canonical.js'
 export {
+  type Ahead,
+  type AheadContext,
   type Caller,
   type Contract,
   type ContractSettings,
@@ -58,6 +60,7 @@ export {
   type RefusalEntry,
   type Refusals,
   type StateView,
+  type Task,
 } from './engine/contract.js'
 export type {
   ContractDescription,
@@ -76,6 +79,7 @@ export type {
   Fault,
   Runtime,
   RuntimeOptions,
+  TransactionAhead,
 } from './engine/interface.js'
 export { type ContractChanges, nextVersion } from './engine/next-version.js'
 export type { QueryReader } from './engine/query-context.js'

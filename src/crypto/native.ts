@@ -1,11 +1,11 @@
 import { createHash, createPublicKey, hash, type KeyObject, verify } from 'node:crypto'
 import { createRequire } from 'node:module'
 import type sodiumNative from 'sodium-native'
-import { concatBytes, toHex } from '../base/bytes.js'
-import { ECDSA_CURVES, type EcdsaCurve } from './curve-names.js'
+import type { EcdsaCurve } from './curve-names.js'
 import { CURVES } from './curves.js'
 import { compactSignature, type EcdsaScheme, isPointForm } from './ecdsa.js'
 import { passesGate } from './ed25519-gate.js'
+import { KeyCache } from './key-cache.js'
 import { type GoodSignature, goodSignature } from './known-answers.js'
 import { nobleSuite } from './noble.js'
 import { isLowSignature } from './p256.js'
@@ -15,45 +15,35 @@ type SodiumNative = typeof sodiumNative
 
 /** Longest input that is hashed in one call, without a `Hash` object. */
 const SMALL_HASH_BYTES_MAX = 1_024
-/** Imported keys of each curve that are kept. The oldest is imported again when it is needed. */
-const KEY_CACHE_SIZE = 4096
+/** Memory for imported keys in each thread. */
+const KEY_CACHE_BYTES_MAX = 32 * 1024 * 1024
+/** Memory of an imported key with its name, most of it in OpenSSL. */
+const KEY_BYTES = 2_800
 
 const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
 
-/** Importing a key costs more than one verification, so imported keys are cached; the oldest is evicted first. */
-class KeyCache {
-  readonly #keys = new Map<string, KeyObject | undefined>()
+const keys = new KeyCache<KeyObject>(Math.floor(KEY_CACHE_BYTES_MAX / KEY_BYTES))
 
-  get(point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {
-    const id = toHex(point)
-    if (this.#keys.has(id)) return this.#keys.get(id)
-    const key = importKey(concatBytes(prefix, point))
-    if (this.#keys.size >= KEY_CACHE_SIZE) {
-      const oldest = this.#keys.keys().next().value
-      if (oldest !== undefined) this.#keys.delete(oldest)
+/** @param prefix of the point in a SubjectPublicKeyInfo */
+function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {
+  const bytes = Buffer.from(point.buffer, point.byteOffset, point.length)
+  return keys.get(`${curve} ${bytes.toString('latin1')}`, () => {
+    try {
+      // OpenSSL 3.0 takes long to find the decoder of DER. It checks a JWK by a multiplication, which is fast only on P-256.
+      if (curve !== 'p256' || point.length !== 65)
+        return createPublicKey({ key: Buffer.concat([prefix, bytes]), format: 'der', type: 'spki' })
+      const [x, y] = [bytes.toString('base64url', 1, 33), bytes.toString('base64url', 33)]
+      return createPublicKey({ key: { kty: 'EC', crv: 'P-256', x, y }, format: 'jwk' })
+    } catch {
+      return undefined
     }
-    this.#keys.set(id, key)
-    return key
-  }
+  })
 }
-
-function importKey(spki: Uint8Array): KeyObject | undefined {
-  try {
-    return createPublicKey({ key: Buffer.from(spki), format: 'der', type: 'spki' })
-  } catch {
-    return undefined
-  }
-}
-
-const ecdsaKeys = Object.fromEntries(ECDSA_CURVES.map((curve) => [curve, new KeyCache()])) as Readonly<
-  Record<EcdsaCurve, KeyCache>
->
-const ed25519Keys = new KeyCache()
 
 function ecdsaKey(curve: EcdsaCurve, point: Uint8Array): KeyObject | undefined {
   if (!isPointForm(curve, point)) return undefined
   const { bytes, spki } = CURVES[curve]
-  return ecdsaKeys[curve].get(point, point.length === bytes + 1 ? spki.compressed : spki.uncompressed)
+  return keyOf(curve, point, point.length === bytes + 1 ? spki.compressed : spki.uncompressed)
 }
 
 const inOpenSsl = new Map<EcdsaCurve, boolean>()
@@ -97,7 +87,7 @@ function verifyP256(publicKey: Uint8Array, message: Uint8Array, signature: Uint8
 export function verifyEd25519OpenSsl(publicKey: Uint8Array, message: Uint8Array, signature: Uint8Array): boolean {
   if (publicKey.length !== 32 || signature.length !== 64) return false
   if (!passesGate(publicKey) || !passesGate(signature.subarray(0, 32))) return false
-  const key = ed25519Keys.get(publicKey, ED25519_SPKI_PREFIX)
+  const key = keyOf('ed25519', publicKey, ED25519_SPKI_PREFIX)
   return key !== undefined && verify(null, message, key, signature)
 }
 

@@ -26,7 +26,6 @@ import {
 } from '../types/index.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
 import { BlockStore, missing, type Oldest, putRow, transactionsOf } from './block-store.js'
-import { Cache } from './cache.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
 import { corrupt } from './corrupt.js'
@@ -41,6 +40,7 @@ import { Scrubber } from './scrub.js'
 import { mergedRows, StagedTree, type StateRows } from './staged-tree.js'
 import { StateSnapshot } from './state-snapshot.js'
 import { StateTree } from './state-tree.js'
+import { StateValues } from './state-values.js'
 import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 import { Turns } from './turns.js'
@@ -49,12 +49,6 @@ import { Turns } from './turns.js'
 const RECENT_BLOCKS_MAX = 512
 /** Blocks and receipts that one scrub step reads to repair the transaction index. */
 const REPAIR_READS_MAX = 2_000
-/** Memory for state values that were read. Every block reads the same few: contracts in force, views, and lanes. */
-const VALUE_CACHE_BYTES_MAX = 2 * 1024 * 1024
-
-/** `null` stands for a key without a value. */
-const valueCache = (): Cache<Uint8Array | null> =>
-  new Cache(VALUE_CACHE_BYTES_MAX, (value, key) => 300 + 2 * key.length + (value?.length ?? 0))
 
 export interface LedgerModules {
   /** The ledger owns them from now on. */
@@ -107,7 +101,7 @@ export class LevelLedger implements Ledger {
   readonly #indexSizes: IndexSizes | undefined
   #index: TransactionIndex
   #tree: StateTree
-  #values = valueCache()
+  #values = new StateValues(() => this.#reader)
   #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
   #oldest: Oldest
@@ -170,16 +164,11 @@ export class LevelLedger implements Ledger {
   }
 
   get(key: string): Uint8Array | undefined {
-    const cached = this.#values.get(key)
-    if (cached !== undefined) return cached ?? undefined
-    const value = this.#stored(key)
-    // A lone surrogate is a second spelling of U+FFFD, which no write would update.
-    if (key.isWellFormed()) this.#values.set(key, value ?? null)
-    return value
+    return this.#values.get(key)
   }
 
-  #stored(key: string): Uint8Array | undefined {
-    return readRow(this.#reader, stateKey(key))
+  prefetch(keys: readonly string[]): Promise<void> {
+    return this.#turns.read(this.#values.prefetch(keys))
   }
 
   /**
@@ -219,7 +208,7 @@ export class LevelLedger implements Ledger {
   }
 
   #advance(run: readonly NewBlock[], { changes }: StateRows): void {
-    for (const { key, value } of changes) if (this.#values.delete(key)) this.#values.set(key, value ?? null)
+    this.#values.written(changes)
     for (const { sealed, certificate } of run) {
       this.#headers.set(sealed.header.height, sealed)
       if (certificate !== undefined) this.#certificates.set(certificate.cid, certificate)
@@ -334,7 +323,7 @@ export class LevelLedger implements Ledger {
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
     const keyHash = stateKeyHash(this.#sha256, key)
     const { siblings, leaf } = this.#tree.path(keyHash)
-    const value = this.#stored(key)
+    const value = readRow(this.#reader, stateKey(key))
     const valueHash = value === undefined ? undefined : stateValueHash(this.#sha256, value)
     const own = leaf !== undefined && equalBytes(leaf.subarray(0, 32), keyHash)
     const same = own ? valueHash !== undefined && equalBytes(leaf.subarray(32), valueHash) : valueHash === undefined
@@ -403,7 +392,7 @@ export class LevelLedger implements Ledger {
     this.#reader = this.#database
     this.#isAdopting = false
     this.#tree = this.#treeOf(sealed)
-    this.#values = valueCache()
+    this.#values = new StateValues(() => this.#reader)
     this.#index = this.#indexUpTo(sealed)
     this.#readRecoveries()
   }

@@ -54,7 +54,10 @@ export interface VerifyOptions {
    * Checks that the header follows from the body (value digest, transaction root). Returns the problem, if there is
    * one.
    */
-  readonly checkBody?: (record: BlockRecord, receipts: readonly Uint8Array[]) => string | undefined
+  readonly checkBody?: (
+    record: BlockRecord,
+    receipts: readonly Uint8Array[],
+  ) => string | undefined | Promise<string | undefined>
   readonly onProgress?: (progress: VerifyProgress) => void
 }
 
@@ -212,6 +215,7 @@ class Verification {
       }
       const pruned = height > 0 && height < oldest.block
       const check = this.#block(height, sealed, pruned)
+      if (check.record !== undefined) await this.#judge(check.record)
       sealed = check.sealed
       if (!pruned) transactions += sealed?.header.transactions ?? 0
       if (height === this.#index?.end) indexed = transactions
@@ -229,14 +233,13 @@ class Verification {
 
   #block(height: Height, below: SealedHeader | undefined, pruned: boolean): BlockCheck {
     const check = checkBlock(this.#blocks, this.#options.suite.sha256, height, below?.hash, pruned)
-    const { sealed, record, certificate, transactions, problems } = check
+    const { sealed, certificate, transactions, problems } = check
     for (const problem of problems) this.#report(problem)
     const unindexed = this.#index?.blockProblem(height, transactions)
     if (unindexed !== undefined) this.#report({ code: 'ledger/wrong-index', height, detail: unindexed })
     const certified = certificate !== undefined && sealed !== undefined && this.#holds(certificate, sealed)
     if (height > 0)
       this.#uncovered(this.#coverage.next(height, { certified, endsView: endsView(below, sealed, this.#recovered) }))
-    if (record !== undefined) this.#judge(record)
     return check
   }
 
@@ -274,12 +277,12 @@ class Verification {
   }
 
   /** Only the caller can check bodies, because this needs the meaning of transactions. */
-  #judge(record: BlockRecord): void {
+  async #judge(record: BlockRecord): Promise<void> {
     const { checkBody } = this.#options
     if (checkBody === undefined) return
     const { height } = record.sealed.header
     const receipts = this.#attempt(() => this.#blocks.receipts(height), height) ?? []
-    const detail = checkBody(record, receipts)
+    const detail = await checkBody(record, receipts)
     if (detail !== undefined) this.#report({ code: 'ledger/wrong-body', height, detail })
   }
 

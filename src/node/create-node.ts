@@ -11,7 +11,7 @@ import { nativeSuite } from '../crypto/native.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import { createLibp2pTransport } from '../p2p/libp2p-transport.js'
-import type { KeyRing, Ledger, Logger, SignatureVerifier, Transport } from '../ports.js'
+import type { KeyRing, Ledger, Logger, Transport } from '../ports.js'
 import {
   contextOf,
   DEFAULT_LANE,
@@ -33,6 +33,7 @@ import { warnOfDeployment } from './deployment-checkup.js'
 import { diskOf } from './disk.js'
 import { checkFoundingKeys } from './founding-keys.js'
 import { checkIdentity, loadViews } from './identity.js'
+import { inlineVerifier } from './inline-verifier.js'
 import type { Node, NodeOptions } from './interface.js'
 import { FileKeyRing } from './key-ring.js'
 import { readReplicaKeys } from './keystore.js'
@@ -43,12 +44,12 @@ import { replicaInfo } from './replica-info.js'
 import { beginRun } from './run-note.js'
 import { refuseSecondProcess } from './second-process.js'
 import { selfTest, slowCurvesText } from './self-test.js'
-import { inlineVerifier, workerVerifier } from './signature-pool.js'
 import { droppedLines } from './standard-streams.js'
 import { areVotesLost, countStart, countStop } from './starts.js'
 import { systemClock } from './system-clock.js'
 import { createTracing } from './tracing.js'
 import { unknownPeersText } from './unknown-peers.js'
+import { WorkerPool } from './worker-pool.js'
 import { withWritableKeys } from './writable-keys.js'
 
 /** A node with the parts that its API, tests and benchmarks use. */
@@ -148,7 +149,11 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
       security: config.security ?? DEFAULTS.security,
       logger: options.logger,
     })
-    const verifier = createVerifier(config)
+    const { verifyWorkers = verifyWorkersDefault(), contracts: modules = [] } = config
+    // Contracts that a program passes exist only in this thread.
+    const loaded = options.contracts === undefined ? { modules, contracts } : undefined
+    const workers = verifyWorkers === 0 ? undefined : new WorkerPool(verifyWorkers, loaded)
+    const verifier = workers ?? inlineVerifier(nativeSuite)
     opened.push(verifier)
     const keyRing = new FileKeyRing(config.keys, keys)
     const addressed = withAddresses(transport, config.peers)
@@ -158,6 +163,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
         clock: systemClock,
         keys: keyRing,
         verifier,
+        workers,
         disk: diskOf(config.data),
         transport: options.wrapTransport?.(addressed, context, keyRing) ?? addressed,
         wal,
@@ -289,10 +295,4 @@ function unsynced(fileSystem: LogFileSystem): LogFileSystem {
     open: (path) => withoutSync(fileSystem.open(path)),
     create: (path) => withoutSync(fileSystem.create(path)),
   }
-}
-
-function createVerifier(config: NodeConfig): SignatureVerifier {
-  const workers = config.verifyWorkers ?? verifyWorkersDefault()
-  const url = new URL('./signature-worker.js', import.meta.url)
-  return workers === 0 ? inlineVerifier(nativeSuite) : workerVerifier(workers, nativeSuite, url)
 }

@@ -1,12 +1,24 @@
-import { parentPort } from 'node:worker_threads'
+import { parentPort, workerData } from 'node:worker_threads'
 import { isValidSignature } from '../chain/index.js'
+import { runJob } from '../contracts/engine/task.js'
+import { tasksOf } from '../contracts/tasks.js'
 import { nativeSuite } from '../crypto/native.js'
-import type { SignatureJob } from '../ports.js'
 import { unpackJobs } from './signature-frame.js'
+import type { WorkerOrder } from './worker-pool.js'
 
-export const isGood = (job: SignatureJob): boolean => isValidSignature(nativeSuite, job)
+const { modules } = workerData as { readonly modules: readonly string[] }
 
-parentPort?.on('message', ({ id, packed }: { id: number; packed: Uint8Array }) => {
-  const verdicts = Uint8Array.from(unpackJobs(packed), (job) => (isGood(job) ? 1 : 0))
-  parentPort?.postMessage({ id, verdicts }, [verdicts.buffer])
+// Loaded at the start, as in the main thread, because the files may be replaced later.
+const tasks = tasksOf(modules.length === 0 ? [] : await (await import('./contract-modules.js')).loadContracts(modules))
+
+parentPort?.on('message', (order: WorkerOrder) => {
+  if (order.kind === 'signatures') {
+    parentPort?.postMessage(unpackJobs(order.packed).map((job) => isValidSignature(nativeSuite, job)))
+    return
+  }
+  const outputs = order.tasks.map((number, i) => {
+    const [task, args = '', input = ''] = [tasks[number], order.args[i], order.inputs[i]]
+    return task && runJob({ task, args, input }, nativeSuite)
+  })
+  parentPort?.postMessage(outputs)
 })

@@ -10,6 +10,7 @@ import type {
   Ledger,
   Logger,
   SignatureVerifier,
+  TaskWorkers,
   Transport,
   WriteAheadLog,
 } from '../ports.js'
@@ -22,6 +23,8 @@ export interface ReplicaModules {
   readonly keys: KeyRing
   readonly verifier: SignatureVerifier
   readonly transport: Transport
+  /** Without them, execution has no first stage. */
+  readonly workers?: TaskWorkers | undefined
   readonly disk: Disk
   readonly wal: WriteAheadLog
   readonly ledger: Ledger

@@ -2,6 +2,7 @@ export { contextOf, type ReplicaContext, type ReplicaModules } from './context.j
 export type { ReplicaEvent } from './events.js'
 export { HEADER_FIELDS, withoutStateKey } from './execution/block-difference.js'
 export { type FinalBlock, loadFinalBlock } from './execution/final-block.js'
+export { FirstStage } from './execution/first-stage.js'
 export { expulsionOf } from './expulsion.js'
 export type {
   OnOutcome,

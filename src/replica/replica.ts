@@ -170,7 +170,8 @@ export class Replica implements ReplicaInterface {
   }
 
   #onBatch(batch: Verified<Batch>): void {
-    const { runtime, store } = this.#parts
+    const { chain, runtime, store } = this.#parts
+    if (!store.has(batch.digest)) chain.lookAhead(batch)
     store.add(batch)
     const cost = batch.transactions.reduce((sum, transaction) => sum + runtime.costOf(transaction), 0)
     this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost } })

@@ -13,6 +13,7 @@ import { genesisBlock, organizationName } from './genesis.js'
 import type { Machine, Running } from './machine.js'
 import { ObservedLedger } from './observed-ledger.js'
 import type { SimProcess } from './process.js'
+import { unreliableWorkers } from './workers.js'
 
 /** Interval of the ledger scrub, ms; long, because ordered reads of a simulated disk are slow. */
 const CARE_MS = 60_000
@@ -55,6 +56,8 @@ export interface BootOptions {
   readonly disksFill?: boolean
   /** CPU time of each transaction, ms; none by default. */
   readonly transactionMs?: number
+  /** Whether a replica has a first stage of execution; none by default. */
+  readonly hasWorkers?: (id: number) => boolean
 }
 
 /** The environment of one life of a replica, with its observers. */
@@ -103,6 +106,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       clock: process.clock,
       keys: machine.keys,
       verifier: verifierOf(crypto, process),
+      workers: options.hasWorkers?.(machine.id) ? unreliableWorkers(suite, process, random, onCount) : undefined,
       transport,
       disk: { freeBytes: async () => machine.disk.health.roomBytes },
       wal: scaled(log, options.logBytesMax ?? LOG_BYTES_MAX, () => onCount('compactions', 1)),

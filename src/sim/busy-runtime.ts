@@ -25,6 +25,7 @@ export function busyRuntime(
         yield
       }
     },
+    ahead: (...transactions) => runtime.ahead(...transactions),
     execute: (...block) => runtime.execute(...block),
     versions: runtime.versions,
     inForce: (...at) => runtime.inForce(...at),

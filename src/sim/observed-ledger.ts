@@ -19,6 +19,7 @@ export class ObservedLedger implements Ledger {
 
   tip = () => this.#ledger.tip()
   get = (key: string) => this.#ledger.get(key)
+  prefetch = (keys: readonly string[]) => this.#ledger.prefetch(keys)
   stage = (changes: readonly StateChange[], on?: StagedState) => this.#ledger.stage(changes, on)
   header = (height: Height) => this.#ledger.header(height)
   receipts = (height: Height) => this.#ledger.receipts(height)

@@ -62,6 +62,9 @@ export interface WorldOptions {
   readonly answerBytesMax?: number
   readonly disksFill?: boolean
   readonly transactionMs?: number
+  readonly hasWorkers?: BootOptions['hasWorkers']
+  /** Versions with which contracts start; the first ones by default. */
+  readonly contracts?: Genesis['contracts']
 }
 
 /**
@@ -95,9 +98,11 @@ export class World {
     answerBytesMax,
     disksFill,
     transactionMs,
+    hasWorkers,
+    contracts,
   }: WorldOptions) {
     this.random = random
-    this.genesis = simGenesis(this.crypto, n, organizations, parameters)
+    this.genesis = { ...simGenesis(this.crypto, n, organizations, parameters), ...(contracts && { contracts }) }
     this.network = new SimNetwork(this.scheduler, random, this.trace, link)
     const { sha256 } = this.crypto.suite
     const { window } = this.genesis.parameters
@@ -115,6 +120,7 @@ export class World {
       ...(answerBytesMax === undefined ? {} : { answerBytesMax }),
       ...(disksFill === undefined ? {} : { disksFill }),
       ...(transactionMs === undefined ? {} : { transactionMs }),
+      ...(hasWorkers === undefined ? {} : { hasWorkers }),
     }
     for (const { id } of this.genesis.replicas) this.addMachine(id)
   }

@@ -1,4 +1,4 @@
-import { equalBytes, toHex } from '../base/bytes.js'
+import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import {
   batchStatement,
@@ -16,13 +16,13 @@ import {
   takeInOrder,
   transactionTree,
 } from '../chain/index.js'
-import { decodeReceipt, encodeReceipt } from '../codec/block.js'
+import { decodeReceipt } from '../codec/block.js'
 import { networkIdOf } from '../codec/genesis.js'
 import type { CarriedBatch } from '../codec/transaction.js'
 import type { ContractsInForce, Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
-import type { StateChange, StateReader } from '../ports.js'
-import { recoveryChanges, type ViewInForce, ViewSchedule } from '../replica/index.js'
+import type { StateReader } from '../ports.js'
+import { type FirstStage, ViewSchedule } from '../replica/index.js'
 import type {
   BlockHeader,
   BlockRecord,
@@ -38,6 +38,7 @@ import type {
   ViewId,
   ViewLink,
 } from '../types/index.js'
+import { Replay, type SelectedBlock } from './replay.js'
 
 const { sha256 } = nativeSuite
 
@@ -121,6 +122,22 @@ export class LedgerAudit {
 
   /** Returns the problem of a body, as far as header and receipts follow from it. */
   bodyProblem(record: BlockRecord, receipts: readonly Uint8Array[]): string | undefined {
+    const block = this.#selected(record, receipts)
+    return typeof block === 'object' ? this.#replay?.problem(block) : block
+  }
+
+  /** The same, with workers for the transactions that are executed again. */
+  async bodyProblemInStages(
+    record: BlockRecord,
+    receipts: readonly Uint8Array[],
+    firstStage: FirstStage,
+  ): Promise<string | undefined> {
+    const block = this.#selected(record, receipts)
+    return typeof block === 'object' ? await this.#replay?.problemInStages(block, firstStage) : block
+  }
+
+  /** Returns the problem of a body, else its transactions if they can be executed again. */
+  #selected(record: BlockRecord, receipts: readonly Uint8Array[]): SelectedBlock | string | undefined {
     const { header } = record.sealed
     const inUse = this.#contractsOf(header)
     if (inUse !== undefined && header.height === 1 && header.previous !== this.#genesisHash) {
@@ -143,7 +160,7 @@ export class LedgerAudit {
     const differs = transactions.findIndex(({ id }, i) => receiptOf(receipts[i]) !== id)
     if (differs >= 0) return `receipt ${differs} does not belong to transaction ${transactions[differs]?.id}`
     if (this.#blindUntilMs !== undefined) return undefined
-    return this.#replay?.problem(record, transactions, receipts, inForce)
+    return { header, transactions, receipts, inForce }
   }
 
   #contractsOf({ height, contracts }: BlockHeader): ContractsInForce | undefined {
@@ -223,43 +240,6 @@ export class LedgerAudit {
     })
     for (const { id, validUntilMs } of transactions) this.#seen.set(id, validUntilMs)
     return transactions
-  }
-}
-
-/** Executes the block again and compares the receipts. */
-class Replay {
-  readonly #runtime: Runtime
-  readonly #state = new Map<string, Uint8Array>()
-
-  constructor(runtime: Runtime) {
-    this.#runtime = runtime
-    this.#apply(runtime.genesisState())
-  }
-
-  problem(
-    { sealed }: BlockRecord,
-    transactions: readonly Transaction[],
-    receipts: readonly Uint8Array[],
-    { from, recovery, bounds }: ViewInForce,
-  ): string | undefined {
-    const { height, timeMs, contracts } = sealed.header
-    const state: StateReader = { get: (key) => this.#state.get(key) }
-    if (recovery !== undefined && from === height) this.#apply(recoveryChanges(state, recovery, bounds))
-    const execution = this.#runtime.execute({ height, timeMs }, transactions, state)
-    if (contracts !== execution.contractSet) return 'executed with a contract set that this version lacks'
-    this.#apply(execution.changes)
-    const differs = execution.receipts.findIndex((receipt, i) => {
-      const stored = receipts[i]
-      return stored === undefined || !equalBytes(encodeReceipt(receipt), stored)
-    })
-    return differs < 0 ? undefined : `executed again, transaction ${transactions[differs]?.id} has another receipt`
-  }
-
-  #apply(changes: readonly StateChange[]): void {
-    for (const { key, value } of changes) {
-      if (value === undefined) this.#state.delete(key)
-      else this.#state.set(key, value)
-    }
   }
 }
 

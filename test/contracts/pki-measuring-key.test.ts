@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest'
 import { viewOf } from '../../src/contracts/engine/block-state.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { type MeasuringKey, measuringKey, SIGNATURE_COST, signedByKey } from '../../src/contracts/pki/measuring-key.js'
+import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/measuring-key.js'
 import { nativeSuite } from '../../src/crypto/native.js'
+import { checkText } from '../../src/domain/pki/signed-record.js'
 import { MeterChain, testKey } from './pki-support.js'
 
 /** Functions of pki for other contracts (docs/explanation/contracts/pki.md). */
@@ -20,9 +21,9 @@ it('returns the current measuring key with its status, and verifies its signatur
   chain.rotate('meter', one, two)
   const key = ask() as MeasuringKey
   expect(key).toMatchObject({ key: { number: 3, curve: 'ed25519' }, status: 'active' })
-  expect(signedByKey(nativeSuite, key, 'text', two.sign('text'))).toBe('good')
-  expect(signedByKey(nativeSuite, key, 'text', two.sign('other'))).toBe('bad')
-  expect(signedByKey(nativeSuite, key, 'text', '?')).toBe('malformed')
+  expect(checkText(nativeSuite, key.key, 'text', two.sign('text'))).toBe('good')
+  expect(checkText(nativeSuite, key.key, 'text', two.sign('other'))).toBe('bad')
+  expect(checkText(nativeSuite, key.key, 'text', '?')).toBe('malformed')
   chain.suspend('meter')
   expect(ask()).toMatchObject({ status: 'suspended' })
 })

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { KEY_CURVES } from '../../src/formats/public-key.js'
 import { shortOrLong } from '../support/search.js'
@@ -108,6 +108,25 @@ describe('the histories', () => {
     expect(keys).toContain(`governance/parameters/${name.split('@')[0]}`)
   })
 })
+
+// Only these contracts have tasks.
+it.each(shortOrLong(['measuring@1.0.0', 'pki@2.0.0'], ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'privacy@1.0.0']))(
+  'has the same outcomes with worker threads: %s',
+  async (name) => {
+    const { WorkerPool } = await import('../../dist/src/node/worker-pool.js')
+    const pool = new WorkerPool(2)
+    onTestFinished(() => pool.close())
+    const outputs: (string | undefined)[] = []
+    const run = async (jobs) => {
+      const done = await pool.run(jobs)
+      outputs.push(...done)
+      return done
+    }
+    const found = await replay(THIS_BUILD, entriesOf(name), { count: 2, run })
+    if (found !== undefined) expect.fail(found)
+    expect(outputs.filter((output) => output !== undefined).length).toBeGreaterThan(20)
+  },
+)
 
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519.
 it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'governance@2.2.0']))(

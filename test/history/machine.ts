@@ -1,5 +1,5 @@
 import type { QueryReader } from '../../src/contracts/index.js'
-import type { StateChange } from '../../src/ports.js'
+import type { StateChange, TaskWorkers } from '../../src/ports.js'
 import type { Receipt, Transaction } from '../../src/types/index.js'
 import type { Build } from './build.js'
 import { PROBE_CONTRACTS } from './probe.js'
@@ -26,9 +26,12 @@ export class Machine {
   readonly #tree: InstanceType<Build['StateTree']>
   /** For each block, the changes that roll it back. */
   readonly #undo: StateChange[][] = []
+  readonly #workers: TaskWorkers | undefined
   #reader = this.#newReader()
 
-  constructor(build: Build, { genesis, probe }: StartStep) {
+  /** @param workers run the tasks of each block ahead, on the state before it */
+  constructor(build: Build, { genesis, probe }: StartStep, workers?: TaskWorkers) {
+    this.#workers = workers
     const { BUILT_IN_CONTRACTS, suite } = build
     const contracts = probe ? [...BUILT_IN_CONTRACTS, ...PROBE_CONTRACTS] : BUILT_IN_CONTRACTS
     this.#build = build
@@ -46,7 +49,7 @@ export class Machine {
         return { contractSet: this.runtime.contractSetHash, ...this.#apply(this.runtime.genesisState()) }
       }
       if ('undo' in step) return this.#rollBack(step.undo)
-      return 'query' in step ? await this.#query(step) : this.#block(step)
+      return 'query' in step ? await this.#query(step) : await this.#block(step)
     } catch (error) {
       if ((error as { code?: unknown }).code !== 'runtime/contract-missing') throw error
       if ('transactions' in step) this.#undo.push([])
@@ -54,7 +57,7 @@ export class Machine {
     }
   }
 
-  #block({ height, timeMs, transactions }: BlockStep): Outcome {
+  async #block({ height, timeMs, transactions }: BlockStep): Promise<Outcome> {
     const { decodeTransaction, encodeReceipt, MerkleTree, suite } = this.#build
     const context = { networkId: this.networkId, sha256: suite.sha256 }
     const decoded = transactions.map((bytes) => decodeTransaction(context, fromBinary(bytes)))
@@ -63,6 +66,7 @@ export class Machine {
     const admissions = valid.map((it) => this.runtime.admit(height % 2 === 0 ? it : { ...it }, this.#reader, height))
     // Release 0.1.0 has one cost for both purposes.
     const inForce = this.runtime.inForce?.(height, this.#reader) ?? this.runtime
+    if (this.#workers) await this.#runAhead(this.#workers, valid, height)
     const { receipts, changes, contractSet } = this.runtime.execute({ height, timeMs }, valid, this.#reader)
     this.#undo.push(changes.map(({ key }) => ({ key, value: this.state.get(key) })))
     const executed = decoded.map((it): Executed => {
@@ -83,6 +87,16 @@ export class Machine {
     })
     const receiptRoot = hex(MerkleTree.ofData(suite.sha256, receipts.map(encodeReceipt)).root)
     return { transactions: executed, ...this.#apply(changes), contractSet, receiptRoot }
+  }
+
+  async #runAhead(workers: TaskWorkers, transactions: readonly Transaction[], height: number): Promise<void> {
+    const started = this.runtime.ahead(transactions, this.#reader, height).flatMap((ahead) => {
+      const job = ahead.job(this.#reader)
+      return job ? { ahead, job } : []
+    })
+    if (started.length === 0) return
+    const outputs = await workers.run(started.map(({ job }) => job))
+    for (const [i, { ahead, job }] of started.entries()) if (outputs[i] !== undefined) ahead.done(job, outputs[i])
   }
 
   async #query({ query, args, height }: QueryStep): Promise<Outcome> {

@@ -1,15 +1,20 @@
+import type { TaskWorkers } from '../../src/ports.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Machine } from './machine.js'
 import type { Entry } from './steps.js'
 
 /** Performs the steps of a history on a build. Returns the first difference from the recorded outcomes, if any. */
-export async function replay(build: Build, entries: readonly Entry[]): Promise<string | undefined> {
+export async function replay(
+  build: Build,
+  entries: readonly Entry[],
+  workers?: TaskWorkers,
+): Promise<string | undefined> {
   let machine: Machine | undefined
   let network = ''
   for (const [index, [step, recorded]] of entries.entries()) {
     if ('genesis' in step) {
-      machine = new Machine(build, step)
+      machine = new Machine(build, step, workers)
       network = step.name
     }
     if (machine === undefined) throw new Error('a history must start with a genesis')

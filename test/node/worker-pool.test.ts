@@ -1,13 +1,11 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
+import { WorkerPool } from '../../dist/src/node/worker-pool.js'
 import { utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
 import { verifyWorkersDefault } from '../../src/node/config-defaults.js'
-import { workerVerifier } from '../../src/node/signature-pool.js'
 import { createSigner } from '../../src/node/signer.js'
 import type { SignatureJob } from '../../src/ports.js'
 
-const WORKER = new URL('../../dist/bundle/cli/signature-worker.js', import.meta.url)
 const SEED = new Uint8Array(32).fill(7)
 
 function job(isValid: boolean, index: number): SignatureJob {
@@ -28,7 +26,7 @@ describe('signature workers', () => {
   })
 
   it('find the forged signature in each of several concurrent batches', async () => {
-    const verifier = workerVerifier(2, nativeSuite, WORKER)
+    const verifier = new WorkerPool(2)
     onTestFinished(() => verifier.close())
     const batches = [40, 2, 5, 9].map((length, forged) => Array.from({ length }, (_, i) => i !== forged))
     expect(await Promise.all(batches.map((verdicts) => verifier.verify(verdicts.map(job))))).toEqual(batches)

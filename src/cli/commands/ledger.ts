@@ -1,9 +1,15 @@
 import { isFormat2 } from '../../codec/format-2.js'
+import type { Runtime } from '../../contracts/index.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
+import { verifyWorkersDefault } from '../../node/config-defaults.js'
 import { configuredRuntime, missingContractsError } from '../../node/configured-ledger.js'
+import { loadContracts } from '../../node/contract-modules.js'
 import { genesisBlock } from '../../node/genesis-block.js'
 import { refuseUnreadable } from '../../node/run-note.js'
+import { systemClock } from '../../node/system-clock.js'
+import { WorkerPool } from '../../node/worker-pool.js'
+import { FirstStage } from '../../replica/index.js'
 import { LedgerAudit } from '../../verify/ledger-audit.js'
 import { checking, collect, group, MODULE } from '../command.js'
 import { type DataFolder, type DataOptions, dataFolderOf } from '../data-folder.js'
@@ -33,15 +39,14 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   const { data, ledger: path, genesis, modules = [] } = folder
   await refuseUnreadable(data)
   if (isFormat2(genesis)) return await verifyFormat2(folder, options, more)
-  const runtime = await configuredRuntime({
-    genesisDocument: genesis,
-    contracts: [...modules, ...(options.module ?? [])],
-  })
+  const paths = [...modules, ...(options.module ?? [])]
+  const runtime = await configuredRuntime({ genesisDocument: genesis, contracts: paths })
   const { sealed } = genesisBlock(genesis, runtime)
   const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
   say(`checking ${path}`)
   // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
   const witness = await readWitness(data, genesis.parameters.window)
+  const stages = options.replay === true ? await startStages(runtime, paths) : undefined
   const copy = linkedCopy(path)
   const verified = await verifyLedger(
     { path: copy.path, copyOf: path },
@@ -51,10 +56,15 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
       onState: (state) => audit.useState(state),
       checkRecoveries: (links) => audit.recoveriesProblem(links),
       checkCertificate: (certificate) => audit.certificateProblem(certificate),
-      checkBody: (record, receipts) => audit.bodyProblem(record, receipts),
+      checkBody: (record, receipts) =>
+        stages === undefined
+          ? audit.bodyProblem(record, receipts)
+          : audit.bodyProblemInStages(record, receipts, stages.first),
       onProgress: progress(),
     },
-  ).finally(copy.remove)
+  )
+    .finally(copy.remove)
+    .finally(() => stages?.workers.close())
   const lost = lostBlocks(verified.blocks, witness)
   const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
   const holds = report.problems.length === 0
@@ -73,6 +83,18 @@ export async function printLedger(options: DataOptions & VerifyFlags, more: More
   }
   printResult(options.json, result, reportText(result, [['log', witnessText(witness)]]))
   failUnless(holds)
+}
+
+/** Starts a worker on each free core. Returns nothing without one. */
+async function startStages(
+  runtime: Runtime,
+  modules: readonly string[],
+): Promise<{ readonly workers: WorkerPool; readonly first: FirstStage } | undefined> {
+  const count = verifyWorkersDefault()
+  if (count === 0) return undefined
+  const workers = new WorkerPool(count, { modules, contracts: await loadContracts(modules) })
+  const inMemory = { prefetch: async () => undefined, counters: { add: () => undefined } }
+  return { workers, first: new FirstStage({ ...inMemory, clock: systemClock, runtime, workers }) }
 }
 
 /** This release lacks the contracts of the format-2 release, so it verifies everything except their execution. */

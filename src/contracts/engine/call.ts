@@ -11,9 +11,11 @@ import type {
   MutableStateView,
   Producer,
   StateView,
+  Task,
 } from './contract.js'
 import type { Entry } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
+import { inputText, runTask, type TaskResult } from './task.js'
 
 /**
  * Events of one transaction.
@@ -74,6 +76,8 @@ const NO_EVENTS: readonly EmittedEvent[] = []
 export class Call implements MethodContext {
   readonly #block: BlockContext
   readonly #entry: Entry<Method>
+  readonly #args: unknown
+  readonly #ranAhead: TaskResult | undefined
   #changes: TransactionState | undefined
   #state: Namespace | undefined
   #events: EmittedEvent[] | undefined
@@ -82,9 +86,17 @@ export class Call implements MethodContext {
   /** First refusal. A handler that catches it cannot undo it. */
   refused: Refusal | undefined
 
-  constructor(block: BlockContext, entry: Entry<Method>, transaction: Digest, caller: Caller) {
+  constructor(
+    block: BlockContext,
+    { entry, args }: { readonly entry: Entry<Method>; readonly args: unknown },
+    transaction: Digest,
+    caller: Caller,
+    ranAhead: TaskResult | undefined,
+  ) {
     this.#block = block
     this.#entry = entry
+    this.#args = args
+    this.#ranAhead = ranAhead
     this.transaction = transaction
     this.caller = caller
   }
@@ -145,6 +157,13 @@ export class Call implements MethodContext {
 
   parameterProblem(contract: string, values: Json): string | undefined {
     return this.#block.parameterProblem(contract, values)
+  }
+
+  run<I, O>(task: Task<never, I, O>, value: I): O {
+    const input = inputText(value)
+    const known = this.#ranAhead
+    const isKnown = known?.task === task && known.input === input
+    return JSON.parse(isKnown ? known.output : runTask(task, this.#args, input, this.crypto)) as O
   }
 
   emit(name: string, data: Json): void {

@@ -74,6 +74,30 @@ interface BaseContext<R extends string> {
   refuse(code: R, detail: string): never
 }
 
+/**
+ * The costly part of a method, such as parsing and verifying a signed record. It is a pure function of the arguments of the
+ * call and of a small input from the state, such as a key. Input and output pass through `JSON.stringify`.
+ */
+export type Task<A = never, I = never, O = unknown> = (args: A, input: I, crypto: CryptoSuite) => O
+
+/** What a method knows of a transaction before it is ordered. The state may change until then. */
+export interface AheadContext {
+  /** Organization of the caller. */
+  readonly organization: string
+  readonly state: StateView
+  /** Returns the state of another contract. */
+  other(contract: string): StateView
+}
+
+/** Lets a replica run the task of a method in a worker thread, before the transaction is ordered. It changes no result. */
+export interface Ahead<A = never> {
+  readonly task: Task<A>
+  /** Returns state keys that the call will read, each with its `<contract>/`. A replica reads those of many calls together. */
+  keys?(args: A): readonly string[]
+  /** Returns the input that the handler will probably pass to `ctx.run`, or `undefined` if it will not get there. */
+  input(ctx: AheadContext, args: A): unknown
+}
+
 /** The context of a method. `R` are the refusals that it lists, and `E` its events. */
 export interface MethodContext<R extends string = string, E extends string = string> extends BaseContext<R> {
   readonly height: Height
@@ -84,6 +108,12 @@ export interface MethodContext<R extends string = string, E extends string = str
   readonly caller: Caller
   /** State of this contract. */
   readonly state: MutableStateView
+  /**
+   * Returns the output of a task for the arguments of this call. If it ran ahead with an equal input, it does not run again.
+   * @example
+   * const isSigned = ctx.run(checkSignature, weight.key)
+   */
+  run<I, O>(task: Task<never, I, O>, input: I): O
   /** Adds an event to the receipt. */
   emit(name: E, data: Json): void
   /** Returns the state of another contract for writing. `writes` must list its name. */
@@ -142,6 +172,8 @@ export interface Method<A = unknown, J extends Json = Json, R extends string = s
   readonly signed?: boolean
   /** Cost units, about the time of a simple method each. Default 1. The cost of a block is limited (rule N1). */
   readonly cost?: number
+  /** Its task, if it may run ahead. Adding one needs no new version. */
+  readonly ahead?: Ahead
   /** Events that it may emit. The contract must describe them. */
   readonly events: readonly string[]
   /** Codes with which it may refuse. The contract must describe them. */
@@ -181,8 +213,9 @@ export interface Query<A = unknown, J extends Json = Json, R extends string = st
  * })
  */
 export function defineMethod<A, const R extends string, const E extends string, const J extends Json>(
-  method: Omit<Method, 'args' | 'refusals' | 'refusalCode' | 'events' | 'handler'> & {
+  method: Omit<Method, 'args' | 'refusals' | 'refusalCode' | 'events' | 'ahead' | 'handler'> & {
     readonly args: Schema<A>
+    readonly ahead?: Ahead<NoInfer<A>>
     readonly refusals: readonly R[]
     readonly events: readonly E[]
     handler(ctx: MethodContext<R, E>, args: NoInfer<A>): J

@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../crypto/suite.js'
-import type { StateChange, StateReader } from '../../ports.js'
+import type { StateChange, StateReader, TaskJob } from '../../ports.js'
 import type { ContractVersion, Digest, Genesis, Height, Receipt, TimeMs, Transaction } from '../../types/index.js'
 import type { RefusalInfo } from './callers.js'
 import type { Contract, Json, RefusalEntry } from './contract.js'
@@ -61,6 +61,17 @@ export interface ContractsInForce {
   costOf(transaction: Transaction): number
 }
 
+/** The work for a transaction that can be done before it is ordered. */
+export interface TransactionAhead {
+  readonly transaction: Transaction
+  /** State keys that it will read. */
+  readonly keys: readonly string[]
+  /** Returns its task, with the input that follows from a state. */
+  job(state: StateReader): TaskJob | undefined
+  /** Keeps the output of the job for the execution of this transaction. */
+  done(job: TaskJob, output: string): void
+}
+
 /** Executes contracts. Deterministic: equal transactions on an equal state produce equal receipts and changes. */
 export interface Runtime {
   /** Hash of the initial contract set of a network. */
@@ -84,6 +95,11 @@ export interface Runtime {
    * execution.
    */
   execution(block: Block, transactions: readonly Transaction[], state: StateReader): Generator<void, Execution>
+  /**
+   * Returns the first stage of those transactions whose methods have one. Execution gives the same results without it.
+   * @param height of the block that may contain them
+   */
+  ahead(transactions: readonly Transaction[], state: StateReader, height: Height): readonly TransactionAhead[]
   /**
    * Returns the cost units of a transaction in the initial versions, whether it succeeds or not. They bound a proposal,
    * because they are the same on all replicas at any time.

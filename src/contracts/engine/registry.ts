@@ -81,6 +81,11 @@ export class Registry {
     return this.versions(contract).find((known) => known.contract.version === version)
   }
 
+  /** Returns whether any version of a method has a first stage. */
+  hasAhead(contract: string, method: string): boolean {
+    return this.versions(contract).some(({ methods }) => methods.get(method)?.definition.ahead !== undefined)
+  }
+
   /** Returns the entry of a refusal by the runtime or by any version of a contract. */
   explain(code: string): RefusalEntry | undefined {
     const runtime: Refusals = RUNTIME_REFUSALS

@@ -9,12 +9,22 @@ import { Callers, type RuntimeRefusal } from './callers.js'
 import { canonicalBytes, compareUtf8 } from './canonical.js'
 import type { Caller, Json, Method, Query, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
-import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
+import type {
+  Answer,
+  Block,
+  ContractsInForce,
+  Description,
+  Execution,
+  Runtime,
+  RuntimeOptions,
+  TransactionAhead,
+} from './interface.js'
 import { GuardedReader, type QueryReader, queryContext } from './query-context.js'
 import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
+import { aheadOf, type TaskResult } from './task.js'
 import { TextSink } from './text.js'
 import { Versions } from './versions.js'
 
@@ -73,8 +83,9 @@ class ContractRuntime implements Runtime {
   readonly #options: EngineOptions
   readonly #registry: Registry
   readonly #settings: Settings
-  /** Filled by `admit`, so that arguments of admitted transactions are parsed once. */
+  /** Filled by `admit` and `ahead`, so that arguments are parsed once. */
   readonly #judged = new WeakMap<Transaction, Judged>()
+  readonly #taskResults = new WeakMap<Transaction, TaskResult>()
   /** Shared by all blocks, because a small block fills only a little of a chunk. */
   readonly #sink = new TextSink()
   #admission: Admission | undefined
@@ -119,6 +130,25 @@ class ContractRuntime implements Runtime {
       yield
     }
     return { receipts, changes: state.changes(), contractSet: set.hash }
+  }
+
+  ahead(transactions: readonly Transaction[], reader: StateReader, height: Height): readonly TransactionAhead[] {
+    const found: TransactionAhead[] = []
+    for (const transaction of transactions) {
+      if (!this.#registry.hasAhead(transaction.contract, transaction.method)) continue
+      let by: Registered | undefined
+      try {
+        by = this.#contractFor(transaction.contract, this.#admissionAt(reader, height))
+      } catch {
+        // Execution reports a missing contract or a damaged state, once it gets there.
+        break
+      }
+      const prepared = this.#prepare(transaction, by)
+      this.#judged.set(transaction, { by, prepared })
+      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared, this.#taskResults)
+      if (ahead !== undefined) found.push(ahead)
+    }
+    return found
   }
 
   inForce(height: Height, reader: StateReader): ContractsInForce {
@@ -223,7 +253,13 @@ class ContractRuntime implements Runtime {
     const { entry, args } = prepared
     const caller = authorized(entry.definition, callers.of(transaction))
     if ('code' in caller) return refusedReceipt(transaction, caller)
-    const call = new Call(block, entry, transaction.id, caller)
+    const call = new Call(
+      block,
+      prepared,
+      transaction.id,
+      caller,
+      entry.definition.ahead && this.#taskResults.get(transaction),
+    )
     let result: string
     try {
       result = encodeOutput(entry.definition.handler(call, args as never))

@@ -29,13 +29,34 @@ export function findingHash(crypto: CryptoSuite, finding: Finding): Digest {
   return hashText(crypto, `etalon measuring finding 1\n${encodeCanonical(finding)}`)
 }
 
+/** The parts of a version of software that decide a finding. */
+type Evaluating = Pick<
+  SoftwareRecord,
+  'software' | 'version' | 'algorithm' | 'codeHash' | 'parameters' | 'parametersHash'
+>
+
+export function evaluating(record: SoftwareRecord): Evaluating {
+  const { software, version, algorithm, codeHash, parameters, parametersHash } = record
+  return { software, version, algorithm, codeHash, parameters, parametersHash }
+}
+
+/** The task of a measurement. */
+export function evaluateMeasurement(
+  { inputs }: { readonly inputs: InputsOf },
+  software: Evaluating,
+  crypto: CryptoSuite,
+): { readonly finding: Finding; readonly hash: Digest } | { readonly problem: string } {
+  const evaluated = evaluate(crypto, software, inputs)
+  return 'problem' in evaluated ? evaluated : { ...evaluated, hash: findingHash(crypto, evaluated.finding) }
+}
+
 /**
  * Runs the algorithm of a version, even if the version is no longer allowed. Old results can be reproduced as long as
  * the release contains the approved algorithm.
  */
 export function evaluate(
   crypto: CryptoSuite,
-  record: SoftwareRecord,
+  record: Evaluating,
   inputs: InputsOf,
 ): { readonly finding: Finding } | { readonly problem: string } {
   const { software, version, algorithm, codeHash, parameters, parametersHash } = record

@@ -1,5 +1,4 @@
 import { fromHex } from '../../base/bytes.js'
-import { readAnyRecord } from '../../domain/pki/any-record.js'
 import {
   defaultKey,
   type HistoryEntry,
@@ -14,14 +13,13 @@ import {
   standingOf,
   statusAt,
 } from '../../domain/pki/key-status.js'
-import { type BareRecord, checkRecord, checkText } from '../../domain/pki/signed-record.js'
-import { possessionStatement } from '../../domain/pki/statements.js'
 import { isProblem } from '../../formats/problem.js'
-import { type CurveKey, type KeyCurve, parsePublicKey, publicKeyOf } from '../../formats/public-key.js'
+import { type CurveKey, publicKeyOf } from '../../formats/public-key.js'
 import type { TimeMs } from '../../types/index.js'
 import type { MethodContext } from '../engine/contract.js'
 import { KEYS_MAX } from './arguments.js'
 import { instruments, keyOwners } from './records.js'
+import { examineKey } from './tasks.js'
 
 /**
  * Operations on the record of an instrument that several methods share. A method must list the refusals of the
@@ -124,17 +122,8 @@ export function demandActive(
 export const isParty = ({ organization, operator }: InstrumentRecord, caller: string): boolean =>
   caller === organization || caller === operator
 
-export interface NewKey {
-  readonly pem?: string | undefined
-  readonly publicKey?: string | undefined
-  readonly curve?: KeyCurve | undefined
-  readonly possession?: string | undefined
-  readonly record?: BareRecord | undefined
-  readonly validUntilMs?: TimeMs | undefined
-}
-
 export const NEW_KEY_REFUSALS = ['pki/bad-key', 'pki/bad-possession', 'pki/bad-validity', 'pki/key-in-use'] as const
-type Admitting = Context<(typeof NEW_KEY_REFUSALS)[number]>
+type Admitting = Context<(typeof NEW_KEY_REFUSALS)[number]> & Pick<MethodContext, 'run'>
 
 export interface AdmittedKey {
   readonly parsed: CurveKey
@@ -142,56 +131,26 @@ export interface AdmittedKey {
 }
 
 /**
- * Parses and checks a new key.
+ * Parses and checks the new key in the arguments of the call.
  * @param serial serial number that a record must contain to prove the possession
  */
 export function admitKey(
   ctx: Admitting,
   instrument: string,
-  { pem, publicKey, curve, validUntilMs, ...proof }: NewKey,
+  { validUntilMs }: { readonly validUntilMs?: TimeMs | undefined },
   serial: string | null = null,
 ): AdmittedKey {
-  const text = pem ?? publicKey
-  if (text === undefined || (pem !== undefined && publicKey !== undefined)) {
-    return ctx.refuse('pki/bad-key', 'expected either pem or publicKey')
-  }
-  const parsed = parsePublicKey(text, curve)
-  if (isProblem(parsed)) return ctx.refuse('pki/bad-key', parsed.problem)
-  if (parsed.curve === 'rsa') return ctx.refuse('pki/bad-key', 'RSA keys cannot be registered')
+  const examined = ctx.run(examineKey, { organization: ctx.caller.organization, serial })
+  if (isProblem(examined)) return ctx.refuse('pki/bad-key', examined.problem)
+  const { parsed, shown } = examined
   if (validUntilMs !== undefined && validUntilMs <= ctx.timeMs) {
     return ctx.refuse('pki/bad-validity', `the block time is ${ctx.timeMs}`)
   }
   keyOwners.needFree(ctx, [parsed.curve, parsed.compressed], 'pki/key-in-use')
-  const possession = possessionOf(ctx, instrument, parsed, proof, serial)
+  if (isProblem(shown)) return ctx.refuse('pki/bad-possession', shown.problem)
   // Anyone can show a record of an instrument, so only a proof for the caller reserves the key before it is active.
-  if (possession === 'proof') reserveKey(ctx, instrument, parsed)
-  return { parsed, possession }
-}
-
-function possessionOf(
-  ctx: Admitting,
-  instrument: string,
-  key: CurveKey,
-  { possession, record }: Pick<NewKey, 'possession' | 'record'>,
-  serial: string | null,
-): KeyPossession {
-  if (possession !== undefined) {
-    const statement = possessionStatement(ctx.caller.organization, instrument, key.key)
-    const verdict = checkText(ctx.crypto, key, statement, possession)
-    if (verdict === 'good') return 'proof'
-    return ctx.refuse('pki/bad-possession', `the signature over the possession text is ${verdict}`)
-  }
-  if (record === undefined) return 'none'
-  // The arguments of each version limit the formats.
-  const signed = readAnyRecord(key.curve, { ...record, instrument })
-  if (isProblem(signed)) return ctx.refuse('pki/bad-possession', `the record is malformed: ${signed.problem}`)
-  const verdict = checkRecord(ctx.crypto, key, signed)
-  if (verdict !== 'good') return ctx.refuse('pki/bad-possession', `the signature of the record is ${verdict}`)
-  const { serials = [] } = signed
-  if (serial !== null && serials.length > 0 && !serials.includes(serial)) {
-    return ctx.refuse('pki/bad-possession', `the record does not contain the serial number ${serial}`)
-  }
-  return 'record'
+  if (shown.possession === 'proof') reserveKey(ctx, instrument, parsed)
+  return { parsed, possession: shown.possession }
 }
 
 /** Adds a key to the index of keys. */
@@ -202,8 +161,9 @@ export function reserveKey(ctx: Context<'pki/key-in-use'>, instrument: string, {
 
 /** Adds a key to the index when it becomes active, unless it is there already. */
 export function reserveActive(ctx: Context<'pki/key-in-use'>, instrument: string, key: InstrumentKey): void {
+  if (key.possession === 'proof') return
   const parsed = publicKeyOf(key.curve, fromHex(key.key) ?? new Uint8Array())
-  if (key.possession !== 'proof' && !isProblem(parsed)) reserveKey(ctx, instrument, parsed)
+  if (!isProblem(parsed)) reserveKey(ctx, instrument, parsed)
 }
 
 interface KeyTerms {

@@ -1,11 +1,9 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
 import { defaultKey, type InstrumentKey, type KeyStatus, keyOf, statusAt } from '../../domain/pki/key-status.js'
-import { type CryptographicVerdict, checkText } from '../../domain/pki/signed-record.js'
 import type { TimeMs } from '../../types/index.js'
 import type { StateView } from '../engine/contract.js'
 import { instruments } from './records.js'
 
-/** Functions for other contracts: the measuring key of an instrument, and its signatures. */
+/** Functions for other contracts: the measuring key of an instrument. */
 
 /**
  * Cost units of a method that verifies a signature of an instrument. They are right for P-384 and brainpoolP384r1. P-521
@@ -30,14 +28,4 @@ export function measuringKey(pki: StateView, instrument: string, timeMs: TimeMs)
   const number = defaultKey(record)
   const key = keyOf(record, number)
   return key?.usages.includes('measure') === true ? { key, status: statusAt(record, number, timeMs) } : undefined
-}
-
-/** Verifies a base64 signature over a text, in DER for ECDSA. */
-export function signedByKey(
-  crypto: CryptoSuite,
-  { key }: MeasuringKey,
-  text: string,
-  signature: string,
-): CryptographicVerdict {
-  return checkText(crypto, key, text, signature)
 }

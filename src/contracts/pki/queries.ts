@@ -16,6 +16,7 @@ import { defineQuery, type QueryContext } from '../engine/contract.js'
 import { object, Type } from '../engine/type.js'
 import { Approval, Clock, Counter, Curve, Format, Instrument, Key, KeyNumber, Message, Signature } from './arguments.js'
 import { approvals, instruments, keyOwners, lastCounters } from './records.js'
+import { type OpenSeries, seriesApart } from './series.js'
 import { qualityOf, quantityOf, readingsOf } from './verdicts.js'
 
 type Refusing = Pick<QueryContext<'pki/unknown-key'>, 'refuse'>
@@ -29,11 +30,11 @@ export function pick(ctx: Refusing, record: InstrumentRecord, number = defaultKe
  * Returns the keys with their status, which does not consider expiry, since queries have no clock. The expiry is in
  * `validUntilMs`.
  */
-function keysOf(ctx: Pick<QueryContext, 'state'>, record: InstrumentRecord) {
+function keysOf(ctx: Pick<QueryContext, 'state'>, record: InstrumentRecord, openSeries: OpenSeries) {
   return record.keys.map((key) => ({
     ...key,
     status: standingOf(record, key.number),
-    counters: lastCounters.get(ctx.state, [record.instrument, key.number]) ?? {},
+    counters: openSeries(ctx.state, record.instrument, key.number).counters,
   }))
 }
 
@@ -43,20 +44,23 @@ export function counterQuality(counter: number | undefined, last: number | undef
   return counter > last ? 'gap' : 'not-new'
 }
 
-/** Queries of the contract. */
-export const queries = {
-  instrument: defineQuery({
+export const instrumentIn = (openSeries: OpenSeries) =>
+  defineQuery({
     summary: 'An instrument with its history and its keys, their status and last counters.',
     args: object({ instrument: Instrument }),
     refusals: ['pki/unknown-instrument'],
     handler(ctx, { instrument: id }) {
       const record = instruments.need(ctx, id, 'pki/unknown-instrument')
-      const keys = keysOf(ctx, record)
+      const keys = keysOf(ctx, record, openSeries)
       const key = keys[defaultKey(record) - 1]
       const lastCounter = key?.counters.record?.counter ?? null
       return { ...record, keys, status: key?.status ?? 'unknown', key: key?.number ?? null, lastCounter }
     },
-  }),
+  })
+
+/** Queries of the contract. */
+export const queries = {
+  instrument: instrumentIn(seriesApart),
 
   instruments: defineQuery({
     summary:

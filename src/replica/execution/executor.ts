@@ -18,6 +18,7 @@ import type {
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Measures } from '../ordering/measures.js'
 import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'
+import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
 import { RecentIds } from './recent-ids.js'
 import type { StagedBlock } from './staged-block.js'
@@ -60,7 +61,7 @@ export class Diverged extends EtalonError {
   }
 }
 
-export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'runtime'> {
+export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'runtime' | 'workers'> {
   readonly measures: Measures
 }
 
@@ -68,18 +69,31 @@ export interface ExecutorModules extends Pick<ReplicaModules, 'clock' | 'ledger'
 export class Executor {
   readonly #context: ReplicaContext
   readonly #modules: ExecutorModules
+  readonly #firstStage: FirstStage | undefined
   #recent: RecentIds
   #sliceMs: number | undefined
 
   constructor(context: ReplicaContext, modules: ExecutorModules) {
     this.#context = context
     this.#modules = modules
+    const { workers, ledger } = modules
+    this.#firstStage = workers && new FirstStage({ ...modules, workers, prefetch: (keys) => ledger.prefetch(keys) })
     this.#recent = this.#readRecent()
   }
 
   /** Starts over from the ledger as it is. */
   restart(): void {
     this.#recent = this.#readRecent()
+  }
+
+  /** Begins the first stage of transactions that a later block may contain. */
+  lookAhead(transactions: readonly Transaction[], { sealed, state }: Below): void {
+    this.#firstStage?.begin(transactions, state, sealed.header.height + 1)
+  }
+
+  /** Drops the work of the first stage that has not begun. */
+  stop(): void {
+    this.#firstStage?.clear()
   }
 
   async execute({ height, value, batches }: Proposed, below: Below): Promise<StagedBlock> {
@@ -150,7 +164,11 @@ export class Executor {
   async #run(height: Height, timeMs: number, transactions: readonly Transaction[], state: StateReader) {
     const { clock, runtime } = this.#modules
     const steps = runtime.execution({ height, timeMs }, transactions, state)
-    for (;;) {
+    this.#firstStage?.begin(transactions, state, height)
+    const waitFor = this.#firstStage?.waiter()
+    for (let index = 0; ; index++) {
+      const tasks = waitFor?.(transactions[index])
+      if (tasks !== undefined) await tasks
       while (clock.monotonicMs() - this.#sliceStart() >= SLICE_MS_MAX) {
         await new Promise<void>((resolve) => clock.soon(resolve))
       }

@@ -1,7 +1,7 @@
 import { assert } from '../../base/assert.js'
 import type { Effect, ExecutedHeight, Input } from '../../consensus/index.js'
 import type { NewBlock, StateChange, StateReader, TransactionLocation } from '../../ports.js'
-import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import type { Batch, BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { BatchStore } from '../intake/batch-store.js'
@@ -107,6 +107,11 @@ export class Chain {
     this.#push({ kind: 'execute', effect })
   }
 
+  /** Begins the first stage of a batch that has arrived. */
+  lookAhead({ transactions }: Batch): void {
+    if (!this.#stopped) this.#modules.executor.lookAhead(transactions, this.#below())
+  }
+
   /** Queues blocks of a peer for execution. */
   adopt(run: CarriedRun): void {
     this.#push({ kind: 'carried', run })
@@ -187,6 +192,7 @@ export class Chain {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#jobs.length = 0
+    this.#modules.executor.stop()
     await this.#running
     await this.flushed()
     this.#mayWrite = false
@@ -296,6 +302,8 @@ export class Chain {
       }
       const certificate = this.#modules.ingress.finality(carried)
       if (certificate === undefined) return
+      const transactions = needed.flatMap(({ batches }) => batches.flatMap((batch) => batch.transactions))
+      executor.lookAhead(transactions, this.#below())
       let kept = true
       for (const { sealed, value, batches } of needed) {
         const { height } = sealed.header

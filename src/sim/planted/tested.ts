@@ -6,6 +6,15 @@ import type { Mutant } from './mutant.js'
  */
 export const TESTED: readonly Mutant[] = [
   {
+    name: 'task-of-old-key',
+    rule: 'N4',
+    about: 'Execution uses the output of a task that ran with another key.',
+    in: 'Call.run',
+    find: '$_.input === $_',
+    replace: 'true',
+    test: 'sim/stages.test.ts',
+  },
+  {
     name: 'pace-never-over',
     rule: 'L4',
     about: 'A leader may stay just below every timeout.',

@@ -1,17 +1,17 @@
-import { fromHex, utf8 } from '../../../base/bytes.js'
-import type { CryptoSuite } from '../../../crypto/suite.js'
-import { commitStatement, declarationStatement, readingStatement } from '../../../domain/fuel/statements.js'
+import { readingStatement } from '../../../domain/fuel/statements.js'
 import { Hash } from '../../engine/argument-types.js'
 import { defineMethod, type MutableStateView } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'
 import { object, Type } from '../../engine/type.js'
 import { Signature } from '../../pki/arguments.js'
-import { measuringKey, SIGNATURE_COST, signedByKey } from '../../pki/measuring-key.js'
+import { measuringKey, SIGNATURE_COST } from '../../pki/measuring-key.js'
+import { signingKey } from '../../pki/tasks.js'
 import { Ed25519Signature, Id, Sequence, Volume } from '../arguments.js'
 import { addReading, type Counting, countingOf, windowOf } from '../reading.js'
 import { dispensers, OPEN_REFUELS_MAX, type RefuelRecord, refuels, type VehicleRecord, vehicles } from '../records.js'
 import type { Settings } from '../settings.js'
 import { lnRatioPpm } from '../statistics/integers.js'
+import { isCommitSigned, judgeDeclaration } from '../tasks.js'
 
 /**
  * Deviation of a reading, in either direction. A larger one only shows that something is wrong.
@@ -24,6 +24,11 @@ export const commit = defineMethod({
     'Commits a vehicle to its reading of a refuel before the dispenser declares the volume. The vehicle signs it.',
   args: object({ vehicle: Id, dispenser: Id, sequence: Sequence, commitment: Hash, signature: Ed25519Signature }),
   roles: ['enroller'],
+  ahead: {
+    task: isCommitSigned,
+    keys: ({ vehicle, commitment }) => [`fuel/${vehicles.key(vehicle)}`, `fuel/${refuels.key(commitment)}`],
+    input: ({ state }, { vehicle }) => vehicles.get(state, vehicle)?.key,
+  },
   events: [],
   refusals: [
     'fuel/unknown-vehicle',
@@ -36,7 +41,7 @@ export const commit = defineMethod({
     'fuel/too-many-open',
     'fuel/bad-signature',
   ],
-  handler(ctx, { vehicle: id, dispenser: at, sequence, commitment, signature }) {
+  handler(ctx, { vehicle: id, dispenser: at, sequence, commitment }) {
     const vehicle = vehicles.need(ctx, id, 'fuel/unknown-vehicle')
     if (vehicle.organization !== ctx.caller.organization) {
       return ctx.refuse('fuel/foreign-organization', `${vehicle.organization} enrolled ${id}`)
@@ -54,8 +59,7 @@ export const commit = defineMethod({
     if (open.length >= OPEN_REFUELS_MAX) {
       return ctx.refuse('fuel/too-many-open', `${id} has ${open.length} unsettled refuels`)
     }
-    const text = commitStatement(id, at, sequence, commitment)
-    if (!signedByVehicle(ctx.crypto, vehicle.key, text, signature)) {
+    if (!ctx.run(isCommitSigned, vehicle.key)) {
       return ctx.refuse('fuel/bad-signature', `the key of ${id} did not sign this commitment`)
     }
     const { declareMs, revealMs } = ctx.settings<Settings>()
@@ -75,17 +79,20 @@ export const commit = defineMethod({
   },
 })
 
-function signedByVehicle(crypto: CryptoSuite, key: string, text: string, signature: string): boolean {
-  const publicKey = fromHex(key, 32)
-  const bytes = fromHex(signature, 64)
-  return publicKey !== undefined && bytes !== undefined && crypto.verifyEd25519(publicKey, utf8(text), bytes)
-}
-
 export const declare = defineMethod({
   summary: 'Declares the volume that the dispenser sold in a refuel. The pulser signs it if it has a key in pki.',
   args: object({ dispenser: Id, commitment: Hash, volumeMicrolitre: Volume, signature: Type.Optional(Signature) }),
   roles: ['owner'],
   cost: SIGNATURE_COST,
+  ahead: {
+    task: judgeDeclaration,
+    input({ state, other }, { dispenser, signature }) {
+      const instrument = signature === undefined ? null : (dispensers.get(state, dispenser)?.instrument ?? null)
+      // The time decides only the status of the key.
+      const found = instrument === null ? undefined : measuringKey(other('pki'), instrument, 0)
+      return found && signingKey(found.key)
+    },
+  },
   events: [],
   refusals: [
     'fuel/not-committed',
@@ -100,7 +107,7 @@ export const declare = defineMethod({
     'fuel/unknown-instrument',
     'fuel/bad-signature',
   ],
-  handler(ctx, { dispenser: at, commitment, volumeMicrolitre, signature }) {
+  handler(ctx, { dispenser: at, commitment, volumeMicrolitre }) {
     const dispenser = dispensers.need(ctx, at, 'fuel/unknown-dispenser')
     if (dispenser.owner !== ctx.caller.organization) {
       return ctx.refuse('fuel/foreign-organization', `${dispenser.owner} owns ${at}`)
@@ -126,8 +133,7 @@ export const declare = defineMethod({
       const key = measuringKey(ctx.other('pki'), instrument, ctx.timeMs)
       if (key?.status !== 'active')
         return ctx.refuse('fuel/unknown-instrument', `pki has no active key for ${instrument}`)
-      const text = declarationStatement(at, commitment, volumeMicrolitre)
-      if (signature === undefined || signedByKey(ctx.crypto, key, text, signature) !== 'good') {
+      if (ctx.run(judgeDeclaration, signingKey(key.key)) !== 'good') {
         return ctx.refuse('fuel/bad-signature', `the pulser ${instrument} did not sign this declaration`)
       }
     }

@@ -2,7 +2,7 @@ import { Name } from '../../engine/argument-types.js'
 import { defineMethod, type Json, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { organizations } from '../../identity/records.js'
-import { evaluate, findingHash, inputHash, versionProblem } from '../evaluation.js'
+import { evaluateMeasurement, evaluating, inputHash, versionProblem } from '../evaluation.js'
 import { logs, makers, type SystemRecord, softwareVersions, systems } from '../records.js'
 import { Inputs } from '../schemas.js'
 import { Version } from './software.js'
@@ -86,6 +86,15 @@ export const measure = defineMethod({
   summary: 'Computes a result from the raw data of a measuring system with one version of its software.',
   args: object({ system: System, version: Version, inputs: Inputs }),
   roles: 'any',
+  ahead: {
+    task: evaluateMeasurement,
+    keys: ({ system }) => [`measuring/${systems.key(system)}`],
+    input({ state }, { system, version }) {
+      const software = systems.get(state, system)?.software
+      const used = software === undefined ? undefined : softwareVersions.get(state, [software, version])
+      return used && evaluating(used)
+    },
+  },
   events: ['measuring/measured', 'measuring/version-refused'],
   refusals: ['measuring/unknown-system', 'measuring/retired', 'measuring/not-operator', 'measuring/bad-input'],
   handler(ctx, { system, version, inputs }) {
@@ -105,10 +114,9 @@ export const measure = defineMethod({
       const place = log(ctx, system, 'measuring/version-refused', facts)
       return { outcome: 'refused-version' as const, entry: ctx.transaction, system, ...place, ...facts }
     }
-    const evaluated = evaluate(ctx.crypto, used, inputs)
+    const evaluated = ctx.run(evaluateMeasurement, evaluating(used))
     if ('problem' in evaluated) return ctx.refuse('measuring/bad-input', evaluated.problem)
-    const { finding } = evaluated
-    const hash = findingHash(ctx.crypto, finding)
+    const { finding, hash } = evaluated
     const { verdict, inputHash: input } = finding
     const place = log(ctx, system, 'measuring/measured', { ...attempt, inputHash: input, findingHash: hash, verdict })
     return {

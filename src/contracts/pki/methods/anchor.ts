@@ -1,19 +1,26 @@
-import { type InstrumentKey, type InstrumentRecord, statusAt } from '../../../domain/pki/key-status.js'
+import {
+  defaultKey,
+  type InstrumentKey,
+  type InstrumentRecord,
+  keyOf,
+  statusAt,
+} from '../../../domain/pki/key-status.js'
 import { findingsOf, timesAfter } from '../../../domain/pki/record-quality.js'
 import { judgedTime } from '../../../domain/pki/record-verdict.js'
 import { NOTHING_BEFORE, sessionAfter } from '../../../domain/pki/session-quality.js'
-import { checkRecord, checkText, readRecord } from '../../../domain/pki/signed-record.js'
+import { checkText } from '../../../domain/pki/signed-record.js'
 import { batchStatement } from '../../../domain/pki/statements.js'
 import { isProblem } from '../../../formats/problem.js'
 import type { CounterStream } from '../../../formats/records/record.js'
 import { Hash, Time } from '../../engine/argument-types.js'
-import { defineMethod, type MethodContext } from '../../engine/contract.js'
-import { hashText } from '../../engine/text.js'
+import { type Ahead, defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { Clock, Counter, Format, Instrument, KeyNumber, Message, Signature } from '../arguments.js'
 import { demandActive, isParty, loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.js'
 import { SIGNATURE_COST } from '../measuring-key.js'
-import { lastCounters, recordChains } from '../records.js'
+import { instruments, recordChains } from '../records.js'
+import { type OpenSeries, seriesApart } from '../series.js'
+import { examineRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 
 /**
@@ -21,6 +28,16 @@ import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
  * @limit records: `runtime/invalid-arguments`
  */
 export const BATCH_RECORDS_MAX = 1_048_576
+
+/** The state that the anchoring of a record reads, and the key with which its task will probably run. */
+export const RECORD_AHEAD: Omit<Ahead<{ readonly instrument: string; readonly key?: number | undefined }>, 'task'> = {
+  keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`, `pki/${recordChains.key(instrument)}`],
+  input({ state }, { instrument, key: wanted }) {
+    const record = instruments.get(state, instrument)
+    const key = record && keyOf(record, wanted ?? defaultKey(record))
+    return key && signingKey(key)
+  },
+}
 
 export const anchor = defineMethod({
   summary:
@@ -37,6 +54,7 @@ export const anchor = defineMethod({
   }),
   roles: 'any',
   cost: SIGNATURE_COST,
+  ahead: { task: examineRecord, ...RECORD_AHEAD },
   events: ['pki/anchored'],
   refusals: [
     'pki/unknown-instrument',
@@ -49,22 +67,21 @@ export const anchor = defineMethod({
     'pki/counter-replayed',
     'pki/bad-signature',
   ],
-  handler(ctx, { key: wanted, ...input }) {
-    const { instrument, format } = input
+  handler(ctx, { key: wanted, instrument, format }) {
     const record = loadInstrument(ctx, instrument)
     const key = loadKey(ctx, record, wanted)
-    const signed = readRecord(key.curve, input)
-    if (isProblem(signed)) return ctx.refuse('pki/bad-record', signed.problem)
+    const examined = ctx.run(examineRecord, signingKey(key))
+    if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
+    const { signed, cryptographic, messageHash } = examined
     const { counter, counterSigned, stream } = signed
     if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
     const judgedMs = judgedTime(signed) ?? ctx.timeMs
     demandEntitled(ctx, record, key, judgedMs, counterSigned)
-    const counters = lastCounters.get(ctx.state, [instrument, key.number]) ?? {}
-    const last = counters[stream]
+    const series = seriesApart(ctx.state, instrument, key.number)
+    const last = series.counters[stream]
     if (last !== undefined && counter <= last.counter) {
       return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last.counter}`)
     }
-    const cryptographic = checkRecord(ctx.crypto, key, signed)
     if (cryptographic !== 'good') {
       return ctx.refuse(
         'pki/bad-signature',
@@ -74,7 +91,6 @@ export const anchor = defineMethod({
     const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
     const findings = findingsOf(signed, { curve: key.curve, serial: record.serial, last, latestMs })
     const gap = last === undefined ? 0 : counter - last.counter - 1
-    const messageHash = hashText(ctx.crypto, input.message)
     const { organization } = ctx.caller
     const now = {
       counter,
@@ -83,9 +99,8 @@ export const anchor = defineMethod({
       height: ctx.height,
       timeMs: ctx.timeMs,
     }
-    lastCounters.set(ctx.state, [instrument, key.number], { ...counters, [stream]: now })
     const facts = { counter, counterSigned, gap, key: key.number }
-    const inInstrument = nextRecord(ctx, instrument)
+    const inInstrument = series.append(ctx, { ...series.counters, [stream]: now })
     ctx.emit('pki/anchored', { ...facts, format, instrument, messageHash, organization, findings, inInstrument })
     return {
       entry: ctx.transaction,
@@ -124,81 +139,72 @@ export function demandEntitled(
   }
 }
 
-/** Appends this transaction to the chain of an instrument's records. Returns its number and the previous transaction. */
-export function nextRecord(
-  { state, transaction }: MethodContext,
-  instrument: string,
-): { readonly counter: number; readonly previous: string | null } {
-  const end = recordChains.get(state, instrument)
-  const counter = (end?.counter ?? 0) + 1
-  recordChains.set(state, instrument, { counter, last: transaction })
-  return { counter, previous: end?.last ?? null }
-}
-
 /** Counter of all formats except OCMF. */
 const OWN_STREAM: CounterStream = 'record'
 
 const Stream = Type.Union([Type.Literal('record'), Type.Literal('ocmf-T'), Type.Literal('ocmf-F')])
 
-export const anchorBatch = defineMethod({
-  summary:
-    'Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters.',
-  args: object({
-    instrument: Instrument,
-    key: Type.Optional(KeyNumber),
-    root: Hash,
-    count: Type.Integer({ minimum: 1, maximum: BATCH_RECORDS_MAX }),
-    firstCounter: Counter,
-    lastCounter: Counter,
-    stream: Type.Optional(Stream),
-    signature: Type.Optional(Signature),
-  }),
-  roles: 'any',
-  cost: SIGNATURE_COST,
-  events: ['pki/batch-anchored'],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/unknown-key',
-    'pki/bad-batch',
-    'pki/wrong-usage',
-    ...NOT_ACTIVE,
-    'pki/not-operator',
-    'pki/counter-replayed',
-    'pki/bad-signature',
-  ],
-  handler(ctx, { key: wanted, signature, stream = OWN_STREAM, ...batch }) {
-    const { instrument, count, firstCounter, lastCounter } = batch
-    const record = loadInstrument(ctx, instrument)
-    const key = loadKey(ctx, record, wanted)
-    const room = lastCounter - firstCounter + 1
-    if (room < count)
-      return ctx.refuse(
-        'pki/bad-batch',
-        `${count} records do not fit into the counters ${firstCounter} to ${lastCounter}`,
-      )
-    if (signature !== undefined && stream !== OWN_STREAM) {
-      return ctx.refuse('pki/bad-batch', `a batch of the counter ${stream} cannot be signed`)
-    }
-    const counterSigned = signature !== undefined
-    demandEntitled(ctx, record, key, ctx.timeMs, counterSigned)
-    const counters = lastCounters.get(ctx.state, [instrument, key.number]) ?? {}
-    const last = counters[stream]
-    if (last !== undefined && firstCounter <= last.counter) {
-      return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last.counter}`)
-    }
-    if (signature !== undefined) {
-      const verdict = checkText(ctx.crypto, key, batchStatement(batch), signature)
-      if (verdict !== 'good')
-        return ctx.refuse('pki/bad-signature', `the signature over the batch by key ${key.number} is ${verdict}`)
-    }
-    const gap = last === undefined ? 0 : firstCounter - last.counter - 1
-    // The records of the batch are not known here, so times and registers stay as they were.
-    const known = last ?? { recordTimeMs: null, trustedTimeMs: null, ...NOTHING_BEFORE }
-    const now = { ...known, counter: lastCounter, height: ctx.height, timeMs: ctx.timeMs }
-    lastCounters.set(ctx.state, [instrument, key.number], { ...counters, [stream]: now })
-    const facts = { ...batch, key: key.number, stream, counterSigned, gap, missing: room - count }
-    const inInstrument = nextRecord(ctx, instrument)
-    ctx.emit('pki/batch-anchored', { ...facts, organization: ctx.caller.organization, inInstrument })
-    return { entry: ctx.transaction, ...facts, previous: last?.counter ?? null }
-  },
-})
+export const anchorBatchIn = (openSeries: OpenSeries) =>
+  defineMethod({
+    summary:
+      'Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters.',
+    args: object({
+      instrument: Instrument,
+      key: Type.Optional(KeyNumber),
+      root: Hash,
+      count: Type.Integer({ minimum: 1, maximum: BATCH_RECORDS_MAX }),
+      firstCounter: Counter,
+      lastCounter: Counter,
+      stream: Type.Optional(Stream),
+      signature: Type.Optional(Signature),
+    }),
+    roles: 'any',
+    cost: SIGNATURE_COST,
+    events: ['pki/batch-anchored'],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/unknown-key',
+      'pki/bad-batch',
+      'pki/wrong-usage',
+      ...NOT_ACTIVE,
+      'pki/not-operator',
+      'pki/counter-replayed',
+      'pki/bad-signature',
+    ],
+    handler(ctx, { key: wanted, signature, stream = OWN_STREAM, ...batch }) {
+      const { instrument, count, firstCounter, lastCounter } = batch
+      const record = loadInstrument(ctx, instrument)
+      const key = loadKey(ctx, record, wanted)
+      const room = lastCounter - firstCounter + 1
+      if (room < count)
+        return ctx.refuse(
+          'pki/bad-batch',
+          `${count} records do not fit into the counters ${firstCounter} to ${lastCounter}`,
+        )
+      if (signature !== undefined && stream !== OWN_STREAM) {
+        return ctx.refuse('pki/bad-batch', `a batch of the counter ${stream} cannot be signed`)
+      }
+      const counterSigned = signature !== undefined
+      demandEntitled(ctx, record, key, ctx.timeMs, counterSigned)
+      const series = openSeries(ctx.state, instrument, key.number)
+      const last = series.counters[stream]
+      if (last !== undefined && firstCounter <= last.counter) {
+        return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last.counter}`)
+      }
+      if (signature !== undefined) {
+        const verdict = checkText(ctx.crypto, key, batchStatement(batch), signature)
+        if (verdict !== 'good')
+          return ctx.refuse('pki/bad-signature', `the signature over the batch by key ${key.number} is ${verdict}`)
+      }
+      const gap = last === undefined ? 0 : firstCounter - last.counter - 1
+      // The records of the batch are not known here, so times and registers stay as they were.
+      const known = last ?? { recordTimeMs: null, trustedTimeMs: null, ...NOTHING_BEFORE }
+      const now = { ...known, counter: lastCounter, height: ctx.height, timeMs: ctx.timeMs }
+      const facts = { ...batch, key: key.number, stream, counterSigned, gap, missing: room - count }
+      const inInstrument = series.append(ctx, { ...series.counters, [stream]: now })
+      ctx.emit('pki/batch-anchored', { ...facts, organization: ctx.caller.organization, inInstrument })
+      return { entry: ctx.transaction, ...facts, previous: last?.counter ?? null }
+    },
+  })
+
+export const anchorBatch = anchorBatchIn(seriesApart)

@@ -39,6 +39,7 @@ import {
 import { SIGNATURE_COST } from '../measuring-key.js'
 import { type ApprovalRecord, approvals, instruments } from '../records.js'
 import type { Settings } from '../settings.js'
+import { examineKey } from '../tasks.js'
 
 const MEASURE: readonly KeyUsage[] = ['measure']
 
@@ -57,6 +58,13 @@ export const propose = defineMethod({
   }),
   roles: ['manufacturer'],
   cost: SIGNATURE_COST,
+  ahead: {
+    task: examineKey,
+    keys: ({ instrument }) => [`pki/${instruments.key(instrument)}`],
+    // An import that runs again proposes many instruments that exist.
+    input: ({ organization, state }, { instrument, serial = null }) =>
+      instruments.has(state, instrument) ? undefined : { organization, serial },
+  },
   events: ['pki/proposed', 'pki/activated'],
   refusals: [
     'pki/already-registered',

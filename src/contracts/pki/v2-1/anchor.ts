@@ -1,21 +1,20 @@
-import { readAnyRecord } from '../../../domain/pki/any-record.js'
 import { judgeInAllZones } from '../../../domain/pki/batch-verdict.js'
 import { assess, isNew } from '../../../domain/pki/findings/findings.js'
 import { ZONES } from '../../../domain/pki/findings/times.js'
 import { judgedTime, judgeKey } from '../../../domain/pki/record-verdict.js'
-import { checkRecord, type SignedRecord } from '../../../domain/pki/signed-record.js'
+import type { SignedRecord } from '../../../domain/pki/signed-record.js'
 import { isProblem } from '../../../formats/problem.js'
 import type { TimeMs } from '../../../types/index.js'
 import { defineMethod } from '../../engine/contract.js'
-import { hashText } from '../../engine/text.js'
 import { object, Type } from '../../engine/type.js'
 import { Instrument, KeyNumber } from '../arguments.js'
 import { loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.js'
 import { SIGNATURE_COST } from '../measuring-key.js'
-import { demandEntitled, nextRecord } from '../methods/anchor.js'
-import { lastCounters } from '../records.js'
+import { demandEntitled, RECORD_AHEAD } from '../methods/anchor.js'
+import { examineAnyRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { RECORD } from './arguments.js'
+import { seriesInChain } from './series.js'
 
 export const anchor = defineMethod({
   summary:
@@ -23,6 +22,7 @@ export const anchor = defineMethod({
   args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
   roles: 'any',
   cost: SIGNATURE_COST,
+  ahead: { task: examineAnyRecord, ...RECORD_AHEAD },
   events: ['pki/anchored'],
   refusals: [
     'pki/unknown-instrument',
@@ -35,23 +35,22 @@ export const anchor = defineMethod({
     'pki/counter-replayed',
     'pki/bad-signature',
   ],
-  handler(ctx, { key: wanted, ...input }) {
-    const { instrument, format } = input
+  handler(ctx, { key: wanted, instrument, format }) {
     const record = loadInstrument(ctx, instrument)
     const key = loadKey(ctx, record, wanted)
-    const signed = readAnyRecord(key.curve, input)
-    if (isProblem(signed)) return ctx.refuse('pki/bad-record', signed.problem)
+    const examined = ctx.run(examineAnyRecord, signingKey(key))
+    if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
+    const { signed, cryptographic, messageHash } = examined
     if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
     const { counter, counterSigned, stream } = signed
     if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
     const judgedMs = statedTime(signed, ctx.timeMs)
     demandEntitled(ctx, record, key, judgedMs, counterSigned)
-    const counters = lastCounters.get(ctx.state, [instrument, key.number]) ?? {}
-    const last = counters[stream]
+    const series = seriesInChain(ctx.state, instrument, key.number)
+    const last = series.counters[stream]
     if (!isNew(signed, last)) {
       return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
     }
-    const cryptographic = checkRecord(ctx.crypto, key, signed)
     if (cryptographic !== 'good') {
       return ctx.refuse(
         'pki/bad-signature',
@@ -61,11 +60,9 @@ export const anchor = defineMethod({
     const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
     const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
     const now = { ...state, height: ctx.height, timeMs: ctx.timeMs }
-    lastCounters.set(ctx.state, [instrument, key.number], { ...counters, [stream]: now })
     const facts = { counter, counterSigned, gap, key: key.number }
-    const messageHash = hashText(ctx.crypto, input.message)
     const { organization } = ctx.caller
-    const inInstrument = nextRecord(ctx, instrument)
+    const inInstrument = series.append(ctx, { ...series.counters, [stream]: now })
     ctx.emit('pki/anchored', { ...facts, format, instrument, messageHash, organization, findings, inInstrument })
     const legal = judgeKey(record, key, { timeMs: judgedMs })
     const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'

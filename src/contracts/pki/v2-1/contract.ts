@@ -1,12 +1,15 @@
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { pki } from '../contract.js'
+import { anchorBatchIn } from '../methods/anchor.js'
 import { addKey, propose } from '../methods/proposal.js'
 import { emergencyRotate, rotate } from '../methods/rotation.js'
+import { instrumentIn } from '../queries.js'
 import type { PkiRefusal } from '../refusals.js'
 import { anchor } from './anchor.js'
 import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './anchor-records.js'
 import { withAnyRecord } from './arguments.js'
 import { lookUp } from './look-up.js'
+import { seriesInChain } from './series.js'
 import { verify } from './verify.js'
 
 /** @internal The types of calls are generated from this export. */
@@ -18,9 +21,10 @@ export const changes = {
     rotate: withAnyRecord(rotate),
     emergencyRotate: withAnyRecord(emergencyRotate),
     anchor,
+    anchorBatch: anchorBatchIn(seriesInChain),
     anchorRecords,
   },
-  queries: { verify, anchoredRoot, lookUp },
+  queries: { instrument: instrumentIn(seriesInChain), verify, anchoredRoot, lookUp },
   events: fleetEvents,
   refusals: fleetRefusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>

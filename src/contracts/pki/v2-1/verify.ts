@@ -10,9 +10,10 @@ import { defineQuery } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { Instrument, KeyNumber } from '../arguments.js'
 import { counterQuality, pick } from '../queries.js'
-import { instruments, lastCounters } from '../records.js'
+import { instruments } from '../records.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { Format, RECORD } from './arguments.js'
+import { seriesInChain } from './series.js'
 
 export const verify = defineQuery({
   summary: 'Verifies a signed record. Returns separate cryptographic, legal and quality verdicts.',
@@ -35,7 +36,7 @@ export const verify = defineQuery({
     const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, readAnyRecord)
     if (isProblem(judged)) return ctx.refuse('pki/bad-record', judged.problem)
     const { key, signed, cryptographic } = judged
-    const last = lastCounters.get(ctx.state, [record.instrument, key.number])?.[signed.stream]
+    const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
     const isOld = !isNew(signed, last)
     const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
     // An old record has lower values and times than the last one, and its begin may be anchored.

@@ -1,0 +1,74 @@
+import { fromUtf8 } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../crypto/suite.js'
+import type { StateReader, TaskJob } from '../../ports.js'
+import type { Transaction } from '../../types/index.js'
+import { viewOf } from './block-state.js'
+import type { Method, Task } from './contract.js'
+import type { TransactionAhead } from './interface.js'
+import type { Entry } from './registry.js'
+
+/**
+ * Runs a task. Input and output are JSON in every thread, so a handler cannot tell where its task ran.
+ * @throws what the task throws
+ */
+export function runTask(task: TaskJob['task'], args: unknown, input: string, suite: CryptoSuite): string {
+  return JSON.stringify(task(args as never, JSON.parse(input) as never, suite as never) ?? null)
+}
+
+/** Runs a job of the first stage. If its task throws, execution runs it again and reports the fault. */
+export function runJob({ task, args, input }: TaskJob, suite: CryptoSuite): string | undefined {
+  try {
+    return runTask(task, frozen(JSON.parse(args)), input, suite)
+  } catch {
+    return undefined
+  }
+}
+
+/** A task that changes its arguments must fail here as it does in execution. */
+function frozen(value: unknown): unknown {
+  if (typeof value === 'object' && value !== null)
+    for (const member of Object.values(Object.freeze(value))) frozen(member)
+  return value
+}
+
+export const inputText = (input: unknown): string => JSON.stringify(input ?? null)
+
+/** The output of a task of one transaction, and what it was computed from. */
+export interface TaskResult {
+  readonly task: Task
+  readonly input: string
+  readonly output: string
+}
+
+/** Returns the first stage of a call. A contract whose hints throw only loses their benefit. */
+export function aheadOf(
+  transaction: Transaction,
+  { entry, args }: { readonly entry: Entry<Method>; readonly args: unknown },
+  results: WeakMap<Transaction, TaskResult>,
+): TransactionAhead | undefined {
+  const { ahead } = entry.definition
+  if (ahead === undefined) return undefined
+  const { task } = ahead
+  return {
+    transaction,
+    keys: attempt(() => ahead.keys?.(args as never)) ?? [],
+    job(reader: StateReader): TaskJob | undefined {
+      const other = (contract: string) => viewOf(reader, contract)
+      const ctx = { organization: transaction.organization, state: other(entry.contract.name), other }
+      const input = attempt(() => {
+        const value = ahead.input(ctx, args as never)
+        return value === undefined ? undefined : inputText(value)
+      })
+      return input === undefined ? undefined : { task, args: fromUtf8(transaction.args) as string, input }
+    },
+    done: ({ input }, output) => void results.set(transaction, { task, input, output }),
+  }
+}
+
+function attempt<T>(hint: () => T): T | undefined {
+  try {
+    return hint()
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,40 @@
+import { fromHex, utf8 } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../crypto/suite.js'
+import { commitStatement, declarationStatement } from '../../domain/fuel/statements.js'
+import { type CryptographicVerdict, checkText } from '../../domain/pki/signed-record.js'
+import type { SigningKey } from '../pki/tasks.js'
+
+/** The work of the contract that depends only on the arguments and a key. */
+
+interface Commit {
+  readonly vehicle: string
+  readonly dispenser: string
+  readonly sequence: number
+  readonly commitment: string
+  readonly signature: string
+}
+
+/** Returns whether the key of a vehicle signed a commitment. */
+export function isCommitSigned(commit: Commit, key: string, crypto: CryptoSuite): boolean {
+  const text = commitStatement(commit.vehicle, commit.dispenser, commit.sequence, commit.commitment)
+  const publicKey = fromHex(key, 32)
+  const signature = fromHex(commit.signature, 64)
+  return publicKey !== undefined && signature !== undefined && crypto.verifyEd25519(publicKey, utf8(text), signature)
+}
+
+interface Declaration {
+  readonly dispenser: string
+  readonly commitment: string
+  readonly volumeMicrolitre: number
+  readonly signature?: string | undefined
+}
+
+/** Verifies the signature of a pulser. */
+export function judgeDeclaration(
+  { dispenser, commitment, volumeMicrolitre, signature }: Declaration,
+  key: SigningKey,
+  crypto: CryptoSuite,
+): CryptographicVerdict {
+  if (signature === undefined) return 'not-checked'
+  return checkText(crypto, key, declarationStatement(dispenser, commitment, volumeMicrolitre), signature)
+}

@@ -1,0 +1,102 @@
+import type { CryptoSuite } from '../../crypto/suite.js'
+import { readAnyRecord } from '../../domain/pki/any-record.js'
+import type { InstrumentKey, KeyPossession } from '../../domain/pki/key-status.js'
+import {
+  type BareRecord,
+  type CryptographicVerdict,
+  checkRecord,
+  checkText,
+  type RecordInput,
+  type RecordReader,
+  readRecord,
+  type SignedRecord,
+} from '../../domain/pki/signed-record.js'
+import { possessionStatement } from '../../domain/pki/statements.js'
+import { isProblem, type Problem } from '../../formats/problem.js'
+import { type CurveKey, type KeyCurve, parsePublicKey } from '../../formats/public-key.js'
+import type { Digest } from '../../types/index.js'
+import { hashText } from '../engine/text.js'
+
+/** The work of the contract that depends only on the arguments and a key. */
+
+export type SigningKey = Pick<InstrumentKey, 'curve' | 'key'>
+
+export const signingKey = ({ curve, key }: SigningKey): SigningKey => ({ curve, key })
+
+export interface ExaminedRecord {
+  /** Without its seals. */
+  readonly signed: SignedRecord
+  readonly cryptographic: CryptographicVerdict
+  readonly messageHash: Digest
+}
+
+const examining =
+  (read: RecordReader) =>
+  (input: RecordInput, key: SigningKey, crypto: CryptoSuite): ExaminedRecord | Problem => {
+    const signed = read(key.curve, input)
+    if (isProblem(signed)) return signed
+    const cryptographic = checkRecord(crypto, key, signed)
+    return { signed: { ...signed, seals: [] }, cryptographic, messageHash: hashText(crypto, input.message) }
+  }
+
+/** Reads and verifies a record, as pki 2.0.0 does. */
+export const examineRecord = examining(readRecord)
+/** Reads and verifies a record of any format. */
+export const examineAnyRecord = examining(readAnyRecord)
+
+/** The arguments of every method that brings a key. */
+interface OfferedKey {
+  readonly instrument: string
+  readonly pem?: string | undefined
+  readonly publicKey?: string | undefined
+  readonly curve?: KeyCurve | undefined
+  readonly possession?: string | undefined
+  readonly record?: BareRecord | undefined
+}
+
+interface Offering {
+  readonly organization: string
+  /** Serial number that a record must contain to prove the possession. */
+  readonly serial: string | null
+}
+
+/** Parses a new key, and checks the proof of its possession. */
+export function examineKey(
+  offered: OfferedKey,
+  offering: Offering,
+  crypto: CryptoSuite,
+): { readonly parsed: CurveKey; readonly shown: { readonly possession: KeyPossession } | Problem } | Problem {
+  const { pem, publicKey, curve } = offered
+  const text = pem ?? publicKey
+  if (text === undefined || (pem !== undefined && publicKey !== undefined)) {
+    return { problem: 'expected either pem or publicKey' }
+  }
+  const parsed = parsePublicKey(text, curve)
+  if (isProblem(parsed)) return parsed
+  if (parsed.curve === 'rsa') return { problem: 'RSA keys cannot be registered' }
+  return { parsed, shown: possessionOf(crypto, parsed, offered, offering) }
+}
+
+function possessionOf(
+  crypto: CryptoSuite,
+  key: CurveKey,
+  { instrument, possession, record }: OfferedKey,
+  { organization, serial }: Offering,
+): { readonly possession: KeyPossession } | Problem {
+  if (possession !== undefined) {
+    const verdict = checkText(crypto, key, possessionStatement(organization, instrument, key.key), possession)
+    if (verdict === 'good') return { possession: 'proof' }
+    return { problem: `the signature over the possession text is ${verdict}` }
+  }
+  if (record === undefined) return { possession: 'none' }
+  // The arguments of each version limit the formats.
+  const signed = readAnyRecord(key.curve, { ...record, instrument })
+  if (isProblem(signed)) return { problem: `the record is malformed: ${signed.problem}` }
+  const verdict = checkRecord(crypto, key, signed)
+  if (verdict !== 'good') return { problem: `the signature of the record is ${verdict}` }
+  const { serials = [] } = signed
+  if (serial !== null && serials.length > 0 && !serials.includes(serial)) {
+    return { problem: `the record does not contain the serial number ${serial}` }
+  }
+  return { possession: 'record' }
+}

@@ -1,0 +1,63 @@
+import type { StateChange } from '../ports.js'
+import { Cache } from './cache.js'
+import type { RowReader } from './database.js'
+import { stateKey } from './keyspaces.js'
+import { openRow, readRow } from './rows.js'
+
+/** Memory for state values: those that every block reads, such as views and lanes, and those that were read ahead. */
+const CACHE_BYTES_MAX = 8 * 1024 * 1024
+
+/** The values of the written state, with a cache. */
+export class StateValues {
+  readonly #reader: () => RowReader
+  /** `null` stands for a key without a value. */
+  readonly #cache = new Cache<Uint8Array | null>(
+    CACHE_BYTES_MAX,
+    (value, key) => 300 + 2 * key.length + (value?.length ?? 0),
+  )
+  /** Keys that are being read, each with the list of its read. A write removes its keys, because their reads are outdated. */
+  readonly #awaited = new Map<string, readonly string[]>()
+
+  /** @param reader returns the rows as of the tip */
+  constructor(reader: () => RowReader) {
+    this.#reader = reader
+  }
+
+  get(key: string): Uint8Array | undefined {
+    const cached = this.#cache.get(key)
+    if (cached !== undefined) return cached ?? undefined
+    const value = readRow(this.#reader(), stateKey(key))
+    if (isCacheable(key)) this.#cache.set(key, value ?? null)
+    return value
+  }
+
+  /** Reads the keys into the cache. Never rejects: `get` reads a damaged row again, and reports it. */
+  async prefetch(keys: readonly string[]): Promise<void> {
+    const wanted = keys.filter((key) => isCacheable(key) && this.#cache.get(key) === undefined)
+    if (wanted.length === 0) return
+    for (const key of wanted) this.#awaited.set(key, wanted)
+    const rows = wanted.map(stateKey)
+    try {
+      const values = await this.#reader().getMany(rows)
+      for (const [i, key] of wanted.entries()) {
+        if (this.#awaited.get(key) !== wanted) continue
+        const value = values[i]
+        this.#cache.set(key, value === undefined ? null : openRow(rows[i] as Buffer, value))
+      }
+    } catch {
+      // The remaining keys stay unread.
+    }
+    for (const key of wanted) if (this.#awaited.get(key) === wanted) this.#awaited.delete(key)
+  }
+
+  /** Takes the changes of a write that has ended. */
+  written(changes: readonly StateChange[]): void {
+    for (const { key, value } of changes) {
+      this.#awaited.delete(key)
+      if (this.#cache.delete(key)) this.#cache.set(key, value ?? null)
+    }
+  }
+}
+
+/** A lone surrogate is a second spelling of U+FFFD, which no write would update. */
+const isCacheable = (key: string): boolean => key.isWellFormed()
