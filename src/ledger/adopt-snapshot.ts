@@ -23,9 +23,10 @@ import {
   spaceRange,
   stateHashKey,
   stateKey,
-  treeKey,
   writeHeight,
 } from './keyspaces.js'
+import { putFormat } from './ledger-format.js'
+import { putPages } from './page-journal.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
 import { clearSynced, type Databases, SYNCED } from './storage.js'
@@ -77,7 +78,7 @@ function encodePlan({ manifest, first }: Adoption): Buffer {
 }
 
 async function replaceState(database: Database, sha256: Sha256, { manifest }: Adoption): Promise<void> {
-  for (const space of ['state', 'stateHash', 'tree'] as const) await clearSynced(database, spaceRange(space))
+  for (const space of ['state', 'stateHash', 'tree', 'journal'] as const) await clearSynced(database, spaceRange(space))
   const folded = foldChunks(sha256, manifest.chunks)
   if (folded === undefined || toHex(folded.root) !== manifest.sealed.header.stateRoot) {
     throw corrupt('the chunks of the fetched snapshot do not make up its state root.')
@@ -92,11 +93,12 @@ async function replaceState(database: Database, sha256: Sha256, { manifest }: Ad
       putRow(batch, stateKey(key), value)
       putRow(batch, stateHashKey(stateKeyHash(sha256, key)), Buffer.from(key))
     }
-    for (const [path, page] of opened.pages) putRow(batch, treeKey(path), page.encode())
+    putPages(batch, opened.pages)
     await batch.write(SYNCED)
   }
   const batch = database.batch()
-  for (const [path, page] of folded.pages) putRow(batch, treeKey(path), page.encode())
+  putPages(batch, folded.pages)
+  putFormat(batch, database, false)
   await batch.write(SYNCED)
 }
 

@@ -38,6 +38,8 @@ const PREFIXES = {
   state: 's',
   /** path of a page of the state tree, one hexadecimal character per 4 levels -> the page (state-page.ts). */
   tree: 't',
+  /** number from 0 (u64) -> the slots of upper pages that one run changed (page-journal.ts). Only in format 6. */
+  journal: 'j',
   /** SHA-256 of a state key, as in the tree (32) -> the key. Used to find the rows of a subtree. */
   stateHash: 'k',
   /** path ':' slot in hexadecimal, of a chunk of a snapshot that is being fetched -> encoded StateChunk. */
@@ -96,7 +98,7 @@ export function stateHashRange(path: string): { readonly gte: Buffer; readonly l
   return { gte: bound('0'), lte: bound('f') }
 }
 
-export function heightKey(space: HeightSpace, height: Height): Buffer {
+export function heightKey(space: HeightSpace | 'journal', height: Height): Buffer {
   const key = Buffer.allocUnsafe(1 + HEIGHT_LENGTH)
   key[0] = CODES[space]
   writeHeight(key, height, 1)
@@ -178,6 +180,8 @@ export function describeKey(key: Buffer): KeyDescription {
       return { space, text: key.length === 1 ? 'tree root page' : `tree page ${keyText(key)}` }
     case 'chunk':
       return { space, text: `fetched chunk ${keyText(key)}` }
+    case 'journal':
+      return { space, text: `journal row ${toHex(key.subarray(1))} of the state tree` }
     case 'stateHash':
       return { space, text: `state hash row ${toHex(key.subarray(1))}` }
     case 'index': {

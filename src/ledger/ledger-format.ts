@@ -4,8 +4,9 @@ import { EtalonError } from '../base/errors.js'
 import { newerRelease } from '../base/formats.js'
 import { oldProtocol } from '../codec/format-2.js'
 import type { Digest } from '../types/index.js'
+import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
-import type { Database } from './database.js'
+import type { Database, WriteBatch } from './database.js'
 import { metaKey } from './keyspaces.js'
 import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
@@ -13,6 +14,8 @@ import { CONTENTS_FOLDER, reading } from './storage.js'
 
 /** src/format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
 export const LEDGER_FORMAT = 5
+/** Format 5 with a journal of pages. A ledger has it only while the journal has rows, so never after an orderly stop. */
+const JOURNAL_FORMAT = 6
 
 /**
  * Reads the `format` row.
@@ -23,15 +26,15 @@ export function readFormat(database: Database, expected = LEDGER_FORMAT): { read
   const row = readRow(database, metaKey('format'))
   if (row === undefined) return undefined
   const version = row.length < 4 ? expected : row.readUInt32BE(0)
-  if (version !== expected) throw otherFormat(version)
+  if ((version === JOURNAL_FORMAT ? LEDGER_FORMAT : version) !== expected) throw otherFormat(version)
   if (row.length !== 36) throw corrupt('the meta row "format" is malformed.')
   return { networkId: row.toString('hex', 4) }
 }
 
 function otherFormat(version: number): EtalonError {
-  if (version > LEDGER_FORMAT) return newerRelease('the ledger', version, LEDGER_FORMAT, 'ledger/format')
+  if (version > JOURNAL_FORMAT) return newerRelease('the ledger', version, JOURNAL_FORMAT, 'ledger/format')
   if (version === 2) return oldProtocol('the ledger has format 2 and')
-  if (version === LEDGER_FORMAT) {
+  if (version >= LEDGER_FORMAT) {
     const message = `the ledger has format ${version}, but the genesis is of release 138621a`
     return new EtalonError('ledger/other-network', message, { remedy: 'Use the genesis file of this ledger.' })
   }
@@ -50,9 +53,16 @@ export async function refuseOlderFolder(path: string): Promise<void> {
   await reading(async () => readFormat(copy.main)).finally(copy.close)
 }
 
-export function formatRow(networkId: Digest): Buffer {
+export function formatRow(networkId: Digest, hasJournal = false): Buffer {
   const row = Buffer.alloc(36)
-  row.writeUInt32BE(LEDGER_FORMAT, 0)
+  row.writeUInt32BE(hasJournal ? JOURNAL_FORMAT : LEDGER_FORMAT, 0)
   row.write(networkId, 4, 'hex')
   return row
+}
+
+/** Changes the format of a ledger with the write that begins or ends its journal. */
+export function putFormat(batch: WriteBatch, database: Database, hasJournal: boolean): void {
+  const format = readFormat(database)
+  if (format === undefined) throw corrupt('the meta row "format" is missing.')
+  putRow(batch, metaKey('format'), formatRow(format.networkId, hasJournal))
 }

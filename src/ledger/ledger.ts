@@ -1,5 +1,5 @@
 import { assert } from '../base/assert.js'
-import { equalBytes, utf8 } from '../base/bytes.js'
+import { equalBytes } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../chain/index.js'
 import type { SnapshotManifest, WholeBlock } from '../codec/snapshot.js'
@@ -25,13 +25,15 @@ import {
   type ViewLink,
 } from '../types/index.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
-import { BlockStore, missing, type Oldest, putRow, transactionsOf } from './block-store.js'
+import { BlockStore, missing, type Oldest, transactionsOf } from './block-store.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
 import { corrupt } from './corrupt.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
 import { FetchedSnapshot } from './fetched-snapshot.js'
-import { keyText, metaKey, stateHashKey, stateKey, statePrefixRange, treeKey } from './keyspaces.js'
+import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
+import { putFormat } from './ledger-format.js'
+import { type JournalSizes, PageJournal } from './page-journal.js'
 import { pruneBlocks } from './prune.js'
 import { Recent } from './recent.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './recoveries.js'
@@ -40,7 +42,7 @@ import { Scrubber } from './scrub.js'
 import { mergedRows, StagedTree, type StateRows } from './staged-tree.js'
 import { StateSnapshot } from './state-snapshot.js'
 import { StateTree } from './state-tree.js'
-import { StateValues } from './state-values.js'
+import { putValues, StateValues } from './state-values.js'
 import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 import { Turns } from './turns.js'
@@ -59,30 +61,13 @@ export interface LedgerModules {
 export interface LedgerStart {
   readonly tip: SealedHeader
   readonly oldest: Oldest
+  readonly journal: PageJournal
+  readonly journalSizes?: JournalSizes | undefined
   /** Memory for pages of the state tree, bytes. */
   readonly treeCacheBytesMax?: number
   readonly indexSizes?: IndexSizes | undefined
   /** `false` disables durability, for measurements only. */
   readonly sync?: boolean
-}
-
-/** State rows and tree pages of a staged state. */
-export function putState(batch: WriteBatch, staged: StateRows): void {
-  for (const { key, value } of staged.changes) {
-    const row = stateKey(key)
-    if (value === undefined) batch.del(row)
-    else putRow(batch, row, value)
-  }
-  for (const { key, keyHash, present } of staged.moved) {
-    const row = stateHashKey(keyHash)
-    if (present) putRow(batch, row, utf8(key))
-    else batch.del(row)
-  }
-  for (const [path, page] of staged.pages) {
-    const row = treeKey(path)
-    if (page === undefined) batch.del(row)
-    else putRow(batch, row, page.encode())
-  }
 }
 
 /**
@@ -101,6 +86,10 @@ export class LevelLedger implements Ledger {
   readonly #indexSizes: IndexSizes | undefined
   #index: TransactionIndex
   #tree: StateTree
+  readonly #journalSizes: JournalSizes | undefined
+  #journal: PageJournal
+  /** The journal as of the run that is being written, else that of the tip. */
+  #nextJournal: PageJournal
   #values = new StateValues(() => this.#reader)
   #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
   #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
@@ -123,6 +112,9 @@ export class LevelLedger implements Ledger {
     this.#reader = database
     this.#sync = sync
     this.#sha256 = sha256
+    this.#journalSizes = start.journalSizes
+    this.#journal = start.journal
+    this.#nextJournal = start.journal
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
     this.staging = new FetchedSnapshot(database, sha256, this.#turns)
     this.#recoveries = readRecoveries(database, sha256)
@@ -131,6 +123,7 @@ export class LevelLedger implements Ledger {
       recovered: () => this.#recovered,
       index: () => this.#index,
       oldest: () => this.#oldest.block,
+      journal: (height) => (height === this.#tip.header.height ? this.#journal : this.#nextJournal),
     })
     this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
     this.#tree = this.#treeOf(tip)
@@ -150,7 +143,7 @@ export class LevelLedger implements Ledger {
     return new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(header.stateRoot, 'hex'),
-      load: (path) => readRow(this.#reader, treeKey(path)),
+      load: (path) => this.#journal.load(this.#reader, path),
       ...this.#treeCache,
     })
   }
@@ -209,6 +202,7 @@ export class LevelLedger implements Ledger {
 
   #advance(run: readonly NewBlock[], { changes }: StateRows): void {
     this.#values.written(changes)
+    this.#journal = this.#nextJournal
     for (const { sealed, certificate } of run) {
       this.#headers.set(sealed.header.height, sealed)
       if (certificate !== undefined) this.#certificates.set(certificate.cid, certificate)
@@ -224,7 +218,10 @@ export class LevelLedger implements Ledger {
     const batch = this.#database.batch()
     for (const block of run) this.#blocks.putBlockRows(batch, block)
     this.#blocks.putTip(batch, (run.at(-1) as NewBlock).sealed)
-    putState(batch, state)
+    putValues(batch, state)
+    this.#nextJournal = this.#journal.next(batch, state.pages, (path) => this.#tree.cached(path), this.#journalSizes)
+    const { isEmpty } = this.#nextJournal
+    if (isEmpty !== this.#journal.isEmpty) putFormat(batch, this.#database, !isEmpty)
     return batch
   }
 
@@ -356,7 +353,7 @@ export class LevelLedger implements Ledger {
 
   snapshot(): StateSnapshot {
     assert(this.#reader === this.#database, 'a snapshot is taken while blocks are being written')
-    return new StateSnapshot(this.#tip, this.#sha256, this.#databases.checkpoint())
+    return new StateSnapshot(this.#tip, this.#sha256, this.#databases.checkpoint(), this.#journal)
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
@@ -391,6 +388,8 @@ export class LevelLedger implements Ledger {
     this.#certificates = new Recent(RECENT_BLOCKS_MAX)
     this.#reader = this.#database
     this.#isAdopting = false
+    this.#journal = PageJournal.EMPTY
+    this.#nextJournal = PageJournal.EMPTY
     this.#tree = this.#treeOf(sealed)
     this.#values = new StateValues(() => this.#reader)
     this.#index = this.#indexUpTo(sealed)
@@ -439,6 +438,20 @@ export class LevelLedger implements Ledger {
   }
 
   async close(): Promise<void> {
-    await this.#turns.write(() => this.#databases.close())
+    await this.#turns.write(async () => {
+      // The journal is as good as the pages, so a full disk must not keep the ledger from closing.
+      await this.#foldJournal().catch(() => undefined)
+      await this.#databases.close()
+    })
+  }
+
+  /** Leaves the ledger in the format that release 0.1.0 reads too. */
+  async #foldJournal(): Promise<void> {
+    if (this.#journal.isEmpty || this.#broken !== undefined) return
+    const batch = this.#database.batch()
+    const folded = this.#journal.fold(batch)
+    putFormat(batch, this.#database, false)
+    await batch.write({ sync: this.#sync })
+    this.#journal = folded
   }
 }

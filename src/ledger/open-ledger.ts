@@ -10,12 +10,13 @@ import { BlockStore, missing, putRow, type Tip } from './block-store.js'
 import { checkBlock } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'
-import { metaKey, treeKey } from './keyspaces.js'
-import { LevelLedger, putState } from './ledger.js'
+import { metaKey } from './keyspaces.js'
+import { LevelLedger } from './ledger.js'
 import { formatRow, readFormat, refuseOlderFolder } from './ledger-format.js'
 import { openCopy } from './linked-copy.js'
-import { readRow } from './rows.js'
+import { type JournalSizes, PageJournal, putPages } from './page-journal.js'
 import { StateTree } from './state-tree.js'
+import { putValues } from './state-values.js'
 import { type Databases, type LedgerLocation, reading, type Storage, SYNCED, storageOf } from './storage.js'
 import type { IndexSizes } from './transaction-index.js'
 
@@ -40,6 +41,7 @@ export type LedgerOptions = LedgerLocation & {
   readonly treeCacheBytesMax?: number
   /** Other sizes than a replica uses, for tests. */
   readonly indexSizes?: IndexSizes
+  readonly journalSizes?: JournalSizes | undefined
   /** `false` disables durability, for measurements only: a crash of the machine may lose blocks. */
   readonly sync?: boolean
 }
@@ -84,7 +86,7 @@ export async function openLedgerCopy(
 }
 
 async function openIn(databases: Databases, storage: Storage, options: LedgerOptions): Promise<LevelLedger> {
-  const { networkId, genesis, suite, logger, treeCacheBytesMax, indexSizes } = options
+  const { networkId, genesis, suite, logger, treeCacheBytesMax, indexSizes, journalSizes } = options
   const { sha256 } = suite
   const database = databases.main
   const format = readFormat(database)
@@ -117,14 +119,15 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const oldest = blocks.oldest()
   const tip = checkTail(blocks, sha256, await storedTip(blocks), oldest.block)
   await checkCertified(blocks, tip)
-  checkStateRoot(database, sha256, tip)
+  const journal = PageJournal.read(database)
+  checkStateRoot(database, journal, sha256, tip)
   // A crash may have interrupted their removal.
   await blocks.contents.clearBelow(oldest.block)
   const { height } = tip.header
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
   const sync = options.sync ?? true
-  return new LevelLedger({ tip, oldest, sync, indexSizes, ...cache }, { databases, sha256 })
+  return new LevelLedger({ tip, oldest, sync, indexSizes, journal, journalSizes, ...cache }, { databases, sha256 })
 }
 
 const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>
@@ -142,7 +145,8 @@ async function createGenesis(databases: Databases, { genesis, networkId, suite }
   const blocks = new BlockStore(databases, suite.sha256)
   blocks.putHeader(batch, sealed)
   blocks.putTip(batch, sealed)
-  putState(batch, staged)
+  putValues(batch, staged)
+  putPages(batch, staged.pages)
   await batch.write(SYNCED)
 }
 
@@ -183,7 +187,12 @@ async function checkCertified(blocks: BlockStore, tip: SealedHeader): Promise<vo
 }
 
 /** Reading a page verifies its hash. The tree starts at the tip's state root. */
-function checkStateRoot(database: Database, sha256: CryptoSuite['sha256'], tip: SealedHeader): void {
+function checkStateRoot(
+  database: Database,
+  journal: PageJournal,
+  sha256: CryptoSuite['sha256'],
+  tip: SealedHeader,
+): void {
   const root = Buffer.from(tip.header.stateRoot, 'hex')
-  new StateTree({ sha256, root, load: (path) => readRow(database, treeKey(path)) }).path(EMPTY_HASH)
+  new StateTree({ sha256, root, load: (path) => journal.load(database, path) }).path(EMPTY_HASH)
 }

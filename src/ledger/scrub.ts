@@ -8,7 +8,8 @@ import { BlockStore, missing } from './block-store.js'
 import { checkBlock, isCovered } from './check-block.js'
 import { corrupt } from './corrupt.js'
 import { freeze, type RowReader } from './database.js'
-import { describeKey, keyText, stateHashKey, stateKey, treeKey } from './keyspaces.js'
+import { describeKey, keyText, stateHashKey, stateKey } from './keyspaces.js'
+import { PageJournal } from './page-journal.js'
 import type { RecoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
@@ -24,6 +25,8 @@ interface LiveParts {
   readonly index: () => TransactionIndex
   /** First height with a content. Contents are read without a snapshot, and may be pruned during a step. */
   readonly oldest: () => Height
+  /** Returns the journal of pages as of a tip: the acknowledged one, or the one that is being written. */
+  readonly journal: (tip: Height | undefined) => PageJournal
 }
 
 /**
@@ -77,13 +80,14 @@ class ScrubCheck {
   readonly #blocks: BlockStore
   readonly #recovered: RecoveredHeights
   readonly #index: () => TransactionIndex
+  #journal = PageJournal.EMPTY
   #tree: StateTree | undefined
 
   constructor(
     databases: Databases,
     sha256: CryptoSuite['sha256'],
     snapshot: RowReader,
-    { recovered, index, oldest }: LiveParts,
+    { recovered, index, oldest, journal }: LiveParts,
   ) {
     this.#recovered = recovered()
     this.#index = index
@@ -91,6 +95,9 @@ class ScrubCheck {
     this.#sha256 = sha256
     this.#snapshot = snapshot
     this.#blocks = new BlockStore(databases, sha256, () => snapshot)
+    this.#attempt(undefined, () => {
+      this.#journal = journal(this.#blocks.tip()?.height)
+    })
   }
 
   row(key: Buffer, value: Buffer): void {
@@ -186,7 +193,7 @@ class ScrubCheck {
     this.#tree = new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(sealed.header.stateRoot, 'hex'),
-      load: (path) => readRow(this.#snapshot, treeKey(path)),
+      load: (path) => this.#journal.load(this.#snapshot, path),
     })
     return this.#tree
   }

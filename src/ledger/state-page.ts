@@ -19,6 +19,9 @@ const MEMO_LENGTH = PAGE_SLOTS * HASH_LENGTH
 
 export const isLeaf = (slot: Uint8Array): boolean => slot.length === LEAF_LENGTH
 
+/** The first four levels have at most 4,369 pages, which a replica keeps in memory. */
+export const isUpperPage = (path: string): boolean => path.length < 4
+
 /** Returns the 4 bits of a key hash that select the slot in a page at the given depth. */
 export function slotOf(keyHash: Uint8Array, pageDepth: number): number {
   const byte = keyHash[pageDepth >> 1] as number
@@ -67,17 +70,64 @@ export class StatePage {
 
   /** @returns `undefined` if the bytes are not a page */
   static decode(bytes: Uint8Array): StatePage | undefined {
+    const page = StatePage.decodeFirst(bytes)
+    return page !== undefined && page.#offset(PAGE_SLOTS) === bytes.length ? page : undefined
+  }
+
+  /** Decodes the page with which the bytes begin. */
+  static decodeFirst(bytes: Uint8Array): StatePage | undefined {
     if (bytes.length < BITMAPS_LENGTH) return undefined
     const leaves = ((bytes[0] as number) << 8) | (bytes[1] as number)
     const branches = ((bytes[2] as number) << 8) | (bytes[3] as number)
-    if ((leaves & branches) !== 0 || bytes.length !== encodedLength(leaves, branches)) return undefined
+    const length = encodedLength(leaves, branches)
+    if ((leaves & branches) !== 0 || bytes.length < length) return undefined
     const page = new StatePage(leaves, branches)
-    page.#data.set(bytes)
+    page.#data.set(length === bytes.length ? bytes : bytes.subarray(0, length))
     return page
   }
 
   encode(): Uint8Array {
     return this.#data.subarray(0, this.#offset(PAGE_SLOTS))
+  }
+
+  /** Returns the bitmap of the slots in which another page differs. */
+  differences(other: StatePage): number {
+    const [own, others] = [this.#data, other.#data]
+    let changed = (this.#occupied ^ other.#occupied) | (this.#leaves ^ other.#leaves)
+    for (let rest = this.#occupied & ~changed; rest !== 0; rest &= rest - 1) {
+      const index = 31 - Math.clz32(rest & -rest)
+      const [at, length] = [this.#offset(index), this.#slotLength(index)]
+      const shift = other.#offset(index) - at
+      let i = at
+      while (i < at + length && own[i] === others[i + shift]) i += 1
+      if (i < at + length) changed |= 1 << index
+    }
+    return changed
+  }
+
+  /** Returns the length of the encoding of a page that has only these slots of this one. */
+  partLength(slots: number): number {
+    return encodedLength(this.#leaves & slots, this.#occupied & ~this.#leaves & slots)
+  }
+
+  /** Writes that encoding, and returns the position after it. */
+  writePart(slots: number, target: Buffer, from: number): number {
+    let at = target.writeUInt16BE(
+      this.#occupied & ~this.#leaves & slots,
+      target.writeUInt16BE(this.#leaves & slots, from),
+    )
+    for (let rest = this.#occupied & slots; rest !== 0; rest &= rest - 1) {
+      const slot = this.slot(31 - Math.clz32(rest & -rest)) as Uint8Array
+      target.set(slot, at)
+      at += slot.length
+    }
+    return at
+  }
+
+  slots(): readonly Slot[] {
+    const slots: Slot[] = []
+    for (let index = 0; index < PAGE_SLOTS; index++) slots.push(this.slot(index))
+    return slots
   }
 
   /**

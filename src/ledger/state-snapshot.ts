@@ -5,8 +5,9 @@ import type { LedgerSnapshot } from '../ports.js'
 import { LIMITS, type SealedHeader } from '../types/index.js'
 import type { Checkpoint } from './checkpoint.js'
 import { corrupt } from './corrupt.js'
-import { keyText, stateHashRange, stateKey, treeKey } from './keyspaces.js'
-import { openRow, readRow } from './rows.js'
+import { keyText, stateHashRange, stateKey } from './keyspaces.js'
+import type { PageJournal } from './page-journal.js'
+import { openRow } from './rows.js'
 import { StateTree } from './state-tree.js'
 
 /** Levels of pages whose sizes are counted in one pass: 16^4 subtrees. */
@@ -21,11 +22,13 @@ export class StateSnapshot implements LedgerSnapshot {
   readonly sealed: SealedHeader
   readonly #sha256: CryptoSuite['sha256']
   readonly #checkpoint: Checkpoint
+  readonly #journal: PageJournal
   readonly chunks = untilSuccess(() => this.#findChunks())
   #bytes = 0
 
   /** @param checkpoint of the ledger when this block was its tip; closed with this snapshot */
-  constructor(sealed: SealedHeader, sha256: CryptoSuite['sha256'], checkpoint: Checkpoint) {
+  constructor(sealed: SealedHeader, sha256: CryptoSuite['sha256'], checkpoint: Checkpoint, journal: PageJournal) {
+    this.#journal = journal
     this.sealed = sealed
     this.#sha256 = sha256
     this.#checkpoint = checkpoint
@@ -44,7 +47,7 @@ export class StateSnapshot implements LedgerSnapshot {
     const tree = new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(this.sealed.header.stateRoot, 'hex'),
-      load: (path) => readRow(reader, treeKey(path)),
+      load: (path) => this.#journal.load(reader, path),
       cacheBytesMax: CACHE_BYTES_MAX,
     })
     return paths.map((path) => {

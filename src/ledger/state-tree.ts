@@ -7,7 +7,7 @@ import type { Digest } from '../types/index.js'
 import { Cache } from './cache.js'
 import { corrupt } from './corrupt.js'
 import { StagedTree } from './staged-tree.js'
-import { isLeaf, PAGE_SLOTS, type Slot, StatePage, slotOf } from './state-page.js'
+import { isLeaf, isUpperPage, PAGE_SLOTS, type Slot, StatePage, slotOf } from './state-page.js'
 
 type Sha256 = CryptoSuite['sha256']
 
@@ -66,18 +66,31 @@ interface Work {
 export class StateTree {
   readonly #sha256: Sha256
   readonly #load: StateTreeOptions['load']
-  readonly #cache: Cache<StatePage>
+  /** The lower pages of a large state are seldom used twice, and must not evict the upper ones. */
+  readonly #upper: Cache<StatePage>
+  readonly #lower: Cache<StatePage>
   #root: Uint8Array
 
   constructor(options: StateTreeOptions) {
     this.#sha256 = options.sha256
     this.#load = options.load
-    this.#cache = new Cache(options.cacheBytesMax ?? CACHE_BYTES_MAX, (page) => page.weight())
+    const { cacheBytesMax = CACHE_BYTES_MAX } = options
+    this.#upper = new Cache((3 * cacheBytesMax) / 4, (page) => page.weight())
+    this.#lower = new Cache(cacheBytesMax / 4, (page) => page.weight())
     this.#root = options.root
   }
 
   root(): Uint8Array {
     return this.#root
+  }
+
+  #cacheOf(path: string): Cache<StatePage> {
+    return isUpperPage(path) ? this.#upper : this.#lower
+  }
+
+  /** Returns a page of the stored state if it is in memory. */
+  cached(path: string): StatePage | undefined {
+    return this.#cacheOf(path).get(path)
   }
 
   /**
@@ -122,8 +135,8 @@ export class StateTree {
   commit(...run: readonly StagedTree[]): void {
     for (const staged of run) {
       for (const [path, page] of staged.pages) {
-        if (page === undefined) this.#cache.delete(path)
-        else this.#cache.set(path, page)
+        if (page === undefined) this.#cacheOf(path).delete(path)
+        else this.#cacheOf(path).set(path, page)
       }
       this.#root = staged.rootHash
       staged.release()
@@ -236,14 +249,14 @@ export class StateTree {
       const staged = pages.get(path)
       if (staged !== undefined) return staged
     }
-    const cached = this.#cache.get(path)
+    const cached = this.cached(path)
     if (cached !== undefined) return cached
     const bytes = this.#load(path)
     const page = bytes === undefined ? undefined : StatePage.decode(bytes)
     const name = path === '' ? 'the root page of the state tree' : `page ${path} of the state tree`
     if (page === undefined) throw corrupt(`${name} is ${bytes === undefined ? 'missing' : 'malformed'}.`)
     if (!equalBytes(page.hash(this.#sha256), hash)) throw corrupt(`${name} has not the hash that it must have.`)
-    this.#cache.set(path, page)
+    this.#cacheOf(path).set(path, page)
     return page
   }
 }

@@ -1,8 +1,11 @@
+import { utf8 } from '../base/bytes.js'
 import type { StateChange } from '../ports.js'
+import { putRow } from './block-store.js'
 import { Cache } from './cache.js'
-import type { RowReader } from './database.js'
-import { stateKey } from './keyspaces.js'
+import type { RowReader, WriteBatch } from './database.js'
+import { stateHashKey, stateKey } from './keyspaces.js'
 import { openRow, readRow } from './rows.js'
+import type { StateRows } from './staged-tree.js'
 
 /** Memory for state values: those that every block reads, such as views and lanes, and those that were read ahead. */
 const CACHE_BYTES_MAX = 8 * 1024 * 1024
@@ -61,3 +64,15 @@ export class StateValues {
 
 /** A lone surrogate is a second spelling of U+FFFD, which no write would update. */
 const isCacheable = (key: string): boolean => key.isWellFormed()
+
+/** Adds the changed values of a staged state to a batch, and the rows that find their keys by hash. */
+export function putValues(batch: WriteBatch, { changes, moved }: StateRows): void {
+  for (const { key, value } of changes) {
+    if (value === undefined) batch.del(stateKey(key))
+    else putRow(batch, stateKey(key), value)
+  }
+  for (const { key, keyHash, present } of moved) {
+    if (present) putRow(batch, stateHashKey(keyHash), utf8(key))
+    else batch.del(stateHashKey(keyHash))
+  }
+}

@@ -55,7 +55,12 @@ export async function clearSynced(
 }
 
 /** While one buffer is written out, a second one fills. A smaller one causes more compaction (docs/performance.md). */
-const WRITE_BUFFER_BYTES_MAX = 16 * 1024 * 1024
+const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
+/**
+ * Reads make LevelDB merge each new table into all tables below it. It skips a range of keys without changes, such as the
+ * records of instruments, only if that range fills ten tables.
+ */
+const TABLE_BYTES_MAX = 2 * 1024 * 1024
 /** Contents are not compacted, so their buffer only decides the size of a table. */
 const CONTENT_BUFFER_BYTES_MAX = 8 * 1024 * 1024
 /** The system caches the tables, and the state tree caches its pages, so this cache only saves decompression. */
@@ -66,7 +71,7 @@ const RECLAIMED_BYTES_MIN = 128 * 1024 * 1024
 
 const MAIN_OPTIONS = {
   writeBufferSize: WRITE_BUFFER_BYTES_MAX,
-  maxFileSize: 16 * 1024 * 1024,
+  maxFileSize: TABLE_BYTES_MAX,
   cacheSize: BLOCK_CACHE_BYTES_MAX,
 }
 /** The same content is seldom read twice in a row, so a cache would only take memory. */

@@ -1,5 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
-import { toHex } from '../base/bytes.js'
+import { equalBytes, toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { EMPTY_HASH, stateKeyHash } from '../crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../crypto/suite.js'
@@ -12,8 +12,9 @@ import { corrupt } from './corrupt.js'
 import { Coverage } from './coverage.js'
 import type { Database } from './database.js'
 import { countEntries } from './index-page.js'
-import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey } from './keyspaces.js'
+import { describeKey, KEY_SPACES, keyText, spaceRange, stateHashKey, stateKey, treeKey } from './keyspaces.js'
 import { readFormat } from './ledger-format.js'
+import { PageJournal } from './page-journal.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { StateTree } from './state-tree.js'
@@ -338,16 +339,19 @@ class Verification {
 
   async #comparePages(pages: ReadonlyMap<string, Uint8Array>): Promise<void> {
     let matched = 0
+    const compare = (path: string, stored: Uint8Array): void => {
+      const page = pages.get(path)
+      if (page !== undefined && equalBytes(stored, page)) matched += 1
+      else {
+        const detail = `the ${describeKey(treeKey(path)).text} does not follow from the state rows`
+        this.#report({ code: 'ledger/wrong-state', detail })
+      }
+    }
+    const journal = this.#attempt(() => PageJournal.read(this.#database)) ?? PageJournal.EMPTY
+    for (const [path, page] of journal.pages) if (page !== undefined) compare(path, page.encode())
     for await (const [key, value] of this.#database.iterator(spaceRange('tree'))) {
       const payload = this.#attempt(() => openRow(key, value))
-      if (payload === undefined) continue
-      const page = pages.get(keyText(key))
-      if (page !== undefined && payload.equals(page)) matched += 1
-      else
-        this.#report({
-          code: 'ledger/wrong-state',
-          detail: `the ${describeKey(key).text} does not follow from the state rows`,
-        })
+      if (payload !== undefined && !journal.pages.has(keyText(key))) compare(keyText(key), payload)
     }
     if (matched !== pages.size) {
       const detail = `${pages.size - matched} of ${pages.size} pages of the state tree are missing or differ`

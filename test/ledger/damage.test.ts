@@ -48,12 +48,19 @@ const problemsOf = async (database: Database) => {
   return (await verifyLedger({ database }, { suite })).problems
 }
 
+/** The database of a ledger that was not closed, and so has a journal of pages. */
+async function crashed(): Promise<Database> {
+  const database = memoryDatabase()
+  await appendBlocks(await openWith({ database }, { journalSizes: { pagesMin: 1, bytesMax: 2 ** 20 } }), 3)
+  return copyOf(database)
+}
+
 /** Fetched parts of a snapshot are verified when the snapshot is adopted (snapshot.test.ts). */
 const LEDGER_SPACES = KEY_SPACES.filter((space) => space !== 'chunk' && space !== 'fetched')
 
 for (const space of LEDGER_SPACES) {
   test(`detects any flipped bit of a ${space} row`, async () => {
-    const database = await written()
+    const database = await (space === 'journal' ? crashed() : written())
     const [[key, value] = expect.fail()] = await database.iterator({ ...spaceRange(space), reverse: true }).all()
     const { text } = describeKey(key)
     for (let at = 0; at < value.length; at++) {

@@ -57,8 +57,19 @@ export function genesisOf(changes: readonly StateChange[] = genesisChanges) {
 /** So small that a few blocks fill a run of the transaction index, and a few runs are merged. */
 const SMALL_INDEX = { transactionsMax: 8, blocksMax: 4, pageBits: 1, mergeBits: 1 }
 
+/** So small that runs of a few keys begin, fill and fold a journal of pages. */
+const SMALL_JOURNAL = { pagesMin: 3, bytesMax: 8_192 }
+
 export const openWith = (location: { path: string } | { database: Database }, more: Partial<LedgerOptions> = {}) =>
-  openLedger({ networkId: NETWORK, genesis: genesisOf(), suite, indexSizes: SMALL_INDEX, ...more, ...location })
+  openLedger({
+    networkId: NETWORK,
+    genesis: genesisOf(),
+    suite,
+    indexSizes: SMALL_INDEX,
+    journalSizes: SMALL_JOURNAL,
+    ...more,
+    ...location,
+  })
 
 /** A certificate that matches a header. Its signatures are invalid. */
 export function certificateOf({ header, hash }: SealedHeader): FinalityCertificate {

@@ -1,0 +1,62 @@
+import { expect, it } from 'vitest'
+import { utf8 } from '../../src/base/bytes.js'
+import { stateKey } from '../../src/ledger/keyspaces.js'
+import { sealRow } from '../../src/ledger/rows.js'
+import { StateValues } from '../../src/ledger/state-values.js'
+
+/** Rows whose reads see them as of the call, and end when the test says so. */
+function slowRows(initial: Record<string, string>) {
+  const rows = new Map<string, Buffer>()
+  const set = (key: string, text: string) => rows.set(stateKey(key).toString(), sealRow(stateKey(key), utf8(text)))
+  for (const [key, text] of Object.entries(initial)) set(key, text)
+  const ends: (() => void)[] = []
+  const singles: string[] = []
+  const reader = {
+    getSync(key: Buffer) {
+      singles.push(key.toString('utf8', 1))
+      return rows.get(key.toString())
+    },
+    getMany(keys: Buffer[]) {
+      const found = keys.map((key) => rows.get(key.toString()))
+      return new Promise((resolve) => ends.push(() => resolve(found)))
+    },
+  }
+  const values = new StateValues(() => reader as never)
+  const text = (key: string) => values.get(key) && Buffer.from(values.get(key) as Uint8Array).toString()
+  function write(key: string, value: string): void {
+    set(key, value)
+    values.written([{ key, value: utf8(value) }])
+  }
+  return { values, rows, ends, singles, text, write }
+}
+
+it('needs no read for a key that was read ahead, present or not', async () => {
+  const { values, ends, singles, text } = slowRows({ a: '1' })
+  const read = values.prefetch(['a', 'b'])
+  ends[0]?.()
+  await read
+  expect([text('a'), text('b'), singles]).toEqual(['1', undefined, []])
+})
+
+it('drops a value that a write has overtaken, also if its key is read ahead again', async () => {
+  const { values, ends, text, write } = slowRows({ a: '1', b: '1' })
+  const old = values.prefetch(['a', 'b', 'c'])
+  for (const key of ['a', 'b', 'c']) write(key, '2')
+  const again = values.prefetch(['b'])
+  ends[0]?.()
+  await old
+  expect(['a', 'b', 'c'].map(text)).toEqual(['2', '2', '2'])
+  write('b', '3')
+  ends[1]?.()
+  await again
+  expect(text('b')).toBe('3')
+})
+
+it('leaves a damaged row to the read that needs it', async () => {
+  const { values, rows, ends } = slowRows({ a: '1' })
+  rows.get('sa')?.fill(0x32, 0, 1)
+  const read = values.prefetch(['a'])
+  ends[0]?.()
+  await read
+  expect(() => values.get('a')).toThrow('checksum')
+})
