@@ -11,6 +11,8 @@ type Cost = 'cpuMicrosPerTxReplica' | 'cpuMicrosPerTxClient' | 'cpuMicrosPerBloc
 type Costs = Pick<ClusterBenchResult, Cost>
 
 const CHECKS: readonly (readonly [Scenario, readonly Cost[]])[] = [
+  [scenario('readings of 2,000 meters', { workload: 2_000, replicas: 1 }), ['cpuMicrosPerTxReplica']],
+  [scenario('refuels', { workload: 'refuel' }), ['cpuMicrosPerTxReplica']],
   [scenario('one client', { clients: 1 }), ['cpuMicrosPerBlockReplica']],
   [scenario('200 clients'), ['cpuMicrosPerTxReplica']],
   [scenario('200 clients, signed', { auth: 'signed' }), ['cpuMicrosPerTxReplica', 'cpuMicrosPerTxClient']],

@@ -63,7 +63,7 @@ function linesOf(
   point: (one: Series) => readonly [number, number],
 ): Plot['lines'] {
   const lines = new Map<string, (readonly [number, number])[]>()
-  for (const one of series.filter(({ scenario }) => pick(scenario))) {
+  for (const one of series.filter(({ scenario }) => scenario.workload === undefined && pick(scenario))) {
     const name = `${one.checkout}, ${one.scenario.auth}`
     lines.set(name, [...(lines.get(name) ?? []), point(one)])
   }

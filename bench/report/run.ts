@@ -2,7 +2,7 @@ import { spawn, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import type { ClusterBenchResult } from '../cluster.js'
 import { BenchError } from './bench-error.js'
-import type { Checkout } from './checkout.js'
+import { type Checkout, ownCheckout } from './checkout.js'
 import { PAYLOAD_BYTES, type Scenario } from './scenarios.js'
 
 export interface RunOptions {
@@ -22,19 +22,35 @@ export function canWarmUp(checkout: Checkout): boolean {
   return stdout.includes('--warm-up')
 }
 
+/** The format-2 release, which has no warm-up either, cannot anchor the records of a fleet. */
+export const canRun = (checkout: Checkout, { workload }: Scenario): boolean =>
+  typeof workload !== 'number' || canWarmUp(checkout)
+
+/** A fleet is always that of this version, because earlier ones have none. */
+function commandOf(checkout: Checkout, scenario: Scenario, { seconds, warmUpSeconds }: RunOptions): readonly string[] {
+  const { auth, clients, replicas, delayMs, workload } = scenario
+  const flags = (options: object): readonly string[] =>
+    Object.entries({ auth, clients, replicas, seconds, ...options }).flatMap(([name, value]) => [
+      `--${name}`,
+      `${value}`,
+    ])
+  const warmUp = { 'warm-up': warmUpSeconds }
+  if (typeof workload === 'number')
+    return [program(ownCheckout()), 'fleet', ...flags({ meters: workload, checkout: checkout.root, ...warmUp })]
+  const more = { ...(workload && { workload }), ...(canWarmUp(checkout) && warmUp) }
+  return [program(checkout), 'cluster', ...flags({ delay: delayMs, payload: PAYLOAD_BYTES, ...more })]
+}
+
 /**
  * Runs a scenario with the benchmark of a checkout.
  * @throws BenchError if it fails, or replicas diverge
  */
 export async function runScenario(
   checkout: Checkout,
-  { auth, clients, replicas, delayMs }: Scenario,
-  { seconds, warmUpSeconds, preload }: RunOptions,
+  scenario: Scenario,
+  options: RunOptions,
 ): Promise<ClusterBenchResult> {
-  const options = { auth, clients, replicas, delay: delayMs, seconds, payload: PAYLOAD_BYTES }
-  const args = Object.entries(options).flatMap(([name, value]) => [`--${name}`, `${value}`])
-  if (canWarmUp(checkout)) args.push('--warm-up', `${warmUpSeconds}`)
-  const { status, stdout, stderr } = await run([program(checkout), 'cluster', ...args, '--json'], preload)
+  const { status, stdout, stderr } = await run([...commandOf(checkout, scenario, options), '--json'], options.preload)
   const last = stdout.trim().split('\n').at(-1) ?? ''
   if (status !== 0 || !last.startsWith('{')) {
     throw new BenchError(`the benchmark of ${checkout.name} failed:\n${stderr.slice(-2_000)}`)

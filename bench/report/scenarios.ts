@@ -1,4 +1,4 @@
-/** One measurement with `bench cluster`. */
+/** One measurement with `bench cluster` or `bench fleet`. */
 export interface Scenario {
   readonly name: string
   readonly auth: 'signed' | 'vouched'
@@ -6,6 +6,8 @@ export interface Scenario {
   readonly replicas: number
   /** One-way delay between replicas. */
   readonly delayMs: number
+  /** Log entries by default. A number is the size of a fleet whose readings are anchored. */
+  readonly workload?: 'refuel' | number
 }
 
 /** Payload of every transaction in a comparison, also with other systems. */
@@ -16,8 +18,10 @@ const BASE: Omit<Scenario, 'name'> = { auth: 'vouched', clients: 200, replicas: 
 /** Returns a scenario that differs from 200 vouched clients at four replicas as given. */
 export const scenario = (name: string, of: Partial<Scenario> = {}): Scenario => ({ ...BASE, ...of, name })
 
-/** The runs of a report: load, authentication, number of replicas, and delay. */
+/** The runs of a report: the work of the field, then log entries by load, authentication, number of replicas, and delay. */
 export const SCENARIOS: readonly Scenario[] = [
+  scenario('readings of 20,000 meters', { workload: 20_000 }),
+  scenario('refuels of 600 vehicles', { workload: 'refuel', clients: 600 }),
   scenario('one client', { clients: 1 }),
   scenario('20 clients', { clients: 20 }),
   scenario('200 clients'),

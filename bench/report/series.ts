@@ -1,7 +1,7 @@
 import type { ClusterBenchResult } from '../cluster.js'
 import type { Checkout } from './checkout.js'
 import { type Figures, figuresOf } from './figures.js'
-import { type RunOptions, runScenario } from './run.js'
+import { canRun, type RunOptions, runScenario } from './run.js'
 import type { Scenario } from './scenarios.js'
 
 /** All runs of a scenario with one checkout, in the order of the rounds. */
@@ -31,9 +31,10 @@ export async function runSeries(
   const all: Series[] = []
   let done = 0
   for (const scenario of scenarios) {
-    const results = new Map<Checkout, ClusterBenchResult[]>(checkouts.map((checkout) => [checkout, []]))
+    const able = checkouts.filter((checkout) => canRun(checkout, scenario))
+    const results = new Map<Checkout, ClusterBenchResult[]>(able.map((checkout) => [checkout, []]))
     for (let round = 0; round < options.rounds; round++) {
-      for (const checkout of round % 2 === 0 ? checkouts : [...checkouts].reverse()) {
+      for (const checkout of round % 2 === 0 ? able : able.toReversed()) {
         onRun(done, scenario, checkout)
         results.get(checkout)?.push(await runScenario(checkout, scenario, options))
         done += 1
