@@ -1,4 +1,5 @@
 import { equalBytes, utf8 } from '../base/bytes.js'
+import { hashParts } from './hash-parts.js'
 import type { CryptoSuite } from './suite.js'
 
 /**
@@ -11,14 +12,17 @@ type Sha256 = CryptoSuite['sha256']
 
 export const EMPTY_HASH: Uint8Array = new Uint8Array(32)
 
+const KEY_TAG = Uint8Array.of(4)
+const VALUE_TAG = Uint8Array.of(5)
+
 /** SHA-256(0x04 || key). */
 export function stateKeyHash(sha256: Sha256, key: string): Uint8Array {
-  return tagged(sha256, 4, utf8(key))
+  return hashParts(sha256, KEY_TAG, utf8(key))
 }
 
 /** SHA-256(0x05 || value). */
 export function stateValueHash(sha256: Sha256, value: Uint8Array): Uint8Array {
-  return tagged(sha256, 5, value)
+  return hashParts(sha256, VALUE_TAG, value)
 }
 
 /** SHA-256(0x02 || key hash || value hash). */
@@ -29,13 +33,6 @@ export function stateLeafHash(sha256: Sha256, keyHash: Uint8Array, valueHash: Ui
 /** SHA-256(0x03 || left || right). */
 export function stateNodeHash(sha256: Sha256, left: Uint8Array, right: Uint8Array): Uint8Array {
   return pair(sha256, 3, left, right)
-}
-
-function tagged(sha256: Sha256, tag: number, data: Uint8Array): Uint8Array {
-  const input = new Uint8Array(data.length + 1)
-  input[0] = tag
-  input.set(data, 1)
-  return sha256(input)
 }
 
 const scratch = new Uint8Array(65)

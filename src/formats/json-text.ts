@@ -25,7 +25,13 @@ export const JSON_TEXT_DEPTH_MAX = 8
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y
 /** Skips to the closing quote. JSON.parse checks the content. */
 const STRING = /"(?:[^"\\]|\\.)*"/y
-const BLANK = /[ \t\r\n]*/y
+const QUOTE = 0x22
+const BACKSLASH = 0x5c
+const WORDS = [
+  ['true', true],
+  ['false', false],
+  ['null', null],
+] as const
 
 class Unreadable {
   readonly problem: string
@@ -73,9 +79,9 @@ class Reader {
   /** Including surrounding white space. */
   #value(depth: number): JsonText {
     if (depth > JSON_TEXT_DEPTH_MAX) throw new Unreadable(`more than ${JSON_TEXT_DEPTH_MAX} levels`)
-    this.#match(BLANK)
+    this.#skipBlanks()
     const value = this.#bare(depth)
-    this.#match(BLANK)
+    this.#skipBlanks()
     return value
   }
 
@@ -93,19 +99,37 @@ class Reader {
   }
 
   #scalar(): JsonText {
-    for (const [word, value] of [
-      ['true', true],
-      ['false', false],
-      ['null', null],
-    ] as const) {
-      if (this.#take(word)) return value
-    }
+    for (const [word, value] of WORDS) if (this.#take(word)) return value
     const number = this.#match(NUMBER)
     if (number === undefined) throw this.#unexpected()
     return { number }
   }
 
+  #skipBlanks(): void {
+    for (; this.#at < this.#text.length; this.#at++) {
+      const unit = this.#text.charCodeAt(this.#at)
+      if (unit !== 0x20 && unit !== 0x09 && unit !== 0x0d && unit !== 0x0a) return
+    }
+  }
+
+  /** Reads a string of printable ASCII without escapes, as most are. */
+  #plainString(): string | undefined {
+    const text = this.#text
+    const start = this.#at + 1
+    if (text.charCodeAt(this.#at) !== QUOTE) return undefined
+    for (let at = start; at < text.length; at++) {
+      const unit = text.charCodeAt(at)
+      if (unit < 0x20 || unit > 0x7e || unit === BACKSLASH) return undefined
+      if (unit !== QUOTE) continue
+      this.#at = at + 1
+      return text.slice(start, at)
+    }
+    return undefined
+  }
+
   #string(): string {
+    const plain = this.#plainString()
+    if (plain !== undefined) return plain
     const start = this.#at
     const text = this.#match(STRING)
     const value = text === undefined ? undefined : stringOf(text)
@@ -120,7 +144,7 @@ class Reader {
   #list(depth: number): readonly JsonText[] {
     this.#expect('[')
     const list: JsonText[] = []
-    this.#match(BLANK)
+    this.#skipBlanks()
     if (this.#take(']')) return list
     do list.push(this.#value(depth + 1))
     while (this.#take(','))
@@ -131,12 +155,12 @@ class Reader {
   #object(depth: number): JsonObject {
     this.#expect('{')
     const members = new Map<string, JsonText>()
-    this.#match(BLANK)
+    this.#skipBlanks()
     if (this.#take('}')) return members
     do {
-      this.#match(BLANK)
+      this.#skipBlanks()
       const name = this.#string()
-      this.#match(BLANK)
+      this.#skipBlanks()
       this.#expect(':')
       if (members.has(name)) throw new Unreadable(`the name ${name.slice(0, 32)} occurs twice in an object`)
       members.set(name, this.#value(depth + 1))

@@ -75,21 +75,18 @@ function inherit(inherited: Map<string, JsonText>, item: JsonObject): void {
 
 type Note = (text: string) => void
 
-/** @param value the field RV, which is never inherited */
-function parseReading(members: JsonObject, value: JsonText | undefined, units: UnitNames, note: Note): Reading {
+/** @param raw the field RV, which is never inherited */
+function parseReading(members: JsonObject, raw: JsonText | undefined, units: UnitNames, note: Note): Reading {
   const reason = textOf(members, 'TX')
   if (reason !== '' && !REASONS.test(reason)) note(`the reason TX ${shown(reason)} is unknown`)
   const meter = textOf(members, 'ST')
   if (!METER_STATES.test(meter)) note(`the state of the meter ST ${shown(meter)} is unknown`)
   const errors = textOf(members, 'EF')
   if (!/^[Et]{0,2}$/.test(errors)) note(`the error flags EF ${shown(errors)} are unknown`)
-  return {
-    ...parseTime(members.get('TM'), note),
-    reason: reason === '' ? undefined : reason,
-    meter,
-    errors,
-    ...(value === undefined ? NOTHING_MEASURED : parseMeasured(members, value, units, note)),
-  }
+  const { timeMs, clock } = parseTime(members.get('TM'), note)
+  const { value, obis, accumulating, unit } =
+    raw === undefined ? NOTHING_MEASURED : parseMeasured(members, raw, units, note)
+  return { timeMs, clock, reason: reason === '' ? undefined : reason, meter, errors, value, obis, accumulating, unit }
 }
 
 /** Unknown letters are kept up to this length. */

@@ -68,12 +68,12 @@ export function parseOcmf(text: string, units: UnitNames = OCMF_UNITS): Ocmf | P
   const signed = parseSignature(seal.value)
   if (isProblem(signed)) return signed
   const payload = trimmed.slice(5, bar)
-  return { ...signed, payload, ...parsePayload(payload, units) }
+  return withPayload(signed, payload, units)
 }
 
-type Content = Omit<Ocmf, 'scheme' | 'payload' | 'signature' | 'isDer'>
+type OcmfSeal = Pick<Ocmf, 'scheme' | 'signature' | 'isDer'>
 
-function parsePayload(payload: string, units: UnitNames): Content {
+function withPayload({ scheme, signature, isDer }: OcmfSeal, payload: string, units: UnitNames): Ocmf {
   const read = parseJsonText(payload)
   const members: JsonObject = !isProblem(read) && isJsonObject(read.value) ? read.value : new Map()
   const page = parsePagination(members)
@@ -81,7 +81,12 @@ function parsePayload(payload: string, units: UnitNames): Content {
   const { readings, notes } = parseReadings(members.get('RD'), units)
   const unreadable = isProblem(read) ? read.problem : 'it is not an object'
   return {
-    ...page,
+    scheme,
+    signature,
+    isDer,
+    payload,
+    context: page.context,
+    counter: page.counter,
     isVersionKnown: version === undefined || (typeof version === 'string' && /^1(\.|$)/.test(version)),
     gatewaySerial: textOf(members, 'GS'),
     meterSerial: textOf(members, 'MS'),
@@ -112,7 +117,7 @@ function parsePagination(members: JsonObject): Pick<Ocmf, 'context' | 'counter' 
   return { context, counter: undefined, notes: ['the pagination PG is greater than 2^53 - 1'] }
 }
 
-function parseSignature(members: JsonObject): Pick<Ocmf, 'scheme' | 'signature' | 'isDer'> | Problem {
+function parseSignature(members: JsonObject): OcmfSeal | Problem {
   const algorithm = members.get('SA') ?? DEFAULT_ALGORITHM
   const encoding = members.get('SE') ?? 'hex'
   const type = members.get('SM') ?? 'application/x-der'

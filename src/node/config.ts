@@ -74,7 +74,7 @@ export interface NodeConfigFile {
     readonly tokenHash: string
     readonly requestsPerSecond?: number
   }[]
-  /** Threads that verify client signatures; 0 verifies on the event loop. */
+  /** Threads that verify client signatures and run the tasks of contracts; 0 leaves both to the event loop. */
   readonly verifyWorkers?: number
   /** `false` disables durability, for measurements only: a crash of the machine may lose final transactions. */
   readonly sync?: boolean

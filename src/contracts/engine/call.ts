@@ -15,7 +15,7 @@ import type {
 } from './contract.js'
 import type { Entry } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
-import { inputText, runTask, type TaskResult } from './task.js'
+import { inputText, type PreparedCall, runTask } from './task.js'
 
 /**
  * Events of one transaction.
@@ -76,8 +76,7 @@ const NO_EVENTS: readonly EmittedEvent[] = []
 export class Call implements MethodContext {
   readonly #block: BlockContext
   readonly #entry: Entry<Method>
-  readonly #args: unknown
-  readonly #ranAhead: TaskResult | undefined
+  readonly #prepared: PreparedCall
   #changes: TransactionState | undefined
   #state: Namespace | undefined
   #events: EmittedEvent[] | undefined
@@ -86,17 +85,10 @@ export class Call implements MethodContext {
   /** First refusal. A handler that catches it cannot undo it. */
   refused: Refusal | undefined
 
-  constructor(
-    block: BlockContext,
-    { entry, args }: { readonly entry: Entry<Method>; readonly args: unknown },
-    transaction: Digest,
-    caller: Caller,
-    ranAhead: TaskResult | undefined,
-  ) {
+  constructor(block: BlockContext, prepared: PreparedCall, transaction: Digest, caller: Caller) {
     this.#block = block
-    this.#entry = entry
-    this.#args = args
-    this.#ranAhead = ranAhead
+    this.#entry = prepared.entry
+    this.#prepared = prepared
     this.transaction = transaction
     this.caller = caller
   }
@@ -161,9 +153,9 @@ export class Call implements MethodContext {
 
   run<I, O>(task: Task<never, I, O>, value: I): O {
     const input = inputText(value)
-    const known = this.#ranAhead
-    const isKnown = known?.task === task && known.input === input
-    return JSON.parse(isKnown ? known.output : runTask(task, this.#args, input, this.crypto)) as O
+    const { args, entry, ranAhead } = this.#prepared
+    const isKnown = ranAhead !== undefined && entry.definition.ahead?.task === task && ranAhead.input === input
+    return JSON.parse(isKnown ? ranAhead.output : runTask(task, args, input, this.crypto)) as O
   }
 
   emit(name: string, data: Json): void {

@@ -82,15 +82,39 @@ function encodeObject(object: object, depth: number): string {
   let out = '{'
   for (let i = 0; i < keys.length; i++) {
     const key = keys[i] as string
-    if (key === '__proto__') throw new NotCanonical('an object has the key __proto__')
-    out += `${i === 0 ? '' : ','}${encodeText(key)}:${encode((object as Record<string, unknown>)[key], depth)}`
+    out += (i === 0 ? '' : ',') + encodeName(key) + encode((object as Record<string, unknown>)[key], depth)
   }
   return `${out}}`
 }
 
-/** Keys are usually in order already, and checking is cheaper than sorting. */
+/** Encoded names of members. Contracts use the same few again and again. */
+const names = new Map<string, string>()
+/** Number of names after which they are collected anew, because clients choose some of them. */
+const NAMES_MAX = 2_048
+/** Longer names are not kept. */
+const NAME_LENGTH_MAX = 32
+
+function encodeName(name: string): string {
+  const known = names.get(name)
+  if (known !== undefined) return known
+  if (name === '__proto__') throw new NotCanonical('an object has the key __proto__')
+  const encoded = `${encodeText(name)}:`
+  if (names.size >= NAMES_MAX) names.clear()
+  if (name.length <= NAME_LENGTH_MAX) names.set(name, encoded)
+  return encoded
+}
+
+/** Up to this number of keys, sorting by insertion is faster than `Array.sort`. */
+const INSERTED_KEYS_MAX = 24
+
 function sorted(keys: string[]): readonly string[] {
-  for (let i = 1; i < keys.length; i++) if ((keys[i - 1] as string) > (keys[i] as string)) return keys.sort()
+  if (keys.length > INSERTED_KEYS_MAX) return keys.sort()
+  for (let i = 1; i < keys.length; i++) {
+    const key = keys[i] as string
+    let at = i
+    for (; at > 0 && (keys[at - 1] as string) > key; at--) keys[at] = keys[at - 1] as string
+    keys[at] = key
+  }
   return keys
 }
 

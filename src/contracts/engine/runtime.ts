@@ -24,7 +24,7 @@ import { type CodeHashes, type Entry, type Registered, Registry, versionOf } fro
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
-import { aheadOf, type TaskResult } from './task.js'
+import { aheadOf, type PreparedCall } from './task.js'
 import { TextSink } from './text.js'
 import { Versions } from './versions.js'
 
@@ -73,7 +73,7 @@ interface Judged {
   readonly prepared: Prepared
 }
 
-type Prepared = RuntimeRefusal | { readonly entry: Entry<Method>; readonly args: unknown }
+type Prepared = RuntimeRefusal | PreparedCall
 
 const EMPTY = new Uint8Array(0)
 const NO_EVENTS: readonly never[] = []
@@ -85,7 +85,6 @@ class ContractRuntime implements Runtime {
   readonly #settings: Settings
   /** Filled by `admit` and `ahead`, so that arguments are parsed once. */
   readonly #judged = new WeakMap<Transaction, Judged>()
-  readonly #taskResults = new WeakMap<Transaction, TaskResult>()
   /** Shared by all blocks, because a small block fills only a little of a chunk. */
   readonly #sink = new TextSink()
   #admission: Admission | undefined
@@ -145,7 +144,7 @@ class ContractRuntime implements Runtime {
       }
       const prepared = this.#prepare(transaction, by)
       this.#judged.set(transaction, { by, prepared })
-      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared, this.#taskResults)
+      const ahead = 'code' in prepared ? undefined : aheadOf(transaction, prepared)
       if (ahead !== undefined) found.push(ahead)
     }
     return found
@@ -253,13 +252,7 @@ class ContractRuntime implements Runtime {
     const { entry, args } = prepared
     const caller = authorized(entry.definition, callers.of(transaction))
     if ('code' in caller) return refusedReceipt(transaction, caller)
-    const call = new Call(
-      block,
-      prepared,
-      transaction.id,
-      caller,
-      entry.definition.ahead && this.#taskResults.get(transaction),
-    )
+    const call = new Call(block, prepared, transaction.id, caller)
     let result: string
     try {
       result = encodeOutput(entry.definition.handler(call, args as never))
@@ -398,5 +391,5 @@ function examine(
   const parsed = parseArguments(args)
   if ('problem' in parsed) return invalidArguments(parsed.problem)
   if (!entry.fits(parsed.value)) return unfit(entry, parsed.value)
-  return { entry, args: parsed.value }
+  return { entry, args: parsed.value, ranAhead: undefined }
 }

@@ -3,7 +3,7 @@ import type { CryptoSuite } from '../../crypto/suite.js'
 import type { StateReader, TaskJob } from '../../ports.js'
 import type { Transaction } from '../../types/index.js'
 import { viewOf } from './block-state.js'
-import type { Method, Task } from './contract.js'
+import type { Method } from './contract.js'
 import type { TransactionAhead } from './interface.js'
 import type { Entry } from './registry.js'
 
@@ -33,19 +33,17 @@ function frozen(value: unknown): unknown {
 
 export const inputText = (input: unknown): string => JSON.stringify(input ?? null)
 
-/** The output of a task of one transaction, and what it was computed from. */
-export interface TaskResult {
-  readonly task: Task
-  readonly input: string
-  readonly output: string
+/** A call whose arguments fit its method. */
+export interface PreparedCall {
+  readonly entry: Entry<Method>
+  readonly args: unknown
+  /** The output of its task from the first stage, and the input that it follows from. */
+  ranAhead: { readonly input: string; readonly output: string } | undefined
 }
 
 /** Returns the first stage of a call. A contract whose hints throw only loses their benefit. */
-export function aheadOf(
-  transaction: Transaction,
-  { entry, args }: { readonly entry: Entry<Method>; readonly args: unknown },
-  results: WeakMap<Transaction, TaskResult>,
-): TransactionAhead | undefined {
+export function aheadOf(transaction: Transaction, call: PreparedCall): TransactionAhead | undefined {
+  const { entry, args } = call
   const { ahead } = entry.definition
   if (ahead === undefined) return undefined
   const { task } = ahead
@@ -61,7 +59,9 @@ export function aheadOf(
       })
       return input === undefined ? undefined : { task, args: fromUtf8(transaction.args) as string, input }
     },
-    done: ({ input }, output) => void results.set(transaction, { task, input, output }),
+    done({ input }, output) {
+      call.ranAhead = { input, output }
+    },
   }
 }
 

@@ -1218,17 +1218,29 @@ export interface PkiMethods {
     readonly clock?: 'informative' | 'relative' | 'synchronized' | 'unknown'
     readonly key?: number
   }): {
-    readonly previous: number | null
+    readonly counter: number
+    readonly counterSigned: boolean
     readonly cryptographic: {
       readonly verdict: 'good'
     }
-    readonly legal: {
-      readonly knownAtHeight: number
-      readonly localMs?: number
-      readonly timeMs: number
-      readonly verdict: 'entitled' | 'undecided'
-      readonly status: 'active'
-    }
+    readonly entry: Digest
+    readonly gap: number
+    readonly key: number
+    readonly legal:
+      | {
+          readonly knownAtHeight: number
+          readonly status: 'active'
+          readonly timeMs: number
+          readonly verdict: 'entitled' | 'undecided'
+        }
+      | {
+          readonly knownAtHeight: number
+          readonly status: 'active'
+          readonly timeMs: number
+          readonly verdict: 'entitled' | 'undecided'
+          readonly localMs: number
+        }
+    readonly previous: number | null
     readonly quality: {
       readonly clock: string
       readonly timeMs: number | null
@@ -1263,14 +1275,9 @@ export interface PkiMethods {
       readonly first: Json
       readonly last: Json
     }
-    readonly counter: number
-    readonly counterSigned: boolean
-    readonly gap: number
-    readonly key: number
-    readonly entry: Digest
   }
 
-  /** Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters. */
+  /** undefined */
   anchorBatch(args: {
     readonly instrument: string
     readonly root: string
@@ -1305,7 +1312,7 @@ export interface PkiMethods {
 
 /** Queries of the contract `pki`. */
 export interface PkiQueries {
-  /** An instrument with its history and its keys, their status and last counters. */
+  /** undefined */
   instrument(args: { readonly instrument: string }): {
     readonly keys: readonly {
       readonly status: KeyStatus

@@ -21,7 +21,7 @@ export function readingsOf({ readings }: SignedRecord): {
 function readingOf(reading: Reading | undefined): Json {
   if (reading === undefined) return null
   const { timeMs = null, clock, reason = null, value = null, unit = null, obis = null } = reading
-  return { timeMs, clock, reason, value, unit, obis }
+  return { clock, obis, reason, timeMs, unit, value }
 }
 
 /** Returns the quantity of a message with its uncertainty, or `null` if there is no valid one. */

@@ -107,8 +107,8 @@ function readPlain(curve: SigningCurve, input: RecordInput): SignedRecord | Prob
   if (isTimed && (timeMs === undefined || clock === undefined)) return { problem: 'etalon-2 requires timeMs and clock' }
   if (!isTimed && (timeMs !== undefined || clock !== undefined)) return { problem: `${format} does not sign a time` }
   return {
-    ...NO_READINGS,
     seals: [{ bytes: utf8(plainText(input)), signature: fromBase64(signature), scheme: ownScheme(curve) }],
+    ...NO_READINGS,
     counter,
     counterSigned: format !== 'fabpki',
     timeMs,
@@ -140,11 +140,11 @@ export function withReadings(input: RecordInput, record: MeterRecord | Problem):
   const problem = contradiction(input, counter)
   if (problem !== undefined) return problem
   return {
-    ...record,
     counterSigned: true,
     timeMs: readings.at(-1)?.timeMs,
     clock: worstClock(readings),
     quantity: undefined,
+    ...record,
   }
 }
 

@@ -93,7 +93,7 @@ export const propose = defineMethod({
     const key = keyRecord(1, parsed, { usages, validUntilMs, replaces: null, possession })
     const history = birthOf(ctx, instrument, key)
     const base = { instrument, type, approval: approval ?? null, serial, organization, operator, seals }
-    const record: InstrumentRecord = { ...base, keys: [key], history }
+    const record: InstrumentRecord = { history, keys: [key], ...base }
     instruments.set(ctx.state, instrument, record)
     return announce(ctx, record, key)
   },

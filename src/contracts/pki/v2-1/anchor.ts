@@ -59,26 +59,37 @@ export const anchor = defineMethod({
     }
     const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
     const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
-    const now = { ...state, height: ctx.height, timeMs: ctx.timeMs }
-    const facts = { counter, counterSigned, gap, key: key.number }
+    const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
+    const inInstrument = series.append(ctx, Object.assign({}, series.counters, { [stream]: now }))
+    const { number } = key
     const { organization } = ctx.caller
-    const inInstrument = series.append(ctx, { ...series.counters, [stream]: now })
-    ctx.emit('pki/anchored', { ...facts, format, instrument, messageHash, organization, findings, inInstrument })
+    ctx.emit('pki/anchored', {
+      counter,
+      counterSigned,
+      findings,
+      format,
+      gap,
+      inInstrument,
+      instrument,
+      key: number,
+      messageHash,
+      organization,
+    })
     const legal = judgeKey(record, key, { timeMs: judgedMs })
     const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
     // Clients need the local time to judge the key again by later events.
     const localMs = signed.readings.at(-1)?.localMs
-    const times = { timeMs: judgedMs, ...(localMs === undefined ? {} : { localMs }), knownAtHeight: ctx.height }
+    const verdict = isCertain ? 'entitled' : 'undecided'
+    const judged = { knownAtHeight: ctx.height, status: 'active', timeMs: judgedMs, verdict } as const
     return {
-      entry: ctx.transaction,
-      ...facts,
-      previous: last?.counter ?? null,
+      counter,
+      counterSigned,
       cryptographic: { verdict: cryptographic },
-      legal: {
-        verdict: isCertain ? 'entitled' : 'undecided',
-        status: 'active',
-        ...times,
-      },
+      entry: ctx.transaction,
+      gap,
+      key: number,
+      legal: localMs === undefined ? judged : { localMs, ...judged },
+      previous: last?.counter ?? null,
       quality: qualityOf(signed, findings),
       quantity: quantityOf(signed),
       readings: readingsOf(signed),

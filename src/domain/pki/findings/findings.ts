@@ -17,9 +17,11 @@ export const RECORD_FINDINGS = {
 } as const
 export type RecordFinding = keyof typeof RECORD_FINDINGS
 
+const FINDINGS = Object.keys(RECORD_FINDINGS) as readonly RecordFinding[]
+
 /** Returns the findings that apply, in the order of RECORD_FINDINGS. */
 export const findingsIn = (applies: (finding: RecordFinding) => boolean): readonly RecordFinding[] =>
-  (Object.keys(RECORD_FINDINGS) as RecordFinding[]).filter(applies)
+  FINDINGS.filter(applies)
 
 /** What is kept of the good records with one counter. State of pki 2.0.0 lacks the optional fields. */
 export interface SeriesState extends LastKnown {
@@ -65,8 +67,8 @@ export function assess(
   const isOpen = leavesOpen(readings) ?? before.isOpen
   const begin = readings.findLast(isBegin)
   const interrupts = before.isOpen && begin !== undefined && link !== 'repeats' && !endsEarlier(readings)
-  const applies: Readonly<Record<RecordFinding, boolean>> = {
-    ...ownFindings(record, context),
+  const own: Partial<Record<RecordFinding, boolean>> = ownFindings(record, context)
+  const applies: Readonly<Record<Exclude<RecordFinding, keyof ReturnType<typeof ownFindings>>, boolean>> = {
     'counter-gap': gap > 0 || counter > firstCounter + 1,
     'counter-not-new':
       !isNew(record, last) ||
@@ -82,9 +84,11 @@ export function assess(
     'zone-not-signed': isLocal(readings),
   }
   const beginMs = begin === undefined ? before.beginMs : signedMs(begin)
-  const open = isOpen && beginMs !== undefined ? { beginMs } : {}
-  const state = { counter, readCounter: counter, ...times, registers, isOpen, ...open }
-  return { findings: findingsIn((it) => applies[it]), gap, interrupts, state }
+  const { recordTimeMs, trustedTimeMs } = times
+  const closed = { counter, isOpen, readCounter: counter, recordTimeMs, registers, trustedTimeMs }
+  const state = isOpen && beginMs !== undefined ? { beginMs, ...closed } : closed
+  const findings = findingsIn((it) => own[it] ?? applies[it as keyof typeof applies])
+  return { findings, gap, interrupts, state }
 }
 
 function linkOf(readings: SignedRecord['readings'], last: SeriesState | undefined, firstCounter: number): Link {

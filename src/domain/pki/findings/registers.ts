@@ -35,7 +35,8 @@ export function byRegister(readings: readonly Reading[]): ReadonlyMap<string, re
   // Two values for one moment belong to several registers, which cannot be told apart without their names.
   const isMixed = (list: readonly Reading[]): boolean =>
     list[0]?.obis === undefined && new Set(list.map(({ timeMs, reason }) => `${timeMs} ${reason}`)).size < list.length
-  return new Map([...lists].filter(([, list]) => !isMixed(list)))
+  for (const [key, list] of lists) if (isMixed(list)) lists.delete(key)
+  return lists
 }
 
 /** Energy without the name of a register is the reading of the meter (OCMF, table 7). */
@@ -68,8 +69,8 @@ export function judgeRegisters(
   return { isDecreasing, registers: [...known.values()].slice(-REGISTERS_MAX) }
 }
 
-function isBelow(reading: Reading, last: KnownRegister | undefined): boolean {
-  const [now, before] = [comparable({ ...reading, obis: '' }), last && comparable(last)]
+function isBelow({ value, unit }: Reading, last: KnownRegister | undefined): boolean {
+  const [now, before] = [comparable({ obis: '', value, unit }), last && comparable(last)]
   return now !== undefined && before !== undefined && compareDecimals(now.value, before.value) < 0
 }
 
@@ -92,5 +93,5 @@ function isRestart(reading: Reading, last: KnownRegister | undefined, isBeginUns
 function knownAfter(reading: Reading, last: KnownRegister | undefined): KnownRegister {
   const { obis = '', value = '', unit = null } = reading
   const fromZero = isBegin(reading) ? isZero(reading) : last?.fromZero
-  return { obis, value, unit, ...(fromZero === undefined ? {} : { fromZero }) }
+  return fromZero === undefined ? { obis, unit, value } : { fromZero, obis, unit, value }
 }

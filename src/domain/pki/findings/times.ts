@@ -19,7 +19,7 @@ export const isLocal = (readings: readonly Reading[]): boolean => readings.some(
 const slackMs = (readings: readonly Reading[]): number => (isLocal(readings) ? HOUR_MS : 0)
 
 const setTimes = (readings: readonly Reading[]): readonly number[] =>
-  readings.flatMap((it) => (it.clock === 'unknown' ? [] : (signedMs(it) ?? [])))
+  readings.map((it) => (it.clock === 'unknown' ? undefined : signedMs(it))).filter((it) => it !== undefined)
 
 /** Returns whether a time goes back within a register, or an end lies before its begin. */
 export function goesBack(readings: readonly Reading[], lists: Iterable<readonly Reading[]>): boolean {

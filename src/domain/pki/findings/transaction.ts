@@ -39,6 +39,7 @@ export function leavesOpen(readings: readonly Reading[]): boolean | undefined {
 
 /** Returns whether a register of the begin was replaced by another one, or by another unit. Further registers are fine. */
 export function isRegisterReplaced(readings: readonly Reading[]): boolean {
+  if (!readings.some(isBegin)) return false
   const measured = (isWanted: (it: Reading) => boolean): ReadonlySet<string> =>
     new Set(readings.filter((it) => it.value !== undefined && isWanted(it)).map(({ obis, unit }) => `${obis} ${unit}`))
   const [begin, end] = [measured(isBegin), measured(isEnd)]

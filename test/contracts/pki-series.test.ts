@@ -1,0 +1,69 @@
+import { expect, it } from 'vitest'
+import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
+import { pki21 } from '../../src/contracts/pki/v2-1/contract.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { MeterChain, testKey } from './pki-support.js'
+import { genesisOf } from './support.js'
+
+/** Where pki 2.1.0 keeps counters. */
+
+const [one, two] = [testKey('p256', 1), testKey('p256', 2)]
+
+function chainOf(pki: string): MeterChain {
+  const chain = new MeterChain([...BUILT_IN_CONTRACTS], genesisOf({ contracts: { pki } }))
+  chain.enliven('meter', one)
+  return chain
+}
+
+const changed = ({ changes }: MeterChain) => changes.map(({ key, value }) => `${value ? '+' : '-'}${key}`)
+
+async function countersOf(chain: MeterChain): Promise<unknown[]> {
+  const answer = await chain.ask('pki.instrument', { instrument: 'meter' })
+  return (answer as never as { value: { keys: never[] } }).value.keys.map(({ counters }) => counters.record?.counter)
+}
+
+it('changes one state key for a record or a batch', async () => {
+  const chain = chainOf('2.1.0')
+  for (const send of [() => chain.own('meter', one, 1), () => chain.batch(chain.batchOf('meter', 2, 9), one)]) {
+    expect(send().code).toBe('')
+    expect(changed(chain)).toEqual(['+pki/records/meter'])
+  }
+  expect(chain.own('meter', one, 9).code).toBe('pki/counter-replayed')
+  expect(chain.own('meter', one, 11).value).toMatchObject({ previous: 9, gap: 1 })
+  expect(await countersOf(chain)).toEqual([11])
+})
+
+it('continues the counters and the chain that 2.0.0 left', async () => {
+  const chain = chainOf('2.0.0')
+  const { entry } = chain.own('meter', one, 5).value
+  const approved = [{ version: '2.1.0', code: codeHashOf(pki21, nativeSuite), from: chain.height, proposal: 0 }]
+  chain.state.apply([{ key: 'governance/contracts/pki', value: canonicalBytes(approved) }])
+  expect(await countersOf(chain)).toEqual([5])
+  expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
+  const { value, events } = chain.own('meter', one, 6)
+  expect([value.previous, events[0]?.data]).toMatchObject([5, { inInstrument: { counter: 2, previous: entry } }])
+  expect(changed(chain)).toEqual(['-pki/counters/meter/1', '+pki/records/meter'])
+  expect(chain.own('meter', one, 6).code).toBe('pki/counter-replayed')
+})
+
+it('keeps the counters of each key when late records of an old key arrive between those of a new one', async () => {
+  const chain = chainOf('2.1.0')
+  chain.own('meter', one, 5)
+  const timeMs = chain.timeMs
+  chain.rotate('meter', one, two)
+  const late = (counter: number) => {
+    const signature = one.sign(`etalon pki record 2\nmeter\n${counter}\n${timeMs}\nsynchronized\n42`)
+    return chain.own('meter', one, counter, { key: 1, format: 'etalon-2', timeMs, clock: 'synchronized', signature })
+  }
+  const results = [
+    chain.own('meter', two, 1),
+    late(5),
+    late(6),
+    chain.own('meter', two, 1),
+    chain.own('meter', two, 2),
+    late(6),
+  ]
+  const replayed = 'pki/counter-replayed'
+  expect(results.map(({ code }) => code)).toEqual(['', replayed, '', replayed, '', replayed])
+  expect(await countersOf(chain)).toEqual([6, 2])
+})

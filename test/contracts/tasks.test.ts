@@ -1,0 +1,73 @@
+import { describe, expect, it } from 'vitest'
+import { runJob } from '../../src/contracts/engine/task.js'
+import { type Ahead, BUILT_IN_CONTRACTS, defineMethod, object, type Task, Type } from '../../src/contracts/index.js'
+import { tasksOf } from '../../src/contracts/tasks.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { Chain, transaction } from './support.js'
+
+/** Executes one call with and without the first stage. The handler returns the output for the input 1. */
+function bothWays(task: Task<{ list: number[] }, number>, hints: Partial<Ahead> = {}) {
+  let runs = 0
+  const counted: typeof task = (...given) => {
+    runs += 1
+    return task(...given)
+  }
+  const call = defineMethod({
+    summary: 'Runs a task.',
+    args: object({ list: Type.Array(Type.Integer({ minimum: 0, maximum: 9 }), { maxItems: 4 }) }),
+    roles: 'any',
+    ahead: { task: counted, input: () => 1, ...hints } as never,
+    events: [],
+    refusals: [],
+    handler: (ctx) => ctx.run(counted, 1) as never,
+  })
+  const contract = { name: 'own', version: '1.0.0', summary: '', reads: [], events: {}, refusals: {}, queries: {} }
+  const [without, ahead] = [false, true].map((isAhead) => {
+    const chain = new Chain([...BUILT_IN_CONTRACTS, { ...contract, methods: { call } }])
+    const sent = transaction('own.call', { from: 'maker', args: { list: [2, 1] } })
+    for (const first of isAhead ? chain.runtime.ahead([sent], chain.state, 1) : []) {
+      const job = first.job(chain.state)
+      const output = job && runJob(job, nativeSuite)
+      if (job && output !== undefined) first.done(job, output)
+    }
+    runs = 0
+    const [result] = chain.block(sent)
+    return { outcome: result?.code || result?.value, runs }
+  })
+  expect(ahead?.outcome).toEqual(without?.outcome)
+  return ahead
+}
+
+const fail = (): never => {
+  throw new Error('a bug')
+}
+
+describe('a task gives the same receipt with and without the first stage', () => {
+  const sum: Task<{ list: number[] }, number> = ({ list }, input) => ({ sum: list.reduce((a, b) => a + b, input) })
+
+  it('and does not run again', () => expect(bothWays(sum)).toEqual({ outcome: { sum: 4 }, runs: 0 }))
+
+  it.each<[string, Partial<Ahead>]>([
+    ['names another input', { input: () => 2 }],
+    ['names no input', { input: () => undefined }],
+    ['names another task', { task: () => ({ sum: 0 }) }],
+    ['throws', { input: fail, keys: fail }],
+  ])('if the hint %s', (_, hints) => expect(bothWays(sum, hints)).toEqual({ outcome: { sum: 4 }, runs: 1 }))
+
+  it('if its output is not JSON', () => {
+    const outcome = { list: [null], nan: null, zero: 0 }
+    expect(bothWays(() => ({ absent: undefined, list: [undefined], nan: Number.NaN, zero: -0 }))).toEqual({
+      outcome,
+      runs: 0,
+    })
+  })
+
+  it.each<[string, Task<{ list: number[] }, number>]>([
+    ['throws', fail],
+    ['changes its arguments', ({ list }) => list.sort()],
+  ])('if it %s', (_, task) => expect(bothWays(task)?.outcome).toBe('runtime/contract-fault'))
+})
+
+it('workers have every task of the built-in contracts without loading them', () => {
+  expect(tasksOf(BUILT_IN_CONTRACTS)).toEqual(tasksOf([]))
+})
