@@ -90,22 +90,27 @@ class Writer {
     return original.valueDeclaration
   }
 
+  /** Returns the text of the property `summary` in a definition, or in the function that creates it. */
+  #summaryIn(node) {
+    if (ts.isPropertyAssignment(node) && node.name.getText() === 'summary') return node.initializer.text
+    const own = ts.forEachChild(node, (child) => this.#summaryIn(child))
+    if (own !== undefined || !ts.isCallExpression(node)) return own
+    const { body } = this.#checker.getResolvedSignature(node)?.declaration ?? {}
+    return body !== undefined && ts.isCallExpression(body) ? this.#summaryIn(body) : undefined
+  }
+
   /** Writes one interface with a signature for each method or query. */
   calls(name, about, versions) {
     const symbols = versions.flatMap((definitions) => definitions.getProperties())
     const signatures = [...new Map(symbols.map((it) => [it.name, it])).values()].map((symbol) => {
       const [args, result] = this.#checker.getTypeArguments(this.#checker.getTypeOfSymbol(symbol))
-      const summaries = symbols.filter((it) => it.name === symbol.name).map((it) => summaryIn(this.#definitionOf(it)))
+      const summaries = symbols
+        .filter((it) => it.name === symbol.name)
+        .map((it) => this.#summaryIn(this.#definitionOf(it)))
       return `  /** ${summaries.findLast(Boolean)} */\n  ${symbol.name}(args: ${this.type(args, '  ')}): ${this.type(result, '  ')}\n`
     })
     return `/** ${about} */\nexport interface ${name} {\n${signatures.join('\n')}}\n`
   }
-}
-
-/** Returns the text of the property `summary` in a definition. */
-function summaryIn(node) {
-  if (ts.isPropertyAssignment(node) && node.name.getText() === 'summary') return node.initializer.text
-  return ts.forEachChild(node, summaryIn)
 }
 
 /** The text of src/contracts/generated/calls.ts. */

@@ -1228,17 +1228,18 @@ export interface PkiMethods {
     readonly key: number
     readonly legal:
       | {
-          readonly knownAtHeight: number
           readonly status: 'active'
           readonly timeMs: number
           readonly verdict: 'entitled' | 'undecided'
+          readonly localMs?: never
+          readonly knownAtHeight: number
         }
       | {
-          readonly knownAtHeight: number
           readonly status: 'active'
           readonly timeMs: number
           readonly verdict: 'entitled' | 'undecided'
           readonly localMs: number
+          readonly knownAtHeight: number
         }
     readonly previous: number | null
     readonly quality: {
@@ -1277,7 +1278,7 @@ export interface PkiMethods {
     }
   }
 
-  /** undefined */
+  /** Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters. */
   anchorBatch(args: {
     readonly instrument: string
     readonly root: string
@@ -1312,7 +1313,7 @@ export interface PkiMethods {
 
 /** Queries of the contract `pki`. */
 export interface PkiQueries {
-  /** undefined */
+  /** An instrument with its history and its keys, their status and last counters. */
   instrument(args: { readonly instrument: string }): {
     readonly keys: readonly {
       readonly status: KeyStatus

@@ -80,7 +80,7 @@ export const anchor = defineMethod({
     // Clients need the local time to judge the key again by later events.
     const localMs = signed.readings.at(-1)?.localMs
     const verdict = isCertain ? 'entitled' : 'undecided'
-    const judged = { knownAtHeight: ctx.height, status: 'active', timeMs: judgedMs, verdict } as const
+    const local = localMs === undefined ? {} : { localMs }
     return {
       counter,
       counterSigned,
@@ -88,7 +88,7 @@ export const anchor = defineMethod({
       entry: ctx.transaction,
       gap,
       key: number,
-      legal: localMs === undefined ? judged : { localMs, ...judged },
+      legal: { knownAtHeight: ctx.height, ...local, status: 'active', timeMs: judgedMs, verdict },
       previous: last?.counter ?? null,
       quality: qualityOf(signed, findings),
       quantity: quantityOf(signed),
