@@ -1,36 +1,67 @@
-/** Share of the keys that a full cache takes in. */
-const ADMITTED_SHARE = 1 / 16
+interface Kept<K> {
+  readonly name: string
+  readonly key: K
+  /** Since the hand last passed it. */
+  isUsed: boolean
+}
 
 /**
- * Keeps imported keys, because an import costs more than a verification. A fleet that sends in turn would evict every key
- * just before its next use. So a full cache takes in only a few new keys, at random, in place of the oldest ones.
+ * Keeps imported keys, because an import costs more than a verification. If every new key replaced an old one, a large fleet
+ * that sends in turn would evict each key just before its next use, and the evicted keys would hold memory until the next
+ * full garbage collection. So a full cache takes in only a key that was missed a short time ago, in place of an unused one.
  */
 export class KeyCache<K> {
-  readonly #keys = new Map<string, K>()
-  /** Names in the order of their arrival, as a ring. */
-  readonly #names: string[] = []
-  readonly #size: number
-  readonly #random: () => number
-  #oldest = 0
+  readonly #byName = new Map<string, Kept<K>>()
+  readonly #ring: Kept<K>[] = []
+  /** Fingerprints of keys that were missed lately. A collision only admits a key early. */
+  readonly #missed: Int32Array
+  #misses = 0
+  #hand = 0
 
-  constructor(size: number, random: () => number = Math.random) {
-    this.#size = size
-    this.#random = random
+  constructor(size: number) {
+    this.#missed = new Int32Array(size)
   }
 
   /** @param load returns `undefined` for an invalid key, which is not kept */
   get(name: string, load: () => K | undefined): K | undefined {
-    const known = this.#keys.get(name)
-    if (known !== undefined) return known
+    const known = this.#byName.get(name)
+    if (known !== undefined) {
+      known.isUsed = true
+      return known.key
+    }
     const key = load()
-    if (key === undefined) return undefined
-    if (this.#names.length < this.#size) this.#names.push(name)
-    else if (this.#random() < ADMITTED_SHARE) {
-      this.#keys.delete(this.#names[this.#oldest] as string)
-      this.#names[this.#oldest] = name
-      this.#oldest = (this.#oldest + 1) % this.#size
-    } else return key
-    this.#keys.set(name, key)
+    const place = key === undefined ? undefined : this.#placeFor(name)
+    if (key === undefined || place === undefined) return key
+    const kept = { name, key, isUsed: true }
+    this.#ring[place] = kept
+    this.#byName.set(name, kept)
     return key
   }
+
+  /** Returns a free place in the ring, if the key deserves one. */
+  #placeFor(name: string): number | undefined {
+    const size = this.#missed.length
+    if (this.#ring.length < size) return this.#ring.length
+    // The seed changes, so that two keys do not take each other's slot for ever.
+    const fingerprint = fingerprintOf(name, Math.floor(this.#misses++ / size))
+    const slot = (fingerprint >>> 0) % size
+    const isBack = this.#missed[slot] === fingerprint
+    this.#missed[slot] = fingerprint
+    if (!isBack) return undefined
+    this.#hand = (this.#hand + 1) % size
+    const old = this.#ring[this.#hand] as Kept<K>
+    const { isUsed } = old
+    old.isUsed = false
+    if (isUsed) return undefined
+    this.#byName.delete(old.name)
+    return this.#hand
+  }
+}
+
+/** FNV-1a of the end of a name, which is a part of the key itself. */
+function fingerprintOf(name: string, seed: number): number {
+  let hash = 0x811c9dc5 ^ Math.imul(seed, 0x9e3779b1)
+  for (let i = Math.max(0, name.length - 8); i < name.length; i++)
+    hash = Math.imul(hash ^ name.charCodeAt(i), 0x01000193)
+  return hash
 }

@@ -1,10 +1,8 @@
 import { expect, it } from 'vitest'
-import { Random } from '../../src/base/random.js'
 import { KeyCache } from '../../src/crypto/key-cache.js'
 
 function cacheOf(size: number) {
-  const random = new Random(1)
-  const cache = new KeyCache<string>(size, () => random.below(1_000) / 1_000)
+  const cache = new KeyCache<string>(size)
   /** Uses the keys in turn, and returns how many were kept. */
   return (from: number, to: number): number => {
     let kept = to - from
@@ -24,17 +22,15 @@ it('keeps a fleet that fits', () => {
   expect([round(0, 100), round(0, 100)]).toEqual([0, 100])
 })
 
-it('keeps nearly as many keys as it has room for, and no more, if a larger fleet sends in turn', () => {
+it.each([1_100, 1_500, 2_000, 4_000, 20_000])('keeps as many keys as it has room for if %i send in turn', (fleet) => {
   const round = cacheOf(1_000)
-  const kept = Array.from({ length: 12 }, () => round(0, 4_000)).slice(1)
-  expect(Math.min(...kept)).toBeGreaterThan(750)
-  expect(Math.max(...kept)).toBeLessThanOrEqual(1_000)
+  expect(Array.from({ length: 8 }, () => round(0, fleet))).toEqual([0, ...Array(7).fill(1_000)])
 })
 
 it('turns to another fleet', () => {
   const round = cacheOf(100)
   round(0, 100)
-  expect(Array.from({ length: 100 }, () => round(100, 150)).at(-1)).toBeGreaterThan(45)
+  expect(Array.from({ length: 100 }, () => round(100, 150)).at(-1)).toBe(50)
 })
 
 it('keeps no invalid key', () => {

@@ -80,7 +80,7 @@ export const anchor = defineMethod({
     // Clients need the local time to judge the key again by later events.
     const localMs = signed.readings.at(-1)?.localMs
     const verdict = isCertain ? 'entitled' : 'undecided'
-    const local = localMs === undefined ? {} : { localMs }
+    const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
     return {
       counter,
       counterSigned,
