@@ -9,7 +9,7 @@ const FLOORS = [
   ['replica'],
   ['client', 'api', 'node', 'sim'],
   ['format-2'],
-  ['verify', 'demo'],
+  ['verify', 'demo', 'gateway'],
   ['cli'],
 ]
 
@@ -30,6 +30,7 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 /** Rooms on one floor that may know another: the composition roots serve the API; clients check what the pure core defines. */
 const NEIGHBOURS_ALLOWED = {
   node: ['api'],
+  gateway: ['verify'],
   crypto: ['types'],
   codec: ['types', 'crypto'],
   formats: ['types', 'crypto'],
@@ -73,10 +74,16 @@ module.exports = {
       to: { dependencyTypes: ['core'] },
     },
     {
-      name: 'only-the-ledger-knows-level',
+      name: 'only-the-stores-know-level',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/ledger/' },
+      from: { path: '^src/', pathNot: '^src/(ledger|gateway/store)/' },
       to: { path: 'node_modules/(level|classic-level|memory-level|abstract-level)/' },
+    },
+    {
+      name: 'only-its-input-knows-mqtt',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/gateway/inputs/mqtt\\.ts$' },
+      to: { path: 'node_modules/mqtt/' },
     },
     {
       name: 'only-p2p-knows-libp2p',

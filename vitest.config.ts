@@ -30,6 +30,7 @@ const RELEASES = 'test/releases/**/*.test.ts'
 /** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
 const LONG = [
   'process/journeys',
+  'process/gateway',
   'process/reconfiguration',
   'dashboard/dashboard',
   'process/snapshot-join',

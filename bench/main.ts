@@ -5,6 +5,7 @@ import { STRATEGIES } from '../src/sim/adversary/strategies.js'
 import type { ClusterBenchResult } from './cluster.js'
 import type { DiskOptions } from './disk.js'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
+import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
 import { BenchError } from './report/bench-error.js'
 
@@ -133,6 +134,24 @@ program
     const fleet = { meters, curve, format }
     const options = { ...fixed, ...flags, workers, cores, fleet, warmUpSecondsMax: warmUp }
     printRun(await benchCluster({ ...options, workload: 'fleet' }, say), json)
+  })
+
+program
+  .command('gateway')
+  .description('a fleet whose readings reach the ledger through Mosquitto and etalon gateway')
+  .option('--meters <n>', 'meters', number(1, 10_000_000), 1_000)
+  .option('--readings <n>', 'readings of each meter', number(1, 1_000), 1)
+  .addOption(new Option('--batch', 'anchor in batches (default)').conflicts('single'))
+  .option('--single', 'anchor each reading by a transaction of its own')
+  .option('--wait <duration>', 'that option of the gateway')
+  .option('--kill', 'kill -9 of the gateway, the broker and a replica in turn')
+  .option('--json', 'the result as one line of JSON')
+  .action(async (flags: GatewayBenchOptions & { readonly json?: boolean }) => {
+    const { benchGateway, isExact } = await import('./gateway.js')
+    const result = await benchGateway(flags, say)
+    if (flags.json === true) printJson(result)
+    else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+    if (!isExact(result)) process.exitCode = 1
   })
 
 program

@@ -38,7 +38,7 @@ const PLANTED = [
   ['chain', "import '../consensus/index.js'", 'chain-knows-nothing-above'],
   ['codec', "import '../replica/index.js'", 'codec-knows-nothing-above'],
   ['replica', "import 'libp2p'", 'only-p2p-knows-libp2p'],
-  ['p2p', "import 'level'", 'only-the-ledger-knows-level'],
+  ['p2p', "import 'level'", 'only-the-stores-know-level'],
   ['client', "import '../replica/index.js'", 'the-client-knows-nothing-of-the-node'],
   ['contracts/engine', "import '../identity/records.js'", 'the-engine-knows-no-contract'],
   ['client', "import '../contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],

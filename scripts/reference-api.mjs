@@ -2,6 +2,7 @@
 import fastify from 'fastify'
 import { metricsOf } from '../dist/src/api/metrics.js'
 import { registerRoutes } from '../dist/src/api/routes.js'
+import { GATEWAY_METRICS } from '../dist/src/gateway/metrics.js'
 
 const HTTP_HEADER = `# HTTP API
 
@@ -35,6 +36,13 @@ const METRICS_HEADER = `# Metrics
 
 `
 
+const GATEWAY_HEADER = `
+## Gateway
+
+[A gateway](../how-to/run-a-gateway.md) serves these at its own \`GET /metrics\`, also with the default metrics of the process.
+
+`
+
 /** Routes and metrics use the modules of a replica only when they are called. */
 const NO_MODULES = {}
 
@@ -58,5 +66,10 @@ export async function metricsPage() {
   const rows = metricsOf(NO_MODULES)
     .registry.getMetricsAsArray()
     .map((metric) => `| \`${metric.name}\` | ${metric.constructor.name.toLowerCase()} | ${metric.help} |`)
-  return `${METRICS_HEADER}| metric | type | meaning |\n|---|---|---|\n${rows.join('\n')}\n`
+  const ofGateway = GATEWAY_METRICS.map(({ name, help, label }) => {
+    const type = name.endsWith('_total') ? 'counter' : 'gauge'
+    return `| \`${name}\` | ${type} | ${help}${label === undefined ? '' : ` By \`${label}\`.`} |`
+  })
+  const table = (lines) => `| metric | type | meaning |\n|---|---|---|\n${lines.join('\n')}\n`
+  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(ofGateway)}`
 }

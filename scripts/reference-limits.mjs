@@ -19,6 +19,7 @@ const SECTIONS = [
   ['Transactions and networks', /^types\//],
   ['API and SDK', /^(api|client)\/|^codec\/(channel|receipt-code)/],
   ['Replica', /^(replica|node|ledger|p2p)\/|^codec\/recovery/],
+  ['Gateway', /^gateway\//],
   ['Any contract', /^contracts\/engine\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(formats|sealed|crypto|domain)\//],

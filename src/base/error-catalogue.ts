@@ -631,6 +631,70 @@ export const ERROR_GROUPS = {
       },
     },
   },
+  gateway: {
+    title: 'Gateway',
+    intro: 'Errors of [a gateway](../how-to/run-a-gateway.md), and reasons for which it sets a record aside.',
+    errors: {
+      'gateway/other-network': {
+        title: 'The data folder of the gateway belongs to another network',
+        remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
+      },
+      'gateway/store-failed': {
+        status: 500,
+        title: 'The store of the gateway cannot be opened, read or written',
+        remedy:
+          'Check the disk, its free space and the permissions, and start the gateway again. If files are lost, restore the data folder from a backup.',
+      },
+      'gateway/unauthorized': {
+        status: 401,
+        title: 'The request may not use this route of the gateway',
+        remedy:
+          'Send the header `Authorization: Bearer TOKEN`. If the gateway has no token, call it as localhost or by its loopback address.',
+      },
+      'gateway/invalid-request': {
+        status: 400,
+        title: 'The gateway cannot read the request',
+        remedy: 'Compare it with the routes in docs/how-to/run-a-gateway.md.',
+      },
+      'gateway/busy': {
+        status: 503,
+        title: 'The gateway cannot serve the request now',
+        remedy: 'Repeat it later. A record that is delivered twice is anchored once.',
+      },
+      'gateway/not-found': {
+        status: 404,
+        title: 'The gateway has no such route, record or entry',
+        remedy: 'A record may be unread yet, set aside or trimmed. See `/v1/health` and `/v1/aside`.',
+      },
+      'gateway/not-anchored': {
+        status: 409,
+        title: 'The record is safe in the gateway, and has no proof yet',
+        remedy: 'Repeat the request later. If this lasts, see `/v1/health`.',
+      },
+      'gateway/ambiguous': {
+        status: 409,
+        title: 'The instrument has several records with this counter',
+        remedy: 'Request the proof by the id of the record, or add the parameter `key` or `stream`.',
+      },
+      'gateway/unreadable': {
+        title: 'Set aside: the content is no record, or is damaged',
+        remedy: 'Correct the sender, deliver the record again, and discard the entry.',
+      },
+      'gateway/unknown-instrument': {
+        title: 'Set aside: no instrument on the ledger has the id, the serial number or the key of the record',
+        remedy:
+          'Register the instrument with its serial number; the gateway then retries by itself. Or name the instrument in the URL or the topic.',
+      },
+      'gateway/not-entitled': {
+        title: 'Set aside: the signature is good, but the key was not entitled to make it',
+        remedy: 'See `etalon meter show`. The gateway retries by itself when the instrument changes on the ledger.',
+      },
+      'gateway/too-old': {
+        title: 'Set aside: the gateway has trimmed the records up to this counter, so it may have anchored this one',
+        remedy: 'Discard the entry if the record is anchored. Otherwise anchor it with another gateway.',
+      },
+    },
+  },
   api: {
     title: 'Requests to a replica',
     intro: 'Problem documents (RFC 9457) of the HTTP API, with their status.',

@@ -97,6 +97,10 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     description: 'keys of measuring instruments, and the records signed with them',
     load: async () => (await import('./commands/meter/index.js')).meter,
   },
+  gateway: {
+    description: 'take signed records from a folder, HTTP or MQTT, anchor them, and hand out their proofs',
+    load: async () => (await import('./commands/gateway.js')).gateway,
+  },
   measure: {
     description: 'approved measuring software, measuring systems and their results',
     load: async () => (await import('./commands/measure/index.js')).measure,

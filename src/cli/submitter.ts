@@ -112,7 +112,7 @@ function memberIdentity(path: string): MemberKey {
 }
 
 /** @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid` */
-function readToken(path: string): string {
+export function readToken(path: string): string {
   const token = readSecretText(path).trim()
   if (/^[A-Za-z0-9._~+/-]+=*$/.test(token)) return token
   throw new EtalonError('keys/invalid', `${path} contains no bearer token`, {

@@ -147,6 +147,9 @@ function curveOf({ seals }: SignedRecord): KeyCurve | undefined {
   return curve === 'rsa' ? undefined : curve
 }
 
+/** Reads a key that a record or its container states. */
+export const statedKey = (text: string, record: SignedRecord): PublicKey | undefined => parseKey(text, curveOf(record))
+
 /** Reads a key that may be only a point. */
 function parseKey(text: string, curve: KeyCurve | undefined): PublicKey | undefined {
   const own = parseKeyText(text)

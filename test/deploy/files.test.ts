@@ -60,8 +60,8 @@ it('the health check of the image follows the replica', async () => {
 const hasSystemd = spawnSync('systemd-analyze', ['--version']).status === 0
 if (!hasSystemd) console.warn('skipped: systemd-analyze (Debian package systemd) is not installed')
 
-it.skipIf(!hasSystemd)('systemd has no objection to the unit', () => {
-  const { status, stderr } = spawnSync('systemd-analyze', ['verify', 'deploy/etalon.service'], { encoding: 'utf8' })
+it.skipIf(!hasSystemd).each(['etalon.service', 'etalon-gateway.service'])('systemd has no objection to %s', (unit) => {
+  const { status, stderr } = spawnSync('systemd-analyze', ['verify', `deploy/${unit}`], { encoding: 'utf8' })
   // It reports an unknown setting, but still succeeds.
-  expect([status, stderr.split('\n').filter((line) => line.includes('etalon.service'))]).toEqual([0, []])
+  expect([status, stderr.split('\n').filter((line) => line.includes(unit))]).toEqual([0, []])
 })

@@ -76,15 +76,15 @@ afterAll(() => {
   rmSync(folder, { recursive: true })
 })
 
-describe('meter-gateway.mjs', () => {
+describe('anchor-batch.mjs', () => {
   it('anchors each record once, although it is killed', async () => {
     await example('meter.mjs', 'station-1', records, '3')
-    const killed = spawn(process.execPath, ['examples/meter-gateway.mjs', 'station-1', records], { env: environment })
+    const killed = spawn(process.execPath, ['examples/anchor-batch.mjs', 'station-1', records], { env: environment })
     await printed(killed, /anchoring T1 to T3/)
     killed.kill('SIGKILL')
     await example('meter.mjs', 'station-1', records, '2')
-    await example('meter-gateway.mjs', 'station-1', records)
-    expect((await example('meter-gateway.mjs', 'station-1', records)).stdout).toBe('')
+    await example('anchor-batch.mjs', 'station-1', records)
+    expect((await example('anchor-batch.mjs', 'station-1', records)).stdout).toBe('')
     const counters: number[] = []
     for await (const { data } of anchoredRecords(clientOf('nmi'), 'station-1')) {
       const { firstCounter, lastCounter } = data as { readonly firstCounter: number; readonly lastCounter: number }
@@ -99,7 +99,7 @@ describe('inspector.mjs', () => {
   const inspect = (name: string) =>
     example('inspector.mjs', genesisPath, join(records, name), join(records, 'T2.ocmf.proof.json'))
 
-  it('accepts a record that the gateway anchored', async () => {
+  it('accepts a record that the example anchored', async () => {
     expect((await inspect('T2.ocmf')).stdout).toMatch(/^VALID\n.*\ninstrument {2}station-1\n/)
   })
 

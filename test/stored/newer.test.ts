@@ -47,6 +47,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['fleet-record', 'new', 'verify /new G'],
   ['founder', 'new', 'init genesis --network next --out /out /new'],
   ['fuel-opening', 'new', `fuel reveal /new ${SUBMIT}`],
+  ['gateway', 'gateway.json', `gateway --data /. --port 0 ${SUBMIT}`],
   ['genesis', 'new', 'genesis /new'],
   ['keys', 'new', 'keys show /new'],
   ['log-export', 'new', 'log verify-export /new G'],

@@ -1,5 +1,4 @@
 import '../../base/polyfill.js'
-import { constants } from 'node:os'
 import { setFlagsFromString } from 'node:v8'
 import { readConfig } from '../../node/config.js'
 import { DEFAULTS } from '../../node/config-defaults.js'
@@ -9,6 +8,7 @@ import { adjustableLogger } from '../../node/logger.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
 import { command } from '../command.js'
 import { EXIT, exitOf, printJson, say, sayError, usage } from '../output.js'
+import { handleSignals } from '../signals.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
@@ -68,27 +68,3 @@ export const start = command('start')
     // Log and ledger are closed. Timers and sockets that libraries leave behind must not keep the process alive.
     process.exit(halted ? EXIT.failed : 0)
   })
-
-/**
- * Handles signals from now on, because PID 1 of a container has no default actions. SIGINT and SIGTERM end the process at
- * once during the start, and when they are repeated.
- * @returns a function to call after the start. It resolves when the replica is to stop, or its parent process has ended.
- */
-function handleSignals(): () => Promise<void> {
-  let stopInOrder: (() => void) | undefined
-  for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-    let isRepeated = false
-    process.on(signal, () => {
-      if (stopInOrder === undefined || isRepeated) process.exit(128 + constants.signals[signal])
-      isRepeated = true
-      stopInOrder()
-    })
-  }
-  // Rotations of logs send these. Without a listener, SIGHUP ends Node, and SIGUSR1 opens its debugger.
-  for (const signal of ['SIGHUP', 'SIGUSR1'] as const) process.on(signal, () => undefined)
-  return () =>
-    new Promise((resolve) => {
-      stopInOrder = resolve
-      process.once('disconnect', () => resolve())
-    })
-}

@@ -1226,21 +1226,13 @@ export interface PkiMethods {
     readonly entry: Digest
     readonly gap: number
     readonly key: number
-    readonly legal:
-      | {
-          readonly status: 'active'
-          readonly timeMs: number
-          readonly verdict: 'entitled' | 'undecided'
-          readonly localMs?: never
-          readonly knownAtHeight: number
-        }
-      | {
-          readonly status: 'active'
-          readonly timeMs: number
-          readonly verdict: 'entitled' | 'undecided'
-          readonly localMs: number
-          readonly knownAtHeight: number
-        }
+    readonly legal: {
+      readonly status: 'active'
+      readonly timeMs: number
+      readonly verdict: 'entitled' | 'undecided'
+      readonly localMs?: number
+      readonly knownAtHeight: number
+    }
     readonly previous: number | null
     readonly quality: {
       readonly clock: string
@@ -1508,6 +1500,9 @@ export interface PkiQueries {
 
   /** The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer. */
   lookUp(args: { readonly instruments: readonly string[] }): readonly (InstrumentRecord | null)[]
+
+  /** The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end. */
+  directory(args: { readonly after?: string }): readonly InstrumentRecord[]
 }
 
 /** Methods of the contract `privacy`. */

@@ -8,6 +8,7 @@ import type { PkiRefusal } from '../refusals.js'
 import { anchor } from './anchor.js'
 import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './anchor-records.js'
 import { withAnyRecord } from './arguments.js'
+import { directory } from './directory.js'
 import { lookUp } from './look-up.js'
 import { seriesInChain } from './series.js'
 import { verify } from './verify.js'
@@ -24,7 +25,7 @@ export const changes = {
     anchorBatch: anchorBatchIn(seriesInChain),
     anchorRecords,
   },
-  queries: { instrument: instrumentIn(seriesInChain), verify, anchoredRoot, lookUp },
+  queries: { instrument: instrumentIn(seriesInChain), verify, anchoredRoot, lookUp, directory },
   events: fleetEvents,
   refusals: fleetRefusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>

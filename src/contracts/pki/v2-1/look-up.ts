@@ -7,7 +7,7 @@ import { Instrument } from '../arguments.js'
 import { instruments } from '../records.js'
 
 /** Characters of the records in one answer. With its brackets and commas, it stays within the limit of a result. */
-const ANSWER_LENGTH_MAX = 65_000
+export const ANSWER_LENGTH_MAX = 65_000
 
 export const lookUp = defineQuery({
   summary:

@@ -1,9 +1,10 @@
 // Anchors the signed records of a charging station, and writes a proof beside each of them for the customer.
 //
-//   node examples/meter-gateway.mjs station-1 records
+//   node examples/anchor-batch.mjs station-1 records
 //
 // Run it as often as you like, for example by cron. It may be killed at any moment, and anchors no record twice: the
-// ledger knows the newest anchored counter, so the gateway needs no memory of its own.
+// ledger knows the newest anchored counter, so the program needs no memory of its own. It shows the SDK; to operate a fleet,
+// run `etalon gateway`.
 import { existsSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { anchoredRecords, batchOf, instrumentStateKey, nobleSuite } from 'etalon/client'

@@ -1,0 +1,107 @@
+import { hash } from 'node:crypto'
+import { type EtalonClient, fleetBatchOf, fleetLeaf } from '../../src/client/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { verifyEvidence } from '../../src/verify/index.js'
+import type { Reading } from './meters.js'
+import type { GatewayProcess } from './processes.js'
+
+/** Requests that are open at the same time. */
+const AT_ONCE = 16
+/** Readings whose whole proof is verified. */
+const PROOFS = 100
+
+export interface Audit {
+  /** Readings that the ledger has anchored exactly once. */
+  readonly anchoredOnce: number
+  /** All records that the ledger has anchored, whatever they are. */
+  readonly anchoredInAll: number
+  readonly transactions: number
+  readonly proofsChecked: number
+  readonly proofsValid: number
+}
+
+interface Anchoring {
+  readonly transaction: string | undefined
+  readonly data: { readonly messageHash?: string; readonly root?: string; readonly count?: number }
+}
+
+async function inGroups<T, R>(items: readonly T[], task: (item: T) => Promise<R>): Promise<R[]> {
+  const results: R[] = []
+  for (let at = 0; at < items.length; at += AT_ONCE) {
+    results.push(...(await Promise.all(items.slice(at, at + AT_ONCE).map(task))))
+  }
+  return results
+}
+
+export const pathOf = ({ instrument, counter }: Reading): string => `/v1/instruments/${instrument}/records/${counter}`
+
+/** Judges by the verified blocks after a height what was anchored. Believes nothing that the gateway says. */
+export async function audit(
+  client: EtalonClient,
+  afterHeight: number,
+  gateway: GatewayProcess,
+  readings: readonly Reading[],
+): Promise<Audit> {
+  const heights = Array.from({ length: (await client.height()) - afterHeight }, (_, i) => afterHeight + 1 + i)
+  const anchorings = (await inGroups(heights, (height) => anchoringsAt(client, height))).flat()
+  const roots = anchorings.filter(({ data }) => data.root !== undefined)
+  const anchoredOnce = roots.length > 0 ? await inBatches(roots, gateway, readings) : singly(anchorings, readings)
+  const step = Math.ceil(readings.length / PROOFS)
+  const proofs = await inGroups(
+    readings.filter((_, index) => index % step === 0),
+    (reading) => isProven(client, gateway, reading),
+  )
+  return {
+    anchoredOnce,
+    anchoredInAll: anchorings.reduce((sum, { data }) => sum + (data.count ?? 1), 0),
+    transactions: anchorings.length,
+    proofsChecked: proofs.length,
+    proofsValid: proofs.filter((isValid) => isValid).length,
+  }
+}
+
+async function anchoringsAt(client: EtalonClient, height: number): Promise<readonly Anchoring[]> {
+  return (await client.block(height)).transactions.flatMap(({ id, events }) =>
+    events
+      .filter(({ name }) => name === 'pki/anchored' || name === 'pki/records-anchored')
+      .map(({ data }) => ({ transaction: id, data: data as Anchoring['data'] })),
+  )
+}
+
+function singly(anchorings: readonly Anchoring[], readings: readonly Reading[]): number {
+  const counts = new Map<string | undefined, number>()
+  for (const { data } of anchorings) counts.set(data.messageHash, (counts.get(data.messageHash) ?? 0) + 1)
+  return readings.filter(({ message }) => counts.get(hash('sha256', message)) === 1).length
+}
+
+/** Builds every tree again, from the published readings at the positions that the gateway names. */
+async function inBatches(
+  roots: readonly Anchoring[],
+  gateway: GatewayProcess,
+  readings: readonly Reading[],
+): Promise<number> {
+  const { sha256 } = nativeSuite
+  const leavesOf = new Map(roots.map(({ transaction }) => [transaction, [] as Uint8Array[]]))
+  await inGroups(readings, async (reading) => {
+    type Listed = { readonly anchored: { readonly transaction: string; readonly index: number } | null }
+    const { records } = await gateway.get<{ readonly records: readonly Listed[] }>(pathOf(reading))
+    const place = records[0]?.anchored
+    const leaves = place && leavesOf.get(place.transaction)
+    const { instrument, message } = reading
+    if (place && leaves)
+      leaves[place.index] = fleetLeaf(sha256, { instrument, key: 1, record: { format: 'ocmf', message } })
+  })
+  return roots.reduce((sum, { transaction, data }) => {
+    const leaves = (leavesOf.get(transaction) ?? []).filter(() => true)
+    return leaves.length > 0 && fleetBatchOf(sha256, leaves).statement.root === data.root ? sum + leaves.length : sum
+  }, 0)
+}
+
+async function isProven(client: EtalonClient, gateway: GatewayProcess, reading: Reading): Promise<boolean> {
+  const response = await fetch(`${gateway.url}${pathOf(reading)}/proof`)
+  if (!response.ok) return false
+  const verdict = await verifyEvidence(await response.text(), { genesis: client.light.genesis })
+  if (verdict.kind === 'fleet-record') return verdict.valid && verdict.record.message === reading.message
+  const [event] = verdict.kind === 'receipt' && verdict.valid ? verdict.events : []
+  return (event?.data as Anchoring['data'] | undefined)?.messageHash === hash('sha256', reading.message)
+}

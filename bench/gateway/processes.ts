@@ -1,0 +1,99 @@
+import { type ChildProcess, execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { createInterface } from 'node:readline'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
+import { processUsage } from '../process-usage.js'
+
+/** The bundled command line, from the compiled benchmark and from its source. */
+const ETALON = fileURLToPath(import.meta.url).replace(/(?:dist\/)?bench\/gateway\/[^/]+$/, 'dist/bundle/cli/main.js')
+const POLL_MS = 100
+/** Time without progress after which a wait fails, ms. */
+const STALLED_MS = 200_000
+
+/** Waits until a condition returns true. Any other result that differs from the one before counts as progress. */
+export async function until(what: string, condition: () => unknown): Promise<void> {
+  let last: unknown
+  for (let sinceMs = performance.now(); ; await sleep(POLL_MS)) {
+    const result = await condition()
+    if (result === true) return
+    if (result !== last) sinceMs = performance.now()
+    if (performance.now() - sinceMs > STALLED_MS) throw new Error(`waited in vain until ${what}: ${String(result)}`)
+    last = result
+  }
+}
+
+export async function end(child: ChildProcess | undefined, signal: 'SIGTERM' | 'SIGKILL'): Promise<void> {
+  if (child === undefined || child.exitCode !== null || child.signalCode !== null) return
+  child.kill(signal)
+  await once(child, 'exit')
+}
+
+/** Runs a command of etalon, and returns its output. @throws unless its exit status is 0 */
+export async function etalon(...args: readonly string[]): Promise<string> {
+  return (await promisify(execFile)(process.execPath, [ETALON, ...args], { maxBuffer: 2 ** 28 })).stdout
+}
+
+export interface Health {
+  readonly healthy: boolean
+  readonly problems: Readonly<Record<string, string>>
+  readonly backlog: number
+  readonly aside: number
+  readonly instruments: number
+}
+
+/** `etalon gateway` as a process, with its usage over all its starts. */
+export class GatewayProcess {
+  url = ''
+  rssPeakMiB = 0
+  readonly #args: readonly string[]
+  readonly #log: number
+  #child: ChildProcess | undefined
+  #endedMicros = 0
+
+  /** @param log file descriptor for its log */
+  constructor(args: readonly string[], log: number) {
+    this.#args = args
+    this.#log = log
+  }
+
+  async start(): Promise<void> {
+    const args = [ETALON, 'gateway', ...this.#args, '--port', '0', '--json']
+    // As in deploy/etalon-gateway.service.
+    const env = { MALLOC_ARENA_MAX: '1', ...process.env }
+    const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', this.#log], env })
+    this.#child = child
+    const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream })
+    const [line = '{}'] = await Promise.race([once(lines, 'line'), once(lines, 'close')])
+    const { url } = JSON.parse(line) as { readonly url?: string }
+    if (url === undefined) throw new Error(`the gateway did not start: ${line}`)
+    this.url = url
+  }
+
+  /** Returns the CPU time so far, µs. */
+  cpuMicros(): number {
+    const child = this.#child
+    if (child?.pid === undefined || child.exitCode !== null) return this.#endedMicros
+    const { cpuMicros, rssPeakMiB } = processUsage(child.pid)
+    this.rssPeakMiB = Math.max(this.rssPeakMiB, rssPeakMiB)
+    return this.#endedMicros + cpuMicros
+  }
+
+  /** @returns the exit status */
+  async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null | undefined> {
+    this.#endedMicros = this.cpuMicros()
+    const child = this.#child
+    this.#child = undefined
+    await end(child, signal)
+    return child?.exitCode
+  }
+
+  async get<T>(path: string): Promise<T> {
+    return (await (await fetch(this.url + path)).json()) as T
+  }
+
+  health(): Promise<Health> {
+    return this.get('/v1/health')
+  }
+}

@@ -1,0 +1,155 @@
+import '../../base/polyfill.js'
+import { resolve } from 'node:path'
+import { BATCH_RECORDS_MAX } from '../../contracts/pki/methods/anchor.js'
+import { type GatewayOptions, startGateway } from '../../gateway/gateway.js'
+import { Topics } from '../../gateway/inputs/topics.js'
+import { readSecretText } from '../../node/keystore.js'
+import { createLogger } from '../../node/logger.js'
+import { isLoopback } from '../../node/open-reads.js'
+import { guardStandardStreams } from '../../node/standard-streams.js'
+import { collect, type OptionsOf, submittingAs } from '../command.js'
+import { readTextFile } from '../files.js'
+import { EXIT, printJson, readDuration, readInteger, say, sayError, usage } from '../output.js'
+import { handleSignals } from '../signals.js'
+import { submittingClient } from '../submit-call.js'
+import { readToken } from '../submitter.js'
+import { defined } from './meter/options.js'
+
+/** Removes all rights of others from new files. */
+const OWNER_ONLY = 0o077
+const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
+
+const declared = submittingAs('gateway')
+  .requiredOption('--data <dir>', 'folder of the store, which holds the records and their proofs')
+  .option('--single', 'anchor each record by a transaction of its own, instead of in batches')
+  .option('--batch-size <n>', 'most records in a batch', '10000')
+  .option('--wait <duration>', 'time for which a record waits for others (default: 10s; 2s with --single)')
+  .option('--backlog <n>', 'waiting records from which the inputs take nothing', '1000000')
+  .option('--keep <duration>', 'delete records and their proofs after this time, such as 400d (default: never)')
+  .option('--folder <dir>', 'take the files that appear in this folder')
+  .optionsGroup('HTTP options:')
+  .option('--host <address>', 'address to listen on; any but loopback needs --operator-token-file', '127.0.0.1')
+  .option('--port <port>', 'port to listen on', '8100')
+  .option('--operator-token-file <file>', 'file with the bearer token that requests must have')
+  .option('--sender-token-file <file>', 'file with a second token, which can only deliver records')
+  .option('--tls-certificate <file>', 'serve HTTPS with this certificate (PEM)')
+  .option('--tls-key <file>', 'private key of that certificate (PEM)')
+  .optionsGroup('MQTT options:')
+  .option('--mqtt <url>', 'take messages from this broker: mqtt://HOST:PORT, or mqtts:// for TLS')
+  .option('--topic <filter>', 'topic filter, may be repeated; a level {instrument} names the instrument', collect)
+  .option('--mqtt-client-id <id>', 'name of the session at the broker (default: the id in the data folder)')
+  .option('--mqtt-version <version>', 'version of the protocol: 5 or 3.1.1 (default: 5)')
+  .option('--mqtt-user <name>', 'user name at the broker')
+  .option('--mqtt-password-file <file>', 'file with the password of that user')
+  .option('--mqtt-ca <file>', 'certificates that the broker is checked against (default: those of Node)')
+  .option('--mqtt-certificate <file>', 'certificate by which the gateway identifies itself to the broker (PEM)')
+  .option('--mqtt-key <file>', 'private key of that certificate (PEM)')
+  .optionsGroup('')
+
+type Options = OptionsOf<typeof declared>
+
+/** Runs a gateway until it is stopped. */
+export const gateway = declared
+  .addHelpText('after', '\ndocs/how-to/run-a-gateway.md describes the inputs, the routes and the guarantees.')
+  .action(async (options) => {
+    const own = gatewayOptions(options)
+    const { client, submitter, urls } = submittingClient(options)
+    const network = { client, organization: submitter.identity.organization, addresses: new Set(urls).size }
+    // LevelDB has no option for the mode of its files.
+    const mask = process.umask(OWNER_ONLY)
+    const running = await startGateway(own, network, createLogger('info')).catch((error: unknown) => {
+      process.umask(mask)
+      throw error
+    })
+    guardStandardStreams()
+    const stopped = handleSignals()()
+    const { url } = running
+    if (options.json === true) printJson({ kind: 'started', url, mode: own.mode, pid: process.pid })
+    else say(`gateway at ${url}, anchoring ${own.mode === 'batch' ? 'in batches' : 'single records'}`)
+    const failure = await Promise.race([stopped, running.failed])
+    if (failure !== undefined) sayError(failure)
+    await running.stop()
+    // The store is closed. Requests to replicas that do not answer must not keep the process alive.
+    process.exit(failure === undefined ? EXIT.ok : EXIT.failed)
+  })
+
+function gatewayOptions(options: Options): GatewayOptions {
+  const { data, folder, keep } = options
+  const mode = options.single === true ? 'single' : 'batch'
+  return {
+    data,
+    mode,
+    batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
+    waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
+    backlogMax: readInteger('--backlog', options.backlog, 1, Number.MAX_SAFE_INTEGER),
+    keepMs: keep === undefined ? undefined : readDuration(keep),
+    folder: folder === undefined ? undefined : { path: ownFolder(folder, data) },
+    http: httpOptions(options),
+    mqtt: mqttOptions(options),
+  }
+}
+
+/** The gateway moves the files of its folder, which must not happen to those of its store. */
+function ownFolder(folder: string, data: string): string {
+  if (![resolve(data), resolve(data, 'store')].includes(resolve(folder))) return folder
+  throw usage('--folder is the folder of the store', 'Use a folder that holds only incoming records.')
+}
+
+function httpOptions(options: Options): GatewayOptions['http'] {
+  const { host, operatorTokenFile, senderTokenFile, tlsCertificate: certificate, tlsKey: key } = options
+  if (operatorTokenFile === undefined && (senderTokenFile !== undefined || !isLoopback(host))) {
+    const what = senderTokenFile === undefined ? `--host ${host}` : '--sender-token-file'
+    throw usage(`${what} needs --operator-token-file`, 'Create a token with `etalon keys token`.')
+  }
+  demandBoth('--tls-certificate', certificate, '--tls-key', key)
+  return {
+    host,
+    port: readInteger('--port', options.port, 0, 65_535),
+    tokens: { operator: optional(operatorTokenFile, readToken), sender: optional(senderTokenFile, readToken) },
+    tls: certificate === undefined || key === undefined ? undefined : { certificate, key },
+  }
+}
+
+function mqttOptions(options: Options): GatewayOptions['mqtt'] {
+  const { mqtt: url, topic, mqttUser, mqttPasswordFile, mqttCa, mqttCertificate, mqttKey, mqttVersion = '5' } = options
+  demandBoth('--mqtt', url, '--topic', topic)
+  if (url === undefined || topic === undefined) {
+    if (!Object.keys(options).some((name) => name.startsWith('mqtt'))) return undefined
+    throw usage('an option for MQTT is given, but no broker', 'Add --mqtt and --topic.')
+  }
+  const { protocol, hostname, username, password } = URL.canParse(url) ? new URL(url) : ({} as Partial<URL>)
+  if (username || password) {
+    throw usage('--mqtt contains credentials, which other users can see', 'Use --mqtt-user and --mqtt-password-file.')
+  }
+  if (!hostname || (protocol !== 'mqtt:' && protocol !== 'mqtts:')) {
+    throw usage('--mqtt is not the address of a broker', 'Write it like mqtt://127.0.0.1:1883, or mqtts:// for TLS.')
+  }
+  if (protocol === 'mqtt:' && (mqttCa ?? mqttCertificate) !== undefined) {
+    throw usage('certificates for MQTT need TLS', 'Write the address with mqtts://.')
+  }
+  if (!['5', '3.1.1'].includes(mqttVersion)) throw usage(`--mqtt-version cannot be ${mqttVersion}`, 'Use 5 or 3.1.1.')
+  demandBoth('--mqtt-certificate', mqttCertificate, '--mqtt-key', mqttKey)
+  if (mqttPasswordFile !== undefined) demandBoth('--mqtt-user', mqttUser, '--mqtt-password-file', mqttPasswordFile)
+  return {
+    url,
+    topics: new Topics(topic),
+    protocolVersion: mqttVersion === '5' ? 5 : 4,
+    ...defined({
+      clientId: options.mqttClientId,
+      username: mqttUser,
+      password: optional(mqttPasswordFile, readSecretText)?.replace(/[\r\n]+$/, ''),
+      ca: optional(mqttCa, readTextFile),
+      cert: optional(mqttCertificate, readTextFile),
+      key: optional(mqttKey, readSecretText),
+    }),
+  }
+}
+
+const optional = (path: string | undefined, read: (path: string) => string): string | undefined =>
+  path === undefined ? undefined : read(path)
+
+function demandBoth(one: string, first: unknown, other: string, second: unknown): void {
+  if ((first === undefined) === (second === undefined)) return
+  const [given, missing] = first === undefined ? [other, one] : [one, other]
+  throw usage(`${given} needs ${missing}`, `Add ${missing}.`)
+}

@@ -1,0 +1,20 @@
+import { encodeCanonical } from '../../engine/canonical.js'
+import { defineQuery } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Instrument } from '../arguments.js'
+import { instruments } from '../records.js'
+import { ANSWER_LENGTH_MAX } from './look-up.js'
+
+export const directory = defineQuery({
+  summary:
+    'The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end.',
+  args: object({ after: Type.Optional(Instrument) }),
+  refusals: [],
+  async handler(ctx, page) {
+    let length = 0
+    return (await instruments.list(ctx, page)).filter((record) => {
+      length += encodeCanonical(record).length
+      return length <= ANSWER_LENGTH_MAX
+    })
+  },
+})

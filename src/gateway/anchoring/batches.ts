@@ -1,0 +1,127 @@
+import { EtalonError } from '../../base/errors.js'
+import {
+  anchoredRootStateKey,
+  type FleetBatch,
+  fleetBatchOf,
+  fleetLeaf,
+  type VerifiedReceipt,
+} from '../../client/index.js'
+import { nativeSuite } from '../../crypto/native.js'
+import { GROUP_SIZE } from '../inbox.js'
+import type { Network } from '../network.js'
+import { type Accepted, type Batch, KEYS } from '../store/rows.js'
+import { type Change, need, type Rows, type Store } from '../store/store.js'
+import { type AnchoringEvents, anchoredBy } from './anchored.js'
+
+const HASH_BYTES = 32
+
+/** Queues records for batches. They are stored in pages, and a batch consists of whole pages. */
+export function addPages(change: Change, records: readonly Accepted[], batchSize: number): void {
+  const pageSize = Math.min(batchSize, 2 * GROUP_SIZE)
+  for (let at = 0; at < records.length; at += pageSize) {
+    const entries = records.slice(at, at + pageSize)
+    const page = change.counts.pages.next++
+    const leaves = Buffer.concat(entries.map((entry) => fleetLeaf(nativeSuite.sha256, entry))).toString('base64')
+    change.put(KEYS.page(page), entries)
+    change.put(KEYS.leaves(page), { count: entries.length, writtenMs: Date.now(), leaves })
+    for (const [index, { id }] of entries.entries()) change.put(KEYS.record(id), [page, index])
+  }
+  change.counts.paged += records.length
+}
+
+/** The tree of a batch. */
+export interface PagedTree extends FleetBatch {
+  /** Position in the tree of the first record of each page. */
+  readonly starts: ReadonlyMap<number, number>
+}
+
+export function treeOf(rows: Rows, { firstPage, lastPage }: Pick<Batch, 'firstPage' | 'lastPage'>): PagedTree {
+  const leaves: Uint8Array[] = []
+  const starts = new Map<number, number>()
+  for (let page = firstPage; page <= lastPage; page++) {
+    starts.set(page, leaves.length)
+    const bytes = Buffer.from(need(rows, KEYS.leaves(page)).leaves, 'base64')
+    for (let at = 0; at < bytes.length; at += HASH_BYTES) leaves.push(bytes.subarray(at, at + HASH_BYTES))
+  }
+  return { ...fleetBatchOf(nativeSuite.sha256, leaves), starts }
+}
+
+export interface BatchOptions {
+  /** Most records in a batch. */
+  readonly batchSize: number
+  /** Time for which a batch that is not full waits for more records, ms. */
+  readonly waitMs: number
+}
+
+/**
+ * Anchors pages with `pki.anchorRecords`, one batch at a time. The content of a batch is stored before it is sent and
+ * never changes. The contract accepts a root once, so after any failure the gateway simply submits it again.
+ */
+export class Batches {
+  readonly #options: BatchOptions
+  readonly #store: Store
+  readonly #network: Network
+  readonly #events: AnchoringEvents
+
+  constructor(options: BatchOptions, store: Store, network: Network, events: AnchoringEvents) {
+    this.#options = options
+    this.#store = store
+    this.#network = network
+    this.#events = events
+  }
+
+  /** Anchors the next batch, if one is due. @returns whether there was one */
+  async anchor(): Promise<boolean> {
+    const begun = this.#store.get(KEYS.sealed)
+    const batch = begun ?? (await this.#seal())
+    if (batch === undefined) return false
+    const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
+    await this.#store.update((change) => {
+      const { counts } = change
+      change.delete(KEYS.sealed)
+      change.put(KEYS.batch(batch.lastPage), { ...batch, ...anchoredBy(receipt) })
+      change.put(KEYS.done(counts.done.next++), { doneMs: Date.now(), batch })
+      counts.pages.first = batch.lastPage + 1
+      counts.paged -= batch.count
+    })
+    this.#events.anchored(batch.count)
+    return true
+  }
+
+  async #seal(): Promise<Batch | undefined> {
+    const store = this.#store
+    const { batchSize, waitMs } = this.#options
+    const { paged, pages } = store.counts
+    if (paged === 0) return undefined
+    const first = need(store, KEYS.leaves(pages.first))
+    if (paged < batchSize && Math.abs(Date.now() - first.writtenMs) < waitMs) return undefined
+    let lastPage = pages.first
+    for (let { count } = first; lastPage + 1 < pages.next; lastPage++) {
+      count += need(store, KEYS.leaves(lastPage + 1)).count
+      if (count > batchSize) break
+    }
+    const span = { firstPage: pages.first, lastPage }
+    const batch = { ...span, ...treeOf(store, span).statement, organization: this.#network.organization }
+    await store.update((change) => change.put(KEYS.sealed, batch))
+    return batch
+  }
+
+  async #submit(batch: Batch): Promise<VerifiedReceipt> {
+    const { client, organization } = this.#network
+    const receipt = await client.submit('pki', 'anchorRecords', { root: batch.root, count: batch.count })
+    if (receipt.status === 'done') return receipt
+    const isKnown = receipt.code === 'pki/already-anchored'
+    const first = isKnown ? await this.#receiptOf({ ...batch, organization }, receipt.height) : undefined
+    if (first === undefined) throw EtalonError.reported(receipt.code, receipt.detail)
+    return first
+  }
+
+  /** Returns the receipt of the transaction that anchored a batch, if a replica knows one. */
+  async #receiptOf({ organization, root }: Batch, minHeight = 0): Promise<VerifiedReceipt | undefined> {
+    const { client } = this.#network
+    const { value } = await client.state(anchoredRootStateKey(organization, root), { minHeight })
+    if (value === undefined) return undefined
+    const { transaction, height } = value as { readonly transaction: string; readonly height: number }
+    return await client.receipt(transaction, { minHeight: height })
+  }
+}

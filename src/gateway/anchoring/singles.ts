@@ -1,0 +1,135 @@
+import { EtalonError } from '../../base/errors.js'
+import { type EncodedTransaction, OutcomeUnknownError, type VerifiedReceipt } from '../../client/index.js'
+import type { TimeMs } from '../../types/index.js'
+import { setAside } from '../aside.js'
+import { idName } from '../directory/names.js'
+import type { Network } from '../network.js'
+import { type Accepted, afterTurnsOf, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
+import { type Change, need, type Store } from '../store/store.js'
+import { type AnchoringEvents, anchoredBy } from './anchored.js'
+
+/**
+ * Instruments for which a gateway has a single record in flight.
+ * @limit instruments: The others wait for their turn.
+ */
+const IN_FLIGHT_MAX = 256
+
+/** Queues a record for a transaction of its own. @param timeMs signed time, which orders records of one counter */
+export function addSingle(change: Change, accepted: Accepted, timeMs: TimeMs = 0): void {
+  change.put(KEYS.record(accepted.id), accepted)
+  change.put(KEYS.turn(accepted, timeMs), accepted.id)
+  change.counts.singles += 1
+}
+
+interface Flight {
+  readonly turn: string
+  readonly single: Single
+  readonly transaction: EncodedTransaction
+}
+
+type Result =
+  | { readonly kind: 'anchored'; readonly receipt: VerifiedReceipt }
+  | { readonly kind: 'refused'; readonly reason: Reason }
+  /** The transaction was not executed and never will be, so the record needs another one. */
+  | { readonly kind: 'void'; readonly error?: unknown }
+  | { readonly kind: 'unknown'; readonly error: unknown }
+
+/**
+ * Anchors records with `pki.anchor`, in rounds: the record with the lowest counter of each instrument. A transaction is
+ * stored before it is sent, and replaced only when the SDK has evidence that it was not executed.
+ */
+export class Singles {
+  readonly #store: Store
+  readonly #network: Network
+  readonly #events: AnchoringEvents
+  /** Where the next round begins, so that every instrument gets its turn. */
+  #after = RANGES.turns.gt
+
+  constructor(store: Store, network: Network, events: AnchoringEvents) {
+    this.#store = store
+    this.#network = network
+    this.#events = events
+  }
+
+  /**
+   * Runs one round.
+   * @param receivedByMs later records wait, because one with a lower counter may still arrive
+   * @returns whether another round may find work
+   * @throws the first failure, if the round anchored nothing
+   */
+  async anchor(receivedByMs: TimeMs): Promise<boolean> {
+    const store = this.#store
+    if (store.counts.singles === 0) return false
+    const turns = await store.skim({ ...RANGES.turns, gt: this.#after }, IN_FLIGHT_MAX, afterTurnsOf)
+    const isFromStart = this.#after === RANGES.turns.gt
+    const [last] = turns[IN_FLIGHT_MAX - 1] ?? []
+    this.#after = last === undefined ? RANGES.turns.gt : afterTurnsOf(last)
+    const due = turns
+      .map(([turn, id]) => ({ turn, single: need(store, KEYS.record(id)) as Single }))
+      // A time in the future shows that the clock was set back.
+      .filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
+    if (due.length === 0) return last !== undefined || !isFromStart
+    const flights = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
+    await store.update((change) => {
+      for (const { single, transaction } of flights) {
+        const sent = { ...transaction, bytes: Buffer.from(transaction.bytes).toString('base64') }
+        if (single.sent === undefined) change.put(KEYS.record(single.id), { ...single, sent })
+      }
+    })
+    const landed = await Promise.all(flights.map(async (flight) => ({ ...flight, result: await this.#send(flight) })))
+    await store.update((change) => {
+      for (const flight of landed) settle(change, flight, flight.result)
+      const ids = landed.flatMap(({ single, result }) => (result.kind === 'anchored' ? single.id : []))
+      if (ids.length > 0) change.put(KEYS.done(change.counts.done.next++), { doneMs: Date.now(), ids })
+    })
+    for (const { result } of landed) {
+      if (result.kind === 'anchored') this.#events.anchored(1)
+      if (result.kind === 'refused') this.#events.setAside(result.reason.code)
+    }
+    const [failure] = landed.flatMap(({ result }) => ('error' in result ? [result.error] : []))
+    // A few failures must not slow the other instruments down.
+    if (failure !== undefined && !landed.some(({ result }) => result.kind === 'anchored')) throw failure
+    return true
+  }
+
+  async #encode({ sent, instrument, key, record }: Single): Promise<EncodedTransaction> {
+    if (sent !== undefined) return { ...sent, bytes: Buffer.from(sent.bytes, 'base64') }
+    return await this.#network.client.encode('pki', 'anchor', { instrument, key, ...record })
+  }
+
+  async #send({ single, transaction }: Flight): Promise<Result> {
+    const { client } = this.#network
+    const isFirst = single.sent === undefined
+    try {
+      const receipt = isFirst ? await client.submitEncoded(transaction) : await client.outcome(transaction)
+      if (receipt === undefined) return { kind: 'void' }
+      return receipt.status === 'done' ? { kind: 'anchored', receipt } : { kind: 'refused', reason: receipt }
+    } catch (error) {
+      if (!isFirst || error instanceof OutcomeUnknownError || !(error instanceof EtalonError)) {
+        return { kind: 'unknown', error }
+      }
+      // Any other rejection concerns the gateway or the network, and not this record.
+      if (error.code !== 'runtime/invalid-arguments') return { kind: 'void', error }
+      return { kind: 'refused', reason: { code: error.code, detail: error.message } }
+    }
+  }
+}
+
+function settle(change: Change, { turn, single }: Flight, result: Result): void {
+  if (result.kind === 'unknown') return
+  const { id, instrument, record, source, receivedMs } = single
+  const unsent = { ...single, sent: undefined }
+  if (result.kind === 'void') {
+    change.put(KEYS.record(id), unsent)
+    return
+  }
+  change.delete(turn)
+  change.counts.singles -= 1
+  if (result.kind === 'anchored') {
+    change.put(KEYS.record(id), { ...unsent, anchored: anchoredBy(result.receipt) })
+    return
+  }
+  change.delete(KEYS.record(id))
+  const delivery = { source, receivedMs, instrument, text: JSON.stringify(record) }
+  setAside(change, delivery, result.reason, result.reason.code === 'pki/counter-replayed' ? [] : [idName(instrument)])
+}

@@ -1,0 +1,67 @@
+import { hash } from 'node:crypto'
+import { enqueue } from './inbox.js'
+import { type Aside, type Delivery, KEYS, RANGES, type Reason } from './store/rows.js'
+import type { Change, Store } from './store/store.js'
+
+/** Deliveries that cannot be anchored. Each stays with its reason until it is retried, discarded or trimmed. */
+
+/** Entries that are read at once. Each can be as large as a delivery. */
+const ASIDE_PAGE_SIZE = 16
+
+/** A delivery without content differs from others only by where it came from, and why it has none. */
+const hashOf = ({ text, instrument, publicKey, problem, source }: Delivery): string =>
+  hash('sha256', JSON.stringify([text, instrument, publicKey, problem, text === '' && source]))
+
+/** Sets a delivery aside, unless an equal one is there already. @returns the number of its entry */
+export function setAside(change: Change, delivery: Delivery, reason: Reason, awaits: readonly string[] = []): number {
+  const byHash = KEYS.asideHash(hashOf(delivery))
+  const known = change.get(byHash)
+  if (known !== undefined) return known
+  const number = change.counts.nextAside++
+  const { code, detail } = reason
+  const entry = { number, asideMs: Date.now(), code, detail, delivery: { ...delivery, ticket: undefined }, awaits }
+  change.put(KEYS.aside(number), entry)
+  change.put(byHash, number)
+  for (const name of awaits) change.put(KEYS.awaiting(name, number), number)
+  change.counts.aside += 1
+  return number
+}
+
+export type AsideAction = 'retry' | 'discard'
+
+/** Takes entries off the list, and puts them before the inbox or drops them. @returns how many of them existed */
+export function takeAside(store: Store, numbers: readonly number[], action: AsideAction): Promise<number> {
+  return store.update((change) => {
+    const entries = numbers.flatMap((number) => change.get(KEYS.aside(number)) ?? [])
+    for (const { number, delivery, awaits } of entries) {
+      change.delete(KEYS.aside(number))
+      change.delete(KEYS.asideHash(hashOf(delivery)))
+      for (const name of awaits) change.delete(KEYS.awaiting(name, number))
+    }
+    change.counts.aside -= entries.length
+    const deliveries = entries.map(({ delivery }) => delivery)
+    if (action === 'retry') enqueue(change, 'retries', deliveries)
+    return entries.length
+  })
+}
+
+/** Yields the entries after a number in pages, oldest first. Leaves out those that are set aside meanwhile. */
+export async function* asidePages(store: Store, after = 0): AsyncGenerator<readonly Aside[], undefined> {
+  const before = store.counts.nextAside
+  for (let last: number | undefined = after; last !== undefined; ) {
+    const page: readonly Aside[] = (await store.list(RANGES.aside(last, before), ASIDE_PAGE_SIZE)).map(([, it]) => it)
+    if (page.length > 0) yield page
+    last = page[ASIDE_PAGE_SIZE - 1]?.number
+  }
+}
+
+/** Retries the entries that wait for one of these names of the directory. */
+export async function retryAwaiting(store: Store, names: readonly string[]): Promise<void> {
+  for (const name of names) {
+    while (store.counts.aside > 0) {
+      const numbers = (await store.list(RANGES.awaiting(name), ASIDE_PAGE_SIZE)).map(([, number]) => number)
+      if (numbers.length === 0) break
+      await takeAside(store, numbers, 'retry')
+    }
+  }
+}

@@ -1,0 +1,117 @@
+import { EtalonError } from '../../base/errors.js'
+import type { QueryArgs, QueryResult } from '../../client/typed.js'
+import type { ProvenBlockDocument } from '../../codec/proven-block.js'
+import { isSameJson } from '../../codec/same-json.js'
+import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
+import type { InstrumentRecord } from '../../domain/pki/key-status.js'
+import type { Height } from '../../types/index.js'
+import { quorumOf } from '../../types/quorum.js'
+import { retryAwaiting } from '../aside.js'
+import type { Network } from '../network.js'
+import { KEYS } from '../store/rows.js'
+import type { Store } from '../store/store.js'
+import { idName, namesOf, putInstrument } from './names.js'
+
+/** Blocks that are requested at the same time. */
+const BLOCKS_AT_ONCE = 8
+/** Missed blocks up to which it is always cheap enough to read them. */
+const FEW_BLOCKS = 100
+/** Events that name an instrument and leave its record as it is. */
+const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
+
+/**
+ * Keeps the directory current. It lists all instruments once. From then on, the proven events of each block say which
+ * ones to read again, so the cost does not depend on the size of the fleet.
+ */
+export class Follower {
+  readonly #store: Store
+  readonly #network: Network
+
+  constructor(store: Store, network: Network) {
+    this.#store = store
+    this.#network = network
+  }
+
+  /** Makes the directory reflect every block that is final now. Continues where an interrupted call ended. */
+  async catchUp(): Promise<void> {
+    const tip = await this.#network.client.height()
+    const { height, filling, instruments } = this.#store.counts
+    // A block costs about as much as a page of instruments.
+    const isFar = height === null || tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX)
+    if (filling !== null || isFar) await this.#fill(tip)
+    try {
+      await this.#follow(tip)
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'block/pruned')) throw error
+      await this.#fill(tip)
+    }
+  }
+
+  async #fill(tip: Height): Promise<void> {
+    const { height, after: begun } = this.#store.counts.filling ?? { height: tip }
+    let after = begun
+    do {
+      const page = await this.#ask('directory', after === undefined ? {} : { after }, height)
+      await this.#copy(page)
+      after = page.at(-1)?.instrument
+      await this.#store.update(({ counts }) => {
+        counts.filling = after === undefined ? null : { height, after }
+        if (after === undefined) counts.height = height
+      })
+    } while (after !== undefined)
+  }
+
+  async #follow(tip: Height): Promise<void> {
+    const { client } = this.#network
+    for (let height = this.#store.counts.height ?? tip; height < tip; ) {
+      const count = Math.min(BLOCKS_AT_ONCE, tip - height)
+      const blocks = await Promise.all(Array.from({ length: count }, (_, i) => client.block(height + 1 + i)))
+      height += count
+      const changed = [...new Set(blocks.flatMap(changedIn))]
+      while (changed.length > 0) {
+        const found = await this.#ask('lookUp', { instruments: changed.slice(0, PAGE_MAX) }, height)
+        if (found.length === 0) throw new EtalonError('client/unproven', `the answer lacks ${changed[0]}`)
+        await this.#copy(found.filter((record) => record !== null))
+        changed.splice(0, found.length)
+      }
+      await this.#store.update(({ counts }) => {
+        counts.height = height
+      })
+    }
+  }
+
+  /** Returns the answer of f + 1 replicas. A gateway with fewer addresses has to trust its replicas. */
+  async #ask<const Q extends string>(
+    query: Q,
+    args: QueryArgs<'pki', Q>,
+    minHeight: Height,
+  ): Promise<QueryResult<'pki', Q>> {
+    const { client, addresses } = this.#network
+    if (addresses < quorumOf(client.light.view.replicas.length).join)
+      return client.query('pki', query, args, { minHeight })
+    return (await client.confirmedQuery('pki', query, args, { minHeight })).value
+  }
+
+  /** Copies instruments into the directory, and retries the records that waited for them. */
+  async #copy(records: readonly InstrumentRecord[]): Promise<void> {
+    const store = this.#store
+    const changed = records.filter((record) => !isSameJson(store.get(KEYS.instrument(record.instrument)), record))
+    if (changed.length === 0) return
+    // In this order, because after a crash in between the instruments must still count as changed.
+    await retryAwaiting(
+      store,
+      changed.flatMap((record) => [idName(record.instrument), ...namesOf(record)]),
+    )
+    await store.update((change) => {
+      for (const record of changed) putInstrument(change, record)
+    })
+  }
+}
+
+/** Returns the instruments whose record a block has changed. */
+function changedIn({ transactions }: ProvenBlockDocument): readonly string[] {
+  return transactions
+    .flatMap(({ events }) => events)
+    .filter(({ name }) => name.startsWith('pki/') && !OF_RECORDS.has(name))
+    .flatMap(({ data }) => (data as { readonly instrument?: string }).instrument ?? [])
+}

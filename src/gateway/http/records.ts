@@ -1,0 +1,67 @@
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { EtalonError } from '../../base/errors.js'
+import type { Archive, Found } from '../archive.js'
+import { isoTime, wholeNumber } from './values.js'
+
+interface ByCounter {
+  Params: { instrument: string; counter: string }
+  Querystring: { key?: string; stream?: string }
+}
+
+/** The routes that show accepted records and their proofs. */
+export function recordRoutes(app: FastifyInstance, archive: Archive): void {
+  const byId = async (id: string): Promise<Found> => (await archive.byId(id)) ?? notFound(`with the id ${id}`)
+  const byCounter = async ({ instrument, counter }: ByCounter['Params'], { key, stream }: ByCounter['Querystring']) => {
+    const all = await archive.byCounter(instrument, wholeNumber('the counter', counter))
+    const number = key === undefined ? undefined : wholeNumber('key', key)
+    return all.filter(
+      ({ accepted }) => (number ?? accepted.key) === accepted.key && (stream ?? accepted.stream) === accepted.stream,
+    )
+  }
+  const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
+    const proof = await archive.proof(found)
+    return reply.type('application/json').send(proof)
+  }
+
+  app.get<{ Params: { id: string } }>('/v1/records/:id', async ({ params }) => documentOf(await byId(params.id)))
+  app.get<{ Params: { id: string } }>('/v1/records/:id/proof', async ({ params }, reply) =>
+    sendProof(reply, await byId(params.id)),
+  )
+  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => ({
+    records: (await byCounter(params, query)).map(documentOf),
+  }))
+  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter/proof', async ({ params, query }, reply) => {
+    const all = await byCounter(params, query)
+    const which = `of ${params.instrument} with the counter ${params.counter}`
+    if (all.length > 1) {
+      const ids = all.map(({ accepted }) => accepted.id)
+      throw new EtalonError('gateway/ambiguous', `there are ${all.length} records ${which}: ${ids.join(', ')}`)
+    }
+    return sendProof(reply, all[0] ?? notFound(which))
+  })
+}
+
+function notFound(which: string): never {
+  throw new EtalonError('gateway/not-found', `the gateway holds no record ${which}`)
+}
+
+function documentOf({ accepted, anchored, inBatch }: Found): object {
+  const { id, instrument, key, stream, counter, source, receivedMs, record } = accepted
+  const block = anchored && {
+    transaction: anchored.transaction,
+    height: anchored.height,
+    time: isoTime(anchored.timeMs),
+    index: inBatch?.index ?? null,
+  }
+  return {
+    id,
+    instrument,
+    key,
+    stream,
+    counter,
+    source,
+    received: isoTime(receivedMs),
+    anchored: block ?? null,
+    record,
+  }
+}

@@ -1,0 +1,116 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { Disk } from '../ports.js'
+import { type Delivery, KEYS } from './store/rows.js'
+import type { Change, Store } from './store/store.js'
+
+/** Deliveries in one row, and about the records that are read between two syncs. */
+export const GROUP_SIZE = 256
+/** A row ends once its texts have so many characters. */
+const GROUP_LENGTH = 256 * 1024
+/** Time for which a delivery waits for others that share its sync, ms. */
+const LINGER_MS = 20
+/** Interval at which a full gateway looks for room, and at which the disk is measured, ms. */
+const RECHECK_MS = 250
+/**
+ * Free space on the disk of a gateway.
+ * @limit bytes: Below it, the inputs take nothing: `gateway/busy`.
+ */
+const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
+/**
+ * File, message or request body that a gateway receives.
+ * @limit bytes: A request gets `api/too-large`. A file or a message is listed as set aside, without its content.
+ */
+export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
+
+/** Returns the delivery that stands for a file or message which is too large to keep. */
+export const tooLarge = (source: string, bytes: number): Delivery => ({
+  source,
+  receivedMs: Date.now(),
+  text: '',
+  problem: `it has ${bytes} bytes, and the gateway reads at most ${DELIVERY_BYTES_MAX}`,
+})
+
+/** Appends deliveries to a queue. */
+export function enqueue(change: Change, queue: 'inbox' | 'retries', deliveries: readonly Delivery[]): void {
+  let group: Delivery[] = []
+  let length = 0
+  for (const [index, delivery] of deliveries.entries()) {
+    group.push(delivery)
+    length += delivery.text.length
+    if (group.length < GROUP_SIZE && length < GROUP_LENGTH && index < deliveries.length - 1) continue
+    change.put(KEYS[queue](change.counts[queue].next++), group)
+    group = []
+    length = 0
+  }
+  change.counts.unread += deliveries.length
+}
+
+interface Gathering {
+  readonly deliveries: Delivery[]
+  readonly synced: Promise<void>
+  /** Ends the wait for further deliveries. */
+  readonly hurry: () => void
+}
+
+/** Stores what the inputs receive, unread. Deliveries that arrive together share one sync. */
+export class Inbox {
+  readonly #store: Store
+  readonly #disk: Disk
+  readonly #backlogMax: number
+  /** Deliveries since the start, by input. */
+  readonly received = { folder: 0, http: 0, mqtt: 0 }
+  #gathering: Gathering | undefined
+  #freeBytes = Number.POSITIVE_INFINITY
+  #measuredMs = Number.NEGATIVE_INFINITY
+
+  constructor(store: Store, disk: Disk, backlogMax: number) {
+    this.#store = store
+    this.#disk = disk
+    this.#backlogMax = backlogMax
+  }
+
+  /** Resolves when the delivery is safe. Deliveries of one sync get the same promise. */
+  accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
+    this.received[input] += 1
+    this.#gathering ??= this.#gather()
+    const { deliveries, synced, hurry } = this.#gathering
+    if (deliveries.push(delivery) === GROUP_SIZE) hurry()
+    return synced
+  }
+
+  #gather(): Gathering {
+    const deliveries: Delivery[] = []
+    let hurry = (): void => undefined
+    const gathered = new Promise<void>((resolve) => {
+      hurry = resolve
+      setTimeout(resolve, LINGER_MS)
+    })
+    const synced = gathered.then(() =>
+      this.#store
+        .update((change) => {
+          this.#gathering = undefined
+          enqueue(change, 'inbox', deliveries)
+        })
+        .finally(() => {
+          if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
+        }),
+    )
+    return { deliveries, synced, hurry }
+  }
+
+  /** Returns why the inputs must wait, or nothing if there is room. */
+  async whyFull(): Promise<string | undefined> {
+    if (performance.now() - this.#measuredMs >= RECHECK_MS) {
+      this.#measuredMs = performance.now()
+      this.#freeBytes = await this.#disk.freeBytes()
+    }
+    if (this.#freeBytes < DISK_FREE_BYTES_MIN) return `the disk has only ${this.#freeBytes} bytes free`
+    const { backlog } = this.#store
+    return backlog < this.#backlogMax ? undefined : `the backlog is full with ${backlog} records`
+  }
+
+  /** Waits until there is room. Rejects when the signal aborts. */
+  async room(signal: AbortSignal): Promise<void> {
+    while ((await this.whyFull()) !== undefined) await sleep(RECHECK_MS, undefined, { signal })
+  }
+}

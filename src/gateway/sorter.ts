@@ -1,0 +1,111 @@
+import { isProblem } from '../formats/problem.js'
+import { addPages } from './anchoring/batches.js'
+import { addSingle } from './anchoring/singles.js'
+import { setAside } from './aside.js'
+import { GROUP_SIZE } from './inbox.js'
+import { type Judgement, type Judging, judge } from './judge.js'
+import type { Network } from './network.js'
+import { type Accepted, type Delivery, KEYS, type Reason } from './store/rows.js'
+import { type Change, need, type Store } from './store/store.js'
+import { type Unpacked, unpack } from './unpack.js'
+
+/** How a gateway anchors: each record by a transaction of its own, or many by one root. */
+export type Mode = 'single' | 'batch'
+
+/** What became of one record of a delivery. */
+export type Outcome =
+  | { readonly outcome: 'accepted' | 'duplicate'; readonly id: string }
+  | ({ readonly outcome: 'set-aside'; readonly number: number } & Reason)
+
+export interface Sorted {
+  readonly delivery: Delivery
+  readonly outcomes: readonly Outcome[]
+}
+
+export interface SorterOptions {
+  readonly mode: Mode
+  /** Most records in a batch. */
+  readonly batchSize: number
+}
+
+/**
+ * Reads deliveries, and passes each record on to be anchored or sets it aside. The same write removes the delivery, so a
+ * crash neither loses nor repeats a record.
+ */
+export class Sorter {
+  readonly #options: SorterOptions
+  readonly #store: Store
+  readonly #network: Network
+
+  constructor(options: SorterOptions, store: Store, network: Network) {
+    this.#options = options
+    this.#store = store
+    this.#network = network
+  }
+
+  /**
+   * Sorts the next group of deliveries. Retries come first, because they are older.
+   * @param before first row of the inbox to leave
+   * @returns nothing if none was left
+   */
+  async sort(before: number): Promise<readonly Sorted[]> {
+    const { inbox, retries } = this.#store.counts
+    if (retries.first === retries.next && inbox.first >= before) return []
+    const { client, organization } = this.#network
+    return await this.#store.update((change) => {
+      const judging = { rows: change, organization, nowMs: Date.now() - client.clockAheadMs }
+      const sorted: Sorted[] = []
+      const paged = new Map<string, Accepted>()
+      for (let records = 0; records < GROUP_SIZE; ) {
+        const deliveries = take(change, before)
+        if (deliveries === undefined) break
+        for (const delivery of deliveries) {
+          const outcomes = unpack(delivery).map((it) => this.#place(change, paged, it, judgeUnpacked(judging, it)))
+          records += outcomes.length
+          sorted.push({ delivery, outcomes })
+        }
+      }
+      addPages(change, [...paged.values()], this.#options.batchSize)
+      return sorted
+    })
+  }
+
+  /** @param paged the records for batches by their id, which are written at the end of the change */
+  #place(change: Change, paged: Map<string, Accepted>, { delivery }: Unpacked, judged: Judgement): Outcome {
+    const aside = (reason: Reason, awaits?: readonly string[]): Outcome => {
+      return { outcome: 'set-aside', number: setAside(change, delivery, reason, awaits), ...reason }
+    }
+    if (judged.kind === 'refused') return aside(judged.reason, judged.awaits)
+    const { accepted, signed } = judged
+    const { id, counter } = accepted
+    if (judged.kind === 'duplicate' || paged.has(id)) return { outcome: 'duplicate', id }
+    const floor = change.counts.isTrimmed ? change.get(KEYS.floor(accepted)) : undefined
+    if (floor !== undefined && counter !== null && counter <= floor) {
+      return aside({
+        code: 'gateway/too-old',
+        detail: `its counter is ${counter}, and those up to ${floor} are trimmed`,
+      })
+    }
+    if (this.#options.mode === 'batch') paged.set(id, accepted)
+    else if (counter !== null) addSingle(change, accepted, signed.timeMs)
+    else return aside({ code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' })
+    return { outcome: 'accepted', id }
+  }
+}
+
+function judgeUnpacked(judging: Judging, { delivery, read }: Unpacked): Judgement {
+  if (!isProblem(read)) return judge(judging, delivery, read)
+  return { kind: 'refused', reason: { code: 'gateway/unreadable', detail: read.problem }, awaits: [] }
+}
+
+/** Removes the oldest row of deliveries, and returns it. */
+function take(change: Change, before: number): readonly Delivery[] | undefined {
+  const { counts } = change
+  const queue = counts.retries.first < counts.retries.next ? 'retries' : 'inbox'
+  if (queue === 'inbox' && counts.inbox.first >= before) return undefined
+  const key = KEYS[queue](counts[queue].first++)
+  const deliveries = need(change, key)
+  change.delete(key)
+  counts.unread -= deliveries.length
+  return deliveries
+}

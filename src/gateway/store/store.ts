@@ -1,0 +1,137 @@
+import type { Level } from 'level'
+import { EtalonError } from '../../base/errors.js'
+import { Turns } from '../../ledger/turns.js'
+import { type Counts, KEYS, type Key, noCounts, type Range } from './rows.js'
+
+const parsed = <T>(text: string | undefined): T | undefined => (text === undefined ? undefined : JSON.parse(text))
+
+/** Reads rows. */
+export interface Rows {
+  get<T>(key: Key<T>): T | undefined
+}
+
+/** Returns a row that another one names. @throws EtalonError `gateway/store-failed` */
+export function need<T>(rows: Rows, key: Key<T>): T {
+  const value = rows.get(key)
+  if (value === undefined) throw new EtalonError('gateway/store-failed', `the store lacks the row ${key}`)
+  return value
+}
+
+/** Changes that are written together or not at all. Reads see them at once. */
+export class Change implements Rows {
+  readonly counts: Counts
+  /** `undefined`: deleted. */
+  readonly written = new Map<string, string | undefined>()
+  readonly #before: Rows
+
+  constructor(before: Rows, counts: Counts) {
+    this.#before = before
+    this.counts = structuredClone(counts)
+  }
+
+  get<T>(key: Key<T>): T | undefined {
+    return this.written.has(key) ? parsed(this.written.get(key)) : this.#before.get(key)
+  }
+
+  put<T>(key: Key<T>, value: NoInfer<T>): void {
+    this.written.set(key, JSON.stringify(value))
+  }
+
+  delete(key: string): void {
+    this.written.set(key, undefined)
+  }
+}
+
+/** The rows of a gateway in LevelDB. Iterators and writers take turns, as those of the ledger do (ADR 18). */
+export class Store implements Rows {
+  /** Resolves when a write has failed. LevelDB accepts none after it. */
+  readonly failed: Promise<EtalonError>
+  readonly #level: Level
+  readonly #turns = new Turns()
+  #counts: Counts
+  #fail: (error: EtalonError) => void = () => undefined
+  #isClosed = false
+
+  constructor(level: Level) {
+    this.#level = level
+    this.#counts = this.get(KEYS.counts) ?? noCounts()
+    this.failed = new Promise((resolve) => {
+      this.#fail = resolve
+    })
+  }
+
+  get counts(): Readonly<Counts> {
+    return this.#counts
+  }
+
+  /** Deliveries and records that are neither anchored nor set aside. */
+  get backlog(): number {
+    const { unread, singles, paged } = this.#counts
+    return unread + singles + paged
+  }
+
+  get<T>(key: Key<T>): T | undefined {
+    return parsed(this.#level.getSync(key))
+  }
+
+  /** Runs a task while nothing else writes. Resolves when its changes are synced to the disk. */
+  update<T>(task: (change: Change) => T): Promise<T> {
+    return this.#turns.write(async () => {
+      if (this.#isClosed) throw new EtalonError('gateway/busy', 'the gateway is stopping')
+      const change = new Change(this, this.#counts)
+      const result = task(change)
+      change.put(KEYS.counts, change.counts)
+      await this.#write(change)
+      this.#counts = change.counts
+      return result
+    })
+  }
+
+  async #write({ written }: Change): Promise<void> {
+    try {
+      const batch = this.#level.batch()
+      for (const [key, value] of written) {
+        if (value === undefined) batch.del(key)
+        else batch.put(key, value)
+      }
+      await batch.write({ sync: true })
+    } catch (cause) {
+      const message = `cannot write to ${this.#level.location}: ${(cause as Error).message}`
+      const error = new EtalonError('gateway/store-failed', message, { cause })
+      this.#fail(error)
+      throw error
+    }
+  }
+
+  /** Returns the first rows of a range. */
+  async list<T>(range: Range<T>, limit: number): Promise<readonly (readonly [key: string, value: T])[]> {
+    const rows = await this.#turns.read(this.#level.iterator({ ...range, limit }).all())
+    return rows.map(([key, value]) => [key, JSON.parse(value)])
+  }
+
+  /** Like `list`, but leaves rows out. @param skipTo returns the key at which to continue after a row */
+  skim<T>(range: Range<T>, limit: number, skipTo: (key: string) => string): Promise<(readonly [string, T])[]> {
+    const read = async (): Promise<(readonly [string, T])[]> => {
+      const iterator = this.#level.iterator(range)
+      const rows: (readonly [string, T])[] = []
+      try {
+        for await (const [key, value] of iterator) {
+          if (rows.push([key, JSON.parse(value)]) === limit) break
+          iterator.seek(skipTo(key))
+        }
+        return rows
+      } finally {
+        await iterator.close()
+      }
+    }
+    return this.#turns.read(read())
+  }
+
+  /** Completes the changes that were begun, and refuses later ones. */
+  close(): Promise<void> {
+    return this.#turns.write(() => {
+      this.#isClosed = true
+      return this.#level.close()
+    })
+  }
+}

@@ -1,0 +1,154 @@
+import { mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { type ClientOptions, EtalonClient, type VerifiedReceipt } from '../../src/client/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { type Gateway, type GatewayOptions, startGateway } from '../../src/gateway/gateway.js'
+import type { Outcome } from '../../src/gateway/sorter.js'
+import { createLogger } from '../../src/node/logger.js'
+import { verifyEvidence } from '../../src/verify/index.js'
+import { ocmfOf, type TestKey, testKey } from '../contracts/pki-support.js'
+import { eventually, Nodes } from '../support/processes.js'
+
+const [NMI, NOTIFIED, MAKER, UTILITY] = [0, 1, 2, 3]
+
+export interface Meter {
+  readonly instrument: string
+  readonly serial: string
+  readonly key: TestKey
+}
+
+let meters = 0
+
+export function newMeter(changed: Partial<Meter> = {}): Meter {
+  meters += 1
+  return { instrument: `meter-${meters}`, serial: `SN${meters}`, key: testKey('p256', 7_000 + meters), ...changed }
+}
+
+/** A reading in OCMF. */
+export function reading({ serial, key }: Meter, counter: number, timeMs = Date.UTC(2025, 0, 1, 0, counter)): string {
+  const TM = `${new Date(timeMs).toISOString().slice(0, -1).replace('.', ',')}+0000 S`
+  const RD = [{ TM, RV: counter, RI: '1-b:1.8.0', RU: 'kWh', ST: 'G' }]
+  return ocmfOf(key, 'ECDSA-secp256r1-SHA256', { FV: '1.0', MS: serial, PG: `F${counter}`, RD })
+}
+
+/** Calls the routes of a running gateway. */
+export class Caller {
+  readonly url: string
+  readonly stop: () => Promise<void>
+
+  constructor(gateway: Gateway) {
+    this.url = gateway.url
+    this.stop = gateway.stop
+  }
+
+  async json<T = Record<string, unknown>>(path: string, method = 'GET'): Promise<T> {
+    return (await (await fetch(this.url + path, { method })).json()) as T
+  }
+
+  send(body: string, path = '/v1/records'): Promise<Response> {
+    return fetch(this.url + path, { method: 'POST', body })
+  }
+
+  /** Delivers a body, and returns what became of its records. */
+  async deliver(body: string, path?: string): Promise<readonly Outcome[]> {
+    return ((await (await this.send(body, path)).json()) as { records: readonly Outcome[] }).records
+  }
+
+  async aside(query = ''): Promise<readonly { number: number; code: string; detail: string; source: string }[]> {
+    return (await this.json<{ entries: [] }>(`/v1/aside${query}`)).entries
+  }
+
+  /** Waits until nothing is left to anchor. */
+  drained(): Promise<void> {
+    return eventually(async () => (await this.json('/v1/health')).backlog === 0, 'an empty backlog')
+  }
+
+  async proof(path: string): Promise<string> {
+    await eventually(async () => (await fetch(`${this.url}${path}/proof`)).ok, `the proof of ${path}`)
+    return (await fetch(`${this.url}${path}/proof`)).text()
+  }
+}
+
+/** One replica for the tests of a file, and the gateways of each test. */
+export class World {
+  nodes: Nodes = undefined as never
+  readonly folder = mkdtempSync(join(tmpdir(), 'etalon-gateway-'))
+  #callers: Caller[] = []
+  #folders = 0
+
+  constructor() {
+    beforeAll(async () => {
+      this.nodes = await Nodes.start(1, { organizations: 4 })
+    })
+    afterEach(async () => {
+      await Promise.all(this.#callers.splice(0).map(({ stop }) => stop()))
+    })
+    afterAll(async () => {
+      await this.nodes.close(false)
+      rmSync(this.folder, { recursive: true })
+    })
+  }
+
+  newFolder(): string {
+    return join(this.folder, String(this.#folders++))
+  }
+
+  client(organization = UTILITY, options: Partial<ClientOptions> = {}): EtalonClient {
+    const { nodes } = this
+    const identity = nodes.identity(organization)
+    const own = { genesis: nodes.cluster.genesis, urls: [nodes.url(0)], suite: nativeSuite, timeoutMs: 200_000 }
+    return new EtalonClient({ ...own, identity, ...options })
+  }
+
+  async start(options: Partial<GatewayOptions> = {}, client = this.client()): Promise<Caller> {
+    const http = { host: '127.0.0.1', port: 0, tokens: {} }
+    const defaults = { mode: 'batch', batchSize: 100, waitMs: 0, backlogMax: 1_000, passMs: 25, http } as const
+    const all = { ...defaults, data: this.newFolder(), outcomeWaitMs: 200_000, ...options }
+    const network = { client, organization: 'utility', addresses: 1 }
+    const caller = new Caller(await startGateway(all, network, createLogger('silent')))
+    this.#callers.push(caller)
+    return caller
+  }
+
+  /** Calls `pki` for the institute, or for another organization. */
+  async call(method: string, args: object, organization = NMI): Promise<void> {
+    const client = this.client(organization)
+    const receipt: VerifiedReceipt = await client.submitEncoded(await client.encode('pki', method, args))
+    expect(`${receipt.code}${receipt.detail}`).toBe('')
+  }
+
+  async propose({ instrument, serial, key }: Meter, args: object = {}): Promise<void> {
+    const given = { instrument, serial, type: 'meter', publicKey: key.key, curve: key.curve, operator: 'utility' }
+    await this.call('propose', { ...given, ...args }, MAKER)
+  }
+
+  /** Attests the key, which has always been in use. */
+  endorse({ instrument }: Meter): Promise<void> {
+    return this.call('endorse', { instrument, attested: 'register', sinceMs: 0 }, NOTIFIED)
+  }
+
+  async enrol(meter = newMeter(), args: object = {}): Promise<Meter> {
+    await this.propose(meter, args)
+    await this.endorse(meter)
+    return meter
+  }
+
+  /** Returns a function that counts the records which the ledger has anchored from now on. */
+  async counting(): Promise<() => Promise<number>> {
+    const client = this.client()
+    const from = (await client.height()) + 1
+    return async () => {
+      const heights = Array.from({ length: (await client.height()) + 1 - from }, (_, i) => from + i)
+      const blocks = await Promise.all(heights.map((height) => client.block(height)))
+      const events = blocks.flatMap(({ transactions }) => transactions.flatMap((it) => it.events))
+      const anchored = events.filter(({ name }) => name.endsWith('anchored'))
+      return anchored.reduce((sum, { data }) => sum + ((data as { count?: number }).count ?? 1), 0)
+    }
+  }
+
+  verify(proof: string): ReturnType<typeof verifyEvidence> {
+    return verifyEvidence(proof, { genesis: this.nodes.cluster.genesis })
+  }
+}
