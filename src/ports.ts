@@ -76,6 +76,7 @@ export interface SignatureVerifier {
 
 /** The task of one transaction, with its arguments and its input as JSON. */
 export interface TaskJob {
+  /** A `Task` of a contract. */
   readonly task: (args: never, input: never, crypto: never) => unknown
   readonly args: string
   readonly input: string

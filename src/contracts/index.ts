@@ -61,6 +61,7 @@ export {
   type Refusals,
   type StateView,
   type Task,
+  type TaskContext,
 } from './engine/contract.js'
 export type {
   ContractDescription,

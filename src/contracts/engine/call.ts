@@ -7,11 +7,11 @@ import type {
   Contract,
   Json,
   Method,
-  MethodContext,
   MutableStateView,
   Producer,
   StateView,
   Task,
+  TaskContext,
 } from './contract.js'
 import type { Entry } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
@@ -73,7 +73,7 @@ export interface EmittedEvent {
 const NO_EVENTS: readonly EmittedEvent[] = []
 
 /** One call of a method: the context of the handler, and the outcome. */
-export class Call implements MethodContext {
+export class Call implements TaskContext {
   readonly #block: BlockContext
   readonly #entry: Entry<Method>
   readonly #prepared: PreparedCall

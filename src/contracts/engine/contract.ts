@@ -108,18 +108,22 @@ export interface MethodContext<R extends string = string, E extends string = str
   readonly caller: Caller
   /** State of this contract. */
   readonly state: MutableStateView
-  /**
-   * Returns the output of a task for the arguments of this call. If it ran ahead with an equal input, it does not run again.
-   * @example
-   * const isSigned = ctx.run(checkSignature, weight.key)
-   */
-  run<I, O>(task: Task<never, I, O>, input: I): O
   /** Adds an event to the receipt. */
   emit(name: E, data: Json): void
   /** Returns the state of another contract for writing. `writes` must list its name. */
   writable(contract: string): MutableStateView
   /** Describes why a document is invalid as settings of a contract. Returns `undefined` if it is valid. */
   parameterProblem(contract: string, values: Json): string | undefined
+}
+
+/** The context that {@link defineMethod} gives a handler: that of a method, which can also run tasks. */
+export interface TaskContext<R extends string = string, E extends string = string> extends MethodContext<R, E> {
+  /**
+   * Returns the output of a task for the arguments of this call. If it ran ahead with an equal input, it does not run again.
+   * @example
+   * const isSigned = ctx.run(checkSignature, weight.key)
+   */
+  run<I, O>(task: Task<never, I, O>, input: I): O
 }
 
 /** A key of the state with its value. */
@@ -218,7 +222,7 @@ export function defineMethod<A, const R extends string, const E extends string, 
     readonly ahead?: Ahead<NoInfer<A>>
     readonly refusals: readonly R[]
     readonly events: readonly E[]
-    handler(ctx: MethodContext<R, E>, args: NoInfer<A>): J
+    handler(ctx: TaskContext<R, E>, args: NoInfer<A>): J
   },
 ): Method<A, J, NoInfer<R>> {
   return method

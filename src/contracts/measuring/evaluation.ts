@@ -46,7 +46,7 @@ export function evaluateMeasurement(
   software: Evaluating,
   crypto: CryptoSuite,
 ): { readonly finding: Finding; readonly hash: Digest } | { readonly problem: string } {
-  const evaluated = evaluate(crypto, software, inputs)
+  const evaluated = findingOf(crypto, software, inputs)
   return 'problem' in evaluated ? evaluated : { ...evaluated, hash: findingHash(crypto, evaluated.finding) }
 }
 
@@ -56,9 +56,13 @@ export function evaluateMeasurement(
  */
 export function evaluate(
   crypto: CryptoSuite,
-  record: Evaluating,
+  record: SoftwareRecord,
   inputs: InputsOf,
 ): { readonly finding: Finding } | { readonly problem: string } {
+  return findingOf(crypto, record, inputs)
+}
+
+function findingOf(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf): ReturnType<typeof evaluate> {
   const { software, version, algorithm, codeHash, parameters, parametersHash } = record
   const computed = ALGORITHMS.get(algorithm)?.run(inputs, parameters) ?? { problem: `unknown algorithm ${algorithm}` }
   if ('problem' in computed) return computed

@@ -16,7 +16,7 @@ import {
 import { isProblem } from '../../formats/problem.js'
 import { type CurveKey, publicKeyOf } from '../../formats/public-key.js'
 import type { TimeMs } from '../../types/index.js'
-import type { MethodContext } from '../engine/contract.js'
+import type { MethodContext, TaskContext } from '../engine/contract.js'
 import { KEYS_MAX } from './arguments.js'
 import { instruments, keyOwners } from './records.js'
 import { examineKey } from './tasks.js'
@@ -123,7 +123,7 @@ export const isParty = ({ organization, operator }: InstrumentRecord, caller: st
   caller === organization || caller === operator
 
 export const NEW_KEY_REFUSALS = ['pki/bad-key', 'pki/bad-possession', 'pki/bad-validity', 'pki/key-in-use'] as const
-type Admitting = Context<(typeof NEW_KEY_REFUSALS)[number]> & Pick<MethodContext, 'run'>
+type Admitting = Context<(typeof NEW_KEY_REFUSALS)[number]> & Pick<TaskContext, 'run'>
 
 export interface AdmittedKey {
   readonly parsed: CurveKey
