@@ -106,7 +106,7 @@ class Load {
     const { atOnce, clients, workload } = this.#order
     const warm = atOnce || workload === 'refuel' ? clients : Math.max(clients, WARM_UP_CLIENTS)
     this.#clients = warm
-    for (let index = 0; index < warm; index++) await this.#next(index)
+    await Promise.all(Array.from({ length: warm }, (_, index) => this.#next(index)))
     if (!atOnce) await this.#warmUp()
     if (warm > clients) {
       this.#clients = clients

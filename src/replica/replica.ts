@@ -171,10 +171,11 @@ export class Replica implements ReplicaInterface {
 
   #onBatch(batch: Verified<Batch>): void {
     const { chain, runtime, store } = this.#parts
-    if (!store.has(batch.digest)) chain.lookAhead(batch)
     store.add(batch)
     const cost = batch.transactions.reduce((sum, transaction) => sum + runtime.costOf(transaction), 0)
     this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost } })
+    // The core has dropped a batch that is executed already, as most in the log are.
+    if (store.has(batch.digest)) chain.lookAhead(batch)
   }
 
   #onEffect(effect: ForwardedEffect): void {

@@ -3,7 +3,8 @@ import { Random } from '../../src/base/random.js'
 import { encodeLogRecord } from '../../src/codec/wal.js'
 import { openWriteAheadLog } from '../../src/ledger/index.js'
 import type { ReplicaContext } from '../../src/replica/context.js'
-import { EffectRunner, type EffectRunnerModules } from '../../src/replica/ordering/effect-runner.js'
+import { BatchStore } from '../../src/replica/intake/batch-store.js'
+import { EffectRunner, type EffectRunnerModules, WAL_BYTES_MAX } from '../../src/replica/ordering/effect-runner.js'
 import { SimDisk } from '../../src/sim/disk.js'
 import { SimProcess } from '../../src/sim/process.js'
 import { Scheduler } from '../../src/sim/scheduler.js'
@@ -31,4 +32,34 @@ it('D2: a promise that was logged just before a new core began survives a power 
   disk.losePower()
   const kept = [...(await open()).records()]
   expect(kept.map((bytes) => [...bytes])).toEqual([[...encodeLogRecord(record)]])
+})
+
+it.each([
+  [WAL_BYTES_MAX - 1, 0],
+  [WAL_BYTES_MAX, 1],
+])('D5: a log of %i bytes at the start is compacted %i times after the first sync', async (start, expected) => {
+  let [size, rewrites] = [start, 0]
+  const failures: unknown[] = []
+  const wal = {
+    size: () => size,
+    append: () => void (size += 1),
+    sync: async () => undefined,
+    async rewrite() {
+      size = 0
+      rewrites += 1
+    },
+  }
+  const modules = {
+    wal,
+    clock: { soon: queueMicrotask, monotonicMs: () => 0 },
+    counters: { add: () => undefined },
+    store: new BatchStore(),
+    disk: { isShort: false },
+    cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
+    report: (event: unknown) => failures.push(event),
+  }
+  const runner = new EffectRunner({} as ReplicaContext, modules as never)
+  runner.run([{ kind: 'persist', record: { kind: 'stop', regency: 2 } }])
+  await new Promise(setImmediate)
+  expect([rewrites, failures]).toEqual([expected, []])
 })

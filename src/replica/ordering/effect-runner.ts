@@ -63,7 +63,9 @@ export class EffectRunner {
   constructor(context: ReplicaContext, modules: EffectRunnerModules) {
     this.#context = context
     this.#modules = modules
-    this.#sizeAfterCompaction = modules.wal.size()
+    // Growth in earlier lives counts too, or a replica that often restarts would never compact its log.
+    const size = modules.wal.size()
+    this.#sizeAfterCompaction = size < WAL_BYTES_MAX ? size : 0
   }
 
   run(effects: readonly Effect[]): void {
