@@ -42,7 +42,9 @@ it.each([
   const failures: unknown[] = []
   const wal = {
     size: () => size,
-    append: () => void (size += 1),
+    append() {
+      size += 1
+    },
     sync: async () => undefined,
     async rewrite() {
       size = 0
