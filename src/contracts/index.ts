@@ -80,11 +80,11 @@ export type {
   Fault,
   Runtime,
   RuntimeOptions,
-  TransactionAhead,
 } from './engine/interface.js'
 export { type ContractChanges, nextVersion } from './engine/next-version.js'
 export type { QueryReader } from './engine/query-context.js'
 export { type Cell, cell, type Page, type RecordId, type Refusing, type Table, table } from './engine/table.js'
+export type { TransactionAhead } from './engine/task.js'
 export {
   type ArrayRules,
   type IntegerRules,

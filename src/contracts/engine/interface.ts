@@ -1,10 +1,11 @@
 import type { CryptoSuite } from '../../crypto/suite.js'
-import type { StateChange, StateReader, TaskJob } from '../../ports.js'
+import type { StateChange, StateReader } from '../../ports.js'
 import type { ContractVersion, Digest, Genesis, Height, Receipt, TimeMs, Transaction } from '../../types/index.js'
 import type { RefusalInfo } from './callers.js'
 import type { Contract, Json, RefusalEntry } from './contract.js'
 import type { ContractDescription, RefusalMeaning } from './describe.js'
 import type { QueryReader } from './query-context.js'
+import type { TransactionAhead } from './task.js'
 
 /** The interface of the runtime. runtime.ts implements it. */
 
@@ -59,17 +60,6 @@ export interface ContractsInForce {
   readonly versions: readonly ContractVersion[]
   /** Returns the cost units that a transaction takes of the block. */
   costOf(transaction: Transaction): number
-}
-
-/** The work for a transaction that can be done before it is ordered. */
-export interface TransactionAhead {
-  readonly transaction: Transaction
-  /** State keys that it will read. */
-  readonly keys: readonly string[]
-  /** Returns its task, with the input that follows from a state. */
-  job(state: StateReader): TaskJob | undefined
-  /** Keeps the output of the job for the execution of this transaction. */
-  done(job: TaskJob, output: string): void
 }
 
 /** Executes contracts. Deterministic: equal transactions on an equal state produce equal receipts and changes. */

@@ -9,22 +9,13 @@ import { Callers, type RuntimeRefusal } from './callers.js'
 import { canonicalBytes, compareUtf8 } from './canonical.js'
 import type { Caller, Json, Method, Query, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
-import type {
-  Answer,
-  Block,
-  ContractsInForce,
-  Description,
-  Execution,
-  Runtime,
-  RuntimeOptions,
-  TransactionAhead,
-} from './interface.js'
+import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
 import { GuardedReader, type QueryReader, queryContext } from './query-context.js'
 import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
-import { aheadOf, type PreparedCall } from './task.js'
+import { aheadOf, type PreparedCall, type TransactionAhead } from './task.js'
 import { TextSink } from './text.js'
 import { Versions } from './versions.js'
 

@@ -4,7 +4,6 @@ import type { StateReader, TaskJob } from '../../ports.js'
 import type { Transaction } from '../../types/index.js'
 import { viewOf } from './block-state.js'
 import type { Method } from './contract.js'
-import type { TransactionAhead } from './interface.js'
 import type { Entry } from './registry.js'
 
 /**
@@ -32,6 +31,17 @@ function frozen(value: unknown): unknown {
 }
 
 export const inputText = (input: unknown): string => JSON.stringify(input ?? null)
+
+/** The work for a transaction that can be done before it is ordered. */
+export interface TransactionAhead {
+  readonly transaction: Transaction
+  /** State keys that it will read. */
+  readonly keys: readonly string[]
+  /** Returns its task, with the input that follows from a state. */
+  job(state: StateReader): TaskJob | undefined
+  /** Keeps the output of the job for the execution of this transaction. */
+  done(job: TaskJob, output: string): void
+}
 
 /** A call whose arguments fit its method. */
 export interface PreparedCall {
