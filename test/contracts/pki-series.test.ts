@@ -22,15 +22,35 @@ async function countersOf(chain: MeterChain): Promise<unknown[]> {
   return (answer as never as { value: { keys: never[] } }).value.keys.map(({ counters }) => counters.record?.counter)
 }
 
-it('changes one state key for a record or a batch', async () => {
+const APART = ['+pki/counters/meter/1', '+pki/records/meter']
+
+it('changes one state key for a record', async () => {
   const chain = chainOf('2.1.0')
-  for (const send of [() => chain.own('meter', one, 1), () => chain.batch(chain.batchOf('meter', 2, 9), one)]) {
-    expect(send().code).toBe('')
+  for (const counter of [1, 9]) {
+    expect(chain.own('meter', one, counter).code).toBe('')
     expect(changed(chain)).toEqual(['+pki/records/meter'])
   }
   expect(chain.own('meter', one, 9).code).toBe('pki/counter-replayed')
   expect(chain.own('meter', one, 11).value).toMatchObject({ previous: 9, gap: 1 })
   expect(await countersOf(chain)).toEqual([11])
+})
+
+it('keeps the counters where programs of 0.1.0 read them, from the first batch on', async () => {
+  const chain = chainOf('2.1.0')
+  chain.own('meter', one, 1)
+  expect(chain.batch(chain.batchOf('meter', 1, 9), one).code).toBe('pki/counter-replayed')
+  for (const send of [() => chain.batch(chain.batchOf('meter', 2, 9), one), () => chain.own('meter', one, 10)]) {
+    expect([send().code, changed(chain)]).toEqual(['', APART])
+  }
+  expect(await countersOf(chain)).toEqual([10])
+})
+
+it('keeps the counters of an old key when the first batch is of a new one', async () => {
+  const chain = chainOf('2.1.0')
+  chain.own('meter', one, 5)
+  chain.rotate('meter', one, two)
+  expect(chain.batch(chain.batchOf('meter', 1, 3), two).code).toBe('')
+  expect(await countersOf(chain)).toEqual([5, 3])
 })
 
 it('continues the counters and the chain that 2.0.0 left', async () => {
@@ -42,7 +62,7 @@ it('continues the counters and the chain that 2.0.0 left', async () => {
   expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
   const { value, events } = chain.own('meter', one, 6)
   expect([value.previous, events[0]?.data]).toMatchObject([5, { inInstrument: { counter: 2, previous: entry } }])
-  expect(changed(chain)).toEqual(['-pki/counters/meter/1', '+pki/records/meter'])
+  expect(changed(chain)).toEqual(APART)
   expect(chain.own('meter', one, 6).code).toBe('pki/counter-replayed')
 })
 

@@ -50,7 +50,14 @@ beforeEach(async () => {
     finality: (certificate: FinalityCertificate) =>
       certificate.signatures.length < 3 ? undefined : (certificate as Verified<FinalityCertificate>),
   }
-  const executor = { execute, locateWritten: () => undefined, noteWritten: () => undefined } as unknown as Executor
+  const nothing = () => undefined
+  const executor = {
+    execute,
+    locateWritten: nothing,
+    noteWritten: nothing,
+    lookAhead: nothing,
+    stop: nothing,
+  } as unknown as Executor
   chain = new Chain(context, { ...modules, executor, ingress, report })
 })
 

@@ -10,7 +10,7 @@ import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './ancho
 import { withAnyRecord } from './arguments.js'
 import { directory } from './directory.js'
 import { lookUp } from './look-up.js'
-import { seriesInChain } from './series.js'
+import { seriesInChain, seriesOfBatches } from './series.js'
 import { verify } from './verify.js'
 
 /** @internal The types of calls are generated from this export. */
@@ -22,7 +22,7 @@ export const changes = {
     rotate: withAnyRecord(rotate),
     emergencyRotate: withAnyRecord(emergencyRotate),
     anchor,
-    anchorBatch: anchorBatchIn(seriesInChain),
+    anchorBatch: anchorBatchIn(seriesOfBatches),
     anchorRecords,
   },
   queries: { instrument: instrumentIn(seriesInChain), verify, anchoredRoot, lookUp, directory },
