@@ -46,7 +46,12 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   ['a rule of a parser', 'pki@2.0.0', ['offsetHours > 14', 'offsetHours > 13'], 'pki.anchor'],
   ['a rule of units', 'logbook@2.0.0', ['UNIT_FACTORS_MAX = 16', 'UNIT_FACTORS_MAX = 17'], 'logbook.record'],
   ['a limit of the engine', 'runtime@1e5742b', ['EVENTS_MAX = 64', 'EVENTS_MAX = 65'], 'runtime/contract-fault'],
-  ['canonical JSON', 'runtime@1e5742b', ['return keys.sort()', 'return keys.sort(compareUtf8)'], 'result differs'],
+  [
+    'canonical JSON',
+    'runtime@1e5742b',
+    ['(keys[at - 1] as string) > key', 'compareUtf8(keys[at - 1], key) > 0'],
+    'result differs',
+  ],
   ['a field of an event', 'identity@2.0.0', ['replaced: member.publicKey', 'old: member.publicKey'], 'events differs'],
   ['a key of the state', 'logbook@2.0.0', ["('dcc-issuers')", "('issuers')"], 'logbook/dcc-issuers/'],
   ['a default setting', 'privacy@1.0.0', ['cohortSizeMin: 5', 'cohortSizeMin: 6'], 'contractSet differs'],
@@ -55,7 +60,12 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   ['a deadline', 'governance@2.2.0', ['ready.timeMs <= READY_MS', 'ready.timeMs < READY_MS'], 'waitsFor'],
   ['a code hash', 'measuring@1.0.0', ['80a1ff6ad382d3eb', '00a1ff6ad382d3eb'], 'result differs'],
   ['the encoding of receipts', 'runtime@1e5742b', ["'done' ? 0 : 1", "'done' ? 1 : 0"], 'receiptRoot differs'],
-  ['the state tree', 'runtime@1e5742b', ['tagged(sha256, 5, value)', 'tagged(sha256, 6, value)'], 'stateRoot differs'],
+  [
+    'the state tree',
+    'runtime@1e5742b',
+    ['VALUE_TAG = Uint8Array.of(5)', 'VALUE_TAG = Uint8Array.of(6)'],
+    'stateRoot differs',
+  ],
 ]
 
 /** The receipts of these histories contain hashes of contracts and of algorithms. */
