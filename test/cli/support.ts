@@ -42,13 +42,15 @@ export interface SpawnOptions {
   readonly input?: string
   /** Closes the reading end of standard output immediately. */
   readonly deaf?: boolean
+  /** Further environment variables. */
+  readonly env?: Readonly<Record<string, string>>
 }
 
 /** Runs the compiled program in its own process. */
 export function spawned(args: readonly string[], options: SpawnOptions = {}): Promise<Outcome> {
   const { ETALON_URL: _, ETALON_GENESIS: __, ...env } = process.env
   const child = spawn(process.execPath, [BUILT, ...args], {
-    env,
+    env: { ...env, ...options.env },
     timeout: 200_000,
     killSignal: 'SIGKILL',
   })

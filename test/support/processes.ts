@@ -88,10 +88,10 @@ abstract class Replicas<Cluster extends LocalCluster | NodeCluster> {
     return adminIdentity(this.cluster, id)
   }
 
-  /** A client that contacts only one replica. */
-  client(id: number): EtalonClient {
+  /** A client that contacts only one replica, by default for the organization that operates it. */
+  client(id: number, organization = id): EtalonClient {
     const { genesis } = this.cluster
-    const identity = this.identity(id)
+    const identity = this.identity(organization)
     return new EtalonClient({ genesis, urls: [this.url(id)], identity, suite: nativeSuite, timeoutMs: WAIT_MS_MAX })
   }
 
