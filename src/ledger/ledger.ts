@@ -1,9 +1,7 @@
 import { assert } from '../base/assert.js'
-import { equalBytes } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { isCertificateOf } from '../chain/index.js'
 import type { SnapshotManifest, WholeBlock } from '../codec/snapshot.js'
-import { stateKeyHash, stateValueHash } from '../crypto/sparse-merkle.js'
 import type { CryptoSuite } from '../crypto/suite.js'
 import type {
   Ledger,
@@ -14,28 +12,26 @@ import type {
   StateProof,
   TransactionLocation,
 } from '../ports.js'
-import {
-  type BlockRecord,
-  type Digest,
-  type Finality,
-  type FinalityCertificate,
-  type Height,
-  LIMITS,
-  type SealedHeader,
-  type ViewLink,
+import type {
+  BlockRecord,
+  Digest,
+  Finality,
+  FinalityCertificate,
+  Height,
+  SealedHeader,
+  ViewLink,
 } from '../types/index.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
 import { BlockStore, missing, type Oldest, transactionsOf } from './block-store.js'
 import { checkRun } from './check-run.js'
 import type { BlockContent } from './content-store.js'
-import { corrupt } from './corrupt.js'
 import { type Database, freeze, type RowReader, type WriteBatch } from './database.js'
 import { FetchedSnapshot } from './fetched-snapshot.js'
 import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
-import { putFormat } from './ledger-format.js'
-import { type JournalSizes, PageJournal } from './page-journal.js'
+import { LiveJournal } from './live-journal.js'
+import type { JournalSizes, PageJournal } from './page-journal.js'
+import { proveKey } from './prove-key.js'
 import { pruneBlocks } from './prune.js'
-import { Recent } from './recent.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './recoveries.js'
 import { openRow, readRow } from './rows.js'
 import { Scrubber } from './scrub.js'
@@ -46,9 +42,8 @@ import { putValues, StateValues } from './state-values.js'
 import type { Databases } from './storage.js'
 import { type IndexSizes, TransactionIndex } from './transaction-index.js'
 import { Turns } from './turns.js'
+import { WrittenChain } from './written-chain.js'
 
-/** Maximum number of headers, and of certificates, kept in memory. */
-const RECENT_BLOCKS_MAX = 512
 /** Blocks and receipts that one scrub step reads to repair the transaction index. */
 const REPAIR_READS_MAX = 2_000
 
@@ -86,17 +81,11 @@ export class LevelLedger implements Ledger {
   readonly #indexSizes: IndexSizes | undefined
   #index: TransactionIndex
   #tree: StateTree
-  readonly #journalSizes: JournalSizes | undefined
-  #journal: PageJournal
-  /** The journal as of the run that is being written, else that of the tip. */
-  #nextJournal: PageJournal
+  readonly #journal: LiveJournal
   #values = new StateValues(() => this.#reader)
-  #headers = new Recent<SealedHeader>(RECENT_BLOCKS_MAX)
-  #certificates = new Recent<FinalityCertificate>(RECENT_BLOCKS_MAX)
-  #oldest: Oldest
+  #chain: WrittenChain
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
-  #tip: SealedHeader
   readonly #turns = new Turns()
   /** Rows as of the tip: the main database itself, unless blocks or a peer's snapshot are being written. */
   #reader: RowReader
@@ -112,9 +101,7 @@ export class LevelLedger implements Ledger {
     this.#reader = database
     this.#sync = sync
     this.#sha256 = sha256
-    this.#journalSizes = start.journalSizes
-    this.#journal = start.journal
-    this.#nextJournal = start.journal
+    this.#journal = new LiveJournal(database, start.journal, start.journalSizes)
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
     this.staging = new FetchedSnapshot(database, sha256, this.#turns)
     this.#recoveries = readRecoveries(database, sha256)
@@ -122,20 +109,18 @@ export class LevelLedger implements Ledger {
     this.#scrubber = new Scrubber(databases, sha256, {
       recovered: () => this.#recovered,
       index: () => this.#index,
-      oldest: () => this.#oldest.block,
-      journal: (height) => (height === this.#tip.header.height ? this.#journal : this.#nextJournal),
+      oldest: () => this.#chain.oldest.block,
+      journal: (height) => (height === this.#chain.tip.header.height ? this.#journal.ofTip : this.#journal.ofRun),
     })
     this.#treeCache = treeCacheBytesMax === undefined ? {} : { cacheBytesMax: treeCacheBytesMax }
     this.#tree = this.#treeOf(tip)
-    this.#tip = tip
-    this.#oldest = oldest
+    this.#chain = new WrittenChain(this.#blocks, tip, oldest)
     this.#indexSizes = indexSizes
     this.#index = this.#indexUpTo(tip)
-    this.#headers.set(tip.header.height, tip)
   }
 
   #indexUpTo({ header }: SealedHeader): TransactionIndex {
-    const modules = { reader: () => this.#reader, blocks: this.#blocks, oldest: () => this.#oldest.block }
+    const modules = { reader: () => this.#reader, blocks: this.#blocks, oldest: () => this.#chain.oldest.block }
     return new TransactionIndex(header.height, modules, this.#indexSizes)
   }
 
@@ -143,17 +128,17 @@ export class LevelLedger implements Ledger {
     return new StateTree({
       sha256: this.#sha256,
       root: Buffer.from(header.stateRoot, 'hex'),
-      load: (path) => this.#journal.load(this.#reader, path),
+      load: (path) => this.#journal.ofTip.load(this.#reader, path),
       ...this.#treeCache,
     })
   }
 
   oldest(): Height {
-    return this.#oldest.block
+    return this.#chain.oldest.block
   }
 
   tip(): SealedHeader {
-    return this.#tip
+    return this.#chain.tip
   }
 
   get(key: string): Uint8Array | undefined {
@@ -183,7 +168,7 @@ export class LevelLedger implements Ledger {
     const endTurn = await this.#turns.take()
     try {
       if (this.#broken !== undefined) throw this.#broken
-      const staged = checkRun({ tip: this.#tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
+      const staged = checkRun({ tip: this.#chain.tip, stateRoot: this.#tree.root(), recovered: this.#recovered }, run)
       const state = mergedRows(staged)
       const batch = this.#batchOf(run, state)
       const indexed = this.#index.stage(batch, run)
@@ -202,12 +187,8 @@ export class LevelLedger implements Ledger {
 
   #advance(run: readonly NewBlock[], { changes }: StateRows): void {
     this.#values.written(changes)
-    this.#journal = this.#nextJournal
-    for (const { sealed, certificate } of run) {
-      this.#headers.set(sealed.header.height, sealed)
-      if (certificate !== undefined) this.#certificates.set(certificate.cid, certificate)
-      this.#tip = sealed
-    }
+    this.#journal.written()
+    this.#chain.advance(run)
   }
 
   #inTurn(task: () => Promise<void>): Promise<void> {
@@ -219,9 +200,7 @@ export class LevelLedger implements Ledger {
     for (const block of run) this.#blocks.putBlockRows(batch, block)
     this.#blocks.putTip(batch, (run.at(-1) as NewBlock).sealed)
     putValues(batch, state)
-    this.#nextJournal = this.#journal.next(batch, state.pages, (path) => this.#tree.cached(path), this.#journalSizes)
-    const { isEmpty } = this.#nextJournal
-    if (isEmpty !== this.#journal.isEmpty) putFormat(batch, this.#database, !isEmpty)
+    this.#journal.stage(batch, state.pages, (path) => this.#tree.cached(path))
     return batch
   }
 
@@ -237,7 +216,7 @@ export class LevelLedger implements Ledger {
     } catch (cause) {
       this.#broken = new EtalonError(
         'ledger/write-failed',
-        `The ledger could not be written after height ${this.#tip.header.height}: ${String(cause)}.`,
+        `The ledger could not be written after height ${this.#chain.tip.header.height}: ${String(cause)}.`,
         { cause },
       )
       throw this.#broken
@@ -245,38 +224,19 @@ export class LevelLedger implements Ledger {
   }
 
   header(height: Height): SealedHeader | undefined {
-    if (!this.#has(height) || (height > 0 && height < this.#oldest.header)) return undefined
-    const recent = this.#headers.get(height)
-    if (recent !== undefined) return recent
-    const sealed = this.#blocks.header(height)
-    if (sealed === undefined) throw missing('header', height)
-    return sealed
+    return this.#chain.header(height)
   }
 
   receipts(height: Height): readonly Uint8Array[] | undefined {
-    if (!this.#has(height)) return undefined
-    if (height === 0) return []
-    if (height < this.#oldest.block) return undefined
-    const receipts = this.#blocks.receipts(height)
-    if (receipts === undefined) throw missing('content', height)
-    return receipts
+    return this.#chain.receipts(height)
   }
 
   certificate(height: Height): FinalityCertificate | undefined {
-    if (!this.#has(height)) return undefined
-    return this.#certificates.get(height) ?? this.#blocks.certificate(height)
+    return this.#chain.certificate(height)
   }
 
   finality(height: Height): Finality | undefined {
-    if (height < 1 || this.header(height) === undefined) return undefined
-    const headers: SealedHeader[] = []
-    for (;;) {
-      const certificate = this.certificate(height + headers.length)
-      if (certificate !== undefined) return { headers, certificate }
-      const above = headers.length < LIMITS.windowMax ? this.header(height + headers.length + 1) : undefined
-      if (above === undefined) throw missing('certificate', height)
-      headers.push(above)
-    }
+    return this.#chain.finality(height)
   }
 
   record(height: Height): BlockRecord | undefined {
@@ -285,23 +245,12 @@ export class LevelLedger implements Ledger {
 
   locate(transaction: Digest): TransactionLocation | undefined {
     const location = this.#index.locate(transaction)
-    if (location === undefined || !this.#has(location.height)) return undefined
-    return location.height < this.#oldest.block ? undefined : location
+    if (location === undefined || !this.#chain.has(location.height)) return undefined
+    return location.height < this.#chain.oldest.block ? undefined : location
   }
 
   whole(height: Height): WholeBlock | undefined {
-    const sealed = this.header(height)
-    if (sealed === undefined || height < this.#oldest.block) return undefined
-    const content = this.#blocks.contents.get(height)
-    if (content === undefined) throw missing('content', height)
-    const { body, receipts } = content
-    const certificate = this.certificate(height)
-    return { record: { sealed, body, ...(certificate === undefined ? {} : { certificate }) }, receipts }
-  }
-
-  /** Rows of a block that is being written may exist already. They are hidden until the write is acknowledged. */
-  #has(height: Height): boolean {
-    return height >= 0 && height <= this.#tip.header.height
+    return this.#chain.whole(height)
   }
 
   async list(
@@ -318,15 +267,7 @@ export class LevelLedger implements Ledger {
   }
 
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
-    const keyHash = stateKeyHash(this.#sha256, key)
-    const { siblings, leaf } = this.#tree.path(keyHash)
-    const value = readRow(this.#reader, stateKey(key))
-    const valueHash = value === undefined ? undefined : stateValueHash(this.#sha256, value)
-    const own = leaf !== undefined && equalBytes(leaf.subarray(0, 32), keyHash)
-    const same = own ? valueHash !== undefined && equalBytes(leaf.subarray(32), valueHash) : valueHash === undefined
-    if (!same) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
-    if (own || leaf === undefined) return { value, proof: { siblings } }
-    return { value, proof: { siblings, other: { keyHash: leaf.slice(0, 32), valueHash: leaf.slice(32) } } }
+    return proveKey(this.#sha256, this.#tree, this.#reader, key)
   }
 
   viewLinks(): Uint8Array {
@@ -353,7 +294,7 @@ export class LevelLedger implements Ledger {
 
   snapshot(): StateSnapshot {
     assert(this.#reader === this.#database, 'a snapshot is taken while blocks are being written')
-    return new StateSnapshot(this.#tip, this.#sha256, this.#databases.checkpoint(), this.#journal)
+    return new StateSnapshot(this.#chain.tip, this.#sha256, this.#databases.checkpoint(), this.#journal.ofTip)
   }
 
   /** @throws EtalonError `ledger/write-failed`, and on every call after that */
@@ -361,7 +302,7 @@ export class LevelLedger implements Ledger {
     return this.#inTurn(async () => {
       const { sealed, finality } = manifest
       const { height } = sealed.header
-      assert(height > this.#tip.header.height, `a snapshot of height ${height} is not above the tip`)
+      assert(height > this.#chain.tip.header.height, `a snapshot of height ${height} is not above the tip`)
       assert(first >= 1 && first <= height, `the blocks of a snapshot begin at ${first}`)
       assert(isCertificateOf(finality, sealed), 'a snapshot comes without the certificate of its height')
       await this.#written(this.#adopt(manifest, first))
@@ -382,14 +323,10 @@ export class LevelLedger implements Ledger {
   }
 
   #startFrom(sealed: SealedHeader, first: Height): void {
-    this.#tip = sealed
-    this.#oldest = { block: first, header: first }
-    this.#headers = new Recent(RECENT_BLOCKS_MAX)
-    this.#certificates = new Recent(RECENT_BLOCKS_MAX)
+    this.#chain = new WrittenChain(this.#blocks, sealed, { block: first, header: first })
     this.#reader = this.#database
     this.#isAdopting = false
-    this.#journal = PageJournal.EMPTY
-    this.#nextJournal = PageJournal.EMPTY
+    this.#journal.clear()
     this.#tree = this.#treeOf(sealed)
     this.#values = new StateValues(() => this.#reader)
     this.#index = this.#indexUpTo(sealed)
@@ -398,16 +335,16 @@ export class LevelLedger implements Ledger {
 
   async prune(below: Height): Promise<void> {
     await this.#inTurn(async () => {
-      const oldest = this.#oldest
+      const oldest = this.#chain.oldest
       if (below <= oldest.block) return
-      assert(below <= this.#tip.header.height, `pruning below ${below} would take the tip`)
+      assert(below <= this.#chain.tip.header.height, `pruning below ${below} would take the tip`)
       // Hides the rows before they are removed.
-      this.#oldest = { ...oldest, block: below }
+      this.#chain.hideBelow(below)
       await this.#written(
         pruneBlocks(this.#database, this.#blocks, { oldest, below, pages: this.#index.prunedRange() }),
       )
     })
-    await this.#databases.reclaim(this.#oldest.block)
+    await this.#databases.reclaim(this.#chain.oldest.block)
   }
 
   async scrub(rows: number): Promise<ScrubStep> {
@@ -419,15 +356,14 @@ export class LevelLedger implements Ledger {
   }
 
   expectedHash(height: Height): Digest | undefined {
-    if (!this.#has(height)) return undefined
-    return height === this.#tip.header.height ? this.#tip.hash : this.#blocks.header(height + 1)?.header.previous
+    return this.#chain.expectedHash(height)
   }
 
   async repair(height: Height, { record, receipts }: WholeBlock): Promise<void> {
     assert(record.sealed.header.height === height, `another block is to repair height ${height}`)
     await this.#inTurn(async () => {
       // A snapshot may have replaced this part of the chain meanwhile.
-      if (height < this.#oldest.header) return
+      if (height < this.#chain.oldest.header) return
       const batch = this.#database.batch()
       this.#blocks.putBlockRows(batch, record)
       await this.#writeBlocks([{ ...record, receipts }], batch)
@@ -440,18 +376,8 @@ export class LevelLedger implements Ledger {
   async close(): Promise<void> {
     await this.#turns.write(async () => {
       // The journal is as good as the pages, so a full disk must not keep the ledger from closing.
-      await this.#foldJournal().catch(() => undefined)
+      if (this.#broken === undefined) await this.#journal.fold(this.#sync).catch(() => undefined)
       await this.#databases.close()
     })
-  }
-
-  /** Leaves the ledger in the format that release 0.1.0 reads too. */
-  async #foldJournal(): Promise<void> {
-    if (this.#journal.isEmpty || this.#broken !== undefined) return
-    const batch = this.#database.batch()
-    const folded = this.#journal.fold(batch)
-    putFormat(batch, this.#database, false)
-    await batch.write({ sync: this.#sync })
-    this.#journal = folded
   }
 }

@@ -24,3 +24,7 @@ export interface StagedBlock {
   /** New heads of the lanes that it advanced. */
   readonly heads: readonly HeldLane[]
 }
+
+/** Returns the size of keys and values, bytes. */
+export const bytesOf = (changes: readonly StateChange[]): number =>
+  changes.reduce((sum, { key, value }) => sum + key.length + (value?.length ?? 0), 0)

@@ -74,7 +74,7 @@ export const SIMULATED: readonly Mutant[] = [
     name: 'executed-on-the-ledger',
     rule: 'N4',
     about: 'Execution reads the ledger, and not the blocks above it.',
-    in: 'Chain.#get',
+    in: 'StagedBlocks.get',
     find: 'return $_.value',
     replace: ';',
   },

@@ -1,0 +1,30 @@
+import { equalBytes } from '../base/bytes.js'
+import { stateKeyHash, stateValueHash } from '../crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../crypto/suite.js'
+import type { StateProof } from '../ports.js'
+import { corrupt } from './corrupt.js'
+import type { RowReader } from './database.js'
+import { stateKey } from './keyspaces.js'
+import { readRow } from './rows.js'
+import type { StateTree } from './state-tree.js'
+
+/**
+ * Returns the value of a key with the proof of it, or the proof of its absence.
+ * @throws EtalonError `ledger/corrupt` if the row differs from the tree
+ */
+export function proveKey(
+  sha256: CryptoSuite['sha256'],
+  tree: StateTree,
+  reader: RowReader,
+  key: string,
+): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
+  const keyHash = stateKeyHash(sha256, key)
+  const { siblings, leaf } = tree.path(keyHash)
+  const value = readRow(reader, stateKey(key))
+  const valueHash = value === undefined ? undefined : stateValueHash(sha256, value)
+  const own = leaf !== undefined && equalBytes(leaf.subarray(0, 32), keyHash)
+  const same = own ? valueHash !== undefined && equalBytes(leaf.subarray(32), valueHash) : valueHash === undefined
+  if (!same) throw corrupt(`the state row "${key}" is not what the state tree has for it.`)
+  if (own || leaf === undefined) return { value, proof: { siblings } }
+  return { value, proof: { siblings, other: { keyHash: leaf.slice(0, 32), valueHash: leaf.slice(32) } } }
+}

@@ -1,0 +1,139 @@
+import type { NewBlock } from '../../ports.js'
+import type { FinalityCertificate, Height } from '../../types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
+import type { Measures } from '../ordering/measures.js'
+import { bytesOf } from './staged-block.js'
+import type { StagedBlocks } from './staged-blocks.js'
+
+/** Blocks of one write to the ledger. A run exceeds it only to reach a certificate (rule N7). */
+const RUN_BLOCKS_MAX = 64
+/** The same limit in bytes of bodies and state changes. */
+const RUN_BYTES_MAX = 16 * 1024 * 1024
+/** After a write has begun, final blocks gather for this time, so that they share the next one, ms (rule N7). */
+const RUN_GATHER_MS = 200
+/** Larger blocks are written at once, because their batches take room in the lanes until then. */
+const RUN_GATHER_BYTES_MAX = 1024 * 1024
+
+export interface WriterModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
+  readonly measures: Measures
+  readonly report: Report
+}
+
+export interface WriterEvents {
+  /** So many of the oldest staged blocks are in the ledger. They must be removed before this call returns. */
+  written(count: number): void
+  /** Nothing is written from now on. */
+  failed(error: unknown): void
+}
+
+/** Writes final blocks to the ledger in runs, one at a time. It decides when a run begins and where it ends (rule N7). */
+export class RunWriter {
+  readonly #context: ReplicaContext
+  readonly #modules: WriterModules
+  readonly #blocks: StagedBlocks
+  readonly #events: WriterEvents
+  #writing: Promise<void> | undefined
+  /** Present while final blocks gather. */
+  #cancelGather: (() => void) | undefined
+  /** Final blocks up to this height do not gather, because somebody waits for them. */
+  #awaited: Height = 0
+  #mayWrite = true
+
+  constructor(context: ReplicaContext, modules: WriterModules, blocks: StagedBlocks, events: WriterEvents) {
+    this.#context = context
+    this.#modules = modules
+    this.#blocks = blocks
+    this.#events = events
+  }
+
+  /** Begins no further write. Returns the one under way. */
+  stop(): Promise<void> | undefined {
+    this.#mayWrite = false
+    this.#endGathering()
+    return this.#writing
+  }
+
+  restart(): void {
+    this.#mayWrite = true
+  }
+
+  /** Writes the blocks that are final now, without waiting for more. */
+  flush(): void {
+    this.#awaited = this.#blocks.final
+    this.write()
+  }
+
+  /** Waits until all final blocks are in the ledger. */
+  async flushed(): Promise<void> {
+    for (this.flush(); this.#writing !== undefined; this.flush()) await this.#writing
+  }
+
+  /** Begins a write if one is due. Call it whenever a block was added or has become final. */
+  write(): void {
+    if (this.#writing !== undefined || !this.#mayWrite || this.#mayGather()) return
+    const run = this.#nextRun()
+    if (run.length === 0) return
+    this.#endGathering()
+    this.#cancelGather = this.#modules.clock.after(RUN_GATHER_MS, () => {
+      this.#cancelGather = undefined
+      this.write()
+    })
+    this.#writing = this.#append(run).catch((error: unknown) => {
+      this.#mayWrite = false
+      this.#writing = undefined
+      this.#events.failed(error)
+    })
+  }
+
+  /** ACCEPTs stop a window above the ledger (rule N5), and a view ends with a write. Neither must wait for a timer. */
+  #mayGather(): boolean {
+    const { genesis, views } = this.#context
+    return (
+      this.#cancelGather !== undefined &&
+      this.#awaited <= this.#modules.ledger.tip().header.height &&
+      this.#blocks.all.length <= genesis.parameters.window / 2 &&
+      this.#blocks.all.reduce((bytes, { body }) => bytes + body.length, 0) < RUN_GATHER_BYTES_MAX &&
+      views.lastHeight() === undefined
+    )
+  }
+
+  #endGathering(): void {
+    this.#cancelGather?.()
+    this.#cancelGather = undefined
+  }
+
+  async #append(run: readonly NewBlock[]): Promise<void> {
+    const { clock, ledger, counters, measures } = this.#modules
+    const before = ledger.tip().header.height
+    const startMs = clock.monotonicMs()
+    await ledger.append(run)
+    const tookMs = clock.monotonicMs() - startMs
+    measures.synced(tookMs)
+    counters.add('ledger-syncs')
+    counters.add('ledger-sync-seconds', tookMs / 1_000)
+    counters.add('blocks', run.length)
+    this.#events.written(run.length)
+    const certificate = run.at(-1)?.certificate as FinalityCertificate
+    this.#modules.report({ kind: 'written', certificate, before })
+    this.#writing = undefined
+    this.write()
+  }
+
+  /** Returns the next blocks to write. The last one has its own certificate. */
+  #nextRun(): readonly NewBlock[] {
+    const run: NewBlock[] = []
+    let [end, bytes] = [0, 0]
+    for (const block of this.#blocks.all) {
+      const { sealed, body, receipts, transactions, staged } = block
+      const { height } = sealed.header
+      if (height > this.#blocks.final) break
+      const certificate = this.#blocks.certificateAt(height)
+      run.push({ sealed, body, receipts, transactions, staged, ...(certificate === undefined ? {} : { certificate }) })
+      bytes += body.length + bytesOf(block.changes)
+      if (certificate !== undefined) end = run.length
+      if (end > 0 && (run.length >= RUN_BLOCKS_MAX || bytes >= RUN_BYTES_MAX)) break
+    }
+    return run.slice(0, end)
+  }
+}

@@ -1,0 +1,199 @@
+import { assert } from '../../base/assert.js'
+import type { StateChange, TransactionLocation } from '../../ports.js'
+import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { ExecutedBlock } from './block-difference.js'
+import { type FinalBlock, loadFinalBlock } from './final-block.js'
+import { bytesOf, type StagedBlock } from './staged-block.js'
+
+/** Number of written blocks whose state changes stay in memory, for comparison with other replicas (rule N8). */
+const CHANGES_KEPT_MAX = 64
+/** The changes of a block are not kept if they are larger. Short transactions can rewrite long values. */
+const CHANGES_KEPT_BYTES_MAX = 1024 * 1024
+
+type Modules = Pick<ReplicaModules, 'counters' | 'ledger'>
+
+/** Holds the blocks above the ledger, and reads the chain that they form together with it. */
+export class StagedBlocks {
+  readonly #context: ReplicaContext
+  readonly #modules: Modules
+  /** Ascending. The first one follows the tip of the ledger. */
+  #staged: StagedBlock[] = []
+  readonly #located = new Map<Digest, TransactionLocation>()
+  /** Certificates of staged heights. Not every height has its own. */
+  readonly #certificates = new Map<Height, FinalityCertificate>()
+  /** State changes of the newest written blocks, ascending by height. */
+  readonly #changes = new Map<Height, readonly StateChange[]>()
+  #final: Height
+
+  constructor(context: ReplicaContext, modules: Modules) {
+    this.#context = context
+    this.#modules = modules
+    this.#final = modules.ledger.tip().header.height
+  }
+
+  /** Starts over from the ledger as it is. */
+  clear(): void {
+    this.#staged = []
+    this.#located.clear()
+    this.#certificates.clear()
+    this.#changes.clear()
+    this.#final = this.#modules.ledger.tip().header.height
+  }
+
+  /** Ascending. */
+  get all(): readonly StagedBlock[] {
+    return this.#staged
+  }
+
+  /** Highest final height. */
+  get final(): Height {
+    return this.#final
+  }
+
+  add(block: StagedBlock): void {
+    const { height } = block.sealed.header
+    this.#staged.push(block)
+    for (const [index, id] of block.transactions.entries()) this.#located.set(id, { height, index })
+  }
+
+  /** Marks a block above the final height as final, and all below it. */
+  makeFinal(certificate: FinalityCertificate): void {
+    const { cid: top, header } = certificate
+    assert(this.at(top)?.sealed.hash === header, `height ${top} became final with another block than the one executed`)
+    this.#certificates.set(top, certificate)
+    this.#final = top
+  }
+
+  /** Removes and returns the oldest blocks, once they are in the ledger. */
+  takeWritten(count: number): readonly StagedBlock[] {
+    const written = this.#staged.splice(0, count)
+    for (const block of written) {
+      for (const id of block.transactions) this.#located.delete(id)
+      this.#certificates.delete(block.sealed.header.height)
+      this.#keepChanges(block)
+    }
+    return written
+  }
+
+  #keepChanges({ sealed, changes }: StagedBlock): void {
+    const { height } = sealed.header
+    if (bytesOf(changes) <= CHANGES_KEPT_BYTES_MAX) this.#changes.set(height, changes)
+    this.#changes.delete(height - CHANGES_KEPT_MAX)
+  }
+
+  /** Rolls back the blocks from a height on. */
+  truncate(from: Height): void {
+    const first = this.#staged.findIndex(({ sealed }) => sealed.header.height >= from)
+    if (first < 0) return
+    assert(from > this.#final, `expected to roll back speculative blocks only, got the final height ${from}`)
+    for (const block of this.#staged.splice(first)) {
+      for (const id of block.transactions) this.#located.delete(id)
+      this.#modules.counters.add('rollbacks')
+    }
+  }
+
+  at(height: Height): StagedBlock | undefined {
+    const first = this.#staged[0]
+    return first === undefined ? undefined : this.#staged[height - first.sealed.header.height]
+  }
+
+  hashAt(height: Height): Digest | undefined {
+    return this.at(height)?.sealed.hash ?? this.#modules.ledger.header(height)?.hash
+  }
+
+  top(): SealedHeader {
+    return this.#staged.at(-1)?.sealed ?? this.#modules.ledger.tip()
+  }
+
+  /** Returns where a staged block has a transaction. */
+  locate(id: Digest): TransactionLocation | undefined {
+    return this.#located.get(id)
+  }
+
+  /** Returns the certificate of a staged height, if it has its own. */
+  certificateAt(height: Height): FinalityCertificate | undefined {
+    return this.#certificates.get(height)
+  }
+
+  /** Returns a value of the state after a height, by default after the newest block. */
+  get(key: string, upTo = Number.POSITIVE_INFINITY): Uint8Array | undefined {
+    for (let i = this.#staged.length - 1; i >= 0; i--) {
+      const { sealed, changed } = this.#staged[i] as StagedBlock
+      const change = sealed.header.height > upTo ? undefined : changed.get(key)
+      if (change !== undefined) return change.value
+    }
+    return this.#modules.ledger.get(key)
+  }
+
+  /** Returns a staged block that is final, with its proof. */
+  asFinal({ sealed, transactions, receipts, receiptTree }: StagedBlock): FinalBlock {
+    const headers: SealedHeader[] = []
+    let { height } = sealed.header
+    while (!this.#certificates.has(height)) {
+      height += 1
+      const above = this.at(height)
+      assert(above !== undefined, `expected a certificate that covers the final height ${sealed.header.height}`)
+      headers.push(above.sealed)
+    }
+    const certificate = this.#certificates.get(height) as FinalityCertificate
+    return { sealed, finality: { certificate, headers }, certificate, transactions, receipts, receiptTree }
+  }
+
+  /** Returns a final block with its proof, written or not. */
+  finalBlock(height: Height): FinalBlock | undefined {
+    const staged = height > this.#final ? undefined : this.at(height)
+    if (staged !== undefined) return this.asFinal(staged)
+    return loadFinalBlock(this.#modules.ledger, this.#context.sha256, height)
+  }
+
+  /** Returns a block as it was executed here, final or not. */
+  executed(height: Height): ExecutedBlock | undefined {
+    const staged = this.at(height)
+    if (staged !== undefined) return staged
+    const written = loadFinalBlock(this.#modules.ledger, this.#context.sha256, height)
+    const changes = this.#changes.get(height)
+    return written && { ...written, ...(changes === undefined ? {} : { changes }) }
+  }
+
+  /**
+   * Returns final blocks for a peer, up to one with its own certificate. The first block is always whole. If the
+   * blocks up to the first certificate do not fit, the rest of them have no body (long-run.ts).
+   */
+  records(from: Height, to: Height, fits: (record: BlockRecord) => boolean): readonly BlockRecord[] {
+    const records: BlockRecord[] = []
+    let end = 0
+    for (let height = from; height <= this.#final; height++) {
+      const record = this.#record(height)
+      if (record === undefined) break
+      if (!fits(record) && height > from) return end > 0 ? records.slice(0, end) : [...records, ...this.#proof(height)]
+      records.push(record)
+      if (record.certificate !== undefined) end = records.length
+      if (height >= to && end === records.length) break
+    }
+    return records.slice(0, end)
+  }
+
+  /** Returns records without bodies, from a final height up to the next certificate. */
+  #proof(height: Height): readonly BlockRecord[] {
+    const block = this.finalBlock(height)
+    if (block === undefined) return []
+    const { headers, certificate } = block.finality
+    const body = new Uint8Array()
+    return [block.sealed, ...headers].map((sealed) =>
+      sealed.header.height === certificate.cid ? { sealed, body, certificate } : { sealed, body },
+    )
+  }
+
+  #record(height: Height): BlockRecord | undefined {
+    const staged = this.at(height)
+    if (staged === undefined) return this.#modules.ledger.record(height)
+    const certificate = this.#certificates.get(height)
+    return { sealed: staged.sealed, body: staged.body, ...(certificate === undefined ? {} : { certificate }) }
+  }
+
+  /** The newest certificate of a final height that is executed here. */
+  certificate(): FinalityCertificate | undefined {
+    return this.#certificates.get(this.#final) ?? this.#modules.ledger.certificate(this.#final)
+  }
+}
