@@ -326,10 +326,35 @@ const TEXTS = {
     'Gültig: Das ist ein Datensatz von {instrument}, und der Schlüssel durfte ihn unterschreiben. Das Netz hat seinen Zähler nicht geprüft.',
     'Válido: este é um registo de {instrument}, e a chave podia assiná-lo. A rede não verificou o seu contador.',
   ],
+  fleetRecordBadSignature: [
+    'NOT VALID: the signature does not match this record of {instrument}.',
+    'NICHT GÜLTIG: Die Unterschrift passt nicht zu diesem Datensatz von {instrument}.',
+    'NÃO VÁLIDO: a assinatura não corresponde a este registo de {instrument}.',
+  ],
+  fleetRecordNotEntitled: [
+    'NOT VALID: the key was not entitled to sign this record of {instrument} ({status}).',
+    'NICHT GÜLTIG: Der Schlüssel durfte diesen Datensatz von {instrument} nicht unterschreiben ({status}).',
+    'NÃO VÁLIDO: a chave não podia assinar este registo de {instrument} ({status}).',
+  ],
+  fleetRecordUndecided: [
+    'NOT DECIDED: the files do not show whether the key was entitled to sign this record of {instrument}. The ledger did not check its counter.',
+    'NICHT ENTSCHIEDEN: Die Dateien zeigen nicht, ob der Schlüssel diesen Datensatz von {instrument} unterschreiben durfte. Das Netz hat seinen Zähler nicht geprüft.',
+    'NÃO DECIDIDO: os ficheiros não mostram se a chave podia assinar este registo de {instrument}. A rede não verificou o seu contador.',
+  ],
+  fleetRecordNotChecked: [
+    'This record of {instrument} is in the batch, but its signature was not checked. The ledger did not check its counter.',
+    'Dieser Datensatz von {instrument} gehört zum Stapel, aber seine Unterschrift wurde nicht geprüft. Das Netz hat seinen Zähler nicht geprüft.',
+    'Este registo de {instrument} pertence ao lote, mas a sua assinatura não foi verificada. A rede não verificou o seu contador.',
+  ],
+  counterUnchecked: [
+    '{counter} (not checked by the ledger)',
+    '{counter} (vom Netz nicht geprüft)',
+    '{counter} (não verificado pela rede)',
+  ],
   recordCounterUnchecked: [
-    '{organization} anchored the record in a batch of many instruments. The ledger did not check the counter, so a replayed or missing record is not excluded.',
-    '{organization} hat den Datensatz in einem Stapel vieler Messgeräte verankert. Das Netz hat den Zähler nicht geprüft. Ein wiederholter oder fehlender Datensatz ist daher nicht ausgeschlossen.',
-    '{organization} ancorou o registo num lote de muitos instrumentos. A rede não verificou o contador, pelo que não se exclui um registo repetido ou em falta.',
+    'That no record of the instrument is replayed or missing. The ledger did not check the counter, because {organization} anchored the record in a batch of many instruments.',
+    'Dass kein Datensatz des Messgeräts wiederholt ist oder fehlt. Das Netz hat den Zähler nicht geprüft, weil {organization} den Datensatz in einem Stapel vieler Messgeräte verankert hat.',
+    'Que nenhum registo do instrumento está repetido ou em falta. A rede não verificou o contador, porque {organization} ancorou o registo num lote de muitos instrumentos.',
   ],
   recordAnchored: [
     'The network anchored the batch at height {height}, at {time}.',
@@ -340,6 +365,11 @@ const TEXTS = {
     'The record is not proven: {problem}',
     'Der Datensatz ist nicht bewiesen: {problem}',
     'O registo não está provado: {problem}',
+  ],
+  recordNotProvenNote: [
+    'Do not rely on its values. A file may have been changed or damaged. Ask the sender for the original.',
+    'Verlassen Sie sich nicht auf seine Werte. Eine Datei kann verändert oder beschädigt sein. Bitten Sie den Absender um das Original.',
+    'Não confie nos seus valores. Um ficheiro pode ter sido alterado ou danificado. Peça o original ao remetente.',
   ],
   recordTruth: [
     'That the instrument measured correctly.',

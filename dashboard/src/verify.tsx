@@ -1,6 +1,7 @@
 import { render } from 'preact'
 import { useState } from 'preact/hooks'
 import { toHex } from '../../src/base/bytes.js'
+import type { EtalonError } from '../../src/base/errors.js'
 import { judgeAnchored } from '../../src/client/anchored-key.js'
 import { readBatchRecord } from '../../src/client/batch-record.js'
 import { readFleetRecord } from '../../src/client/fleet-record.js'
@@ -141,14 +142,10 @@ function Result({ genesis, receipt, record, state, problem }: Files) {
     const checked = check(light, genesis, receipt)
     return state === undefined ? <Checked {...checked} /> : <Judged light={light} checked={checked} state={state} />
   } catch (error) {
-    return (
-      <Verdict
-        isGood={false}
-        text={t(record === undefined ? 'notVerified' : 'recordNotProven', {
-          problem: String((error as Error).message),
-        })}
-      />
-    )
+    const { code, message } = error as EtalonError
+    if (record === undefined) return <Verdict isGood={false} text={t('notVerified', { problem: String(message) })} />
+    const advice = code === 'proof/not-proven' ? { note: t('recordNotProvenNote') } : {}
+    return <Verdict isGood={false} text={t('recordNotProven', { problem: String(message) })} {...advice} />
   }
 }
 

@@ -190,8 +190,22 @@ test.skipIf(!isInstalled)('a page without a server verifies the record that it c
 test.skipIf(!isInstalled)('the page says that the counter of a record of a fleet batch was not checked', async () => {
   await openAlone(files.fleet)
   await says(/^Valid: this is a record of meter-7.*did not check its counter/)
-  await page.getByText('a replayed or missing record is not excluded').waitFor()
+  await page.getByText('That no record of the instrument is replayed or missing').waitFor()
+  await page.getByText('2 (not checked by the ledger)').waitFor()
+  await openAlone(JSON.stringify({ ...JSON.parse(files.fleet), state: undefined }))
+  await says(/^This record of meter-7 is in the batch, but its signature was not checked.*did not check its counter/)
 })
+
+test.skipIf(!isInstalled)(
+  'the page rejects a record of a fleet batch that was changed or whose key is revoked',
+  async () => {
+    await openAlone(files.fleet.replace('12.5', '92.5'))
+    await says(/^The record is not proven: the record is not in the batch/)
+    await page.getByText('Do not rely on its values').waitFor()
+    await openAlone(files.fleet, files.newer)
+    await says(/^NOT VALID: the key was not entitled to sign this record of meter-7 .*revoked as of/)
+  },
+)
 
 test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked later', async () => {
   await page.goto(`${processes.url(0)}/#/transaction/${reading}`)

@@ -14,6 +14,7 @@ import { Verdict } from './verdict.js'
 export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
   const { record, instrument, key, index, count, anchored, cryptographic, legal, knownAtHeight, quality } = verdict
   const { height, timeMs } = anchored
+  const counter = record.counter ?? '–'
   return (
     <>
       <Verdict
@@ -25,7 +26,7 @@ export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
         <Fields
           of={[
             [t('instrument'), instrument],
-            [t('counter'), record.counter ?? '–'],
+            [t('counter'), 'counter' in verdict ? t('counterUnchecked', { counter }) : counter],
             [t('signature'), [cryptographic.verdict, cryptographic.problem].filter(Boolean).join(': ')],
             [t('key'), key],
             [t('keyAtThatTime'), <KeyVerdict key="key" legal={legal} />],
@@ -38,26 +39,34 @@ export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
         <ul>
           <li>{t('recordTruth')}</li>
           {'counter' in verdict && <li>{t('recordCounterUnchecked', { organization: verdict.organization })}</li>}
-          <li>{knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight })}</li>
+          <li>
+            {withCode(knownAtHeight === null ? t('recordKeyUnknown') : t('knownByReceipt', { height: knownAtHeight }))}
+          </li>
         </ul>
       </Card>
     </>
   )
 }
 
+/** Shows what a text has between backticks as code. */
+const withCode = (text: string) =>
+  text.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))
+
 function sentenceOf(verdict: BatchRecordVerdict, place: object): { readonly text: string; readonly isGood?: boolean } {
   const { cryptographic, legal } = verdict
+  // A position in a fleet batch counts the records of other instruments too, so those texts leave it out.
+  const kind = 'counter' in verdict ? 'fleetRecord' : 'record'
   switch (outcomeOf(verdict)) {
     case 'valid':
-      return { isGood: true, text: t('counter' in verdict ? 'fleetRecordValid' : 'recordValid', { ...place }) }
+      return { isGood: true, text: t(`${kind}Valid`, { ...place }) }
     case 'undecided':
-      return { text: t('recordUndecided', { ...place }) }
+      return { text: t(`${kind}Undecided`, { ...place }) }
     case 'not-checked':
-      return { text: t('recordNotChecked', { ...place }) }
+      return { text: t(`${kind}NotChecked`, { ...place }) }
     case 'invalid':
       return legal === null || cryptographic.verdict !== 'good'
-        ? { isGood: false, text: t('recordBadSignature', { ...place }) }
-        : { isGood: false, text: t('recordNotEntitled', { ...place, status: statusText(legal) }) }
+        ? { isGood: false, text: t(`${kind}BadSignature`, { ...place }) }
+        : { isGood: false, text: t(`${kind}NotEntitled`, { ...place, status: statusText(legal) }) }
   }
 }
 
