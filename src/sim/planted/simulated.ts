@@ -35,7 +35,7 @@ export const SIMULATED: readonly Mutant[] = [
     in: 'propose',
     find: '!mayVote($_)',
     replace: 'false',
-    firstSeed: 2021,
+    firstSeed: 2026,
   },
   {
     name: 'synced-too-early',
@@ -52,7 +52,7 @@ export const SIMULATED: readonly Mutant[] = [
     about: 'Compaction of the log drops the batches of its ACCEPTs.',
     in: 'ReplicaCore.liveBatches',
     replace: 'return new Set()',
-    firstSeed: 3421,
+    firstSeed: 3423,
   },
   {
     name: 'quorum-too-small',
@@ -150,7 +150,7 @@ export const SIMULATED: readonly Mutant[] = [
     in: 'advanceAccept',
     find: "$OUT.push({ kind: 'persist', record: $RECORD })",
     replace: "{ const record = $RECORD; if (highest === undefined) $OUT.push({ kind: 'persist', record }) }",
-    firstSeed: 2021,
+    firstSeed: 2024,
   },
   {
     name: 'compaction-drops-lowest-lock',
@@ -262,7 +262,7 @@ export const SIMULATED: readonly Mutant[] = [
     in: 'isDutyNeglected',
     replace: 'return false',
     plans: { strategy: 'empty-leader' },
-    firstSeed: 25,
+    firstSeed: 29,
   },
   {
     name: 'regency-not-logged',
