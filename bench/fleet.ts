@@ -20,8 +20,17 @@ export interface FleetOrder {
   readonly curve: keyof typeof FLEET_CURVES
   readonly format: (typeof FLEET_FORMATS)[number]
   /** Says how far an earlier run got with this fleet. */
-  readonly file: string
+  readonly file?: string
 }
+
+interface Listed {
+  readonly instrument: string
+  readonly serial: string
+  readonly publicKey: string
+  readonly curve: FleetOrder['curve']
+}
+
+type AnchorArguments = Readonly<Record<string, unknown> & { instrument: string; message: string }>
 
 /** A prime above the size of every fleet. As a step, it visits all meters, in another order than that of their keys. */
 const STRIDE = 61_803_407
@@ -46,9 +55,10 @@ export class Fleet {
   /** @throws Error if the file belongs to another fleet */
   constructor(order: FleetOrder) {
     const { meters, curve, format, file } = order
-    const saved = existsSync(file)
-      ? (JSON.parse(readFileSync(file, 'utf8')) as FleetOrder & { sent: number })
-      : undefined
+    const saved =
+      file !== undefined && existsSync(file)
+        ? (JSON.parse(readFileSync(file, 'utf8')) as FleetOrder & { sent: number })
+        : undefined
     if (saved !== undefined && (saved.meters !== meters || saved.curve !== curve || saved.format !== format)) {
       throw new Error(`the folder has a fleet of ${saved.meters} meters on ${saved.curve} that send ${saved.format}`)
     }
@@ -68,19 +78,24 @@ export class Fleet {
 
   save(sent = this.#sent): void {
     const { file, ...fleet } = this.#order
-    writeFileSync(file, JSON.stringify({ ...fleet, sent }))
+    if (file !== undefined) writeFileSync(file, JSON.stringify({ ...fleet, sent }))
+  }
+
+  /** Returns what the manufacturer's list says about a meter. */
+  listed(meter: number): Listed {
+    const publicKey = this.#point(this.#firstKey + BigInt(meter))
+    return { instrument: idOf(meter), serial: serialOf(meter), publicKey, curve: this.#order.curve }
   }
 
   /** Returns the arguments of `pki.propose`. */
   proposal(meter: number, organization: string): object {
-    const instrument = idOf(meter)
-    const publicKey = this.#point(this.#firstKey + BigInt(meter))
-    const possession = this.#sign(meter, possessionStatement(organization, instrument, publicKey)).toString('base64')
-    return { instrument, type: 'meter', serial: serialOf(meter), publicKey, curve: this.#order.curve, possession }
+    const listed = this.listed(meter)
+    const statement = possessionStatement(organization, listed.instrument, listed.publicKey)
+    return { ...listed, type: 'meter', possession: this.#sign(meter, statement).toString('base64') }
   }
 
   /** Returns the arguments of `pki.anchor` for the meter whose turn it is. */
-  nextReading(): object {
+  nextReading(): AnchorArguments {
     const meter = ((this.#sent % this.size) * STRIDE) % this.size
     const counter = Math.floor(this.#sent / this.size) + 1
     this.#sent += 1

@@ -1,11 +1,12 @@
 import { mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonClient } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
 import { type Audit, audit, pathOf } from './gateway/audit.js'
-import { type Fleet, fleetOf, type Reading } from './gateway/meters.js'
+import { type Delivered, deliveredOf, type Reading } from './gateway/meters.js'
 import { hasMosquitto, Mosquitto } from './gateway/mosquitto.js'
 import { etalon, GatewayProcess, until } from './gateway/processes.js'
 import { Publisher } from './gateway/publisher.js'
@@ -18,6 +19,8 @@ const REPLICAS = 4
 const UTILITY = 3
 /** Readings by which the publisher may be ahead of what the gateway holds. It bounds the queue of the broker. */
 const AHEAD = 10_000
+/** Longest time for which the idle replicas are measured. */
+const IDLE_SECONDS = 30
 
 export interface GatewayBenchOptions {
   readonly meters: number
@@ -65,7 +68,7 @@ class Run {
   readonly #cluster: LocalCluster
   readonly #broker: Mosquitto
   readonly #say: (text: string) => void
-  readonly #fleet: Fleet
+  readonly #fleet: Delivered
   readonly #gateway: GatewayProcess
   readonly #publisher: Publisher
   /** CPU time of the replica that was killed, µs. */
@@ -84,7 +87,7 @@ class Run {
     this.#broker = broker
     this.#say = say
     say(`generating ${options.meters} meters and their readings`)
-    this.#fleet = fleetOf(options.meters, options.readings)
+    this.#fleet = deliveredOf(options.meters, options.readings)
     const args = [
       ...this.#as('utility'),
       ...['--data', join(folder, 'gateway'), '--mqtt', broker.url, '--topic', 'meters/#'],
@@ -128,6 +131,7 @@ class Run {
     const proof = join(this.#folder, 'proof.json')
     writeFileSync(proof, await (await fetch(`${gateway.url}${pathOf(readings.at(-1) as Reading)}/proof`)).text())
     const gatewayExit = await gateway.stop('SIGTERM')
+    const idleShare = await this.#idleShare(Math.min(runSeconds, readings.length / 2_000, IDLE_SECONDS))
     await this.#cluster.stop('SIGKILL')
     const verdict = await etalon('verify', proof, '--genesis', join(this.#cluster.folder, 'genesis.json'), '--json')
     return {
@@ -135,6 +139,7 @@ class Run {
       ...audited,
       ...{ setAside, verifiedOffline: (JSON.parse(verdict) as { valid: boolean }).valid, gatewayExit },
       ...{ gatewayVPerRecord, replicaVPerRecord, verifyMicros: rounded(probe.microsPerVerify), gatewayRssMiB },
+      replicaIdleVPerRecord: inV(idleShare * runSeconds * 1e6),
       recordsPerSecond: Math.round(readings.length / runSeconds),
       ...{ importSeconds, startSeconds, startCpuSeconds: rounded(startMicros / 1e6), runSeconds },
     }
@@ -210,6 +215,13 @@ class Run {
       const { backlog } = await this.#gateway.health()
       return backlog === 0 || backlog
     })
+  }
+
+  /** Returns the share of a core that a replica needs without a gateway. */
+  async #idleShare(duration: number): Promise<number> {
+    const before = this.#replicaMicros()
+    const passed = await seconds(() => sleep(duration * 1_000))
+    return (this.#replicaMicros() - before) / REPLICAS / (passed * 1e6)
   }
 
   #replicaMicros(): number {

@@ -1,6 +1,4 @@
-import { generateKeyPairSync, sign } from 'node:crypto'
-
-const QUARTER_HOUR_MS = 900_000
+import { Fleet } from '../fleet.js'
 
 export interface Reading {
   readonly instrument: string
@@ -9,7 +7,8 @@ export interface Reading {
   readonly message: string
 }
 
-export interface Fleet {
+/** What a utility gets for its meters. */
+export interface Delivered {
   /** The list of the manufacturer, as CSV. */
   readonly list: string
   /** The first reading of every meter, then the second one, and so on. */
@@ -18,27 +17,13 @@ export interface Fleet {
   readonly sinceMs: number
 }
 
-/** Generates meters with keys on P-256, and their readings of the last quarter hours. */
-export function fleetOf(meters: number, readingsEach: number): Fleet {
-  const sinceMs = Date.now() - (readingsEach + 1) * QUARTER_HOUR_MS
-  const rows = ['instrument,serial,public-key']
-  const readings = new Array<Reading>(meters * readingsEach)
-  for (let meter = 0; meter < meters; meter++) {
-    const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
-    const [instrument, serial] = [`meter-${meter}`, `1ETL${String(meter).padStart(10, '0')}`]
-    rows.push(`${instrument},${serial},${publicKey.export({ type: 'spki', format: 'der' }).toString('hex')}`)
-    for (let counter = 1; counter <= readingsEach; counter++) {
-      const payload = payloadOf(serial, counter, sinceMs + counter * QUARTER_HOUR_MS)
-      const SD = sign('sha256', Buffer.from(payload), privateKey).toString('hex')
-      const message = `OCMF|${payload}|${JSON.stringify({ SA: 'ECDSA-secp256r1-SHA256', SD })}`
-      readings[(counter - 1) * meters + meter] = { instrument, counter, message }
-    }
-  }
-  return { list: `${rows.join('\n')}\n`, readings, sinceMs }
-}
-
-function payloadOf(serial: string, counter: number, timeMs: number): string {
-  const TM = `${new Date(timeMs).toISOString().slice(0, -1).replace('.', ',')}+0000 S`
-  const RD = [{ TM, RV: 1_000 + counter / 4, RI: '1-b:1.8.0', RU: 'kWh', ST: 'G' }]
-  return JSON.stringify({ FV: '1.0', MV: 'Example', MM: 'E-1', MS: serial, MF: '1.0', PG: `F${counter}`, RD })
+export function deliveredOf(meters: number, readingsEach: number): Delivered {
+  const sinceMs = Date.now() - 1_000
+  const fleet = new Fleet({ meters, curve: 'p256', format: 'ocmf' })
+  const rows = Array.from({ length: meters }, (_, meter) => Object.values(fleet.listed(meter)).join(','))
+  const readings = Array.from({ length: meters * readingsEach }, (_, index) => {
+    const { instrument, message } = fleet.nextReading()
+    return { instrument, message, counter: Math.floor(index / meters) + 1 }
+  })
+  return { list: `instrument,serial,public-key,curve\n${rows.join('\n')}\n`, readings, sinceMs }
 }

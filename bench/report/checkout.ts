@@ -63,7 +63,9 @@ export function otherCheckout(from: string, folder: string, say: (text: string) 
 
 function build(checkout: Checkout, say: (text: string) => void): Checkout {
   say(`building ${checkout.name}`)
-  const { status } = spawnSync(process.execPath, ['scripts/setup.mjs'], { cwd: checkout.root, stdio: ['ignore', 2, 2] })
+  // Checking the types would double the time.
+  const setup = "import('./scripts/setup.mjs').then(({ setup }) => setup({ checkTypes: false }))"
+  const { status } = spawnSync(process.execPath, ['--eval', setup], { cwd: checkout.root, stdio: ['ignore', 2, 2] })
   if (status !== 0) throw new BenchError(`the build of ${checkout.name} failed`)
   return checkout
 }
