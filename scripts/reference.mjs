@@ -1,4 +1,5 @@
-// Writes the generated parts of docs/reference/. `--check` writes nothing and fails if a page is stale.
+// Writes the generated parts of docs/reference/ and of the Python client.
+// `--check` writes nothing and fails if a page is stale.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { setup } from './setup.mjs'
 
@@ -10,6 +11,8 @@ const PAGES = {
   'docs/reference/http-api.md': async () => (await import('./reference-api.mjs')).httpApiPage(),
   'docs/reference/limits.md': async () => (await import('./reference-limits.mjs')).limitsPage(),
   'docs/reference/metrics.md': async () => (await import('./reference-api.mjs')).metricsPage(),
+  'clients/python/src/etalon/generated/remedies.py': async () =>
+    (await import('./python-remedies.mjs')).remediesModule(),
 }
 
 setup()
