@@ -9,7 +9,7 @@ const FLOORS = [
   ['replica'],
   ['client', 'api', 'node', 'sim'],
   ['format-2'],
-  ['verify', 'demo', 'gateway'],
+  ['verify', 'demo', 'gateway', 'tables'],
   ['cli'],
 ]
 

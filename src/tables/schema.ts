@@ -1,0 +1,287 @@
+import {
+  boolean,
+  decimal,
+  EVENT_KEY,
+  eventTable,
+  integer,
+  json,
+  OF_BLOCK,
+  OF_EVENT,
+  OF_TRANSACTION,
+  type Table,
+  text,
+  time,
+} from './columns.js'
+
+export type { ColumnType } from './cells.js'
+export type { Column, Table } from './columns.js'
+
+/** The tables of the ledger. docs/reference/tables.md is generated from this file. */
+
+/** Grows with every change of the rows that a block gives. Tables and columns are only added. */
+export const SCHEMA_VERSION: number = 1
+
+const INSTRUMENT = text('instrument', 'data.instrument', 'id of the instrument')
+const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
+const SIGNING_KEY = integer('key_number', 'data.key', 'number of the key of the instrument')
+const COUNTER_SIGNED = boolean('counter_signed', 'data.counterSigned', 'whether the instrument signed the counter')
+const GAP = integer('gap', 'data.gap', 'counters that were skipped since the previous record or batch')
+const ROOT = text('root', 'data.root', 'root of the Merkle tree of the records')
+const RECORDS = integer('records', 'data.count', 'number of records')
+const DISPENSER = text('dispenser', 'data.dispenser', 'id of the dispenser')
+const SYSTEM = text('measuring_system', 'data.system', 'id of the measuring system')
+const CATEGORY = text('category', 'data.category', 'category of the entry')
+const SUBJECT = text('subject', 'data.subject', 'subject of the entry')
+
+const QUANTITY = [
+  text('name', 'item.name', 'name of the quantity'),
+  ...decimal('value', 'item.value', 'its value'),
+  text('unit', 'item.unit', 'unit in the D-SI'),
+  ...decimal('uncertainty', 'item.uncertainty', 'expanded uncertainty, in the same unit'),
+  ...decimal('coverage_factor', 'item.coverageFactor', 'coverage factor k'),
+]
+
+const CHAIN = {
+  blocks: {
+    about: 'One row per block.',
+    key: ['height'],
+    columns: [
+      ...OF_BLOCK,
+      text('hash', 'hash', 'hash of the header'),
+      text('previous_hash', 'header.previous', 'hash of the previous header'),
+      text('state_root', 'header.stateRoot', 'root of the state after the block'),
+      integer('transactions', 'header.transactions', 'number of transactions'),
+    ],
+  },
+  transactions: {
+    about: 'One row per executed transaction, from its receipt. A receipt has neither the caller nor the arguments.',
+    key: ['height', 'transaction_index'],
+    columns: [
+      ...OF_TRANSACTION,
+      text('status', 'transaction.status', '`done` or `refused`'),
+      text('code', 'transaction.code', 'code of the refusal; empty if done'),
+      text('detail', 'transaction.detail', 'detail of the refusal; empty if done'),
+      json('result', 'result', 'result of the method'),
+    ],
+  },
+  events: {
+    about: "One row per event of any contract, including a network's own.",
+    key: EVENT_KEY,
+    columns: [...OF_EVENT, text('name', 'name', 'such as `pki/anchored`'), json('data', 'data', 'data of the event')],
+  },
+} satisfies Record<string, Table>
+
+const PKI = {
+  instruments: eventTable({
+    about: 'One row per registered instrument. Its status follows from `instrument_history`.',
+    events: ['pki/proposed'],
+    only: ['data.number', 1],
+    columns: [
+      INSTRUMENT,
+      text('instrument_type', 'data.type', 'type of the instrument'),
+      text('manufacturer', 'data.organization', 'organization that registered it'),
+      text('operator', 'data.operator', 'organization that operates it'),
+    ],
+  }),
+  instrument_history: eventTable({
+    about:
+      'One row per change of the keys or seals of an instrument. `rotated` activates a new key and ends the use of the one that it replaces.',
+    events: [
+      'pki/proposed',
+      'pki/endorsed',
+      'pki/activated',
+      'pki/rotated',
+      'pki/suspended',
+      'pki/resumed',
+      'pki/revoked',
+      'pki/retired',
+      'pki/seal-broken',
+      'pki/seal-renewed',
+    ],
+    columns: [
+      INSTRUMENT,
+      text('change', 'shortName', 'name of the event without `pki/`'),
+      integer('key_number', 'data.number', 'number of the key; null if the change concerns the whole instrument'),
+      time(
+        'effective_time',
+        ['data.invalidSinceMs', 'data.sinceMs', 'header.timeMs'],
+        'time from which the change holds. A revocation, suspension or broken seal can precede its block',
+      ),
+      ORGANIZATION,
+      text('member', 'data.by', 'member who called'),
+      text('reason', 'data.reason', 'reason that the caller gave'),
+      text('public_key', 'data.key', 'a new key, in hexadecimal'),
+      text('curve', 'data.curve', 'curve of a new key'),
+      integer('replaces', 'data.replaces', 'number of the key that a rotation replaces'),
+      json('seals', 'data.seals', 'the broken or the new seals'),
+    ],
+  }),
+  readings: eventTable({
+    about:
+      'One row per record that was anchored alone. Of a record with several readings, such as OCMF, the receipt has the first and the last. Records in batches are not on the ledger.',
+    events: ['pki/anchored'],
+    columns: [
+      INSTRUMENT,
+      SIGNING_KEY,
+      integer('counter', 'data.counter', 'counter of the record'),
+      COUNTER_SIGNED,
+      GAP,
+      text('format', 'data.format', 'format of the record'),
+      text('message_hash', 'data.messageHash', 'SHA-256 of the message'),
+      ORGANIZATION,
+      time('signed_time', 'result.quality.timeMs', 'time that the record states'),
+      text('clock', 'result.quality.clock', 'state of the clock of the instrument'),
+      time(
+        'judged_time',
+        'result.legal.timeMs',
+        'time for which the key was judged: the stated one, or that of the block',
+      ),
+      text('legal_verdict', 'result.legal.verdict', '`entitled` or `undecided`, as known at this height'),
+      json('findings', 'data.findings', 'list of the findings on the quality of the record'),
+      ...decimal('value', ['result.quantity.value', 'result.readings.last.value'], 'the quantity, or the last reading'),
+      text('unit', ['result.quantity.unit', 'result.readings.last.unit'], 'its unit in the D-SI'),
+      text('obis', ['result.quantity.obis', 'result.readings.last.obis'], 'its OBIS code'),
+      ...decimal('uncertainty', 'result.quantity.uncertainty', 'its expanded uncertainty'),
+      integer('reading_count', 'result.readings.count', 'readings in the record; 0 in formats without readings'),
+      time('start_time', 'result.readings.first.timeMs', 'time of the first reading'),
+      ...decimal('start_value', 'result.readings.first.value', 'the first reading'),
+      text('start_unit', 'result.readings.first.unit', 'its unit'),
+      text('start_obis', 'result.readings.first.obis', 'its OBIS code'),
+    ],
+  }),
+  instrument_batches: eventTable({
+    about: 'One row per batch of records of one instrument.',
+    events: ['pki/batch-anchored'],
+    columns: [
+      INSTRUMENT,
+      SIGNING_KEY,
+      ROOT,
+      RECORDS,
+      text('stream', 'data.stream', 'which counter of the instrument the records use'),
+      integer('first_counter', 'data.firstCounter', 'counter of the first record'),
+      integer('last_counter', 'data.lastCounter', 'counter of the last record'),
+      COUNTER_SIGNED,
+      GAP,
+      integer('missing', 'data.missing', 'counters within the range that have no record'),
+      ORGANIZATION,
+    ],
+  }),
+  fleet_batches: eventTable({
+    about: 'One row per batch of records of any instruments.',
+    events: ['pki/records-anchored'],
+    columns: [ROOT, RECORDS, ORGANIZATION],
+  }),
+}
+
+const FUEL = {
+  refuels: eventTable({
+    about: 'One row per refuel that a vehicle revealed.',
+    events: ['fuel/refuelled'],
+    columns: [
+      DISPENSER,
+      text('vehicle', 'data.vehicle', 'pseudonym of the vehicle'),
+      text('commitment', 'data.commitment', 'commitment of the vehicle to its reading'),
+      integer('declared_microlitre', 'data.declaredMicrolitre', 'volume that the station declared'),
+      integer('measured_microlitre', 'data.volumeMicrolitre', 'volume that the vehicle measured'),
+      integer('log_ratio_ppm', 'data.logRatioPpm', 'natural logarithm of measured to declared volume'),
+      text('counting', 'data.counting', '`counted`, or why analyses leave the refuel out'),
+    ],
+  }),
+  verdicts: eventTable({
+    about:
+      'One row per verdict on a dispenser that an analysis changed. A dispenser is `inconclusive` at first, and again after each row in `inspections`.',
+    events: ['fuel/verdict-changed'],
+    items: 'data.changes',
+    columns: [
+      text('region', 'data.region', 'id of the region'),
+      text('dispenser', 'item.dispenser', 'id of the dispenser'),
+      text('previous_verdict', 'item.from', 'verdict before the analysis'),
+      text('verdict', 'item.to', 'verdict after it'),
+    ],
+  }),
+  inspections: eventTable({
+    about: 'One row per inspection of a dispenser.',
+    events: ['fuel/inspected'],
+    columns: [
+      DISPENSER,
+      ORGANIZATION,
+      integer('error_ppm', 'data.errorPpm', 'error that the inspector measured'),
+      integer('uncertainty_ppm', 'data.uncertaintyPpm', 'its uncertainty'),
+      boolean('passed', 'data.passed', 'whether the error is within the limits'),
+      text('outcome', 'data.outcome', '`passed` or `failed`; for a suspect, `cleared` or `confirmed`'),
+      time('valid_until', 'data.untilMs', 'time until which analyses rely on the inspection'),
+    ],
+  }),
+}
+
+const MEASURING = {
+  measuring_results: eventTable({
+    about: 'One row per measurement, and per attempt with a version of the software that was not allowed.',
+    events: ['measuring/measured', 'measuring/version-refused'],
+    columns: [
+      SYSTEM,
+      integer('counter', 'data.counter', 'position in the log of the system'),
+      text('software', 'data.software', 'name of the software'),
+      text('version', 'data.version', 'its version'),
+      ORGANIZATION,
+      text('member', 'data.by', 'member who called'),
+      text('outcome', 'result.outcome', '`measured` or `refused-version`'),
+      text('reason', 'data.reason', 'why the version was not allowed'),
+      text('verdict', 'data.verdict', '`conforming`, `not-conforming` or `none`'),
+      text('input_hash', 'data.inputHash', 'hash of the raw data'),
+      text('finding_hash', 'data.findingHash', 'hash of the finding'),
+      json('checks', 'result.finding.checks', 'the rules that were checked, with their outcomes'),
+      json('amounts', 'result.finding.amounts', 'amounts of money'),
+    ],
+  }),
+  measuring_values: eventTable({
+    about: 'One row per value of a measurement.',
+    events: ['measuring/measured'],
+    items: 'result.finding.values',
+    columns: [SYSTEM, ...QUANTITY],
+  }),
+}
+
+const LOGBOOK = {
+  logbook_entries: eventTable({
+    about: 'One row per entry. The payload is in the transaction, and not in its receipt.',
+    events: ['logbook/appended', 'logbook/recorded'],
+    columns: [
+      CATEGORY,
+      SUBJECT,
+      ORGANIZATION,
+      text('member', 'data.member', 'member who called'),
+      text('payload_hash', 'data.payloadHash', 'SHA-256 of the payload'),
+      json('refers_to', 'data.references', 'list of the references'),
+    ],
+  }),
+  logbook_quantities: eventTable({
+    about: 'One row per quantity of an entry.',
+    events: ['logbook/recorded'],
+    items: 'data.quantities',
+    columns: [CATEGORY, SUBJECT, ...QUANTITY],
+  }),
+  certificates: eventTable({
+    about: 'One row per change of a digital calibration certificate. Issuer and identifier name a certificate.',
+    events: ['logbook/dcc-registered', 'logbook/dcc-superseded', 'logbook/dcc-revoked'],
+    columns: [
+      text('issuer', ['data.issuer', 'data.organization'], 'organization that registered the certificate'),
+      text('identifier', 'data.identifier', 'its identifier'),
+      text('change', 'shortName', 'name of the event without `logbook/`'),
+      text('file_hash', 'data.hash', 'SHA-256 of a registered file'),
+      text('supersedes', 'data.supersedes', 'identifier of the certificate that a registered one supersedes'),
+      text('superseded_by', 'data.by', 'identifier of the successor of a superseded one'),
+      ORGANIZATION,
+      text('member', 'data.member', 'member who called'),
+      text('reason', 'data.reason', 'reason of a revocation'),
+    ],
+  }),
+}
+
+const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK }
+
+export type TableName = keyof typeof ALL
+
+export const TABLES: Readonly<Record<TableName, Table>> = ALL
+
+export const TABLE_NAMES = Object.keys(ALL) as readonly TableName[]
