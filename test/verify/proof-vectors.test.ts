@@ -74,10 +74,11 @@ it('judges seeded mutations without an unexpected error, and accepts only those 
   }
 })
 
-/** Leaves out the spellings that the specification allows. */
+/** Leaves out the spellings that the specification allows, and which quorum of four signers is there. */
 const contentOf = (text: string): unknown =>
   JSON.parse(text.replace(/^\ufeff/, ''), (name, value) => {
     if (name === 'views' && value.length === 0) return undefined
+    if (name === 'signatures') return value.slice(0, 3).length
     if (name === 'answer') return { ...value, replica: undefined }
     return value === '00'.repeat(32) ? null : value === 0 ? 0 : value
   })

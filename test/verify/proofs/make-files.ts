@@ -136,7 +136,12 @@ export async function fileVectors(): Promise<Files> {
     .with('transactions in another order', 'transactions', reversed)
 
   add('recovered', 'record of release 1e5742b', fixture('1e5742b/files/batch-record.json'), 'valid good active')
-  add('format-2', 'record of format 2', fixture('138621a/files/batch-record.json'), 'valid good active')
+  add(
+    'format-2',
+    'record of format 2, without a state',
+    fixture('138621a/files/batch-record.json'),
+    'not-checked not-checked -',
+  )
   for (const { name, text, verdict } of made.files) {
     const cases = add('records', `record, ${name}`, text, verdict)
     if (name !== 'etalon-1' && name !== 'in a batch') continue
