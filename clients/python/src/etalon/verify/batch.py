@@ -1,0 +1,62 @@
+"""The proof that a record is in an anchored batch."""
+
+from dataclasses import dataclass
+from typing import Any
+
+from .faults import Fault, require
+from .lists import path_proves
+from .reading import Reading, Record
+from .receipts import Receipt
+from .record_formats import parse_record
+from .shape import as_base64, as_count, as_hash, as_list, as_object, as_text
+from .text import utf8
+
+
+@dataclass(frozen=True)
+class Anchored:
+    """A record in the batch of `receipt`."""
+
+    record: Record
+    instrument: str
+    key: int
+    fleet: bool
+    receipt: Receipt
+    event: dict[str, Any]
+
+    def check_admissible(self, reading: Reading, instrument: dict[str, Any]) -> None:
+        """Checks what the network could not, because it has not seen the record."""
+        if self.fleet:
+            sender = as_text(self.event.get("organization"), "the organization of the batch")
+            require(
+                reading.counter_signed or sender in (instrument.get("organization"), instrument.get("operator")),
+                f"the counter is not signed, and {sender} is neither the organization nor the operator of the "
+                "instrument",
+            )
+        else:
+            first, last = (as_count(self.event.get(name), name) for name in ("firstCounter", "lastCounter"))
+            require(
+                reading.counter is not None and first <= reading.counter <= last,
+                f"the record has no counter from {first} to {last}, as its batch claims",
+            )
+
+
+def prove_anchored(document: dict[str, Any], receipt: Receipt, fleet: bool) -> Anchored:
+    record = parse_record(document["record"])
+    name = "pki/records-anchored" if fleet else "pki/batch-anchored"
+    data = next((event.data for event in receipt.events if event.name == name), None)
+    if data is None:
+        raise Fault(f"the receipt has no event {name}")
+    event = as_object(data, name)
+    source = document if fleet else event
+    instrument, key = as_text(source.get("instrument"), "instrument"), as_count(source.get("key"), "key")
+    if fleet:
+        require(key >= 1, "the key number is 0")
+        for line in (instrument, record.signature):
+            require(line is None or (line and "\n" not in line), "instrument or signature is empty or has a line feed")
+    head = ("etalon pki fleet leaf 1", instrument, key) if fleet else ("etalon pki leaf 1",)
+    lines = (*head, record.format, record.counter, record.time_ms, record.clock, record.signature, record.message)
+    leaf = utf8("\n".join("" if line is None else str(line) for line in lines))
+    path = [as_base64(entry, "an entry of the path") for entry in as_list(document["path"], "path")]
+    index, size = as_count(document["index"], "index"), as_count(event.get("count"), "count")
+    require(path_proves(leaf, index, size, path, as_hash(event.get("root"), "root")), "the record is not in the batch")
+    return Anchored(record, instrument, key, fleet, receipt, event)

@@ -1,0 +1,127 @@
+"""The verifier, which keeps the views that it has learned."""
+
+import threading
+from typing import Any
+
+from .certificate import Chain
+from .document import kind_of, open_file
+from .faults import Fault, NewerFormat, OtherKind, OtherNetwork, reported_as
+from .genesis import Genesis
+from .links import follow, with_view
+from .receipts import Block, Receipt, prove_block, prove_receipt
+from .records import RecordVerdict, prove_record
+from .state import State, prove_state_answer, prove_state_file
+from .views import Recovery, Replica, View
+
+_RECEIPT_CODES: dict[type[Fault], str] = {
+    OtherKind: "receipt/not-a-receipt",
+    OtherNetwork: "receipt/other-network",
+    NewerFormat: "release/newer",
+}
+_PROOF_CODES: dict[type[Fault], str] = {
+    OtherKind: "proof/not-a-proof",
+    OtherNetwork: "proof/other-network",
+    NewerFormat: "release/newer",
+}
+_RECORD_KINDS = ("batch-record", "fleet-record")
+_KINDS = ("receipt", "state", "block", *_RECORD_KINDS)
+
+
+class Verifier:
+    """Verifies files and answers of one network, offline. Threads may share it.
+
+    Every method returns what is proven, or raises `EtalonError`. A file is given as its content, in UTF-8 or in UTF-16
+    with a byte order mark. The verifier keeps the view links of proven files, and refuses what contradicts them.
+
+        verifier = Verifier(Genesis.parse(Path("genesis.json").read_bytes()))
+        receipt = verifier.receipt(Path("receipt.json").read_bytes())
+    """
+
+    def __init__(self, genesis: Genesis) -> None:
+        self.genesis = genesis
+        self._chain = Chain(genesis, (View(0, genesis.replicas),))
+        self._lock = threading.Lock()
+
+    @property
+    def newest_view(self) -> int:
+        return self._chain.views[-1].number
+
+    @property
+    def replicas(self) -> tuple[Replica, ...]:
+        """The replicas of the newest known view."""
+        return self._chain.views[-1].replicas
+
+    @property
+    def recoveries(self) -> tuple[Recovery, ...]:
+        """All known recoveries, oldest first."""
+        return self._chain.recoveries(self.newest_view)
+
+    def follow(self, links: list[Any]) -> None:
+        """Adds the links that `GET /v1/views` returned: all of them, or none if one is invalid."""
+        with reported_as("client/unproven"):
+            self._keep(follow(self._chain, links))
+
+    def receipt(self, text: str | bytes) -> Receipt:
+        """Verifies a receipt file. A refusal is proven too, so look at `status`."""
+        with reported_as("receipt/not-proven", _RECEIPT_CODES):
+            return self._receipt(*open_file(text, "receipt"))
+
+    def state_file(self, text: str | bytes) -> State:
+        """Verifies a state file, which proves the value of a key or that it has none."""
+        with reported_as("proof/not-proven", _PROOF_CODES):
+            return self._state(*open_file(text, "state"))
+
+    def state_answer(self, key: str, answer: dict[str, Any]) -> State:
+        """Verifies the answer to `GET /v1/state/KEY`. Raises `UnknownView` if links are missing."""
+        with reported_as("client/unproven"):
+            return prove_state_answer(self._chain, key, answer)
+
+    def block(self, document: dict[str, Any]) -> Block:
+        """Verifies the answer to `GET /v1/blocks/HEIGHT/receipts`. Raises `UnknownView` if links are missing.
+
+        The caller checks that the height is the one that it asked for.
+        """
+        with reported_as("client/unproven"):
+            return prove_block(self._chain, document)
+
+    def record(self, text: str | bytes, newer_state: str | bytes | None = None) -> RecordVerdict:
+        """Judges a record of a batch or a fleet batch. `newer_state` is another state file of its instrument."""
+        with reported_as("proof/not-proven", _PROOF_CODES):
+            return self._record(open_file(text, *_RECORD_KINDS)[1], newer_state)
+
+    def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
+        """Verifies a file of any of these kinds, by its `format`."""
+        with reported_as("proof/not-proven", _PROOF_CODES):
+            content, document = open_file(text, *_KINDS)
+            kind = kind_of(document, *_KINDS)
+            if kind == "state":
+                return self._state(content, document)
+            if kind == "block":
+                return prove_block(self._chain, document)
+            if kind in _RECORD_KINDS:
+                return self._record(document, None)
+        with reported_as("receipt/not-proven", _RECEIPT_CODES):
+            return self._receipt(content, document)
+
+    def _receipt(self, text: str, document: dict[str, Any]) -> Receipt:
+        receipt, chain = prove_receipt(self._chain, text, document)
+        self._keep(chain)
+        return receipt
+
+    def _state(self, text: str, document: dict[str, Any]) -> State:
+        state, chain = prove_state_file(self._chain, text, document)
+        self._keep(chain)
+        return state
+
+    def _record(self, document: dict[str, Any], newer_state: object) -> RecordVerdict:
+        verdict, chain = prove_record(self._chain, document, newer_state)
+        self._keep(chain)
+        return verdict
+
+    def _keep(self, proven: Chain) -> None:
+        # Another thread may have learned views in the meantime, so the chains are merged.
+        with self._lock:
+            chain = self._chain
+            for view in proven.views:
+                chain = with_view(chain, view)
+            self._chain = chain
