@@ -11,6 +11,7 @@ const PAGES = {
   'docs/reference/http-api.md': async () => (await import('./reference-api.mjs')).httpApiPage(),
   'docs/reference/limits.md': async () => (await import('./reference-limits.mjs')).limitsPage(),
   'docs/reference/metrics.md': async () => (await import('./reference-api.mjs')).metricsPage(),
+  'docs/reference/tables.md': async (text) => (await import('./reference-tables.mjs')).tablesPage(text),
   'clients/python/src/etalon/generated/remedies.py': async () =>
     (await import('./python-remedies.mjs')).remediesModule(),
 }

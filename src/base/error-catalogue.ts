@@ -57,6 +57,18 @@ export const ERROR_GROUPS = {
         title: 'An unexpected error occurred (only with `--json`; standard error has the details)',
         remedy: 'Report it with the output on standard error.',
       },
+      'export/other-network': {
+        title: 'The folder holds the tables of another network',
+        remedy: 'Check the genesis file, or choose a new folder.',
+      },
+      'export/cannot-continue': {
+        title: 'The folder of tables is damaged, or has another format, schema or chain',
+        remedy: 'Use the options of the first run, or export to a new folder.',
+      },
+      'export/busy': {
+        title: 'Another export is writing to the folder',
+        remedy: 'Wait until it ends. If that process is not an export, remove the file `export.lock`.',
+      },
       'keys/exists': {
         title: 'A key or token file already exists',
         remedy: 'Choose another file. A lost secret cannot be restored, so it is never overwritten.',

@@ -34,6 +34,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   // A snapshot of format 1 has no name. Later ones begin with a line of JSON that names their format.
   snapshot: 1,
   state: 1,
+  tables: 1,
   unproven: 1,
   view: 1,
 }

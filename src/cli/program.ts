@@ -82,7 +82,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/diff.js')).diff,
   },
   export: {
-    description: 'write final blocks with their receipts to a file, or verify such a file offline',
+    description: 'write final blocks with their receipts to a file or as tables, or verify such a file offline',
     load: async () => (await import('./commands/export.js')).exportBlocks,
   },
   verify: {

@@ -59,6 +59,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['recovery-candidate', 'new', 'recovery draft /new --reason test --out /out G'],
   ['snapshot', 'new', 'snapshot import /new --config /network/nmi/config.json'],
   ['state', 'new', 'verify /new G'],
+  ['tables', 'tables.json', 'export --format csv --out /. --config /network/nmi/config.json'],
   ['unproven', 'new', 'export verify /new G'],
   ['view', 'new', 'export verify /new G'],
 ]

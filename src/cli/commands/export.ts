@@ -2,7 +2,8 @@ import { EtalonError } from '../../base/errors.js'
 import { LightClient } from '../../client/index.js'
 import { refuseFormat2 } from '../../codec/format-2.js'
 import { nativeSuite } from '../../crypto/native.js'
-import type { Height } from '../../types/index.js'
+import type { FileFormat } from '../../tables/manifest.js'
+import type { Genesis, Height } from '../../types/index.js'
 import { type ExportSummary, verifyExport } from '../../verify/block-export.js'
 import { BlockReader } from '../block-reader.js'
 import { checking, type NetworkOptions, reading } from '../command.js'
@@ -34,12 +35,13 @@ export function printExport(json: boolean | undefined, summary: ExportSummary): 
   failUnless(valid)
 }
 
-/** Writes final blocks with their receipts as JSON lines. */
+/** Writes final blocks with their receipts as JSON lines, or as tables. */
 export const exportBlocks = reading('export')
   .enablePositionalOptions()
   .option('--from <height>', 'first block (default: the oldest one kept)')
   .option('--to <height>', 'last block (default: the newest final one)')
-  .option('--out <file>', 'file to write (required)')
+  .option('--out <file>', 'file to write, or folder with --format (required)')
+  .option('--format <format>', 'write tables as parquet or csv, and continue an earlier export to the folder')
   .option('--config <file>', 'config file of a stopped replica, to read its data folder instead of a network')
   .option('--data <dir>', 'data folder of a stopped replica, together with --genesis')
   .option(
@@ -53,27 +55,51 @@ Each line is one block with its header, certificate and all receipts with their 
 time, without a replica, with \`etalon export verify FILE --genesis genesis.json\`. It detects every changed, missing or
 additional block or receipt within the range. Files of successive ranges can be concatenated.
 
+With --format, the blocks become tables for SQL (docs/how-to/query-with-sql.md). Run the command again to add the newer
+blocks, or to continue after an interruption.
+
 A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
   .action(async (options) => {
     const { out, config, data, url } = options
     if (out === undefined) throw usage('no output file given', 'Use --out FILE.')
-    refuseExisting(out, options.unproven)
-    const write = (source: BlockSource): Promise<void> => writeRange(source, { ...options, out })
-    if (config === undefined && data === undefined) return await write(readerOf(options))
+    const format = formatOf(options)
+    if (format === undefined) refuseExisting(out, options.unproven)
+    const write = async (source: BlockSource, genesis: Genesis): Promise<void> => {
+      if (format === undefined) return await writeRange(source, { ...options, out })
+      const { exportTables } = await import('../export-tables.js')
+      await exportTables(source, genesis, { ...options, out, format })
+    }
+    if (config === undefined && data === undefined) {
+      const genesis = genesisOf(options)
+      return await write(readerOf(genesis, options), genesis)
+    }
     if (url !== undefined) throw usage('both a replica and a data folder are given', 'Use only one of them.')
     // An export from a network needs no LevelDB.
     const { dataFolderOf } = await import('../data-folder.js')
     const { withStoredBlocks } = await import('../stored-blocks.js')
-    await withStoredBlocks(await dataFolderOf(options), write)
+    const folder = await dataFolderOf(options)
+    await withStoredBlocks(folder, (source) => write(source, folder.genesis))
   })
   .addCommand(verify)
+
+function formatOf({
+  format,
+  unproven,
+}: {
+  readonly format?: string
+  readonly unproven?: string
+}): FileFormat | undefined {
+  if (format === undefined) return undefined
+  if (format !== 'parquet' && format !== 'csv') throw usage(`--format cannot be ${format}`, 'Use parquet or csv.')
+  if (unproven !== undefined) throw usage('tables hold only final blocks', 'Omit --unproven or --format.')
+  return format
+}
 
 /**
  * @throws EtalonError `release/old-protocol`, because replicas of the format-2 release do not serve blocks with proofs
  */
-function readerOf(options: NetworkOptions): BlockReader {
-  const genesis = genesisOf(options)
+function readerOf(genesis: Genesis, options: NetworkOptions): BlockReader {
   refuseFormat2(genesis)
   return new BlockReader(
     genesis,

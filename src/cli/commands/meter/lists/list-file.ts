@@ -1,6 +1,6 @@
+import { unmarked } from '../../../../formats/spreadsheet.js'
 import { usage } from '../../../output.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row } from '../../../tables/records.js'
-import { unmarked } from '../../../tables/spreadsheet.js'
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../tables/table.js'
 import { TableFile } from '../../../tables/table-file.js'
 

@@ -1,6 +1,6 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { csvLine } from '../../../../formats/spreadsheet.js'
 import type { Row } from '../../../tables/records.js'
-import { csvLine } from '../../../tables/spreadsheet.js'
 import type { Refusal } from './action.js'
 import type { ListFile } from './list-file.js'
 

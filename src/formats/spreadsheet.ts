@@ -14,7 +14,8 @@ const MARKED = new RegExp(`${START}'${FORMULA}|^'${NUMBER}`, 'gi')
 export const csvLine = (cells: readonly string[], separator: string): string =>
   `${cells.map((cell) => `"${marked(cell).replaceAll('"', '""')}"`).join(separator)}\r\n`
 
-const marked = (cell: string): string => (SAFE_INTEGER.test(cell) ? cell : cell.replace(UNSAFE, "$1'"))
+/** Returns a text with an apostrophe wherever a spreadsheet would run or convert what follows. */
+export const marked = (cell: string): string => (SAFE_INTEGER.test(cell) ? cell : cell.replace(UNSAFE, "$1'"))
 
 /** Returns the text of a cell without the marks of `csvLine`. Exports also write `="007"` to keep leading zeros. */
 export function unmarked(cell: string): string {

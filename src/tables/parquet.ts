@@ -1,0 +1,43 @@
+import { type ParquetWriteOptions, parquetWriteBuffer } from 'hyparquet-writer'
+import { type Cell, type ColumnType, DECIMAL } from './cells.js'
+import type { Row } from './rows.js'
+import type { Table } from './schema.js'
+
+type Element = NonNullable<ParquetWriteOptions['schema']>[number]
+
+const STRING = { type: 'BYTE_ARRAY', converted_type: 'UTF8' } as const
+
+const TYPES: Readonly<Record<ColumnType, Omit<Element, 'name'>>> = {
+  text: STRING,
+  json: STRING,
+  integer: { type: 'INT64' },
+  boolean: { type: 'BOOLEAN' },
+  decimal: { type: 'FIXED_LEN_BYTE_ARRAY', type_length: 16, converted_type: 'DECIMAL', ...DECIMAL },
+  time: {
+    type: 'INT64',
+    converted_type: 'TIMESTAMP_MILLIS',
+    logical_type: { type: 'TIMESTAMP', isAdjustedToUTC: true, unit: 'MILLIS' },
+  },
+}
+
+/** Returns a Parquet file with one row group. */
+export function parquetFile({ columns }: Table, rows: readonly Row[]): Uint8Array {
+  const schema: Element[] = [
+    { name: 'root', num_children: columns.length },
+    ...columns.map(({ name, type }): Element => ({ name, repetition_type: 'OPTIONAL', ...TYPES[type] })),
+  ]
+  const columnData = columns.map(({ name, type }, index) => ({
+    name,
+    data: rows.map((row) => storedAs(type, row[index] ?? null)),
+  }))
+  return new Uint8Array(parquetWriteBuffer({ schema, columnData, rowGroupSize: Math.max(1, rows.length) }))
+}
+
+function storedAs(type: ColumnType, cell: Cell): Cell | bigint {
+  if (cell === null) return null
+  if (type === 'integer' || type === 'time') return BigInt(cell)
+  if (type !== 'decimal') return cell
+  // The writer takes a bigint as the unscaled value. It would round a number.
+  const [whole, fraction = ''] = String(cell).split('.')
+  return BigInt(`${whole}${fraction.padEnd(DECIMAL.scale, '0')}`)
+}

@@ -1,0 +1,116 @@
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { TABLE_NAMES } from '../../src/tables/schema.js'
+import { inProcess, temporaryFolder } from '../cli/support.js'
+import { Nodes } from '../support/processes.js'
+import { type Database, ODD_CELL, openExport, populate, questions } from './support.js'
+
+const at = temporaryFolder()
+const ID = expect.stringMatching(/^[0-9a-f]{64}$/)
+const TIME = expect.any(Number)
+const KWH = '\\kilo\\watt\\hour'
+
+let network: Nodes
+let parquet: Database
+let csv: Database
+
+async function exported(name: string, ...options: readonly string[]): Promise<Database> {
+  const { exit, stderr } = await inProcess('export', '--out', at(name), ...options)
+  expect(exit, stderr).toBe(0)
+  return openExport(at(name))
+}
+
+beforeAll(async () => {
+  network = await Nodes.start(1, { organizations: 4 })
+  await populate(network)
+  const { folder } = network.cluster
+  parquet = await exported(
+    'live',
+    '--format=parquet',
+    '--url',
+    network.url(0),
+    '--genesis',
+    join(folder, 'genesis.json'),
+  )
+  await network.cluster.stop()
+  const last = String((await parquet.query('SELECT max(height) FROM blocks'))[0]?.[0])
+  csv = await exported('stopped', '--format=csv', '--to', last, '--config', join(folder, 'nmi/config.json'))
+})
+
+afterAll(async () => {
+  parquet?.close()
+  csv?.close()
+  await network.close(false)
+})
+
+describe('the tables of a network', () => {
+  it('all have rows, and are the same in Parquet from the network and in CSV from its stopped folder', async () => {
+    const tables = await parquet.tables()
+    expect(TABLE_NAMES.filter((name) => tables[name].length === 0)).toEqual([])
+    expect(await csv.tables()).toEqual(tables)
+  })
+
+  it('answer the five questions', async () => {
+    expect(questions()).toHaveLength(5)
+    for (const database of [parquet, csv]) {
+      const answers = []
+      for (const sql of questions()) answers.push(await database.query(sql))
+      expect(answers).toEqual([
+        [['opened', 'utility', TIME, true]],
+        [
+          ['stolen', 1, 1, '10.5', KWH, false, ID],
+          ['stolen', 1, 2, '12345678901234567890.123456789012345678', KWH, true, ID],
+        ],
+        [['gaps', 'utility', 5, 4]],
+        [['north', 'short-2', TIME, 9]],
+        [[ODD_CELL, '-0.0030', '0.002', '\\kilogram', ID]],
+      ])
+    }
+  })
+
+  it('show every meter in use as overdue nine years later', async () => {
+    const later = questions()[0]?.replace(
+      'max(block_time) FROM blocks',
+      "max(block_time) + INTERVAL '9 years' FROM blocks",
+    )
+    expect((await parquet.query(later ?? '')).map(([instrument]) => instrument).sort()).toEqual(['gaps', 'opened'])
+  })
+
+  it('keep a number that does not fit as text', async () => {
+    expect(
+      await parquet.query(
+        "SELECT value, value_text, signed_time FROM readings WHERE instrument = 'gaps' ORDER BY counter",
+      ),
+    ).toEqual([
+      [null, '0.0000000000000000001', Date.UTC(2026, 0, 1)],
+      ['1500', '1.5e3', Date.UTC(2026, 0, 4)],
+    ])
+  })
+
+  it('hold the histories of keys and certificates, attempts and refusals', async () => {
+    const ordered = (sql: string) => parquet.query(`${sql} ORDER BY height, transaction_index, event_index`)
+    expect(
+      await ordered("SELECT change, key_number, replaces FROM instrument_history WHERE instrument = 'opened'"),
+    ).toEqual([
+      ['proposed', 1, null],
+      ['endorsed', 1, null],
+      ['activated', 1, null],
+      ['rotated', 2, 1],
+      ['seal-broken', null, null],
+    ])
+    expect(await ordered('SELECT issuer, identifier, change, superseded_by, organization FROM certificates')).toEqual([
+      ['notified', 'DCC-1', 'dcc-registered', null, 'notified'],
+      ['notified', 'DCC-1', 'dcc-superseded', 'DCC-2', 'notified'],
+      ['notified', 'DCC-2', 'dcc-registered', null, 'notified'],
+      ['notified', 'DCC-2', 'dcc-revoked', null, 'nmi'],
+    ])
+    expect(await ordered('SELECT outcome, verdict, reason FROM measuring_results')).toEqual([
+      ['measured', 'not-conforming', null],
+      ['refused-version', null, 'unknown'],
+    ])
+    expect(await ordered("SELECT refers_to ->> 0 FROM logbook_entries WHERE category = '007'")).toEqual([[ODD_CELL]])
+    expect(await parquet.query("SELECT code FROM transactions WHERE status = 'refused'")).toEqual([
+      ['logbook/dcc-unknown'],
+    ])
+  })
+})
