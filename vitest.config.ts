@@ -50,6 +50,7 @@ const LONG = [
   'process/live-backup',
   'process/outcome-unknown',
   'cli/meter-lists',
+  'tables/export',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
