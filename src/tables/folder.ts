@@ -151,7 +151,7 @@ export class TableFolder {
 function continued(folder: string, { network, fileFormat }: FolderOptions): Manifest | undefined {
   const path = join(folder, MANIFEST)
   const manifest = existsSync(path) ? readManifest(path) : undefined
-  if (manifest === undefined || manifest.hash === '') return undefined
+  if (manifest === undefined || manifest.to < manifest.from) return undefined
   if (manifest.network !== network) {
     throw new EtalonError('export/other-network', `${folder} holds network ${manifest.network}, not ${network}`)
   }
