@@ -4,6 +4,7 @@ import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
 import type { ClusterBenchResult } from './cluster.js'
 import type { DiskOptions } from './disk.js'
+import type { BackfillOptions } from './feed/backfill.js'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
@@ -152,6 +153,18 @@ program
     if (flags.json === true) printJson(result)
     else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
     if (!isExact(result)) process.exitCode = 1
+  })
+
+program
+  .command('feed')
+  .description('speed and memory of etalon feed, while it copies the readings of a kept fleet into PostgreSQL')
+  .requiredOption('--keep <folder>', 'folder of `fleet --keep`')
+  .option('--replicas <n>', 'as in that run', number(1, 31), 4)
+  .option('--from <height>', 'first block', number(1, 1e12), 1)
+  .option('--readings <n>', 'end after so many readings', number(1, 1e12), 1e12)
+  .action(async (flags: BackfillOptions) => {
+    const { benchBackfill } = await import('./feed/backfill.js')
+    printJson(await benchBackfill(flags, say))
   })
 
 program

@@ -3,6 +3,7 @@ import fastify from 'fastify'
 import { metricsOf } from '../dist/src/api/metrics.js'
 import { registerRoutes } from '../dist/src/api/routes.js'
 import { GATEWAY_METRICS } from '../dist/src/gateway/metrics.js'
+import { FEED_METRICS } from '../dist/src/tables/postgres/metrics.js'
 
 const HTTP_HEADER = `# HTTP API
 
@@ -43,6 +44,13 @@ const GATEWAY_HEADER = `
 
 `
 
+const FEED_HEADER = `
+## Feed
+
+[\`etalon feed --metrics-port PORT\`](../how-to/query-with-sql.md) serves these, also with the default metrics of the process.
+
+`
+
 /** Routes and metrics use the modules of a replica only when they are called. */
 const NO_MODULES = {}
 
@@ -66,10 +74,10 @@ export async function metricsPage() {
   const rows = metricsOf(NO_MODULES)
     .registry.getMetricsAsArray()
     .map((metric) => `| \`${metric.name}\` | ${metric.constructor.name.toLowerCase()} | ${metric.help} |`)
-  const ofGateway = GATEWAY_METRICS.map(({ name, help, label }) => {
+  const rowOf = ({ name, help, label }) => {
     const type = name.endsWith('_total') ? 'counter' : 'gauge'
     return `| \`${name}\` | ${type} | ${help}${label === undefined ? '' : ` By \`${label}\`.`} |`
-  })
+  }
   const table = (lines) => `| metric | type | meaning |\n|---|---|---|\n${lines.join('\n')}\n`
-  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(ofGateway)}`
+  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(GATEWAY_METRICS.map(rowOf))}${FEED_HEADER}${table(FEED_METRICS.map(rowOf))}`
 }

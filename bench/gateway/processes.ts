@@ -7,7 +7,10 @@ import { promisify } from 'node:util'
 import { processUsage } from '../process-usage.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */
-const ETALON = fileURLToPath(import.meta.url).replace(/(?:dist\/)?bench\/gateway\/[^/]+$/, 'dist/bundle/cli/main.js')
+export const ETALON = fileURLToPath(import.meta.url).replace(
+  /(?:dist\/)?bench\/gateway\/[^/]+$/,
+  'dist/bundle/cli/main.js',
+)
 const POLL_MS = 100
 /** Time without progress after which a wait fails, ms. */
 const STALLED_MS = 200_000

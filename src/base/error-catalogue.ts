@@ -643,6 +643,29 @@ export const ERROR_GROUPS = {
       },
     },
   },
+  feed: {
+    title: 'Feed',
+    intro: 'Errors that end [`etalon feed`](../how-to/query-with-sql.md). It waits while a side is only away.',
+    errors: {
+      'feed/other-network': {
+        title: 'The tables belong to another network',
+        remedy: 'Name another database or --schema, or use the genesis file of that network.',
+      },
+      'feed/other-tables': {
+        title: 'The tables cannot be continued as they are',
+        remedy: 'Use the release and the --from that began them, or fill another --schema.',
+      },
+      'feed/left-behind': {
+        title: 'The tables have blocks that a recovery of the network left behind',
+        remedy: 'Keep them as evidence, and fill another --schema.',
+      },
+      'feed/refused': {
+        title: 'PostgreSQL refuses the feed',
+        remedy:
+          'Check the URL, the password and the certificates. The database must exist in UTF8, and the user must be allowed to create the tables. If their names are taken, use --schema.',
+      },
+    },
+  },
   gateway: {
     title: 'Gateway',
     intro: 'Errors of [a gateway](../how-to/run-a-gateway.md), and reasons for which it sets a record aside.',

@@ -101,6 +101,10 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     description: 'take signed records from a folder, HTTP or MQTT, anchor them, and hand out their proofs',
     load: async () => (await import('./commands/gateway.js')).gateway,
   },
+  feed: {
+    description: 'follow the network into the tables of a PostgreSQL database',
+    load: async () => (await import('./commands/feed.js')).feed,
+  },
   measure: {
     description: 'approved measuring software, measuring systems and their results',
     load: async () => (await import('./commands/measure/index.js')).measure,

@@ -1,4 +1,5 @@
-import { Counter, collectDefaultMetrics, Gauge, Registry } from 'prom-client'
+import type { Registry } from 'prom-client'
+import { type MetricFamily, registryOfFamilies } from '../node/metric-families.js'
 import type { Inbox } from './inbox.js'
 import type { Store } from './store/store.js'
 import { PARTS, type Trouble } from './trouble.js'
@@ -22,16 +23,8 @@ export interface Observed {
   readonly totals: Totals
 }
 
-interface Family {
-  readonly name: string
-  readonly help: string
-  readonly label?: string
-  /** Returns the value, or the values by label. */
-  readonly read: (observed: Observed) => number | Readonly<Record<string, number>> | Promise<number>
-}
-
-/** All metrics of a gateway. Those whose name ends in `_total` are counters, and the others are gauges. */
-export const GATEWAY_METRICS: readonly Family[] = [
+/** All metrics of a gateway. */
+export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   {
     name: 'etalon_gateway_deliveries_total',
     help: 'Files, requests and messages received.',
@@ -90,23 +83,5 @@ export const GATEWAY_METRICS: readonly Family[] = [
 
 /** Creates the metrics of a gateway and of its process. */
 export function registryOf(observed: Observed): Registry {
-  const registry = new Registry()
-  for (const { name, help, label, read } of GATEWAY_METRICS) {
-    const options = {
-      name,
-      help,
-      labelNames: label === undefined ? [] : [label],
-      registers: [registry],
-      async collect(): Promise<void> {
-        const values = await read(observed)
-        metric.reset()
-        if (typeof values === 'number') metric.inc(values)
-        else for (const [key, value] of Object.entries(values)) metric.labels(key).inc(value)
-      },
-    }
-    const metric: Counter | Gauge = name.endsWith('_total') ? new Counter(options) : new Gauge(options)
-  }
-  // The default precision samples the event loop a hundred times per second.
-  collectDefaultMetrics({ register: registry, prefix: 'etalon_', eventLoopMonitoringPrecision: 200 })
-  return registry
+  return registryOfFamilies(GATEWAY_METRICS, observed)
 }

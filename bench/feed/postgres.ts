@@ -1,0 +1,81 @@
+import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { chownSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import pg from 'pg'
+import { freePorts } from '../../src/node/local-cluster.js'
+import { until } from '../gateway/processes.js'
+
+const DEBIAN = '/usr/lib/postgresql'
+const BIN = process.env.POSTGRES_BIN ?? join(DEBIAN, (existsSync(DEBIAN) && readdirSync(DEBIAN).at(-1)) || '', 'bin')
+
+export const hasPostgres = existsSync(join(BIN, 'postgres'))
+
+/** PostgreSQL refuses to run as root. */
+const NOBODY = 65_534
+const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
+
+/** A PostgreSQL of its own, in a temporary folder and on a free port of this machine. */
+export class Postgres {
+  readonly #folder = mkdtempSync(join(tmpdir(), 'etalon-postgres-'))
+  readonly #port: number
+  #child: ChildProcess | undefined
+
+  private constructor(port: number) {
+    this.#port = port
+  }
+
+  static async start(): Promise<Postgres> {
+    const [port = 0] = await freePorts(1)
+    const server = new Postgres(port)
+    const cwd = server.#folder
+    if ('uid' in AS_USER) chownSync(cwd, NOBODY, NOBODY)
+    const args = ['--pgdata=data', '--username=feed', '--auth=trust', '--encoding=UTF8', '--locale=C', '--no-sync']
+    execFileSync(join(BIN, 'initdb'), args, { ...AS_USER, cwd })
+    await server.run()
+    return server
+  }
+
+  url(database = 'postgres'): string {
+    return `postgres://feed@127.0.0.1:${this.#port}/${database}`
+  }
+
+  /** Starts the server. Processes of a killed one may hold its memory for a moment, so it tries again. */
+  async run(): Promise<void> {
+    const log = join(this.#folder, 'log')
+    const args = ['-D', 'data', '-h', '127.0.0.1', '-p', String(this.#port), '-k', '']
+    await until('PostgreSQL answers', async () => {
+      if (this.#child === undefined || this.#child.exitCode !== null) {
+        const out = openSync(log, 'w')
+        this.#child = spawn(join(BIN, 'postgres'), args, { ...AS_USER, cwd: this.#folder, stdio: ['ignore', out, out] })
+      }
+      return await this.query('SELECT 1').then(
+        () => true,
+        () => /FATAL: .*/.exec(readFileSync(log, 'utf8'))?.[0],
+      )
+    })
+  }
+
+  /** Returns the rows as lists of texts, with times in UTC. */
+  async query(text: string, database?: string): Promise<(string | null)[][]> {
+    const types = { getTypeParser: () => String }
+    const client = new pg.Client({ connectionString: this.url(database), options: '-c timezone=UTC', types })
+    client.on('error', () => undefined)
+    await client.connect()
+    return (await client.query({ text, rowMode: 'array' }).finally(() => client.end())).rows
+  }
+
+  /** Ends the server as a crash does: without a checkpoint, so that it recovers from its log. */
+  async crash(): Promise<void> {
+    const child = this.#child
+    this.#child = undefined
+    // SIGKILL would leave the processes of its connections running.
+    if (child?.exitCode === null && child.kill('SIGQUIT')) await once(child, 'exit')
+  }
+
+  async remove(): Promise<void> {
+    await this.crash()
+    rmSync(this.#folder, { recursive: true, force: true })
+  }
+}

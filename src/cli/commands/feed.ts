@@ -1,0 +1,70 @@
+import { toHex } from '../../base/bytes.js'
+import { refuseFormat2 } from '../../codec/format-2.js'
+import { networkIdOf } from '../../codec/genesis.js'
+import { nativeSuite } from '../../crypto/native.js'
+import { createLogger } from '../../node/logger.js'
+import { guardStandardStreams } from '../../node/standard-streams.js'
+import { Feed, type Progress } from '../../tables/postgres/feed.js'
+import { serveMetrics } from '../../tables/postgres/metrics.js'
+import { BlockReader } from '../block-reader.js'
+import { reading } from '../command.js'
+import { endpointsOf, genesisOf } from '../network.js'
+import { EXIT, printJson, readInteger, say, usage } from '../output.js'
+import { handleSignals } from '../signals.js'
+import { optionalReader } from '../submitter.js'
+
+/** Time between two lines on the progress of a backfill, ms. */
+const REPORT_MS = 10_000
+/** Blocks that a feed may lack without being behind. */
+const USUAL_LAG = 1_000
+
+/** Follows a network into PostgreSQL until it is stopped. */
+export const feed = reading('feed')
+  .argument('<database>', 'postgres://USER@HOST:PORT/DATABASE; put the password into PGPASSWORD or ~/.pgpass')
+  .option('--schema <name>', 'schema of the tables; it is created if it is missing', 'public')
+  .option('--from <height>', 'first block of new tables (default: 1)')
+  .option('--once', 'end when the tables have all blocks that are final now')
+  .option('--metrics-port <port>', 'serve GET /metrics on this port')
+  .option('--metrics-host <address>', 'address for it', '127.0.0.1')
+  .addHelpText('after', '\ndocs/how-to/query-with-sql.md describes the tables and the guarantees.')
+  .action(async (url, options) => {
+    const { schema, metricsPort, json } = options
+    // The message must not repeat the URL, which may contain a password.
+    if (!/^postgres(ql)?:\/\//.test(url) || !URL.canParse(url.replace('@/', '@localhost/'))) {
+      const remedy = 'Write it like postgres://analyst@127.0.0.1:5432/etalon, with special characters percent-encoded.'
+      throw usage('the database is not named by a URL of PostgreSQL', remedy)
+    }
+    if (!/^[a-z_][a-z0-9_]{0,62}$/.test(schema))
+      throw usage('--schema is not a plain name', 'Use up to 63 lower-case letters, digits and underscores.')
+    const from =
+      options.from === undefined ? undefined : readInteger('--from', options.from, 1, Number.MAX_SAFE_INTEGER)
+    const genesis = genesisOf(options)
+    refuseFormat2(genesis)
+    const urls = endpointsOf(options).map((it) => it.url)
+    const network = toHex(networkIdOf(nativeSuite.sha256, genesis))
+    const chain = new BlockReader(genesis, urls, optionalReader(options))
+    const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
+    const { progress } = running
+    const port = metricsPort === undefined ? undefined : readInteger('--metrics-port', metricsPort, 0, 65_535)
+    const metrics = port === undefined ? null : await listen(progress, options.metricsHost, port)
+    guardStandardStreams()
+    const stopped = handleSignals()()
+    if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
+    else say(`feeding the schema ${schema}${metrics === null ? '' : `, metrics at ${metrics}`}`)
+    setInterval(() => {
+      const { position, finalized } = progress
+      if (finalized - position.height > USUAL_LAG) say(`block ${position.height} of ${finalized}`)
+    }, REPORT_MS).unref()
+    await Promise.race([stopped, running.run(options.once === true)])
+    const { position, rows } = progress
+    if (json === true) printJson({ kind: 'ended', height: position.height, rows })
+    else say(`the tables have the blocks up to ${position.height}`)
+    // PostgreSQL rolls back what is not committed.
+    process.exit(EXIT.ok)
+  })
+
+function listen(progress: Progress, host: string, port: number): Promise<string> {
+  return serveMetrics(progress, host, port).catch(({ message }: Error) => {
+    throw usage(`the metrics cannot be served: ${message}`, 'Choose another --metrics-port or --metrics-host.')
+  })
+}
