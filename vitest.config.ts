@@ -31,6 +31,7 @@ const RELEASES = 'test/releases/**/*.test.ts'
 const LONG = [
   'process/journeys',
   'process/gateway',
+  'process/feed',
   'process/reconfiguration',
   'dashboard/dashboard',
   'process/snapshot-join',

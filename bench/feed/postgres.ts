@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
 import { freePorts } from '../../src/node/local-cluster.js'
+import type { Row } from '../../src/tables/rows.js'
 import { until } from '../gateway/processes.js'
 
 const DEBIAN = '/usr/lib/postgresql'
@@ -15,6 +16,15 @@ export const hasPostgres = existsSync(join(BIN, 'postgres'))
 /** PostgreSQL refuses to run as root. */
 const NOBODY = 65_534
 const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
+
+const { BOOL, INT4, INT8, NUMERIC, TIMESTAMPTZ } = pg.types.builtins
+const PARSERS: Readonly<Record<number, (text: string) => Row[number]>> = {
+  [BOOL]: (text) => text === 't',
+  [INT4]: Number,
+  [INT8]: Number,
+  [NUMERIC]: (text) => (text.includes('.') ? text.replace(/\.?0*$/, '') : text),
+  [TIMESTAMPTZ]: (text) => Date.parse(`${text.replace(' ', 'T')}:00`),
+}
 
 /** A PostgreSQL of its own, in a temporary folder and on a free port of this machine. */
 export class Postgres {
@@ -57,9 +67,9 @@ export class Postgres {
     })
   }
 
-  /** Returns the rows as lists of texts, with times in UTC. */
-  async query(text: string, database?: string): Promise<(string | null)[][]> {
-    const types = { getTypeParser: () => String }
+  /** Returns rows in the form of `rowsOf`. */
+  async query(text: string, database?: string): Promise<Row[]> {
+    const types = { getTypeParser: (type: number) => PARSERS[type] ?? String }
     const client = new pg.Client({ connectionString: this.url(database), options: '-c timezone=UTC', types })
     client.on('error', () => undefined)
     await client.connect()

@@ -1,0 +1,166 @@
+import { execFile } from 'node:child_process'
+import { openSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
+import { startFeed } from '../../bench/feed/process.js'
+import { ETALON, end, etalon } from '../../bench/gateway/processes.js'
+import { EtalonError } from '../../src/base/errors.js'
+import type { ProvenBlockDocument } from '../../src/codec/proven-block.js'
+import { type Chain, Feed } from '../../src/tables/postgres/feed.js'
+import { TABLE_NAMES, TABLES } from '../../src/tables/schema.js'
+import { temporaryFolder } from '../cli/support.js'
+import { eventually, Processes } from '../support/processes.js'
+import { ODD_TEXT, openExport, populate, questions } from '../tables/support.js'
+
+if (!hasPostgres) console.warn('PostgreSQL is not installed, so the tests of the feed are skipped')
+
+describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
+  const at = temporaryFolder()
+  let postgres: Postgres
+  beforeAll(async () => {
+    postgres = await Postgres.start()
+  })
+  afterAll(() => postgres?.remove())
+
+  it('has the tables of a fresh export after feed, database and replicas were killed under load', async () => {
+    const network = await Processes.start(4)
+    onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
+    const { cluster } = network
+    const urls = cluster.running().flatMap(({ url }) => ['--url', url])
+    const source = [...urls, '--genesis', join(cluster.folder, 'genesis.json')]
+    const start = () => startFeed([postgres.url(), ...source], openSync(at('feed.log'), 'a'))
+    let feed = await start()
+    onTestFinished(() => end(feed.child, 'SIGKILL'))
+    await populate(network)
+
+    let isLoaded = true
+    const client = network.client(0)
+    const load = Array.from({ length: 8 }, async () => {
+      const entry = { category: 'load', subject: ODD_TEXT, payload: 'x' }
+      while (isLoaded) await client.submit('logbook', 'append', entry).catch(() => sleep(100))
+    })
+    const fed = async (what: string) => {
+      const height = (await network.height()) + 2
+      await eventually(async () => (await feed.metric('etalon_feed_height')) >= height, `the feed after ${what}`)
+    }
+    const waits = (side: string) =>
+      eventually(async () => (await feed.metric(`etalon_feed_failing{side="${side}"}`)) === 1, `a missing ${side}`)
+    /** Holds the feed in the middle of a transaction: after its cursor and its first tables, before the last ones. */
+    const midway = async () => {
+      const lock = postgres.query('BEGIN; LOCK events; SELECT pg_sleep(600)').catch(() => undefined)
+      const blocked = "SELECT 1 FROM pg_stat_activity WHERE wait_event_type = 'Lock' AND query LIKE 'COPY%'"
+      await eventually(async () => (await postgres.query(blocked)).length > 0, 'a COPY that waits')
+      return { lock }
+    }
+    try {
+      await fed('its start')
+      await midway()
+      await end(feed.child, 'SIGKILL')
+      await postgres.query("SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE wait_event = 'PgSleep'")
+      feed = await start()
+      await fed('its kill')
+
+      const { lock } = await midway()
+      await postgres.crash()
+      await Promise.all([lock, waits('database')])
+      await postgres.run()
+      await fed('the crash of the database')
+
+      await Promise.all([0, 1, 2, 3].map((id) => cluster.stopReplica(id, 'SIGKILL')))
+      await waits('network')
+      await Promise.all([0, 1, 2, 3].map((id) => cluster.startReplica(id)))
+      await fed('the kill of all replicas')
+    } finally {
+      isLoaded = false
+    }
+    await Promise.all(load)
+    await end(feed.child, 'SIGTERM')
+    expect(feed.child.exitCode).toBe(0)
+
+    const ended = (await etalon('feed', postgres.url(), ...source, '--once', '--json')).trim().split('\n').at(-1)
+    const { height } = JSON.parse(ended ?? '')
+    await etalon('export', '--format', 'parquet', '--out', at('export'), '--to', String(height), ...source)
+    const exported = await openExport(at('export'))
+    onTestFinished(() => exported.close())
+    const tables = await exported.tables()
+    for (const name of TABLE_NAMES) {
+      expect(tables[name].length, name).toBeGreaterThan(0)
+      expect(await postgres.query(`SELECT * FROM ${name} ORDER BY ${TABLES[name].key}`), name).toEqual(tables[name])
+    }
+    expect(questions()).toHaveLength(5)
+    for (const sql of questions()) {
+      const answer = await exported.query(sql)
+      expect(answer).not.toEqual([])
+      expect(await postgres.query(sql)).toEqual(answer)
+    }
+  })
+
+  const blocks: ProvenBlockDocument[] = readFileSync('test/fixtures/1e5742b/files/blocks.jsonl', 'utf8')
+    .trim()
+    .split('\n')
+    .map((line) => JSON.parse(line))
+    .filter(({ format }) => format === 'etalon-block-1')
+  const chainOf = (finalized: number, oldest = 1, list = blocks): Chain => ({
+    range: async () => ({ oldest, finalized }),
+    async *blocks(from, to) {
+      if (from < oldest) throw new EtalonError('block/pruned', 'pruned')
+      yield* list.slice(from - 1, to)
+    },
+  })
+  const quiet = { debug() {}, info() {}, warn() {}, error() {} }
+  const run = (schema: string, chain: Chain, more = {}) =>
+    new Feed(chain, { url: postgres.url(), schema, network: 'aa', ...more }, quiet).run(true)
+  const heights = (schema: string) => postgres.query(`SELECT min(height), max(height), count(*) FROM ${schema}.blocks`)
+  const failure = (code: string, text: string) => ({ code, message: expect.stringContaining(text) })
+
+  it('writes each block once if two feeds run at the same time', async () => {
+    await Promise.all([run('twice', chainOf(60)), run('twice', chainOf(98))])
+    expect(await heights('twice')).toEqual([[1, 98, 98]])
+  })
+
+  it('refuses tables of another network, version or chain, and leaves them as they are', async () => {
+    await run('other', chainOf(10))
+    await expect(run('other', chainOf(20), { network: 'bb' })).rejects.toMatchObject(
+      failure('feed/other-network', 'bb'),
+    )
+    await expect(run('other', chainOf(20), { from: 5 })).rejects.toMatchObject(failure('feed/other-tables', 'not 5'))
+    await expect(run('other', chainOf(20, 1, blocks.slice(1)))).rejects.toMatchObject({ code: 'feed/left-behind' })
+    await postgres.query('UPDATE other.etalon_feed SET schema_version = 1000')
+    await expect(run('other', chainOf(20))).rejects.toMatchObject(failure('feed/other-tables', 'version 1000'))
+    expect(await heights('other')).toEqual([[1, 10, 10]])
+  })
+
+  it('says which blocks were pruned, and begins above them if it is told to', async () => {
+    await expect(run('late', chainOf(50, 30))).rejects.toMatchObject({
+      ...failure('block/pruned', 'needs block 1,'),
+      remedy: expect.stringContaining('--from 30'),
+    })
+    await run('late', chainOf(50, 30), { from: 30 })
+    expect(await heights('late')).toEqual([[30, 50, 21]])
+  })
+
+  it('ends if the database is missing, has another encoding, or has a foreign table of the same name', async () => {
+    await postgres.query("CREATE DATABASE latin ENCODING 'LATIN1' TEMPLATE template0")
+    await postgres.query('CREATE SCHEMA taken; CREATE TABLE taken.readings (own text)')
+    for (const [schema, database, text] of [
+      ['public', 'missing', 'does not exist'],
+      ['public', 'latin', 'LATIN1'],
+      ['taken', 'postgres', 'already exists'],
+    ] as const) {
+      await expect(run(schema, chainOf(5), { url: postgres.url(database) })).rejects.toMatchObject(
+        failure('feed/refused', text),
+      )
+    }
+    expect(await postgres.query("SELECT tablename FROM pg_tables WHERE schemaname = 'taken'")).toEqual([['readings']])
+  })
+
+  it('does not repeat a URL that it cannot read', async () => {
+    const stderr = await new Promise((resolve) => {
+      execFile(process.execPath, [ETALON, 'feed', 'postgres://a:se#cret@127.0.0.1/b'], (_, __, text) => resolve(text))
+    })
+    expect(stderr).toContain('percent-encoded')
+    expect(stderr).not.toContain('cret')
+  })
+})
