@@ -18,6 +18,7 @@ import { viewHash } from '../codec/block.js'
 import { isFormat2 } from '../codec/format-2.js'
 import { genesisView, networkIdOf } from '../codec/genesis.js'
 import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../codec/proven-receipt.js'
+import { viewLinkDocument } from '../codec/view-links.js'
 import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../crypto/index.js'
 import { verifyStateProof } from '../crypto/sparse-merkle.js'
 import type { StateProof } from '../ports.js'
@@ -58,6 +59,8 @@ interface KnownView {
   readonly hash: Digest
   /** Hash of the header below `from`; unknown for the genesis view. */
   readonly below?: Digest
+  /** Absent for the genesis view. */
+  readonly link?: ViewLink
   /** Present if the view began by a recovery. */
   readonly recovery?: RecoveryLink
   /** First height that it orders. */
@@ -65,11 +68,16 @@ interface KnownView {
   readonly members: Members
 }
 
+/** Returns whether links lead to the views 1, 2 and so on, in this order. */
+export const isEachView = (links: readonly ViewLink[]): boolean => links.every(({ view }, i) => view.id === i + 1)
+
+const textOf = (link: ViewLink): string => JSON.stringify(viewLinkDocument(link))
+
 function knownView(view: View, hash: Digest, link?: ViewLink): KnownView {
   const known = { view, hash, from: 1, members: membersOf(view) }
   if (link === undefined) return known
   const { header, hash: below } = link.sealed
-  return { ...known, from: header.height + 1, below, ...(isRecovery(link) ? { recovery: link } : {}) }
+  return { ...known, from: header.height + 1, below, link, ...(isRecovery(link) ? { recovery: link } : {}) }
 }
 
 /**
@@ -133,7 +141,7 @@ export class LightClient {
   }
 
   /**
-   * Adds links to further views, in order. Ignores known ones.
+   * Adds links to further views, in order. A link to a known view is verified too, so no verdict depends on earlier files.
    * @returns the problem of the first invalid link; later ones are not added
    */
   follow(links: readonly ViewLink[]): string | undefined {
@@ -142,10 +150,9 @@ export class LightClient {
       if (this.#isFormat2 && isRecovery(link)) return 'release 138621a had no recoveries'
       const hash = toHex(viewHash(this.#suite.sha256, link.view))
       const known = this.#views[id]
-      const problem =
-        known === undefined
-          ? linkProblem(link, hash, this.#views.at(-1) as KnownView, this.#recoveryChecks)
-          : knownProblem(known, link, hash)
+      if (known?.link !== undefined && textOf(known.link) === textOf(link)) continue
+      const old = this.#views[id - 1] ?? (this.#views.at(-1) as KnownView)
+      const problem = (known && knownProblem(known, link, hash)) ?? linkProblem(link, hash, old, this.#checksFor(id))
       if (problem !== undefined) return problem
       if (known === undefined) this.#views.push(knownView(link.view, hash, link))
     }
@@ -158,21 +165,23 @@ export class LightClient {
    */
   statementProblem(link: RecoveryLink): string | undefined {
     const old = this.#views.at(-1) as KnownView
-    return statementProblem(link, old, this.#recoveryChecks) ?? this.#certificateProblem(link.certificate)
+    return (
+      statementProblem(link, old, this.#checksFor(this.#views.length)) ?? this.#certificateProblem(link.certificate)
+    )
   }
 
   /** Explains why an administrator's signature under such a statement does not count. Returns nothing if it does. */
   statementSignatureProblem(link: RecoveryLink, signature: RecoverySignature): string | undefined {
-    return signatureProblem(link, signature, this.view, this.#recoveryChecks)
+    return signatureProblem(link, signature, this.view, this.#checksFor(this.#views.length))
   }
 
-  /** A recovery must follow the newest known view. */
-  get #recoveryChecks(): RecoveryChecks {
+  /** @param id of the view that the recovery begins */
+  #checksFor(id: ViewId): RecoveryChecks {
     return {
       networkId: this.networkId,
       suite: this.#suite,
       isKnownKey: (key) =>
-        this.#views.some(({ view }) => view.replicas.some(({ consensusKey }) => consensusKey === key)),
+        this.#views.some(({ view }) => view.id < id && view.replicas.some(({ consensusKey }) => consensusKey === key)),
       certificateProblem: (certificate) => this.#certificateProblem(certificate),
     }
   }
@@ -247,7 +256,7 @@ export class LightClient {
     const { views = [], finality } = file.proven
     // The streaming channel of the format-2 release wrote no links. They must be known from other files.
     const isBare = this.#isFormat2 && file.proven.views === undefined
-    if (!isBare && views.length !== finality.certificate.view)
+    if (!isBare && (views.length !== finality.certificate.view || !isEachView(views)))
       return { problem: 'it does not contain exactly the links to its view' }
     const problem = this.receiptProblem(file.proven)
     return problem === undefined ? file : { problem }
@@ -278,7 +287,7 @@ export class LightClient {
   }
 }
 
-/** Ignores a link to a known view, unless one of the two is a recovery and they differ: then one of them is void. */
+/** If one of two links to a view is a recovery and they differ, one of them is void. */
 function knownProblem({ hash: known, recovery }: KnownView, link: ViewLink, hash: Digest): string | undefined {
   const { view, sealed, certificate } = link
   // Two bases for one view would mean two views.

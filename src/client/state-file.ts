@@ -7,7 +7,7 @@ import { isSameJson } from '../codec/same-json.js'
 import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
 import type { ViewLink } from '../types/index.js'
-import type { LightClient } from './light-client.js'
+import { isEachView, type LightClient } from './light-client.js'
 import { readFiledAnswer, UnknownView, type VerifiedState } from './state-answer.js'
 
 /**
@@ -71,7 +71,7 @@ function openProblem(file: Partial<StateFile>, links: readonly ViewLink[]): stri
   const { view = 0 } = (file.answer?.certificate ?? {}) as { readonly view?: number }
   if (links.length < view) return 'the links to its view are missing'
   const isClosed = Object.keys(file).every((name) => MEMBERS.includes(name)) && links.length === view
-  return isClosed && isSameJson(links.map(viewLinkDocument), file.views)
+  return isClosed && isEachView(links) && isSameJson(links.map(viewLinkDocument), file.views)
     ? undefined
     : 'it contains something that the proof does not cover'
 }

@@ -196,7 +196,11 @@ describe('a recovery', () => {
   })
 
   it('is shown to conflict with another recovery, or with the regular successor of the old view', async () => {
-    const other = await resigned((link) => ({ ...link, recovery: { ...link.recovery, reason: 'another' } }))
+    const { recovery } = await resigned((link) => ({ ...link, recovery: { ...link.recovery, reason: 'another' } }))
+    // The ledger has grown, so only the proofs of `good` fit the base.
+    const signatures = recovery.signatures.map(({ signature }, i) => ({ ...good.recovery.signatures[i], signature }))
+    const other = { ...good, recovery: { ...recovery, signatures } } as RecoveryLink
+    expect(problem(other)).toBeUndefined()
     const light = new LightClient(network.genesis, nativeSuite)
     light.follow([good])
     // Another reason starts the same view.

@@ -2,6 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import { clientSignature, isValidSignature } from '../../src/chain/signatures.js'
+import { LightClient, parseGenesis } from '../../src/client/index.js'
 import { decodeTransaction } from '../../src/codec/transaction.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
@@ -45,6 +46,18 @@ describe('the vectors of the specification', () => {
       return { ...it, id: job === undefined || isValidSignature(nativeSuite, job) ? decoded.id : null }
     })
     expect(found).toEqual(cases)
+  })
+
+  it('leave a verifier that knows a view as strict as a new one', () => {
+    const light = new LightClient(parseGenesis(files.networks.recovered?.genesis ?? ''), nativeSuite)
+    const cases = files.cases.filter(({ name }) => /^receipt after a (view change|recovery)/.test(name))
+    const verdicts = [...cases, ...cases].map(({ base, edit: [at, length, insert] }) => {
+      const text = files.bases[base]?.text ?? ''
+      return 'problem' in light.readReceipt(text.slice(0, at) + insert + text.slice(at + length))
+        ? 'not-proven'
+        : 'proven'
+    })
+    expect(verdicts).toEqual([...cases, ...cases].map(({ verdict }) => verdict))
   })
 
   it('have the stated verdicts on files', () => {
