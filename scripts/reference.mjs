@@ -12,6 +12,8 @@ const PAGES = {
   'docs/reference/limits.md': async () => (await import('./reference-limits.mjs')).limitsPage(),
   'docs/reference/metrics.md': async () => (await import('./reference-api.mjs')).metricsPage(),
   'docs/reference/tables.md': async (text) => (await import('./reference-tables.mjs')).tablesPage(text),
+  'clients/python/src/etalon/generated/contracts.py': async () =>
+    (await import('./python-contracts.mjs')).contractsModule(),
   'clients/python/src/etalon/generated/remedies.py': async () =>
     (await import('./python-remedies.mjs')).remediesModule(),
 }

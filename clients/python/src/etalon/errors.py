@@ -3,6 +3,7 @@
 from typing import Any
 
 from .generated.remedies import REMEDIES
+from .transaction import Transaction
 
 
 def remedy_of(code: str) -> str:
@@ -25,3 +26,25 @@ class EtalonError(Exception):
     def __reduce__(self) -> tuple[Any, ...]:
         # Subclasses have other constructors, and errors must survive the way out of a worker process.
         return type(self).__new__, (type(self), *self.args), self.__dict__
+
+
+class RefusedError(EtalonError):
+    """Replicas did not accept a transaction.
+
+    If `unconfirmed`, fewer than f + 1 of them said so, and only `Client.outcome` has evidence.
+    """
+
+    def __init__(self, cause: EtalonError, transaction: Transaction, *, unconfirmed: bool) -> None:
+        super().__init__(cause.code, cause.message)
+        self.remedy = cause.remedy
+        self.transaction = transaction
+        self.unconfirmed = unconfirmed
+
+
+class OutcomeUnknownError(EtalonError):
+    """The transaction may have been executed. Do not submit the call again: ask `Client.outcome(error.transaction)`."""
+
+    def __init__(self, transaction: Transaction, reason: str) -> None:
+        super().__init__("transaction/outcome-unknown", f"the outcome of {transaction.id} is unknown: {reason}")
+        self.remedy = "Do not submit the call again. Ask `client.outcome(error.transaction)` until it has an answer."
+        self.transaction = transaction

@@ -1,0 +1,176 @@
+"""Reads. docs/explanation/reads.md says whom each of them trusts."""
+
+import json
+import logging
+import re
+from collections.abc import Mapping
+from dataclasses import replace
+from typing import Any
+from urllib.parse import quote
+
+from ._replicas import BUSY_ROUNDS_MAX, TRANSIENT, Replicas, most_telling, unproven
+from ._steps import Answer, Sleep, Steps
+from .errors import EtalonError
+from .values import to_json, with_decimals
+from .verify import Block, Receipt, State
+
+_log = logging.getLogger("etalon")
+
+
+def _from(height: int) -> str:
+    return f"?minHeight={height}" if height > 0 else ""
+
+
+def _measured(outcome: Any) -> Any:
+    """Returns a receipt or a transaction of a block with its measured values as `Decimal`."""
+    events = tuple(event._replace(data=with_decimals(event.data)) for event in outcome.events)
+    return replace(outcome, result=with_decimals(outcome.result), events=events)
+
+
+def encode_arguments(args: Mapping[str, object] | None) -> bytes:
+    if args is not None and not isinstance(args, Mapping):
+        raise EtalonError("client/bad-arguments", f"the arguments are a {type(args).__name__}, not a mapping")
+    return to_json(args or {}).encode()
+
+
+class Reads:
+    def __init__(self, replicas: Replicas) -> None:
+        self._replicas = replicas
+        self._verifier = replicas.verifier
+
+    def receipt_in(self, answer: Answer, transaction: str) -> Steps[Receipt]:
+        def verify() -> Receipt:
+            receipt = self._verifier.receipt(answer.body)
+            if receipt.transaction != transaction:
+                raise EtalonError("client/unproven", f"it is the receipt of {receipt.transaction}")
+            measured: Receipt = _measured(receipt)
+            return measured
+
+        return self._replicas.proven(answer, verify)
+
+    def receipt(self, transaction: str) -> Steps[Receipt]:
+        transaction = transaction.strip().lower()
+        if not re.fullmatch("[0-9a-f]{64}", transaction):
+            raise EtalonError("api/invalid-request", "the id of a transaction has 64 hexadecimal characters")
+        return self._replicas.first(f"/v1/transactions/{transaction}", lambda it: self.receipt_in(it, transaction))
+
+    def block(self, height: int, *, wait: bool = False) -> Steps[Block]:
+        def verify(answer: Answer) -> Block:
+            block = self._verifier.block(answer.document)
+            if block.height != height:
+                raise EtalonError("client/unproven", f"it is block {block.height}, not {height}")
+            return replace(block, transactions=tuple(map(_measured, block.transactions)))
+
+        path = f"/v1/blocks/{height}/receipts{_from(height if wait else 0)}"
+        return self._replicas.first(path, lambda it: self._replicas.proven(it, lambda: verify(it)))
+
+    def newest_block(self) -> Steps[Block | None]:
+        """Returns the newest proven block of the first quorum that answers, or `None` before the first block."""
+        replicas = self._replicas
+
+        def usable(answers: list[Answer]) -> list[Answer]:
+            return [it for it in answers if it.code == "block/unknown" or (not it.code and it.count("height"))]
+
+        answers = yield from replicas.ask(
+            replicas.urls, "/v1/blocks/latest", enough=lambda it: len(usable(it)) >= replicas.quorum
+        )
+        errors = []
+        for height in sorted({it.count("height") or 0 for it in usable(answers)}, reverse=True):
+            try:
+                return None if height == 0 else (yield from self.block(height))
+            except EtalonError as error:
+                errors.append(error)
+        raise most_telling(errors or [it.error or unproven(it, "it names no height") for it in answers])
+
+    def next_block(self, height: int) -> Steps[Block]:
+        """Waits for a block, also while no replica answers. Raises an error only if all replicas refuse the read."""
+        replicas, pause, has_warned = self._replicas, 0.1, False
+        while True:
+            try:
+                return (yield from self.block(height, wait=True))
+            except EtalonError as error:
+                answers = yield from replicas.ask(replicas.urls, f"/v1/blocks/{height}/receipts")
+                if all(it.code not in {"", "block/unknown", *TRANSIENT} for it in answers):
+                    raise most_telling([it.error for it in answers if it.error]) from None
+                if error.code != "read/behind" and not has_warned:
+                    _log.warning("waiting for block %d: %s: %s", height, error.code, error.message)
+                    has_warned = True
+            yield Sleep(pause)
+            pause = min(2 * pause, 2)
+
+    def state(self, key: str, min_height: int) -> Steps[State]:
+        def accept(answer: Answer) -> Steps[State]:
+            state = yield from self._replicas.proven(answer, lambda: self._verifier.state_answer(key, answer.document))
+            if state.height < min_height:
+                self._replicas.blame(answer.url, "read/behind")
+                raise EtalonError("read/behind", f"{answer.url} answered for height {state.height}, not {min_height}")
+            return replace(state, value=with_decimals(state.value))
+
+        return self._replicas.first(f"/v1/state/{quote(key, safe='')}{_from(min_height)}", accept)
+
+    def query(self, contract: str, query: str, args: Mapping[str, object] | None, min_height: int) -> Steps[Any]:
+        def accept(answer: Answer) -> Steps[Any]:
+            yield from ()
+            error = _query_error(answer, min_height)
+            if error is not None:
+                self._replicas.blame(answer.url, error.code)
+                raise error
+            return with_decimals(answer.document["value"])
+
+        path = _query_path(contract, query, min_height)
+        return self._replicas.first(path, accept, encode_arguments(args), lambda code: not _is_local(code))
+
+    def confirmed_query(
+        self, contract: str, query: str, args: Mapping[str, object] | None, min_height: int
+    ) -> Steps[Any]:
+        replicas, body = self._replicas, encode_arguments(args)
+        yield from replicas.now_ms()  # learns the newest view, and with it f
+        if len(replicas.urls) < replicas.witnesses:
+            raise EtalonError("client/no-quorum", f"a confirmed query needs {replicas.witnesses} addresses")
+
+        def confirmed(answers: list[Answer]) -> Answer | None:
+            alike: dict[tuple[str, str], list[Answer]] = {}
+            for answer in answers:
+                error = _query_error(answer, min_height)
+                if error is None:
+                    value = json.dumps(answer.document["value"], sort_keys=True, default=float)
+                    alike.setdefault(("value", value), []).append(answer)
+                elif error.code not in TRANSIENT:
+                    alike.setdefault(("error", error.code), []).append(answer)
+            return next((it[0] for it in alike.values() if len(it) >= replicas.witnesses), None)
+
+        path = _query_path(contract, query, min_height)
+        # Correct replicas differ while one of them is a block ahead.
+        for attempt in range(BUSY_ROUNDS_MAX):
+            yield Sleep(0.1 * attempt)
+            answers = yield from replicas.ask(replicas.urls, path, body, lambda it: confirmed(it) is not None)
+            if (answer := confirmed(answers)) is not None:
+                if answer.error is not None:
+                    raise answer.error
+                return with_decimals(answer.document["value"])
+        told = ", ".join(f"{it.url}: {it.code or 'a result'}" for it in answers)
+        raise EtalonError("client/no-quorum", f"no {replicas.witnesses} replicas gave the same answer ({told})")
+
+
+def _is_local(code: str) -> bool:
+    """Returns whether another replica may answer a query that got this error."""
+    return code in TRANSIENT or code.startswith("api/")
+
+
+def _query_path(contract: str, query: str, min_height: int) -> str:
+    return f"/v1/query/{quote(contract, safe='')}/{quote(query, safe='')}{_from(min_height)}"
+
+
+def _query_error(answer: Answer, min_height: int) -> EtalonError | None:
+    height = answer.count("height")
+    if answer.error is not None:
+        return answer.error
+    if height is None or "value" not in answer.document:
+        return EtalonError("client/unexpected-answer", f"{answer.url} did not answer with the result of a query")
+    try:
+        with_decimals(answer.document["value"])
+    except RecursionError:
+        return EtalonError("client/unexpected-answer", f"the result of {answer.url} is nested too deeply")
+    if height < min_height:
+        return EtalonError("read/behind", f"{answer.url} answered for height {height}, not {min_height}")
+    return None

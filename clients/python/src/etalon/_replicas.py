@@ -1,0 +1,206 @@
+"""The replicas as one client sees them: their order, the credentials that each gets, their views and their time."""
+
+import contextlib
+import time
+from collections.abc import Callable, Sequence
+
+import httpx
+
+from ._steps import Answer, Ask, Request, Sleep, Steps, T
+from .errors import EtalonError
+from .identity import MemberKey, Token
+from .verify import Genesis, UnknownView, Verifier
+
+FAILED_SECONDS = 60
+"""An address that failed is tried last for this long."""
+HEIGHT_WAIT_SECONDS = 5
+"""A replica waits this long for `minHeight`."""
+BUSY_ROUNDS_MAX = 4
+"""Rounds of a read through replicas that are busy."""
+TIME_SECONDS_MAX = 2
+"""Wait for the time of a replica. A slower answer would be too inexact."""
+READ_VALID_MS = 60_000
+
+BUSY = {"replica/busy", "api/too-many-requests", "state/not-final"}
+FAILING = {
+    *("client/unreachable", "client/unexpected-answer", "client/unproven", "api/internal", "api/request-timeout"),
+    *("replica/disk-full", "replica/following", "replica/halted", "replica/stopping", "transaction/outcome-unknown"),
+}
+TRANSIENT = BUSY | FAILING | {"read/behind"}
+"""These codes say something about one replica, and nothing about the request."""
+
+
+def _addresses(urls: Sequence[str]) -> list[str]:
+    """Two spellings of one address must not count as two replicas."""
+    addresses = []
+    for text in [urls] if isinstance(urls, str) else urls:
+        try:
+            url = httpx.URL(text.strip())
+        except httpx.InvalidURL:
+            url = httpx.URL()
+        if url.scheme not in ("http", "https") or not url.host or url.query or url.fragment or url.userinfo:
+            raise EtalonError("client/unreachable", f"{text!r} is not an address such as https://replica.example")
+        addresses.append(str(httpx.URL(str(url))).rstrip("/"))
+    return list(dict.fromkeys(addresses))
+
+
+def unproven(answer: Answer, reason: str) -> EtalonError:
+    return EtalonError("client/unproven", f"the answer of {answer.url} is not proven: {reason}")
+
+
+def most_telling(errors: Sequence[EtalonError]) -> EtalonError:
+    """Returns the error to raise if no replica gave an answer."""
+    if all(it.code == "client/unreachable" for it in errors):
+        return EtalonError("client/unreachable", "; ".join(it.message for it in errors))
+    return min(errors, key=lambda it: (it.code != "client/unproven", it.code in TRANSIENT, it.code in FAILING))
+
+
+class Replicas:
+    def __init__(
+        self, genesis: Genesis, urls: Sequence[str], identity: MemberKey | Token | None, timeout: float
+    ) -> None:
+        self.genesis = genesis
+        self.identity = identity
+        self.timeout = timeout
+        self.verifier = Verifier(genesis)
+        self.token_urls = _addresses(identity.urls) if isinstance(identity, Token) else []
+        self._urls = list(dict.fromkeys(self.token_urls + _addresses(urls)))
+        if not self._urls or (isinstance(identity, Token) and not self.token_urls):
+            raise EtalonError("client/unreachable", "the list of addresses is empty")
+        parameters = genesis.document["parameters"]
+        self.dedup_window_ms: int = parameters["dedupWindowMs"]
+        self._drift_ms: int = parameters["clockDriftMsMax"]
+        self._failed_at: dict[str, float] = {}
+        self._behind_at: dict[str, float] = {}
+        self._ahead_ms = 0.0
+        self._time_valid_until = float("-inf")
+        self._clock_base = 0.0
+
+    @property
+    def urls(self) -> list[str]:
+        """The addresses in the order in which to try them."""
+        forgiven = time.monotonic() - FAILED_SECONDS
+        faults = (self._failed_at, self._behind_at)
+        return sorted(self._urls, key=lambda url: [max(at.get(url, forgiven), forgiven) for at in faults])
+
+    @property
+    def witnesses(self) -> int:
+        """f + 1: so many replicas include a correct one."""
+        return (len(self.verifier.replicas) - 1) // 3 + 1
+
+    @property
+    def quorum(self) -> int:
+        return (len(self.verifier.replicas) + self.witnesses + 1) // 2
+
+    def blame(self, url: str, code: str) -> None:
+        if code in FAILING:
+            self._failed_at[url] = time.monotonic()
+        elif code == "read/behind":
+            # In an idle network, all replicas say this to a listener. They still come before one that failed.
+            self._behind_at[url] = time.monotonic()
+
+    def request(self, url: str, path: str, body: bytes | None = None, content_type: str = "") -> Request:
+        """Returns a request with the token, if this address may have it."""
+        headers = {"content-type": content_type} if content_type else {}
+        if isinstance(self.identity, Token) and url in self.token_urls:
+            headers["authorization"] = f"Bearer {self.identity.secret}"
+        may_wait = "minHeight=" in path or "settled=" in path
+        return Request(url, path, self.timeout + (HEIGHT_WAIT_SECONDS if may_wait else 0), headers, body)
+
+    def ask(
+        self,
+        urls: Sequence[str],
+        path: str,
+        body: bytes | None = None,
+        enough: Callable[[list[Answer]], bool] = lambda _: False,
+    ) -> Steps[list[Answer]]:
+        """Sends a read to several replicas at once. A member signs it."""
+        requests = [self.request(url, path, body, "" if body is None else "application/json") for url in urls]
+        if isinstance(key := self.identity, MemberKey):
+            until = (yield from self.now_ms()) + READ_VALID_MS
+            signature = key.sign(b"etalon/read/1\0" + self.genesis.network_id + f"{until} {path}".encode())
+            value = (
+                f"Etalon key={key.public_key.hex()}, type={key.key_type}, until={until}, signature={signature.hex()}"
+            )
+            requests = [
+                Request(it.url, path, it.timeout, {**it.headers, "authorization": value}, body) for it in requests
+            ]
+        answers = yield Ask(requests, enough)
+        for answer in answers:
+            self.blame(answer.url, answer.code)
+        return answers
+
+    def first(
+        self,
+        path: str,
+        accept: Callable[[Answer], Steps[T]],
+        body: bytes | None = None,
+        is_final: Callable[[str], bool] = lambda _: False,
+    ) -> Steps[T]:
+        """Asks one replica after the other, until `accept` takes an answer, or the code of an error `is_final`."""
+        errors: dict[str, EtalonError] = {}
+        urls, pause = self.urls, 0.0
+        for attempt in range(BUSY_ROUNDS_MAX):
+            if attempt > 0 and urls:
+                yield Sleep(pause)
+            for url in urls:
+                [answer] = yield from self.ask([url], path, body)
+                try:
+                    return (yield from accept(answer))
+                except EtalonError as error:
+                    if is_final(error.code):
+                        raise
+                    errors[url], pause = error, max(pause, answer.retry_after)
+            urls = [url for url in urls if errors[url].code in BUSY]
+        raise most_telling(list(errors.values()))
+
+    def proven(self, answer: Answer, verify: Callable[[], T]) -> Steps[T]:
+        """Verifies an answer, with the links of further views if it needs them. Raises the error of a failed answer."""
+        if answer.error is not None:
+            raise answer.error
+        try:
+            with contextlib.suppress(UnknownView):
+                return verify()
+            yield from self._follow_views(answer.url)
+            return verify()
+        except EtalonError as error:
+            self.blame(answer.url, "client/unproven")
+            raise unproven(answer, error.message) from error
+
+    def _follow_views(self, url: str) -> Steps[None]:
+        [answer] = yield Ask([self.request(url, f"/v1/views?after={self.verifier.newest_view}")])
+        links = answer.document.get("links")
+        if isinstance(links, list):
+            self.verifier.follow(links)
+
+    def now_ms(self) -> Steps[int]:
+        """Returns the time of the network: the one on which f + 1 replicas agree, or else that of this machine."""
+        # The two clocks part if the machine was suspended, or if its time was set.
+        if time.monotonic() > self._time_valid_until or abs(time.time() - time.monotonic() - self._clock_base) > 1:
+            yield from self._learn_time()
+        return int(time.time() * 1_000 + self._ahead_ms)
+
+    def _learn_time(self) -> Steps[None]:
+        ahead: dict[str, float] = {}
+
+        def agreed(answers: list[Answer]) -> float | None:
+            for answer in answers:
+                if (time_ms := answer.count("timeMs")) is not None:
+                    ahead.setdefault(answer.url, time_ms - time.time() * 1_000)
+            values, n = sorted(ahead.values()), self.witnesses
+            groups = (values[i : i + n] for i in range(len(values) - n + 1))
+            return next((it[(n - 1) // 2] for it in groups if it[-1] - it[0] <= self._drift_ms), None)
+
+        requests = [Request(url, "/v1/status", min(self.timeout, TIME_SECONDS_MAX), {}, None) for url in self._urls]
+        answers = yield Ask(requests, lambda answers: agreed(answers) is not None)
+        agreed(answers)
+        # f follows from the newest view. Of f + 1 replicas, a correct one has named it.
+        for answer in answers:
+            self.blame(answer.url, answer.code)
+            if (answer.count("view") or 0) > self.verifier.newest_view:
+                with contextlib.suppress(EtalonError):
+                    yield from self._follow_views(answer.url)
+        found = agreed(answers)
+        self._ahead_ms = found or 0.0
+        self._clock_base = time.time() - time.monotonic()
+        self._time_valid_until = time.monotonic() + (10 if found is None else 60)

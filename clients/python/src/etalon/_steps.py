@@ -1,0 +1,96 @@
+"""The logic of the client is written once, as generators that yield steps. `_drivers` performs the steps."""
+
+import json
+from collections.abc import Callable, Generator, Mapping, Sequence
+from dataclasses import dataclass, field
+from decimal import Decimal
+from functools import cached_property
+from typing import Any, TypeVar
+
+from .errors import EtalonError
+
+T = TypeVar("T")
+
+TEXT_LENGTH_MAX = 1_000
+"""Characters that an error repeats of a replica's text."""
+
+
+@dataclass(frozen=True)
+class Request:
+    url: str
+    path: str
+    timeout: float
+    """Seconds for the whole answer."""
+    headers: Mapping[str, str] = field(repr=False)
+    body: bytes | None
+    """`None` for GET."""
+
+
+def _printable(text: str) -> str:
+    return "".join(it if it.isprintable() else ascii(it)[1:-1] for it in text[:TEXT_LENGTH_MAX])
+
+
+@dataclass(frozen=True)
+class Answer:
+    """What came back from one address. Nothing in it is trusted."""
+
+    url: str
+    status: int = 0
+    """0 if no answer arrived; `failure` then says why."""
+    body: bytes = b""
+    failure: str = ""
+    was_sent: bool = True
+    """False only if there never was a connection."""
+
+    @cached_property
+    def document(self) -> dict[str, Any]:
+        """The body, or an empty object if it is not a JSON object."""
+        try:
+            document = json.loads(self.body, parse_float=Decimal, parse_constant=Decimal)
+        except (ValueError, ArithmeticError, RecursionError):
+            return {}
+        return document if isinstance(document, dict) else {}
+
+    def count(self, name: str) -> int | None:
+        """Returns a member of the body if it is a count."""
+        value = self.document.get(name)
+        return value if type(value) is int and 0 <= value < 2**53 else None
+
+    @cached_property
+    def error(self) -> EtalonError | None:
+        if self.status == 200:
+            return None
+        if self.status == 0:
+            return EtalonError("client/unreachable", f"{self.url} did not answer: {_printable(self.failure)}")
+        code, detail, remedy = (self.document.get(name) for name in ("code", "detail", "remedy"))
+        if not isinstance(code, str) or not isinstance(detail, str):
+            return EtalonError("client/unexpected-answer", f"{self.url} answered with the status {self.status}")
+        error = EtalonError(_printable(code), _printable(detail))
+        if not error.remedy and isinstance(remedy, str):
+            error.remedy = _printable(remedy)
+        return error
+
+    @property
+    def code(self) -> str:
+        return "" if self.error is None else self.error.code
+
+    @property
+    def retry_after(self) -> float:
+        """Seconds to wait. A replica cannot make this long."""
+        return min(max(self.count("retryAfterMs") or 250, 20), 2_000) / 1_000
+
+
+@dataclass(frozen=True)
+class Ask:
+    """Sends requests at the same time. Gives the answers in the order of arrival, as soon as they are `enough`."""
+
+    requests: Sequence[Request]
+    enough: Callable[[list[Answer]], bool] = lambda _: False
+
+
+@dataclass(frozen=True)
+class Sleep:
+    seconds: float
+
+
+Steps = Generator[Ask | Sleep, list[Answer], T]

@@ -1,0 +1,116 @@
+"""The blocking client. `AsyncClient` has the same methods, and runs the same steps."""
+
+from collections.abc import Iterator, Mapping, Sequence
+from typing import Any
+
+import httpx
+
+from ._core import Core
+from ._drivers import run
+from .events import LedgerEvent, events_of
+from .generated.contracts import BuiltInContracts
+from .identity import MemberKey, Token
+from .transaction import Transaction
+from .verify import Block, Genesis, Receipt, State
+
+
+class Client(BuiltInContracts[Receipt, Any]):
+    """A client that verifies receipts, blocks and state against the genesis. Threads can share it.
+
+    Give it one address for each of several replicas. `timeout` is the wait for one replica, and `valid_for` the life of
+    a transaction, both in seconds. Pass `http` for own certificates or proxies; the caller then closes it.
+    """
+
+    def __init__(
+        self,
+        genesis: Genesis,
+        urls: Sequence[str],
+        identity: MemberKey | Token | None = None,
+        *,
+        timeout: float = 8,
+        valid_for: float | None = None,
+        http: httpx.Client | None = None,
+    ) -> None:
+        super().__init__(self.submit, self._run_query)
+        self._core = Core(genesis, urls, identity, timeout, valid_for)
+        self._http = http or httpx.Client()
+        self._owns_http = http is None
+
+    def close(self) -> None:
+        """Closes the connections."""
+        if self._owns_http:
+            self._http.close()
+
+    def __enter__(self) -> "Client":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.close()
+
+    def submit(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Receipt:
+        """Submits a call, and returns its verified receipt, also if the contract refused it.
+
+        Raises `RefusedError` if replicas did not accept it, and `OutcomeUnknownError` if it may have been executed.
+        After any other `EtalonError`, nothing was sent.
+        """
+        return run(self._http, self._core.submissions.submit(contract, method, args))
+
+    def prepare(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Transaction:
+        """Signs a call without sending it. A program that must survive a crash stores its `data` first."""
+        return run(self._http, self._core.submissions.prepare(contract, method, args))
+
+    def send(self, transaction: Transaction | bytes) -> Receipt:
+        """Submits a prepared transaction, or its `data`. It is safe to send it again."""
+        return run(self._http, self._core.submissions.send(transaction))
+
+    def outcome(self, transaction: Transaction | bytes) -> Receipt | None:
+        """Returns the receipt, or `None` with evidence that it was not executed. Else raises `OutcomeUnknownError`."""
+        return run(self._http, self._core.submissions.outcome(transaction))
+
+    def receipt(self, transaction: str) -> Receipt:
+        """Returns the receipt for an id. The error `transaction/unknown` does not prove that there is none."""
+        return run(self._http, self._core.reads.receipt(transaction))
+
+    def state(self, key: str, *, min_height: int = 0) -> State:
+        """Returns the proven value of a key, or its proven absence. Its `file` verifies offline."""
+        return run(self._http, self._core.reads.state(key, self._core.floor(min_height)))
+
+    def query(self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0) -> Any:
+        """Returns the result of a query. It is the word of one replica."""
+        return run(self._http, self._core.reads.query(contract, query, args, self._core.floor(min_height)))
+
+    def confirmed_query(
+        self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
+    ) -> Any:
+        """Returns the result that f + 1 replicas give alike."""
+        steps = self._core.reads.confirmed_query(contract, query, args, self._core.floor(min_height))
+        return run(self._http, steps)
+
+    def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
+        return (self.confirmed_query if confirmed else self.query)(contract, query, args)
+
+    def height(self) -> int:
+        """Returns the newest proven height of the first quorum that answers."""
+        return run(self._http, self._core.height())
+
+    def block(self, height: int) -> Block:
+        """Returns a verified block with all its receipts."""
+        return run(self._http, self._core.reads.block(height))
+
+    def blocks(self, start: int = 1, *, follow: bool = True) -> Iterator[Block]:
+        """Yields each verified block from `start` on.
+
+        With `follow`, it waits for new blocks, also while no replica answers. Without, it ends at the present height.
+        """
+        reads, height = self._core.reads, max(start, 1)
+        last = None if follow else self.height()
+        while last is None or height <= last:
+            yield run(self._http, reads.next_block(height) if follow else reads.block(height, wait=True))
+            height += 1
+
+    def events(
+        self, contract: str | None = None, *, start: int = 1, after: tuple[int, int] | None = None, follow: bool = True
+    ) -> Iterator[LedgerEvent]:
+        """Yields the events of `blocks`. To resume, pass the `position` of the last handled event as `after`."""
+        for block in self.blocks(start if after is None else after[0], follow=follow):
+            yield from events_of(block, contract, after)

@@ -1,0 +1,536 @@
+# Made by `npm run codegen` from the schemas of the contracts.
+"""Methods and queries of the built-in contracts. Arguments are in snake case; nested objects keep the names of JSON."""
+
+from collections.abc import Callable, Sequence
+from decimal import Decimal
+from typing import Any, Generic, Literal, TypedDict, TypeVar
+
+Submitted = TypeVar("Submitted")
+Answered = TypeVar("Answered")
+
+GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
+GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
+GovernanceProposeChangesRotate = TypedDict("GovernanceProposeChangesRotate", {"kind": Literal["rotate"], "replica": int, "consensusKey": str})
+_GovernanceProposeChangesBoundsRequired = TypedDict("_GovernanceProposeChangesBoundsRequired", {"kind": Literal["bounds"]})
+_GovernanceProposeChangesBoundsOptional = TypedDict("_GovernanceProposeChangesBoundsOptional", {"transactionsMax": int, "bytesMax": int, "costMax": int}, total=False)
+class GovernanceProposeChangesBounds(_GovernanceProposeChangesBoundsRequired, _GovernanceProposeChangesBoundsOptional): ...
+GovernanceProposeChangesAdmitAdmin = TypedDict("GovernanceProposeChangesAdmitAdmin", {"name": str, "keyType": Literal["ed25519", "p256"], "publicKey": str})
+GovernanceProposeChangesAdmit = TypedDict("GovernanceProposeChangesAdmit", {"kind": Literal["admit"], "organization": str, "name": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]], "admin": GovernanceProposeChangesAdmitAdmin})
+GovernanceProposeChangesExpel = TypedDict("GovernanceProposeChangesExpel", {"kind": Literal["expel"], "organization": str})
+GovernanceProposeChangesRoles = TypedDict("GovernanceProposeChangesRoles", {"kind": Literal["roles"], "organization": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]]})
+GovernanceProposeChangesParameters = TypedDict("GovernanceProposeChangesParameters", {"kind": Literal["parameters"], "contract": str, "values": str})
+GovernanceProposeChangesContract = TypedDict("GovernanceProposeChangesContract", {"kind": Literal["contract"], "contract": str, "version": str, "code": str, "from": int})
+_LogbookRecordQuantitiesRequired = TypedDict("_LogbookRecordQuantitiesRequired", {"name": str, "value": Decimal | str, "unit": str})
+_LogbookRecordQuantitiesOptional = TypedDict("_LogbookRecordQuantitiesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
+class LogbookRecordQuantities(_LogbookRecordQuantitiesRequired, _LogbookRecordQuantitiesOptional): ...
+LogbookRegisterDccItemsIdentifications = TypedDict("LogbookRegisterDccItemsIdentifications", {"issuer": str, "value": str})
+LogbookRegisterDccItems = TypedDict("LogbookRegisterDccItems", {"name": str, "identifications": Sequence[LogbookRegisterDccItemsIdentifications]})
+LogbookRegisterDccPerformed = TypedDict("LogbookRegisterDccPerformed", {"begin": str, "end": str})
+MeasuringProposeParametersSpeedMpe = TypedDict("MeasuringProposeParametersSpeedMpe", {"fixedCentiKilometrePerHour": int, "fixedUpToCentiKilometrePerHour": int, "abovePpm": int})
+MeasuringProposeParametersSpeed = TypedDict("MeasuringProposeParametersSpeed", {"baseLengthMicrometre": int, "baseLengthUncertaintyMicrometre": int, "timeUncertaintyNanosecond": int, "mpe": MeasuringProposeParametersSpeedMpe})
+MeasuringProposeParametersBrake = TypedDict("MeasuringProposeParametersBrake", {"heavyAboveKilogram": int, "imbalancePercentMax": int, "parkingPercentMin": int, "heavyPercentMin": int, "lightPercentMin": int, "forceUncertaintyPpm": int, "weightUncertaintyPpm": int})
+MeasuringProposeParametersEnergyTariffs = TypedDict("MeasuringProposeParametersEnergyTariffs", {"name": str, "priceMicro": int})
+MeasuringProposeParametersEnergyBands = TypedDict("MeasuringProposeParametersEnergyBands", {"days": Literal["workday", "weekend"], "fromMinute": int, "tariff": str})
+MeasuringProposeParametersEnergyOffsets = TypedDict("MeasuringProposeParametersEnergyOffsets", {"fromMs": int, "minutes": int})
+MeasuringProposeParametersEnergy = TypedDict("MeasuringProposeParametersEnergy", {"currency": str, "tariffs": Sequence[MeasuringProposeParametersEnergyTariffs], "bands": Sequence[MeasuringProposeParametersEnergyBands], "offsets": Sequence[MeasuringProposeParametersEnergyOffsets], "energyUncertaintyPpm": int})
+MeasuringProposeParameters = TypedDict("MeasuringProposeParameters", {"speed": MeasuringProposeParametersSpeed, "brake": MeasuringProposeParametersBrake, "energy": MeasuringProposeParametersEnergy}, total=False)
+MeasuringMeasureInputsSpeedPassages = TypedDict("MeasuringMeasureInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
+MeasuringMeasureInputsSpeedReference = TypedDict("MeasuringMeasureInputsSpeedReference", {"centiKilometrePerHour": int})
+_MeasuringMeasureInputsSpeedRequired = TypedDict("_MeasuringMeasureInputsSpeedRequired", {"passages": Sequence[MeasuringMeasureInputsSpeedPassages]})
+_MeasuringMeasureInputsSpeedOptional = TypedDict("_MeasuringMeasureInputsSpeedOptional", {"reference": MeasuringMeasureInputsSpeedReference}, total=False)
+class MeasuringMeasureInputsSpeed(_MeasuringMeasureInputsSpeedRequired, _MeasuringMeasureInputsSpeedOptional): ...
+MeasuringMeasureInputsBrakeAxles = TypedDict("MeasuringMeasureInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
+MeasuringMeasureInputsBrakeParking = TypedDict("MeasuringMeasureInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
+MeasuringMeasureInputsBrake = TypedDict("MeasuringMeasureInputsBrake", {"axles": Sequence[MeasuringMeasureInputsBrakeAxles], "parking": MeasuringMeasureInputsBrakeParking})
+MeasuringMeasureInputsEnergy = TypedDict("MeasuringMeasureInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
+MeasuringMeasureInputs = TypedDict("MeasuringMeasureInputs", {"speed": MeasuringMeasureInputsSpeed, "brake": MeasuringMeasureInputsBrake, "energy": MeasuringMeasureInputsEnergy}, total=False)
+MeasuringReevaluateInputsSpeedPassages = TypedDict("MeasuringReevaluateInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
+MeasuringReevaluateInputsSpeedReference = TypedDict("MeasuringReevaluateInputsSpeedReference", {"centiKilometrePerHour": int})
+_MeasuringReevaluateInputsSpeedRequired = TypedDict("_MeasuringReevaluateInputsSpeedRequired", {"passages": Sequence[MeasuringReevaluateInputsSpeedPassages]})
+_MeasuringReevaluateInputsSpeedOptional = TypedDict("_MeasuringReevaluateInputsSpeedOptional", {"reference": MeasuringReevaluateInputsSpeedReference}, total=False)
+class MeasuringReevaluateInputsSpeed(_MeasuringReevaluateInputsSpeedRequired, _MeasuringReevaluateInputsSpeedOptional): ...
+MeasuringReevaluateInputsBrakeAxles = TypedDict("MeasuringReevaluateInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
+MeasuringReevaluateInputsBrakeParking = TypedDict("MeasuringReevaluateInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
+MeasuringReevaluateInputsBrake = TypedDict("MeasuringReevaluateInputsBrake", {"axles": Sequence[MeasuringReevaluateInputsBrakeAxles], "parking": MeasuringReevaluateInputsBrakeParking})
+MeasuringReevaluateInputsEnergy = TypedDict("MeasuringReevaluateInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
+MeasuringReevaluateInputs = TypedDict("MeasuringReevaluateInputs", {"speed": MeasuringReevaluateInputsSpeed, "brake": MeasuringReevaluateInputsBrake, "energy": MeasuringReevaluateInputsEnergy}, total=False)
+_PkiProposeRecordRequired = TypedDict("_PkiProposeRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
+_PkiProposeRecordOptional = TypedDict("_PkiProposeRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
+class PkiProposeRecord(_PkiProposeRecordRequired, _PkiProposeRecordOptional): ...
+_PkiAddKeyRecordRequired = TypedDict("_PkiAddKeyRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
+_PkiAddKeyRecordOptional = TypedDict("_PkiAddKeyRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
+class PkiAddKeyRecord(_PkiAddKeyRecordRequired, _PkiAddKeyRecordOptional): ...
+_PkiRotateRecordRequired = TypedDict("_PkiRotateRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
+_PkiRotateRecordOptional = TypedDict("_PkiRotateRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
+class PkiRotateRecord(_PkiRotateRecordRequired, _PkiRotateRecordOptional): ...
+_PkiEmergencyRotateRecordRequired = TypedDict("_PkiEmergencyRotateRecordRequired", {"format": Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], "message": str})
+_PkiEmergencyRotateRecordOptional = TypedDict("_PkiEmergencyRotateRecordOptional", {"signature": str, "counter": int, "timeMs": int, "clock": Literal["unknown", "informative", "relative", "synchronized"]}, total=False)
+class PkiEmergencyRotateRecord(_PkiEmergencyRotateRecordRequired, _PkiEmergencyRotateRecordOptional): ...
+PrivacyPublishRecipients = TypedDict("PrivacyPublishRecipients", {"organization": str, "member": str, "version": int})
+
+
+def _given(args: dict[str, Any]) -> dict[str, Any]:
+    return {name: value for name, value in args.items() if value is not None}
+
+
+class _Calls(Generic[Submitted, Answered]):
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
+        self._submit = submit
+        self._query = query
+
+
+class Fuel(_Calls[Submitted, Answered]):
+    """Field surveillance of fuel dispensers by the vehicles that refuel at them."""
+
+    def open_region(self, *, region: str, country: str) -> Submitted:
+        """Opens a region. Its dispensers are analysed together, with the limits of one country."""
+        return self._submit("fuel", "openRegion", _given({"region": region, "country": country}))
+
+    def register_station(self, *, station: str, region: str) -> Submitted:
+        """Registers a station of the caller's organization in a region."""
+        return self._submit("fuel", "registerStation", _given({"station": station, "region": region}))
+
+    def register_dispenser(self, *, dispenser: str, station: str, instrument: str | None = None) -> Submitted:
+        """Registers a dispenser at a station of the owner. If the pulser has a key in pki, it must sign the declarations."""
+        return self._submit("fuel", "registerDispenser", _given({"dispenser": dispenser, "station": station, "instrument": instrument}))
+
+    def withdraw_dispenser(self, *, dispenser: str) -> Submitted:
+        """Takes a dispenser out of service permanently."""
+        return self._submit("fuel", "withdrawDispenser", _given({"dispenser": dispenser}))
+
+    def register_vehicle(self, *, vehicle: str, tank_microlitre: int, sensor_class: Literal["obd", "can", "flow-meter"], key: str) -> Submitted:
+        """Enrolls a vehicle under a pseudonym, with its tank, sensor class and first key."""
+        return self._submit("fuel", "registerVehicle", _given({"vehicle": vehicle, "tankMicrolitre": tank_microlitre, "sensorClass": sensor_class, "key": key}))
+
+    def rotate_key(self, *, vehicle: str, key: str) -> Submitted:
+        """Replaces the pseudonym key of a vehicle. Commitments with the old key stay valid."""
+        return self._submit("fuel", "rotateKey", _given({"vehicle": vehicle, "key": key}))
+
+    def commit(self, *, vehicle: str, dispenser: str, sequence: int, commitment: str, signature: str) -> Submitted:
+        """Commits a vehicle to its reading of a refuel before the dispenser declares the volume. The vehicle signs it."""
+        return self._submit("fuel", "commit", _given({"vehicle": vehicle, "dispenser": dispenser, "sequence": sequence, "commitment": commitment, "signature": signature}))
+
+    def declare(self, *, dispenser: str, commitment: str, volume_microlitre: int, signature: str | None = None) -> Submitted:
+        """Declares the volume that the dispenser sold in a refuel. The pulser signs it if it has a key in pki."""
+        return self._submit("fuel", "declare", _given({"dispenser": dispenser, "commitment": commitment, "volumeMicrolitre": volume_microlitre, "signature": signature}))
+
+    def reveal(self, *, commitment: str, volume_microlitre: int, samples: int, stationary: bool, level_after_ppm: int | None = None, nonce: str) -> Submitted:
+        """Reveals the reading of a vehicle after the declaration. The refuel is settled, and its reading counts if it meets the conditions."""
+        return self._submit("fuel", "reveal", _given({"commitment": commitment, "volumeMicrolitre": volume_microlitre, "samples": samples, "stationary": stationary, "levelAfterPpm": level_after_ppm, "nonce": nonce}))
+
+    def inspect(self, *, dispenser: str, error_ppm: int, uncertainty_ppm: int, passed: bool, until_ms: int) -> Submitted:
+        """Records the result of an inspection on site. It clears or confirms a suspicion, and is an anchor until it expires."""
+        return self._submit("fuel", "inspect", _given({"dispenser": dispenser, "errorPpm": error_ppm, "uncertaintyPpm": uncertainty_ppm, "passed": passed, "untilMs": until_ms}))
+
+    def analyse(self, *, region: str) -> Submitted:
+        """Judges all dispensers of a region by their readings: estimates, evidence, and verdicts."""
+        return self._submit("fuel", "analyse", _given({"region": region}))
+
+    def verdict(self, *, dispenser: str, confirmed: bool = False) -> Answered:
+        """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
+        return self._query("fuel", "verdict", _given({"dispenser": dispenser}), confirmed)
+
+    def ranking(self, *, region: str, limit: int | None = None, confirmed: bool = False) -> Answered:
+        """Dispensers of a region in the order in which to inspect them: the least likely to conform first."""
+        return self._query("fuel", "ranking", _given({"region": region, "limit": limit}), confirmed)
+
+    def dispenser(self, *, dispenser: str, confirmed: bool = False) -> Answered:
+        """A dispenser: its station, pulser, status, last inspection, and number of counted readings."""
+        return self._query("fuel", "dispenser", _given({"dispenser": dispenser}), confirmed)
+
+    def vehicle(self, *, vehicle: str, confirmed: bool = False) -> Answered:
+        """A vehicle: its organization, tank, sensor, key, and the sequence number of its last refuel."""
+        return self._query("fuel", "vehicle", _given({"vehicle": vehicle}), confirmed)
+
+    def station(self, *, station: str, confirmed: bool = False) -> Answered:
+        """A station and its dispensers."""
+        return self._query("fuel", "station", _given({"station": station}), confirmed)
+
+    def refuel(self, *, commitment: str, confirmed: bool = False) -> Answered:
+        """A refuel that is not settled. For settled ones see the event fuel/refuelled in the receipt of their reveal."""
+        return self._query("fuel", "refuel", _given({"commitment": commitment}), confirmed)
+
+    def region(self, *, region: str, confirmed: bool = False) -> Answered:
+        """A region: its country, number of dispensers, and last analysis."""
+        return self._query("fuel", "region", _given({"region": region}), confirmed)
+
+    def parameters(self, *, confirmed: bool = False) -> Answered:
+        """The current settings, including the limits of each country."""
+        return self._query("fuel", "parameters", _given({}), confirmed)
+
+
+class Governance(_Calls[Submitted, Answered]):
+    """Votes of the organizations that operate replicas. They change replicas, organizations, bounds of proposals, and settings and versions of contracts."""
+
+    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract], expires_ms: int) -> Submitted:
+        """Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all."""
+        return self._submit("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}))
+
+    def vote(self, *, proposal: int, approve: bool) -> Submitted:
+        """Votes on a proposal. Each organization that operates a replica has one vote. A quorum of approvals applies the changes: organizations and settings immediately, views and contracts a window later. A proposal that adds replicas waits until they have caught up."""
+        return self._submit("governance", "vote", _given({"proposal": proposal, "approve": approve}))
+
+    def withdraw(self, *, proposal: int) -> Submitted:
+        """Withdraws an open proposal of the caller's organization."""
+        return self._submit("governance", "withdraw", _given({"proposal": proposal}))
+
+    def announce_key(self, *, consensus_key: str, signature: str) -> Submitted:
+        """Announces the key with which the caller's replica will vote from the next view on. Replicas call it automatically and erase the old key then."""
+        return self._submit("governance", "announceKey", _given({"consensusKey": consensus_key, "signature": signature}))
+
+    def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str) -> Submitted:
+        """Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
+        return self._submit("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}))
+
+    def view(self, *, id: int | None = None, confirmed: bool = False) -> Answered:
+        """One view with its replicas, the bounds of its proposals, and its first height. The newest one if no id is given."""
+        return self._query("governance", "view", _given({"id": id}), confirmed)
+
+    def views(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+        """Views in ascending order. `after` is the last id of the previous page."""
+        return self._query("governance", "views", _given({"limit": limit, "after": after}), confirmed)
+
+    def proposal(self, *, id: int, confirmed: bool = False) -> Answered:
+        """One proposal with its votes."""
+        return self._query("governance", "proposal", _given({"id": id}), confirmed)
+
+    def proposals(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+        """Proposals in ascending order, including closed ones. `after` is the last id of the previous page."""
+        return self._query("governance", "proposals", _given({"limit": limit, "after": after}), confirmed)
+
+    def candidates(self, *, confirmed: bool = False) -> Answered:
+        """Replicas that open proposals would add or give a new key. Members already let them fetch blocks."""
+        return self._query("governance", "candidates", _given({}), confirmed)
+
+    def parameters(self, *, contract: str, confirmed: bool = False) -> Answered:
+        """Settings of a contract that organizations voted for, with the proposal; null if the defaults apply."""
+        return self._query("governance", "parameters", _given({"contract": contract}), confirmed)
+
+    def versions(self, *, contract: str, confirmed: bool = False) -> Answered:
+        """Approved versions of a contract, each with its first height. Empty if the initial version is in force."""
+        return self._query("governance", "versions", _given({"contract": contract}), confirmed)
+
+    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+        """Changes of rights and settings, in chronological order. `after` is the last index of the previous page."""
+        return self._query("governance", "audit", _given({"limit": limit, "after": after}), confirmed)
+
+
+class Identity(_Calls[Submitted, Answered]):
+    """Organizations, their roles, and the members and keys that act for them."""
+
+    def enroll(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str, kind: Literal["admin", "operator", "client"]) -> Submitted:
+        """Enrolls a new member with a key in the caller's organization. Names and keys cannot be reused."""
+        return self._submit("identity", "enroll", _given({"name": name, "keyType": key_type, "publicKey": public_key, "kind": kind}))
+
+    def retire(self, *, name: str) -> Submitted:
+        """Retires a member of the caller's organization permanently. The last admin cannot be retired."""
+        return self._submit("identity", "retire", _given({"name": name}))
+
+    def rotate(self, *, name: str, key_type: Literal["ed25519", "p256"], public_key: str) -> Submitted:
+        """Replaces the key of a member. Admins can do this for all members of their organization, others for themselves only. The old key is retired permanently."""
+        return self._submit("identity", "rotate", _given({"name": name, "keyType": key_type, "publicKey": public_key}))
+
+    def organization(self, *, id: str, confirmed: bool = False) -> Answered:
+        """One organization with its roles."""
+        return self._query("identity", "organization", _given({"id": id}), confirmed)
+
+    def organizations(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Organizations in ascending order of their ids. `after` is the last id of the previous page."""
+        return self._query("identity", "organizations", _given({"limit": limit, "after": after}), confirmed)
+
+    def member(self, *, organization: str, name: str, confirmed: bool = False) -> Answered:
+        """One member of an organization."""
+        return self._query("identity", "member", _given({"organization": organization, "name": name}), confirmed)
+
+    def members(self, *, organization: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Members of an organization in ascending order of their names, including retired ones."""
+        return self._query("identity", "members", _given({"organization": organization, "limit": limit, "after": after}), confirmed)
+
+    def did(self, *, id: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Resolves the DID of an organization or member. Returns its document with the current keys, and whether it is deactivated. If there are more keys, `next` is the `after` of the next page."""
+        return self._query("identity", "did", _given({"id": id, "limit": limit, "after": after}), confirmed)
+
+    def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
+        """Changes of rights and settings, in chronological order. `after` is the last index of the previous page."""
+        return self._query("identity", "audit", _given({"limit": limit, "after": after}), confirmed)
+
+
+class Logbook(_Calls[Submitted, Answered]):
+    """An immutable log of entries by category and subject, and the registry of digital calibration certificates."""
+
+    def append(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, references: Sequence[str] | None = None) -> Submitted:
+        """Appends an entry permanently. The payload stays in the transaction, and the receipt contains its SHA-256."""
+        return self._submit("logbook", "append", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "references": references}))
+
+    def record(self, *, category: str, subject: str, payload: str | None = None, payload_hash: str | None = None, quantities: Sequence[LogbookRecordQuantities] | None = None, references: Sequence[str] | None = None) -> Submitted:
+        """Appends a listed entry, which can be found by subject, category and time. Quantities must conform to the D-SI."""
+        return self._submit("logbook", "record", _given({"category": category, "subject": subject, "payload": payload, "payloadHash": payload_hash, "quantities": quantities, "references": references}))
+
+    def register_dcc(self, *, identifier: str, hash: str, schema_version: str, laboratory: str, items: Sequence[LogbookRegisterDccItems], performed: LogbookRegisterDccPerformed, signature: Literal["valid", "none", "not-checked", "invalid"] | None = None, supersedes: str | None = None) -> Submitted:
+        """Registers a digital calibration certificate by the hash of its file. It may supersede an earlier one, or correct a revoked one."""
+        return self._submit("logbook", "registerDcc", _given({"identifier": identifier, "hash": hash, "schemaVersion": schema_version, "laboratory": laboratory, "items": items, "performed": performed, "signature": signature, "supersedes": supersedes}))
+
+    def revoke_dcc(self, *, identifier: str, organization: str | None = None, reason: str) -> Submitted:
+        """Revokes a digital calibration certificate, with the reason."""
+        return self._submit("logbook", "revokeDcc", _given({"identifier": identifier, "organization": organization, "reason": reason}))
+
+    def subjects(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Subjects of listed entries in ascending order, with the number of their entries and the last one."""
+        return self._query("logbook", "subjects", _given({"limit": limit, "after": after}), confirmed)
+
+    def categories(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Categories of listed entries in ascending order, with the number of their entries and the last one."""
+        return self._query("logbook", "categories", _given({"limit": limit, "after": after}), confirmed)
+
+    def dcc(self, *, identifier: str, organization: str | None = None, hash: str | None = None, confirmed: bool = False) -> Answered:
+        """Digital calibration certificates with an identifier, one for each organization that registered it, and the status of the file: valid, superseded, revoked, altered or unknown."""
+        return self._query("logbook", "dcc", _given({"identifier": identifier, "organization": organization, "hash": hash}), confirmed)
+
+    def dcc_by_hash(self, *, hash: str, confirmed: bool = False) -> Answered:
+        """The certificates with this file: identifiers and the organizations that registered them."""
+        return self._query("logbook", "dccByHash", _given({"hash": hash}), confirmed)
+
+    def dccs(self, *, limit: int | None = None, organization: str | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Certificates in ascending order of organization and identifier. `after` is the last identifier of the previous page, with `organization`, or ORGANIZATION/IDENTIFIER."""
+        return self._query("logbook", "dccs", _given({"limit": limit, "organization": organization, "after": after}), confirmed)
+
+
+class Measuring(_Calls[Submitted, Answered]):
+    """Approved measuring software, the systems that use it, and reproducible results."""
+
+    def propose(self, *, software: str, version: str, algorithm: str, code_hash: str, parameters: MeasuringProposeParameters, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
+        """Proposes a version of legally relevant software: an algorithm of this release with its parameters."""
+        return self._submit("measuring", "propose", _given({"software": software, "version": version, "algorithm": algorithm, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+
+    def approve(self, *, software: str, version: str, code_hash: str, parameters_hash: str) -> Submitted:
+        """Approves a version for the caller's organization, by the hashes that it examined."""
+        return self._submit("measuring", "approve", _given({"software": software, "version": version, "codeHash": code_hash, "parametersHash": parameters_hash}))
+
+    def withdraw(self, *, software: str, version: str, reason: str) -> Submitted:
+        """Withdraws a version. It cannot be used for new measurements, and its results stay reproducible."""
+        return self._submit("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}))
+
+    def register(self, *, system: str, software: str, operator: str | None = None) -> Submitted:
+        """Registers a measuring system with its software and its operator."""
+        return self._submit("measuring", "register", _given({"system": system, "software": software, "operator": operator}))
+
+    def retire(self, *, system: str, reason: str) -> Submitted:
+        """Retires a measuring system. No new measurement is possible, and its log is kept."""
+        return self._submit("measuring", "retire", _given({"system": system, "reason": reason}))
+
+    def measure(self, *, system: str, version: str, inputs: MeasuringMeasureInputs) -> Submitted:
+        """Computes a result from the raw data of a measuring system with one version of its software."""
+        return self._submit("measuring", "measure", _given({"system": system, "version": version, "inputs": inputs}))
+
+    def algorithms(self, *, confirmed: bool = False) -> Answered:
+        """Algorithms of this release with the hashes of their code."""
+        return self._query("measuring", "algorithms", _given({}), confirmed)
+
+    def version(self, *, software: str, version: str, confirmed: bool = False) -> Answered:
+        """One version of a software."""
+        return self._query("measuring", "version", _given({"software": software, "version": version}), confirmed)
+
+    def versions(self, *, software: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Versions of a software in ascending order of their names."""
+        return self._query("measuring", "versions", _given({"software": software, "limit": limit, "after": after}), confirmed)
+
+    def system(self, *, system: str, confirmed: bool = False) -> Answered:
+        """A measuring system and the end of its event log."""
+        return self._query("measuring", "system", _given({"system": system}), confirmed)
+
+    def systems(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Measuring systems in ascending order of their names."""
+        return self._query("measuring", "systems", _given({"limit": limit, "after": after}), confirmed)
+
+    def identify(self, *, system: str, height: int, confirmed: bool = False) -> Answered:
+        """Software of a system: versions, hashes, approvals, and which version may be used at a height."""
+        return self._query("measuring", "identify", _given({"system": system, "height": height}), confirmed)
+
+    def reevaluate(self, *, software: str, version: str, inputs: MeasuringReevaluateInputs, input_hash: str, finding_hash: str, confirmed: bool = False) -> Answered:
+        """Computes an old result again from its raw data, with the version that was used."""
+        return self._query("measuring", "reevaluate", _given({"software": software, "version": version, "inputs": inputs, "inputHash": input_hash, "findingHash": finding_hash}), confirmed)
+
+
+class Pki(_Calls[Submitted, Answered]):
+    """Keys of measuring instruments over their whole life, and the records that they sign."""
+
+    def approve_type(self, *, approval: str, type: str, manufacturer: str, document_hash: str, valid_until_ms: int | None = None) -> Submitted:
+        """Records a type approval for instruments of a manufacturer."""
+        return self._submit("pki", "approveType", _given({"approval": approval, "type": type, "manufacturer": manufacturer, "documentHash": document_hash, "validUntilMs": valid_until_ms}))
+
+    def withdraw_type(self, *, approval: str, reason: str) -> Submitted:
+        """Withdraws a type approval. No further instruments can be registered under it. Registered ones are not affected."""
+        return self._submit("pki", "withdrawType", _given({"approval": approval, "reason": reason}))
+
+    def propose(self, *, instrument: str, type: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiProposeRecord | None = None, valid_until_ms: int | None = None, operator: str | None = None, approval: str | None = None, serial: str | None = None, seals: Sequence[str] | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None) -> Submitted:
+        """Registers an instrument with its key. Instruments cannot be overwritten. Without a proof of possession, an authority must attest the key before it becomes active."""
+        return self._submit("pki", "propose", _given({"instrument": instrument, "type": type, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "operator": operator, "approval": approval, "serial": serial, "seals": seals, "usages": usages}))
+
+    def add_key(self, *, instrument: str, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiAddKeyRecord | None = None, valid_until_ms: int | None = None, usages: Sequence[Literal["measure", "software", "config", "tls"]] | None = None) -> Submitted:
+        """Proposes another key for a registered instrument: for another usage, or as a successor of an ended key."""
+        return self._submit("pki", "addKey", _given({"instrument": instrument, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "usages": usages}))
+
+    def endorse(self, *, instrument: str, key: int | None = None, attested: Literal["instrument", "register"] | None = None, since_ms: int | None = None) -> Submitted:
+        """Endorses a proposed key for the caller's organization. With enough endorsements the key becomes active. The endorsement can attest that the key is that of the instrument, and since when."""
+        return self._submit("pki", "endorse", _given({"instrument": instrument, "key": key, "attested": attested, "sinceMs": since_ms}))
+
+    def suspend(self, *, instrument: str, key: int | None = None, reason: str, since_ms: int | None = None) -> Submitted:
+        """Suspends a key, or an instrument with all its keys, as of the block or an earlier time, until it is resumed."""
+        return self._submit("pki", "suspend", _given({"instrument": instrument, "key": key, "reason": reason, "sinceMs": since_ms}))
+
+    def resume(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
+        """Ends the suspension of a key or an instrument."""
+        return self._submit("pki", "resume", _given({"instrument": instrument, "key": key, "reason": reason}))
+
+    def rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiRotateRecord | None = None, valid_until_ms: int | None = None, co_signature: str) -> Submitted:
+        """Replaces an active key by a new one with a signature by the old key. The new key is active and the old one retired immediately."""
+        return self._submit("pki", "rotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "coSignature": co_signature}))
+
+    def emergency_rotate(self, *, instrument: str, key: int | None = None, pem: str | None = None, public_key: str | None = None, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, possession: str | None = None, record: PkiEmergencyRotateRecord | None = None, valid_until_ms: int | None = None, attested: Literal["instrument", "register"] | None = None, reason: str, invalid_since_ms: int) -> Submitted:
+        """Replaces a compromised key by decision of the authority. The old key is revoked and the new one active immediately."""
+        return self._submit("pki", "emergencyRotate", _given({"instrument": instrument, "key": key, "pem": pem, "publicKey": public_key, "curve": curve, "possession": possession, "record": record, "validUntilMs": valid_until_ms, "attested": attested, "reason": reason, "invalidSinceMs": invalid_since_ms}))
+
+    def revoke(self, *, instrument: str, key: int | None = None, reason: str, invalid_since_ms: int) -> Submitted:
+        """Revokes a key as of a time not after the block. A later revocation can only set an earlier time."""
+        return self._submit("pki", "revoke", _given({"instrument": instrument, "key": key, "reason": reason, "invalidSinceMs": invalid_since_ms}))
+
+    def retire(self, *, instrument: str, key: int | None = None, reason: str | None = None) -> Submitted:
+        """Takes a key out of use, because the instrument is out of service for example. Earlier signatures stay valid."""
+        return self._submit("pki", "retire", _given({"instrument": instrument, "key": key, "reason": reason}))
+
+    def break_seal(self, *, instrument: str, reason: str, since_ms: int | None = None) -> Submitted:
+        """Records a broken seal, because of a repair or an inspection. The instrument may not measure until the seal is renewed."""
+        return self._submit("pki", "breakSeal", _given({"instrument": instrument, "reason": reason, "sinceMs": since_ms}))
+
+    def renew_seal(self, *, instrument: str, seals: Sequence[str], reason: str | None = None) -> Submitted:
+        """Records the seals of a new verification. They replace all previous seals."""
+        return self._submit("pki", "renewSeal", _given({"instrument": instrument, "seals": seals, "reason": reason}))
+
+    def anchor(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"], message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None) -> Submitted:
+        """Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused."""
+        return self._submit("pki", "anchor", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock}))
+
+    def anchor_batch(self, *, instrument: str, key: int | None = None, root: str, count: int, first_counter: int, last_counter: int, stream: Literal["record", "ocmf-T", "ocmf-F"] | None = None, signature: str | None = None) -> Submitted:
+        """Anchors a batch of signed records of one key by the root of their RFC 6962 tree and the range of their counters."""
+        return self._submit("pki", "anchorBatch", _given({"instrument": instrument, "key": key, "root": root, "count": count, "firstCounter": first_counter, "lastCounter": last_counter, "stream": stream, "signature": signature}))
+
+    def anchor_records(self, *, root: str, count: int) -> Submitted:
+        """Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters."""
+        return self._submit("pki", "anchorRecords", _given({"root": root, "count": count}))
+
+    def instrument(self, *, instrument: str, confirmed: bool = False) -> Answered:
+        """An instrument with its history and its keys, their status and last counters."""
+        return self._query("pki", "instrument", _given({"instrument": instrument}), confirmed)
+
+    def instruments(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Instruments in ascending order of their ids, with their status. `after` is the last id of the previous page."""
+        return self._query("pki", "instruments", _given({"limit": limit, "after": after}), confirmed)
+
+    def key_owner(self, *, public_key: str, curve: Literal["p256", "p384", "p521", "secp256k1", "brainpoolP256r1", "brainpoolP384r1", "brainpoolP512r1", "secp192r1", "secp192k1", "ed25519"] | None = None, confirmed: bool = False) -> Answered:
+        """The instrument of a public key, in any supported form."""
+        return self._query("pki", "keyOwner", _given({"publicKey": public_key, "curve": curve}), confirmed)
+
+    def type_approval(self, *, approval: str, confirmed: bool = False) -> Answered:
+        """A type approval."""
+        return self._query("pki", "typeApproval", _given({"approval": approval}), confirmed)
+
+    def status_at(self, *, instrument: str, key: int | None = None, time_ms: int, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
+        """Whether a key was entitled to sign at a time, according to current knowledge or to the knowledge at a height."""
+        return self._query("pki", "statusAt", _given({"instrument": instrument, "key": key, "timeMs": time_ms, "knownAtHeight": known_at_height}), confirmed)
+
+    def verify(self, *, instrument: str, key: int | None = None, format: Literal["etalon-1", "etalon-2", "fabpki", "ocmf", "jws", "alfen", "pcdf", "sml", "mennekes", "signed-meter-value"] | None = None, message: str, signature: str | None = None, counter: int | None = None, time_ms: int | None = None, clock: Literal["unknown", "informative", "relative", "synchronized"] | None = None, known_at_height: int | None = None, confirmed: bool = False) -> Answered:
+        """Verifies a signed record. Returns separate cryptographic, legal and quality verdicts."""
+        return self._query("pki", "verify", _given({"instrument": instrument, "key": key, "format": format, "message": message, "signature": signature, "counter": counter, "timeMs": time_ms, "clock": clock, "knownAtHeight": known_at_height}), confirmed)
+
+    def anchored_root(self, *, organization: str, root: str, confirmed: bool = False) -> Answered:
+        """The transaction by which an organization anchored a root with `anchorRecords`, or null if it has not."""
+        return self._query("pki", "anchoredRoot", _given({"organization": organization, "root": root}), confirmed)
+
+    def look_up(self, *, instruments: Sequence[str], confirmed: bool = False) -> Answered:
+        """The records of several instruments in the given order, with null for one that is not registered. The list ends before the first record that does not fit into the answer."""
+        return self._query("pki", "lookUp", _given({"instruments": instruments}), confirmed)
+
+    def directory(self, *, after: str | None = None, confirmed: bool = False) -> Answered:
+        """The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end."""
+        return self._query("pki", "directory", _given({"after": after}), confirmed)
+
+
+class Privacy(_Calls[Submitted, Answered]):
+    """Sums of encrypted readings, and confidential documents with selective disclosure."""
+
+    def register_key(self, *, key: str, n: str, g: str | None = None, n_squared: str | None = None, roots: Sequence[str]) -> Submitted:
+        """Registers a public Paillier key with the proof that a sum has only one valid opening."""
+        return self._submit("privacy", "registerKey", _given({"key": key, "n": n, "g": g, "nSquared": n_squared, "roots": roots}))
+
+    def create_cohort(self, *, cohort: str, key: str, minimum: int, value_max: int, unit: str) -> Submitted:
+        """Creates a cohort: a sum with its key, minimum number of contributions, and unit."""
+        return self._submit("privacy", "createCohort", _given({"cohort": cohort, "key": key, "minimum": minimum, "valueMax": value_max, "unit": unit}))
+
+    def contribute(self, *, cohort: str, meter: str, ciphertext: str, signature: str) -> Submitted:
+        """Adds an encrypted value with a signature by the meter."""
+        return self._submit("privacy", "contribute", _given({"cohort": cohort, "meter": meter, "ciphertext": ciphertext, "signature": signature}))
+
+    def close_cohort(self, *, cohort: str) -> Submitted:
+        """Closes a cohort with enough contributions. The product of its ciphertexts is final."""
+        return self._submit("privacy", "closeCohort", _given({"cohort": cohort}))
+
+    def open_cohort(self, *, cohort: str, sum: str, randomness: str) -> Submitted:
+        """Publishes the sum of a closed cohort with the randomness that proves it."""
+        return self._submit("privacy", "openCohort", _given({"cohort": cohort, "sum": sum, "randomness": randomness}))
+
+    def register_recipient(self, *, public_key: str) -> Submitted:
+        """Registers the caller's X25519 key, which encrypts the keys of confidential documents. It replaces the previous one."""
+        return self._submit("privacy", "registerRecipient", _given({"publicKey": public_key}))
+
+    def publish(self, *, document: str, ciphertext_hash: str, ciphertext: str | None = None, root: str, fields: int, recipients: Sequence[PrivacyPublishRecipients]) -> Submitted:
+        """Commits to a confidential document: hash of the ciphertext, Merkle root of its salted fields, and recipients."""
+        return self._submit("privacy", "publish", _given({"document": document, "ciphertextHash": ciphertext_hash, "ciphertext": ciphertext, "root": root, "fields": fields, "recipients": recipients}))
+
+    def destroy_key(self, *, document: str) -> Submitted:
+        """States that the caller destroyed its key of a document. The document is erased when all holders have stated this."""
+        return self._submit("privacy", "destroyKey", _given({"document": document}))
+
+    def key(self, *, key: str, confirmed: bool = False) -> Answered:
+        """A public Paillier key."""
+        return self._query("privacy", "key", _given({"key": key}), confirmed)
+
+    def keys(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Public Paillier keys in ascending order of their names."""
+        return self._query("privacy", "keys", _given({"limit": limit, "after": after}), confirmed)
+
+    def cohort(self, *, cohort: str, confirmed: bool = False) -> Answered:
+        """A cohort: its size, the product of its ciphertexts, and its sum if published."""
+        return self._query("privacy", "cohort", _given({"cohort": cohort}), confirmed)
+
+    def cohorts(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Cohorts in ascending order of their names."""
+        return self._query("privacy", "cohorts", _given({"limit": limit, "after": after}), confirmed)
+
+    def contribution(self, *, cohort: str, meter: str, confirmed: bool = False) -> Answered:
+        """The contribution of a meter to a cohort with the hash of its ciphertext, or null."""
+        return self._query("privacy", "contribution", _given({"cohort": cohort, "meter": meter}), confirmed)
+
+    def recipient(self, *, organization: str, member: str, confirmed: bool = False) -> Answered:
+        """The encryption key of a member."""
+        return self._query("privacy", "recipient", _given({"organization": organization, "member": member}), confirmed)
+
+    def document(self, *, document: str, confirmed: bool = False) -> Answered:
+        """The public data of a confidential document, and whether it is erased."""
+        return self._query("privacy", "document", _given({"document": document}), confirmed)
+
+    def documents(self, *, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """Confidential documents in ascending order of their names."""
+        return self._query("privacy", "documents", _given({"limit": limit, "after": after}), confirmed)
+
+
+class BuiltInContracts(Generic[Submitted, Answered]):
+    """One attribute for each built-in contract."""
+
+    def __init__(self, submit: Callable[[str, str, dict[str, Any]], Submitted], query: Callable[[str, str, dict[str, Any], bool], Answered]) -> None:
+        self.fuel = Fuel(submit, query)
+        self.governance = Governance(submit, query)
+        self.identity = Identity(submit, query)
+        self.logbook = Logbook(submit, query)
+        self.measuring = Measuring(submit, query)
+        self.pki = Pki(submit, query)
+        self.privacy = Privacy(submit, query)

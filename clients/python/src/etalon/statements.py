@@ -1,0 +1,42 @@
+"""Texts that instruments and vehicles sign. Each function returns the UTF-8 bytes."""
+
+import hashlib
+from typing import Literal
+
+Clock = Literal["unknown", "informative", "relative", "synchronized"]
+
+
+def _lines(*fields: str | int) -> bytes:
+    return "\n".join(str(field) for field in fields).encode()
+
+
+def possession(organization: str, instrument: str, key: str) -> bytes:
+    """The new key of an instrument signs this. `key` is the hex of its uncompressed point, or of its Ed25519 key."""
+    return _lines("etalon pki possession 2", organization, instrument, key)
+
+
+def record(instrument: str, counter: int, time_ms: int, clock: Clock, message: str) -> bytes:
+    """An instrument signs this for a record of the format `etalon-2`."""
+    return _lines("etalon pki record 2", instrument, counter, time_ms, clock, message)
+
+
+def fuel_commitment(
+    vehicle: str,
+    dispenser: str,
+    sequence: int,
+    *,
+    volume_microlitre: int,
+    samples: int,
+    stationary: bool,
+    nonce: str,
+    level_after_ppm: int | None = None,
+) -> str:
+    """Returns the hash by which a vehicle commits to a reading. `nonce` is the hex of 32 random bytes."""
+    level = [] if level_after_ppm is None else [level_after_ppm]
+    reading = [vehicle, dispenser, str(sequence), str(volume_microlitre), str(samples), str(stationary).lower()]
+    return hashlib.sha256(_lines("etalon fuel reading 1", *reading, *level, nonce)).hexdigest()
+
+
+def fuel_commit(vehicle: str, dispenser: str, sequence: int, commitment: str) -> bytes:
+    """A vehicle signs this with its Ed25519 key for `fuel.commit`."""
+    return _lines("etalon fuel commit 1", vehicle, dispenser, sequence, commitment)
