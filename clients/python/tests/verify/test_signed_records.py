@@ -10,6 +10,8 @@ from etalon.verify.curves import CURVES, verify_ecdsa
 from etalon.verify.faults import Fault
 from etalon.verify.jws import read_jws
 from etalon.verify.ocmf import read_ocmf
+from etalon.verify.reading import Record
+from etalon.verify.record_formats import read_record
 
 TIME = "2018-07-24T13:22:04,000+0200"
 TIME_MS = 1_532_431_324_000
@@ -71,6 +73,20 @@ def test_jws_claims(payload: str, counter: int | None, time_ms: int | None) -> N
 def test_unreadable_jws(message: str) -> None:
     with pytest.raises(Fault):
         read_jws(message, "m")
+
+
+@pytest.mark.parametrize(
+    ("record", "counter", "signed"),
+    [
+        (Record("etalon-1", "42", "AA=="), None, True),
+        (Record("fabpki", "42", "AA==", counter=5), 5, False),
+        (Record("ocmf", 'OCMF|{}|{"SD":"ab"}', counter=5), None, True),
+        (Record("jws", jws("{}"), counter=5), 5, False),
+    ],
+)
+def test_a_message_without_a_counter(record: Record, counter: int | None, signed: bool) -> None:
+    reading = read_record(record, "m")
+    assert (reading.counter, reading.counter_signed) == (counter, signed)
 
 
 def test_damaged_messages_are_read_or_unreadable() -> None:

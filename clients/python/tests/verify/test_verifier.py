@@ -69,6 +69,16 @@ def test_an_answer_needs_the_links_and_becomes_a_file() -> None:
     assert code_of(verifier.state_answer, "pki/instruments/other", answer) == "client/unproven"
 
 
+def test_a_receipt_of_format_2_in_view_0_may_have_an_empty_list_of_links() -> None:
+    verifier, file = verifier_of(OLD), json.loads(fixture(OLD, "files/meter.proof.json"))
+    receipts = [json.loads(fixture(OLD, f"receipts/{name}")) for release, name in RECEIPTS if release == OLD]
+    receipt = next(r for r in receipts if r["proof"]["certificate"]["view"] == 0)
+    receipt["proof"]["views"] = []
+    assert verifier.receipt(json.dumps(receipt)).height == receipt["height"]
+    receipt["proof"]["views"] = file["views"]
+    assert code_of(verifier.receipt, json.dumps(receipt)) == "receipt/not-proven"
+
+
 def test_an_invalid_link_adds_no_view() -> None:
     verifier, links = verifier_of(NEW), json.loads(fixture(NEW, "receipts/after-recovery.json"))["proof"]["views"]
     links[1]["recovery"]["reason"] = "another"

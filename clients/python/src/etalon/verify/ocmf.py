@@ -34,8 +34,7 @@ def read_ocmf(message: str) -> Reading:
     payload, bar, seal = rest.rpartition("|")
     require(head == "OCMF" and bar, "the message is not OCMF|payload|seal")
     members = message_object(payload) or {}
-    counter = _counter(members.get("PG"))
-    return Reading(_signature(payload, seal), counter, counter is not None, _time_ms(members.get("RD")))
+    return Reading(_signature(payload, seal), _counter(members.get("PG")), True, _time_ms(members.get("RD")))
 
 
 def _signature(payload: str, text: str) -> InstrumentSignature:

@@ -74,10 +74,9 @@ def prove_receipt(chain: Chain, text: str, document: dict[str, Any]) -> tuple[Re
     check_network(document, chain.genesis.network_id)
     closed(document, "the receipt", "format network transaction status code detail result events height time proof")
     proof = closed(document["proof"], "proof", "receipt index path header certificate", "headers views")
-    links = proof.get("views", [])
-    if links != [] or not chain.genesis.format_2:
-        require(links != [] or "views" not in proof, "views is an empty list")
-        chain = follow_file(chain, links, proof["certificate"])
+    require(chain.genesis.format_2 or proof.get("views") != [], "views is an empty list")
+    if "views" in proof or not chain.genesis.format_2:
+        chain = follow_file(chain, proof.get("views", []), proof["certificate"])
     header = final_header(chain, proof)
     encoded = as_base64(proof["receipt"], "proof.receipt")
     path = [as_hash(entry, "an entry of the path") for entry in as_list(proof["path"], "path")]

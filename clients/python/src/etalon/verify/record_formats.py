@@ -59,4 +59,4 @@ def _read_detached(record: Record, instrument: str) -> Reading:
     else:
         signed = f"etalon pki record 1\n{instrument}\n{counter}\n{record.message}"
     time_ms = None if record.clock == "unknown" else record.time_ms
-    return Reading(InstrumentSignature(utf8(signed), signature, "der"), counter, True, time_ms)
+    return Reading(InstrumentSignature(utf8(signed), signature, "der"), record.counter, True, time_ms)

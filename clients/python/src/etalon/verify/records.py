@@ -49,14 +49,12 @@ def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) ->
     closed(document, "the file", "format record index path receipt" + (" instrument key" if fleet else ""), member)
     files: list[object] = [as_text(document[member], member)] if member in document else []
     files += [] if newer_state is None else [newer_state]
+    receipt, chain = prove_receipt(chain, *_open_part(as_text(document["receipt"], "receipt"), "receipt"))
+    anchored = prove_anchored(document, receipt, fleet)
     states = []
-    # A receipt of format 2 may need the links in a state file, so those come first.
     for file in files:
         state, chain = prove_state_file(chain, *_open_part(file, "state"))
         states.append(state)
-    receipt, chain = prove_receipt(chain, *_open_part(as_text(document["receipt"], "receipt"), "receipt"))
-    anchored = prove_anchored(document, receipt, fleet)
-    for state in states:
         require(
             state.exists and state.key == f"pki/instruments/{anchored.instrument}",
             f"the state file has no value for the instrument {anchored.instrument[:64]!r}",
