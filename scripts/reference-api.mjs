@@ -12,7 +12,7 @@ with all schemas. Clients in JavaScript should use \`etalon/client\`, which enco
 
 - An error has the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). If a later attempt may succeed, the answer has the header \`retry-after\`.
 - \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
-- The content of a transaction may name people. Members read it with a signature: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. It signs \`etalon/read/1\`, a zero byte, the 32 bytes of the network id, and the text \`MS PATH\`.
+- The content of a transaction may name people. Members read it with a signature: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. It signs \`etalon/read/1\`, a zero byte, the 32 bytes of the network id, and the text \`MS PATH\`. The time is that of the network (\`timeMs\` of the status), and the path is percent-encoded and includes the query.
 - [Reads](../explanation/reads.md) explains who vouches for the answer of each route.
 - \`/v1/channel\` is a WebSocket that carries many transactions at a time. \`etalon/client\` uses it through \`Channel\`.
 - \`/v1/events\` sends an event \`block\` for each final block. A listener that sends the last id as \`Last-Event-ID\`, as browsers do, resumes after it. With \`contract\`, only blocks with events of that contract are sent. Ids without data come in between, so that a listener need not resume at its last match.

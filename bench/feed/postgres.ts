@@ -54,7 +54,7 @@ export class Postgres {
   /** Starts the server. Processes of a killed one may hold its memory for a moment, so it tries again. */
   async run(): Promise<void> {
     const log = join(this.#folder, 'log')
-    const args = ['-D', 'data', '-h', '127.0.0.1', '-p', String(this.#port), '-k', '']
+    const args = ['-D', 'data', '-h', '127.0.0.1', '-p', String(this.#port), '-k', '', '-c', 'jit=off']
     await until('PostgreSQL answers', async () => {
       if (this.#child === undefined || this.#child.exitCode !== null) {
         const out = openSync(log, 'w')

@@ -86,6 +86,7 @@ export async function fileVectors(): Promise<Files> {
     .with('wrong signature', 'proof.views.1.recovery.signatures.0.signature', flipped)
   add('recovered', 'receipt of format 2 under another genesis', fixture('138621a/receipts/refused.json'), 'not-proven')
   add('format-2', 'receipt of format 2', fixture('138621a/receipts/fuel.json'))
+    .with('empty links', 'proof.views', [])
     .with('regency 0', 'proof.certificate.regency', 0)
     .with('regency 1', 'proof.certificate.regency', 1)
   add('format-2', 'receipt of format 2 in view 0', fixture('138621a/receipts/vouched.json'))

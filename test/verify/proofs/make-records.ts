@@ -41,6 +41,7 @@ function meterOf(id: string, namedCurve?: string, hash = 'sha256') {
       const SD = signed(payload, encoding).toString('hex')
       return { format: 'ocmf', message: `OCMF|${payload}|${JSON.stringify({ ...seal, SD })}` }
     },
+    unnumbered: (): BareRecord => ({ format: 'ocmf', message: `OCMF|{}|{"SD":"${signed('{}').toString('hex')}"}` }),
     jws: (alg: string, claims: object): BareRecord => {
       const text = `${base64url({ alg })}.${base64url(claims)}`
       return { format: 'jws', message: `${text}.${signed(text, 'ieee-p1363').toString('base64url')}` }
@@ -123,6 +124,8 @@ export async function recordFiles() {
     ...(await anchored(maker, rows)),
     ...(await anchored(stranger, [
       ['signed counter, anchored by a stranger', m, m.plain(2), good],
+      ['OCMF without a counter, anchored by a stranger', m, m.unnumbered(), good],
+      ['etalon-1 without a counter, anchored by a stranger', m, { ...m.plain(0), counter: undefined }, good],
       ['unsigned counter, anchored by a stranger', m, m.bare(), 'not-proven'],
     ])),
   ]
