@@ -8,6 +8,7 @@ import { startFeed } from '../../bench/feed/process.js'
 import { ETALON, end, etalon } from '../../bench/gateway/processes.js'
 import { EtalonError } from '../../src/base/errors.js'
 import type { ProvenBlockDocument } from '../../src/codec/proven-block.js'
+import { freePorts } from '../../src/node/local-cluster.js'
 import { type Chain, Feed } from '../../src/tables/postgres/feed.js'
 import { TABLE_NAMES, TABLES } from '../../src/tables/schema.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -154,6 +155,14 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
       )
     }
     expect(await postgres.query("SELECT tablename FROM pg_tables WHERE schemaname = 'taken'")).toEqual([['readings']])
+  })
+
+  it('fails with --once if it is stopped before it has caught up', async () => {
+    const [port] = await freePorts(1)
+    const source = ['--url', `http://127.0.0.1:${port}`, '--genesis', 'test/fixtures/1e5742b/network/genesis.json']
+    const feed = await startFeed([postgres.url(), ...source, '--schema', 'cut', '--once'], openSync(at('cut.log'), 'a'))
+    await end(feed.child, 'SIGTERM')
+    expect(feed.child.exitCode).toBe(1)
   })
 
   it('does not repeat a URL that it cannot read', async () => {

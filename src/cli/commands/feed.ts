@@ -55,12 +55,18 @@ export const feed = reading('feed')
       const { position, finalized } = progress
       if (finalized - position.height > USUAL_LAG) say(`block ${position.height} of ${finalized}`)
     }, REPORT_MS).unref()
-    await Promise.race([stopped, running.run(options.once === true)])
+    const once = options.once === true
+    const isCutShort = await Promise.race([stopped.then(() => once), running.run(once).then(() => false)])
     const { position, rows } = progress
     if (json === true) printJson({ kind: 'ended', height: position.height, rows })
-    else say(`the tables have the blocks up to ${position.height}`)
+    else
+      say(
+        position.hash === null
+          ? 'the feed has written no block'
+          : `the tables have the blocks up to ${position.height}`,
+      )
     // PostgreSQL rolls back what is not committed.
-    process.exit(EXIT.ok)
+    process.exit(isCutShort ? EXIT.failed : EXIT.ok)
   })
 
 function listen(progress: Progress, host: string, port: number): Promise<string> {
