@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 
 /** Oldest first. docs/reference/compatibility.md describes them. */
-export const RELEASES = ['138621a', '1e5742b']
+export const RELEASES = ['138621a', '1e5742b', '33160e8']
 
 /** Folder of all builds. The tests in test/releases read the same variable. */
 export const releasesFolder = resolve(process.env.ETALON_RELEASES ?? join(root, '.releases'))
