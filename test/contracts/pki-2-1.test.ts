@@ -161,7 +161,7 @@ describe('meters in the field', () => {
 
   /** Registers a meter two days before its records, and goes on a day after them. */
   function chainWith(key: TestKey, args: object = {}, version = '2.1.0'): MeterChain {
-    const chain = new MeterChain([...BUILT_IN_CONTRACTS], genesisOf({ contracts: { pki: version } }))
+    const chain = new MeterChain(BUILT_IN_CONTRACTS, genesisOf({ contracts: { pki: version } }))
     chain.timeMs = LOCAL_2026 * 1_000 - 48 * HOUR_MS
     chain.enliven('meter', key, args)
     chain.timeMs += 72 * HOUR_MS

@@ -10,7 +10,7 @@ import { genesisOf } from './support.js'
 const [one, two] = [testKey('p256', 1), testKey('p256', 2)]
 
 function chainOf(pki: string): MeterChain {
-  const chain = new MeterChain([...BUILT_IN_CONTRACTS], genesisOf({ contracts: { pki } }))
+  const chain = new MeterChain(BUILT_IN_CONTRACTS, genesisOf({ contracts: { pki } }))
   chain.enliven('meter', one)
   return chain
 }

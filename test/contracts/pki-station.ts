@@ -29,12 +29,7 @@ export const stationRecord = (page: string, readings: readonly Given[], more: ob
 /** A chain with one active instrument, whose serial number is M-1. */
 export class StationChain extends MeterChain {
   constructor(version: string) {
-    // Only chains of released versions are captured for the recorded histories.
-    const isReleased = version === '2.0.0'
-    super(
-      isReleased ? BUILT_IN_CONTRACTS : [...BUILT_IN_CONTRACTS],
-      genesisOf(isReleased ? {} : { contracts: { pki: version } }),
-    )
+    super(BUILT_IN_CONTRACTS, genesisOf(version === '2.0.0' ? {} : { contracts: { pki: version } }))
     this.timeMs = START_MS
     this.enliven('station', key, { serial: 'M-1' })
     this.timeMs = START_MS + 3_600_000

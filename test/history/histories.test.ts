@@ -1,6 +1,7 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { KEY_CURVES } from '../../src/formats/public-key.js'
 import { shortOrLong } from '../support/search.js'
@@ -18,6 +19,7 @@ const PINNED: Readonly<Record<string, string>> = {
   'logbook@2.0.0': '41c6ba27a325268792cfc2df3c7ed46dc82bf4777fb24bde6b1bc021d948554f',
   'measuring@1.0.0': '458ceebe54aeff7d599fd1616bebd3546bdb708b13b791a69f33d805c2559a33',
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
+  'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
   'privacy@1.0.0': 'b836040d870255583ef8cb91f8e7f2c6e5bceca85a576a53a85e0013fc5f9d5a',
   'runtime@1e5742b': '0934907bc0f6d59ab809b4d52bcc10171dda63eed2b0d54a104b3cd671a14f91',
 }
@@ -42,6 +44,20 @@ it('has exactly the pinned histories', () => {
       .digest('hex'),
   ])
   expect(Object.fromEntries(hashes)).toEqual(PINNED)
+})
+
+it('has a history of every version in the table of releases, and of no other', () => {
+  const rows = readFileSync('docs/reference/compatibility.md', 'utf8').matchAll(
+    /^\| (`.*`) \| \[?([\d.]+)\b.* \| (\S+) \|$/gm,
+  )
+  const listed = [...rows].flatMap(([, names = '', version, since]) =>
+    names.split(', ').map((name) => ({ name: `${name.replaceAll('`', '')}@${version}`, since })),
+  )
+  const released = listed.filter(({ since }) => since !== RELEASE).map(({ name }) => name)
+  expect(listed.map(({ name }) => name).sort()).toEqual(
+    THIS_BUILD.BUILT_IN_CONTRACTS.map(({ name, version }) => `${name}@${version}`).sort(),
+  )
+  expect(historyNames().filter((name) => !name.startsWith('runtime@'))).toEqual(released.sort())
 })
 
 describe.each(historyNames())('the history of %s', (name) => {
@@ -89,6 +105,11 @@ describe('the histories', () => {
     expect(valuesOf('findings').size).toBe(19)
   })
 
+  it('anchor records of the formats that pki 2.1.0 added', () => {
+    const formats = new Set(eventsOf('pki@2.1.0', 'pki/anchored').map(({ format }) => format))
+    expect([...formats]).toEqual(expect.arrayContaining(['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value']))
+  })
+
   it('measure with every algorithm', () => {
     const results = entriesOf('measuring@1.0.0').flatMap(([, { transactions = [] }]) => transactions)
     const used = results.flatMap((it) => ('result' in it ? (/"algorithm":"([^"]+)"/.exec(it.result)?.[1] ?? []) : []))
@@ -110,26 +131,28 @@ describe('the histories', () => {
 })
 
 // Only these contracts have tasks.
-it.each(shortOrLong(['measuring@1.0.0', 'pki@2.0.0'], ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'privacy@1.0.0']))(
-  'has the same outcomes with worker threads: %s',
-  async (name) => {
-    const { WorkerPool } = await import('../../dist/src/node/worker-pool.js')
-    const pool = new WorkerPool(2)
-    onTestFinished(() => pool.close())
-    const outputs: (string | undefined)[] = []
-    const run = async (jobs) => {
-      const done = await pool.run(jobs)
-      outputs.push(...done)
-      return done
-    }
-    const found = await replay(THIS_BUILD, entriesOf(name), { count: 2, run })
-    if (found !== undefined) expect.fail(found)
-    expect(outputs.filter((output) => output !== undefined).length).toBeGreaterThan(20)
-  },
-)
+it.each(
+  shortOrLong(
+    ['measuring@1.0.0', 'pki@2.1.0'],
+    ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'privacy@1.0.0'],
+  ),
+)('has the same outcomes with worker threads: %s', async (name) => {
+  const { WorkerPool } = await import('../../dist/src/node/worker-pool.js')
+  const pool = new WorkerPool(2)
+  onTestFinished(() => pool.close())
+  const outputs: (string | undefined)[] = []
+  const run = async (jobs) => {
+    const done = await pool.run(jobs)
+    outputs.push(...done)
+    return done
+  }
+  const found = await replay(THIS_BUILD, entriesOf(name), { count: 2, run })
+  if (found !== undefined) expect.fail(found)
+  expect(outputs.filter((output) => output !== undefined).length).toBeGreaterThan(20)
+})
 
 // The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519.
-it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'governance@2.2.0']))(
+it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'pki@2.1.0', 'governance@2.2.0']))(
   'has the same outcomes with the suite of noble: %s',
   async (name) => {
     const entries = entriesOf(name)

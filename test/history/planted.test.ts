@@ -39,6 +39,8 @@ async function replayWith(edits: readonly Edit[], names: readonly string[]): Pro
 /** What changes, the history that notices it, the edit, and a part of the report. */
 const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, report: string])[] = [
   ['a refusal text', 'identity@2.0.0', ['is the last admin of', 'is the only admin of'], 'detail differs'],
+  ['a refusal text of a later version', 'pki@2.1.0', ['} anchored it`', '} has anchored it`'], 'detail differs'],
+  ['a parser of a later version', 'pki@2.1.0', ['[1, 2, 16, 26, 30, 31]', '[1, 2, 16, 26, 30]'], 'query pki.verify'],
   ['a declared cost', 'logbook@2.0.0', ['DCC_COST = 32', 'DCC_COST = 33'], 'contractSet differs'],
   ['the default cost', 'runtime@1e5742b', ['definition.cost ?? 1', 'definition.cost ?? 2'], 'cost differs'],
   ['a rounding', 'measuring@1.0.0', ['quotient % 2n === 1n', 'quotient % 2n === 0n'], 'measuring.measure'],

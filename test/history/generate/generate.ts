@@ -56,9 +56,9 @@ function callOf(world: World, contract: string, name: string, { from, args, edge
 
 function drawCall(world: World, shares: Readonly<Record<string, number>>): Call & Pick<Draft, 'edgeMs'> {
   const choices = Object.entries(shares).flatMap(([contract, share]) =>
-    Object.entries(REPERTOIRES[contract]?.methods ?? {}).map(([name, [weight, drafter]]) => {
-      return { contract, name, drafter, weight: weight * share }
-    }),
+    Object.entries(REPERTOIRES[contract]?.methods ?? {})
+      .filter(([name]) => name in contractOf(world.driver, contract).methods)
+      .map(([name, [weight, drafter]]) => ({ contract, name, drafter, weight: weight * share })),
   )
   const total = choices.reduce((sum, { weight }) => sum + weight, 0)
   for (;;) {
@@ -73,8 +73,9 @@ function drawCall(world: World, shares: Readonly<Record<string, number>>): Call 
 }
 
 async function ask(world: World, contract: string): Promise<void> {
-  const [name, draft] = world.pick(Object.entries(REPERTOIRES[contract]?.queries ?? {}))
-  const schema = contractOf(world.driver, contract).queries[name]?.args ?? {}
+  const { queries } = contractOf(world.driver, contract)
+  const [name, draft] = world.pick(Object.entries(REPERTOIRES[contract]?.queries ?? {}).filter(([it]) => it in queries))
+  const schema = queries[name]?.args ?? {}
   const args = draft(world)
   await world.driver.ask(`${contract}.${name}`, world.chance(0.1) ? (mutatedValue(world, schema, args) ?? null) : args)
 }

@@ -17,7 +17,9 @@ export function someInstrument(world: World, ...statuses: readonly string[]) {
   if (record === undefined) return undefined
   const wanted = world.maybe(0.2, world.between(1, record.keys.length + 1))
   const key = record.keys[(wanted ?? defaultKey(record)) - 1]
-  const counters = world.driver.get<CountersRecord>(`pki/counters/${record.instrument}/${key?.number}`) ?? {}
+  const end = world.driver.get<{ key?: number; counters?: CountersRecord }>(`pki/records/${record.instrument}`)
+  const apart = world.driver.get<CountersRecord>(`pki/counters/${record.instrument}/${key?.number}`)
+  const counters = (end?.key === key?.number ? end?.counters : apart) ?? {}
   const last = Math.max(0, ...Object.values(counters).map(({ counter }) => counter))
   return {
     record,
@@ -164,10 +166,14 @@ export const PKI: Repertoire = {
       })),
     ],
     anchorBatch: [4, anchorBatch],
+    anchorRecords: [3, (world) => ({ from: 'grid', args: { root: world.hash(), count: world.between(1, 9) } })],
   },
   queries: {
     instrument: (world) => ({ instrument: world.idOf('pki/instruments', 'instrument') }),
     instruments: (world) => world.page(world.idOf('pki/instruments', 'instrument')),
+    directory: (world) => ({ after: world.maybe(0.5, world.idOf('pki/instruments', 'instrument')) }),
+    lookUp: (world) => ({ instruments: world.several(1, 3, () => world.idOf('pki/instruments', 'instrument')) }),
+    anchoredRoot: (world) => ({ organization: 'grid', root: world.hash() }),
     keyOwner(world) {
       const { publicKey, curve } = world.pick(keyTexts(someInstrument(world)?.signer ?? signerOf()))
       return { publicKey: world.mostly(publicKey, mutatedText(world, publicKey)), curve }

@@ -1,12 +1,14 @@
 import { batchStatement, recordStatement, timedRecordStatement } from '../../../src/domain/pki/statements.js'
 import { KEY_CURVES } from '../../../src/formats/public-key.js'
 import type { Call, Driver } from '../driver.js'
+import { contractOf } from '../generate/generate.js'
 import { keyTexts, pemOf } from '../generate/key-texts.js'
 import { ODD_JSON } from '../generate/mutate.js'
 import { call, keyAt } from '../generate/network.js'
 import { OBIS_CODES } from '../generate/quantities.js'
 import { CLOCKS, JWS_ALGORITHMS, jws, ODD_PAYLOAD, ODD_READING, ocmf, ocmfTime } from '../generate/records.js'
 import { ODD_CHARACTERS } from '../generate/world.js'
+import { pkiField } from './pki-field.js'
 import { enliven, pkiLimits } from './pki-limits.js'
 
 const P256 = keyAt('p256', 1)
@@ -286,4 +288,5 @@ async function otherRecords(driver: Driver): Promise<void> {
 /** Every curve, form of a key and format of a record, at the limits of their readers. */
 export async function pkiScenario(driver: Driver): Promise<void> {
   for (const part of [curves, keys, signatures, ocmfRecords, sessions, otherRecords, pkiLimits]) await part(driver)
+  if (contractOf(driver, 'pki').version !== '2.0.0') await pkiField(driver)
 }
