@@ -2,8 +2,8 @@
 //
 //   node scripts/interface.mjs [BUILD]            lists what the build, by default this checkout, has lost or changed
 //   node scripts/interface.mjs --record COMMIT    adds the snapshot of a release, from its own build
-import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { compareExports } from './interface/compare-types.mjs'
 import { describeBuild } from './interface/describe.mjs'
@@ -19,6 +19,7 @@ async function record(commit) {
   if (!RELEASES.includes(commit)) return [`${commit} is not a release; add it to scripts/releases.mjs first`]
   if (existsSync(folder)) return [`${commit} has a snapshot, and a snapshot is never recorded again`]
   const texts = await describeBuild(realpathSync(releasedBuild(commit)))
+  if (Object.values(texts).includes(undefined)) return ['the snapshot of the Python client needs python3']
   mkdirSync(folder, { recursive: true })
   for (const [name, text] of Object.entries(texts)) writeFileSync(join(folder, `${name}.txt`), text)
   return []
@@ -36,10 +37,14 @@ function exceptions() {
 
 /** @param {string} build @returns {Promise<string[]>} problems */
 async function check(build) {
-  const current = Object.entries(await describeBuild(realpathSync(build)))
+  const current = await describeBuild(realpathSync(build))
   const findings = RELEASES.flatMap((commit) =>
-    current.flatMap(([name, text]) => {
-      const released = readFileSync(join(SNAPSHOTS, commit, `${name}.txt`), 'utf8')
+    readdirSync(join(SNAPSHOTS, commit)).flatMap((file) => {
+      const name = basename(file, '.txt')
+      if (!(name in current)) return [`${commit} ${name}: is missing`]
+      const text = current[name]
+      if (text === undefined) return []
+      const released = readFileSync(join(SNAPSHOTS, commit, file), 'utf8')
       const compare = name === 'types' ? compareExports : compareFacts
       return compare(released, text).map((finding) => `${commit} ${name} ${finding}`)
     }),

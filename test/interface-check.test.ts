@@ -2,12 +2,12 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync }
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { compare } from './support/compare-interface.js'
+import { compare, hasPython } from './support/compare-interface.js'
 
 /** The comparison of interface.test.ts must find changes that are planted in a copy of the compiled program. */
 
 /**
- * A change of a compiled file, and what the check must find in comparison with release 0.1.0. An addition has no
+ * A change of a compiled file, and what the check must find in comparison with a release. An addition has no
  * finding.
  */
 type Plant = readonly [file: string, from: string | RegExp, to: string, finding?: string]
@@ -148,6 +148,91 @@ const CHANGES: Readonly<Record<string, Plant>> = {
   ],
 }
 
+/** Changes of what release 0.2.0 added. */
+const LATER_CHANGES: Readonly<Record<string, Plant>> = {
+  'a lost route of the gateway': [
+    'gateway/http/aside.js',
+    'app.delete(',
+    'app.put(',
+    'gateway route DELETE /v1/aside/{}: is missing',
+  ],
+  "a lost member of the gateway's answer": [
+    'gateway/http/records.js',
+    /\breceived:/,
+    'arrived:',
+    'gateway answer GET /v1/records/ID: has lost .received=string',
+  ],
+  'a lost metric of the gateway': [
+    'gateway/metrics.js',
+    "'etalon_gateway_backlog'",
+    "'etalon_gateway_waiting'",
+    'gateway etalon_gateway_backlog: is missing',
+  ],
+  'a lost column': ['tables/schema.js', "text('state_root'", "text('root'", 'tables blocks .state_root: is missing'],
+  'a column of another type': [
+    'tables/schema.js',
+    "integer('gap'",
+    "text('gap'",
+    'tables readings .gap: has lost bigint',
+  ],
+  'a moved column': [
+    'tables/schema.js',
+    "text('issuer'",
+    "text('first', 'data.first', ''), $&",
+    'tables certificates .issuer: has lost position=6',
+  ],
+  'a lost metric of the feed': [
+    'tables/postgres/metrics.js',
+    "'etalon_feed_height'",
+    "'etalon_feed_tip'",
+    'tables metric etalon_feed_height: is missing',
+  ],
+}
+
+/** The Python client, as seen from the compiled program. */
+const PYTHON = '../../clients/python/src/etalon'
+
+const PYTHON_CHANGES: Readonly<Record<string, Plant>> = {
+  'a lost name': [`${PYTHON}/__init__.py`, '"remedy_of",', '', 'etalon remedy_of: is missing'],
+  'a renamed argument': [
+    `${PYTHON}/client.py`,
+    'def state(self, key',
+    'def state(self, name',
+    'etalon Client .state (key): is missing',
+  ],
+  'a new required argument': [
+    `${PYTHON}/client.py`,
+    'def height(self',
+    '$&, exact: bool',
+    'etalon Client .height (exact): is now required',
+  ],
+  'swapped arguments': [
+    `${PYTHON}/statements.py`,
+    'organization: str, instrument: str',
+    'instrument: str, organization: str',
+    'etalon.statements possession (organization): has lost position=1',
+  ],
+  'an argument that accepts less': [
+    `${PYTHON}/verify/verifier.py`,
+    'def receipt(self, text: str | bytes',
+    'def receipt(self, text: str',
+    'etalon Verifier .receipt (text): now demands accepts=str',
+  ],
+  'a lost field': [`${PYTHON}/events.py`, ' time_ms: int', ' at_ms: int', 'etalon LedgerEvent .time_ms: is missing'],
+  'a further value of a verdict': [
+    `${PYTHON}/verify/records.py`,
+    'Outcome = Literal[',
+    '$&"doubtful", ',
+    "etalon.verify RecordVerdict .outcome: has lost type='invalid'|'not-checked'|'undecided'|'valid'",
+  ],
+  'a lost call of a contract': [
+    `${PYTHON}/generated/contracts.py`,
+    'def anchor_records(',
+    'def anchor_many(',
+    'etalon.generated.contracts Pki .anchor_records: is missing',
+  ],
+}
+
 /** Each adds the word `planted`, which no finding may contain. */
 const ADDITIONS: readonly Plant[] = [
   ['index.d.ts', END, '\nexport declare const planted: number'],
@@ -163,6 +248,11 @@ const ADDITIONS: readonly Plant[] = [
   ['node/config.js', 'const ConfigSchema = Type.Object({', '$& planted: Type.Optional(Type.String()),'],
   ['base/error-catalogue.js', "'cli/usage':", "'cli/planted': { title: 'a', remedy: 'b' }, $&"],
   ['api/metrics.js', "gauge('regency'", "gauge('planted', 'x', () => 1); $&"],
+  ['gateway/http/aside.js', "app.get('/v1/aside',", "app.get('/v1/planted', () => 1); $&"],
+  ['gateway/http/records.js', /\brecord,\n/, '$& planted: 1,'],
+  ['tables/schema.js', /text\('reason', 'data.reason', 'reason of a revocation'\),/, "$& text('planted', 'x', ''),"],
+  [`${PYTHON}/client.py`, 'def block(self, height: int', '$&, planted: bool = False'],
+  [`${PYTHON}/transaction.py`, END, '    planted: int = 0\n'],
 ]
 
 describe('the check of the interface', () => {
@@ -171,9 +261,11 @@ describe('the check of the interface', () => {
 
   beforeAll(() => {
     cpSync('dist/src', join(build, 'dist/src'), { recursive: true, filter: (path) => !path.endsWith('.map') })
+    cpSync('clients/python/src', join(build, 'clients/python/src'), { recursive: true })
     cpSync('package.json', join(build, 'package.json'))
     symlinkSync(resolve('node_modules'), join(build, 'node_modules'))
-    for (const [file, from, to] of [...ADDITIONS, ...Object.values(CHANGES)]) {
+    const changes = [CHANGES, LATER_CHANGES, PYTHON_CHANGES].flatMap((it) => Object.values(it))
+    for (const [file, from, to] of [...ADDITIONS, ...changes]) {
       const path = join(build, 'dist/src', file)
       const text = readFileSync(path, 'utf8')
       const planted = text.replace(from, to)
@@ -189,6 +281,14 @@ describe('the check of the interface', () => {
 
   it.each(Object.entries(CHANGES))('finds %s', (_, [, , , finding]) => {
     expect(findings).toContain(`1e5742b ${finding}`)
+  })
+
+  it.each(Object.entries(LATER_CHANGES))('finds %s', (_, [, , , finding]) => {
+    expect(findings).toContain(`33160e8 ${finding}`)
+  })
+
+  it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))('finds %s in the Python client', (_, [, , , finding]) => {
+    expect(findings).toContain(`33160e8 python ${finding}`)
   })
 
   it('accepts additions', () => {

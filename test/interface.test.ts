@@ -1,5 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { compare } from './support/compare-interface.js'
+import { compare, hasPython } from './support/compare-interface.js'
+
+if (!hasPython) console.warn('python3 is not installed, so the interface of the Python client is not compared')
 
 describe('the interface', () => {
   it('has all that the releases had', () => {

@@ -1,8 +1,9 @@
 // Reads the interface of a build, released or current, from its compiled modules and from a running replica.
+import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync } from 'node:fs'
 import { register } from 'node:module'
 import { join } from 'node:path'
-import { pathToFileURL } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { formatFacts, inputFacts, outputFacts } from './facts.mjs'
 import { observe } from './observe.mjs'
 import { printExports } from './print-types.mjs'
@@ -86,10 +87,34 @@ async function errorFacts(build, load, contracts) {
   ])
 }
 
+/** The position of a column counts, because `SELECT *` and CSV files show it. @param {(path: string) => Promise<any>} load */
+async function tableFacts(load) {
+  const { TABLES } = await load('tables/schema.js')
+  const { SQL_TYPES } = await load('tables/cells.js')
+  const { FEED_METRICS } = await load('tables/postgres/metrics.js')
+  return [
+    ...Object.entries(TABLES).flatMap(([table, { columns, key, events = [] }]) => [
+      [table, [`key=${key}`, ...events.map((event) => `event=${event}`)]],
+      ...columns.map(({ name, type }, i) => [`${table} .${name}`, [SQL_TYPES[type], `position=${i + 1}`]]),
+    ]),
+    ...FEED_METRICS.map(({ name, label }) => [`metric ${name}`, label === undefined ? [] : [`label=${label}`]]),
+  ]
+}
+
+/** Returns nothing on a machine without Python. @param {string} sources folder of the package @returns {string | undefined} */
+function describePython(sources) {
+  const script = fileURLToPath(new URL('python.py', import.meta.url))
+  const { error, status, stdout, stderr } = spawnSync('python3', [script, sources], { encoding: 'utf8' })
+  if (error?.code === 'ENOENT') return undefined
+  if (status !== 0) throw new Error(`the Python client cannot be read: ${error ?? stderr}`)
+  return formatFacts(JSON.parse(stdout))
+}
+
 /**
- * Returns the texts of a snapshot by their names. Call it once in a process.
+ * Returns the texts of a snapshot by their names. A part that the build lacks has no name, and one that this machine
+ * cannot read has no text. Call it once in a process.
  * @param {string} build folder with package.json, dist/ and node_modules/
- * @returns {Promise<Record<string, string>>}
+ * @returns {Promise<Record<string, string | undefined>>}
  */
 export async function describeBuild(build) {
   register(`data:text/javascript,${encodeURIComponent(EXPORT_CONFIG_SCHEMA)}`)
@@ -106,7 +131,9 @@ export async function describeBuild(build) {
     )
   }
   const { BUILT_IN_CONTRACTS } = await load('contracts/index.js')
-  const { openApi, metrics, answers } = await observe(load)
+  const has = (path) => existsSync(join(build, path))
+  const main = has('dist/src/gateway') ? join(build, 'dist/src/cli/main.js') : undefined
+  const { openApi, metrics, answers, gateway } = await observe(load, main)
   // The first release passes an object in which commands leave their exit status. Later ones take the names to load.
   const { createProgram, COMMANDS } = await load('cli/program.js')
   const program = await createProgram(COMMANDS === undefined ? {} : undefined)
@@ -119,5 +146,8 @@ export async function describeBuild(build) {
     config: formatFacts(inputFacts('config', (await load('node/config.js')).SCHEMA_FOR_SNAPSHOT, false)),
     errors: formatFacts(await errorFacts(build, load, BUILT_IN_CONTRACTS)),
     metrics: formatFacts(metricFacts(metrics, (await load('api/metrics.js'))?.metricsOf({}).registry)),
+    ...(gateway && { gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]) }),
+    ...(has('dist/src/tables') && { tables: formatFacts(await tableFacts(load)) }),
+    ...(has('clients/python') && { python: describePython(join(build, 'clients/python/src')) }),
   }
 }

@@ -5,6 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { shapeFacts } from './facts.mjs'
+import { observeGateway } from './gateway.mjs'
 
 const LIMITS = {
   brake: {
@@ -75,6 +76,18 @@ privacy disclose: report.json --secret recipient.json --field error --out error.
 privacy verify-disclosure: error.json
 `
 
+/** Command lines that follow in builds with a gateway. */
+const LATER_COMMANDS = `
+meter list:
+meter readings: meter-17
+meter import: meters.csv --type meter as:maker
+meter import: meters.csv --attest register as:notified
+meter suspend: meter-18 --reason test as:nmi
+export: --out blocks.jsonl
+export verify: blocks.jsonl
+export --format: parquet --out tables
+`
+
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
@@ -101,13 +114,18 @@ async function answerOf(run, args) {
   return parse(onlyFile === undefined ? printed.out.join('') : readFileSync(onlyFile, 'utf8'))
 }
 
-/** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run */
-async function answersOf(url, run) {
+/** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run @param {string} lines */
+async function answersOf(url, run, lines) {
   Object.assign(process.env, { ETALON_URL: url, ETALON_GENESIS: 'genesis.json' })
   const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'prime256v1' })
   writeFileSync('meter.pem', privateKey.export({ type: 'sec1', format: 'pem' }), { mode: 0o600 })
+  const other = generateKeyPairSync('ec', { namedCurve: 'prime256v1' }).publicKey.export({
+    type: 'spki',
+    format: 'der',
+  })
+  writeFileSync('meters.csv', `instrument,public-key\nmeter-18,${other.toString('base64')}\n`)
   const answers = []
-  for (const line of COMMANDS.trim().split('\n')) {
+  for (const line of lines.split('\n').filter(Boolean)) {
     const args = line
       .replace(':', '')
       .replace(/as:(\w+)/, '--key $1/admin.key.json')
@@ -136,9 +154,10 @@ async function answersOf(url, run) {
 
 /**
  * @param {(path: string) => Promise<any>} load imports a module of the build
- * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][] }>}
+ * @param {string | undefined} main the compiled command line, if the build has a gateway
+ * @returns {Promise<{ openApi: object, metrics: string, answers: [string, string[]][], gateway?: object }>}
  */
-export async function observe(load) {
+export async function observe(load, main) {
   const { createLogger, createNode, LocalCluster, readConfig } = await load('index.js')
   const { run } = await load('cli/program.js')
   const [home, folder] = [process.cwd(), mkdtempSync(join(tmpdir(), 'etalon-interface-'))]
@@ -147,9 +166,11 @@ export async function observe(load) {
     process.chdir(folder)
     await LocalCluster.prepare({ folder, replicas: 1, organizations: 4, config: { verifyWorkers: 0 } })
     node = await createNode(readConfig('nmi/config.json'), { logger: createLogger('error') })
-    const answers = await answersOf(node.url, run)
+    const answers = await answersOf(node.url, run, COMMANDS + (main === undefined ? '' : LATER_COMMANDS))
     const metrics = await (await fetch(`${node.url}/metrics`)).text()
-    return { answers, metrics, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
+    const sign = 'meter sign meter-17 44 --format etalon-1 --counter 7 --instrument-key meter.pem'.split(' ')
+    const gateway = main && (await observeGateway(main, JSON.stringify(await answerOf(run, sign))))
+    return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
     await node?.stop()
     process.chdir(home)

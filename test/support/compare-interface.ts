@@ -1,5 +1,8 @@
 import { spawnSync } from 'node:child_process'
 
+/** Without it, the comparison leaves the Python client out. */
+export const hasPython = spawnSync('python3', ['--version']).status === 0
+
 /** Compares a compiled program, by default this one, with test/fixtures/interface. */
 export function compare(...args: readonly string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, ['scripts/interface.mjs', ...args], {
