@@ -3,10 +3,14 @@
 import { randomInt } from 'node:crypto'
 import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { gateways, tables } from './fixtures/services.mjs'
 import { firstView, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
+
+/** @typedef {(studio: Studio) => Promise<void>} Step */
 
 const FOUR = ['nmi', 'notified', 'maker', 'utility']
 /** Every start creates the reserve of the log, 17 MB of random bytes, and removes the checkpoints, which are hard links. */
@@ -32,12 +36,17 @@ async function changeView({ as, status, until }, proposal, voters) {
   await until('the second view', async () => (await status('nmi')).view === 1)
 }
 
-/** Returns a function that appends to the logbook, and returns the receipt file. @param {Studio} studio */
-async function appender({ library, read, url }) {
+/** Returns a client of the release that signs for the institute. @param {Studio} studio */
+async function clientOf({ library, read, url }) {
   const { EtalonClient, parseGenesis, readMemberKey } = await library()
   const genesis = parseGenesis(read('network/genesis.json'))
   const identity = readMemberKey(read('network/nmi/admin.key.json'))
-  const client = new EtalonClient({ genesis, identity, urls: [url('nmi')] })
+  return new EtalonClient({ genesis, identity, urls: [url('nmi')] })
+}
+
+/** Returns a function that appends to the logbook, and returns the receipt file. @param {Studio} studio */
+async function appender(studio) {
+  const client = await clientOf(studio)
   /** @type {(payload: string) => Promise<{ file: string, proven: unknown }>} */
   return (payload) => client.submit('logbook', 'append', { category: 'note', subject: 'filler', payload })
 }
@@ -84,8 +93,12 @@ async function record138621a(studio) {
   await print(studio)
 }
 
-/** Ends with a network that was stopped in order, and an earlier copy of it after a crash. @param {Studio} studio */
-async function record1e5742b(studio) {
+/**
+ * Ends with a network that was stopped in order, and an earlier copy of it after a crash.
+ * @param {Studio} studio
+ * @param {{ beforePruning?: Step[], beforeCrash?: Step[] }} added what a later release records besides
+ */
+async function record1e5742b(studio, { beforePruning = [], beforeCrash = [] } = {}) {
   const { copy, level, run, start, stopAll, write } = studio
   await found(studio, 4)
   studio.env.ETALON_URL = studio.url('nmi')
@@ -97,7 +110,9 @@ async function record1e5742b(studio) {
   await secondView(studio)
   await run('keys encrypt files/anna.key.json')
   await run('state identity/organizations/maker --out files/state.json')
+  for (const step of beforePruning) await step(studio)
   await prune(studio)
+  for (const step of beforeCrash) await step(studio)
   await crash(studio)
   await Promise.all(FOUR.map((name) => start(name)))
   await studio.as('nmi', 'log append note filler resumed')
@@ -111,6 +126,18 @@ async function record1e5742b(studio) {
   // A context holds absolute paths. This one names no folder of this machine.
   await run('context add old --url http://127.0.0.1:8001 --genesis /proc/self/cwd/network/genesis.json')
   await print(studio)
+}
+
+/** Adds gateways and tables. The crashed ledgers have format 6. @param {Studio} studio */
+const record33160e8 = (studio) => record1e5742b(studio, { beforePruning: [gateways, tables], beforeCrash: [journal] })
+
+/** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
+async function journal(studio) {
+  const client = await clientOf(studio)
+  const record = (_, i) => client.submit('logbook', 'record', { category: 'note', subject: `s-${i}`, payload: '' })
+  await Promise.all(Array.from({ length: 160 }, record))
+  // The ledger writes final blocks later, and no route shows when.
+  await pause(5_000)
 }
 
 /** Freezes all replicas right after a receipt, lets a transaction time out, and kills them. @param {Studio} studio */
@@ -153,7 +180,7 @@ function keep({ build, folder }, target) {
 }
 
 const [, , release = ''] = process.argv
-const record = { '138621a': record138621a, '1e5742b': record1e5742b }[release]
+const record = { '138621a': record138621a, '1e5742b': record1e5742b, '33160e8': record33160e8 }[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))
 if (existsSync(target)) throw new Error(`${target} exists, and the files of a release are never recorded again`)

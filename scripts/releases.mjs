@@ -10,6 +10,15 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 /** Oldest first. docs/reference/compatibility.md describes them. */
 export const RELEASES = ['138621a', '1e5742b', '33160e8']
 
+/**
+ * Returns a release and all later ones.
+ * @param {string} commit
+ */
+export function releasesSince(commit) {
+  if (!RELEASES.includes(commit)) throw new Error(`${commit} is not a release`)
+  return RELEASES.slice(RELEASES.indexOf(commit))
+}
+
 /** Folder of all builds. The tests in test/releases read the same variable. */
 export const releasesFolder = resolve(process.env.ETALON_RELEASES ?? join(root, '.releases'))
 

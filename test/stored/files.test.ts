@@ -1,5 +1,6 @@
 import { readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { RELEASES } from '../../scripts/releases.mjs'
 import { toHex } from '../../src/base/bytes.js'
 import {
   formatProvenReceipt,
@@ -14,7 +15,7 @@ import { nobleSuite } from '../../src/crypto/index.js'
 import { readStoredConfig } from '../../src/node/config.js'
 import { genesisHashOf } from '../../src/node/genesis-block.js'
 import { readReplicaKeys } from '../../src/node/keystore.js'
-import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, RELEASES, textOf } from './support.js'
+import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from './support.js'
 
 const copy = fixtureCopies()
 const { sha256 } = nobleSuite

@@ -1,12 +1,14 @@
-import { closeSync, openSync, readdirSync, rmSync } from 'node:fs'
+import { readdirSync, rmSync } from 'node:fs'
+import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
 import { readContexts } from '../../src/cli/contexts.js'
 import { pendingTransaction } from '../../src/cli/pending.js'
-import { EtalonClient, parseReceiptCode, readMemberKey } from '../../src/client/index.js'
+import { parseReceiptCode } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
+import { metaKey } from '../../src/ledger/keyspaces.js'
 import { spawned } from '../cli/support.js'
-import { NodeCluster } from '../support/node-cluster.js'
-import { eventually } from '../support/processes.js'
+import { resume } from './resume.js'
 import {
   describeFolder,
   etalon,
@@ -19,27 +21,33 @@ import {
 } from './support.js'
 
 const copy = fixtureCopies()
-const TIP = 98
+
+/** What the whole ledger of each fixture holds, and the format that the crash left. */
+const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stateKeys: number; crashed: number }>> = {
+  '1e5742b': { tip: 98, transactions: 92, stateKeys: 70, crashed: 5 },
+  '33160e8': { tip: 127, transactions: 241, stateKeys: 244, crashed: 6 },
+}
+const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
 
 afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-describe('the data of release 0.1.0', () => {
+describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions }) => {
   it('is exported from the folder exactly as the running release exported it', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     const before = describeFolder(at('network'))
     await etalon(at, 'export --config /network/nmi/config.json --out /by-config.jsonl')
     await etalon(at, 'export --data /network/nmi/data --out /by-data.jsonl G')
     for (const name of ['by-config', 'by-data'])
       expect(textOf(at(`${name}.jsonl`))).toBe(textOf(at('files/blocks.jsonl')))
     const { json } = await etalon(at, 'export verify /files/blocks.jsonl G')
-    expect(json).toEqual({ valid: true, from: 1, to: TIP, transactions: 92 })
+    expect(json).toEqual({ valid: true, from: 1, to: tip, transactions })
     expect(describeFolder(at('network'))).toEqual(before)
   })
 
   it('is not exported where it is pruned or forged', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     const pruned = await etalon(at, 'export --config /network/maker/config.json --from 1 --out /pruned.jsonl')
     expect(pruned.json).toMatchObject({ error: { code: 'block/pruned' } })
     const key = Buffer.from('n\0\0\0\0\0\0\0\x02')
@@ -52,7 +60,7 @@ describe('the data of release 0.1.0', () => {
   })
 
   it('includes a receipt code, a state file, contexts and a pending transaction', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     const code = textOf(at('files/receipt-code.txt'))
     expect(await parseReceiptCode(nativeSuite.sha256, code)).toBe(textOf(at('receipts/before-crash.json')))
     expect((await etalon(at, 'verify /files/state.json G')).json).toMatchObject({ valid: true, value: { id: 'maker' } })
@@ -63,14 +71,14 @@ describe('the data of release 0.1.0', () => {
   })
 
   it('includes an encrypted key of a member', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
     const { json } = await etalon(at, 'keys show /files/anna.key.json', (...args) => spawned(args))
     expect(json.publicKey).toBe(jsonOf(at('files/anna.json')).publicKey)
   })
 
   it('includes the candidates and the statement of a recovery', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     const candidates = ORGANIZATIONS.map((name) => `/files/candidate-${name}.json`).join(' ')
     expect((await etalon(at, `recovery draft ${candidates} --reason again --out /draft.json G`)).exit).toBe(0)
     const sign = 'recovery sign /files/recovery.json --key /network/nmi/admin.key.json --out /signed.json G'
@@ -78,40 +86,10 @@ describe('the data of release 0.1.0', () => {
   })
 })
 
-/** Starts the four replicas, finalizes a transaction, runs a task, and stops them. Returns the height of the transaction. */
-async function resume(
-  at: Place,
-  folder: string,
-  task: (client: EtalonClient, url: string) => Promise<void>,
-): Promise<number> {
-  vi.stubEnv('ETALON_PASSPHRASE_FILE', at('files/passphrase.txt'))
-  const logTo = openSync(at('replicas.log'), 'a')
-  const cluster = await NodeCluster.prepare({ folder: at(folder), replicas: 4, logTo })
-  try {
-    const urls = (await cluster.start()).map(({ url }) => url)
-    const identity = readMemberKey(textOf(cluster.adminKeyFile('nmi')))
-    if (identity === undefined) throw new Error('the key of the administrator does not open')
-    const client = new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
-    const { status, height } = await client.submit('logbook', 'append', {
-      category: 'note',
-      subject: 'new',
-      payload: 'x',
-    })
-    expect(status).toBe('done')
-    for (const url of urls) {
-      const finalized = async () =>
-        ((await (await fetch(`${url}/v1/status`)).json()) as { finalized: number }).finalized
-      await eventually(async () => (await finalized()) >= height, `${url} at height ${height}`)
-    }
-    await task(client, urls[0] ?? '')
-    return height
-  } catch (error) {
-    process.stderr.write(textOf(at('replicas.log')).slice(-4_000))
-    throw error
-  } finally {
-    await cluster.stop()
-    closeSync(logTo)
-  }
+/** Returns the number of a ledger's format. LevelDB rewrites the files of the folder. */
+async function formatOf(ledger: string): Promise<number | undefined> {
+  const database = new Level<Buffer, Buffer>(ledger, { keyEncoding: 'buffer', valueEncoding: 'buffer' })
+  return (await database.get(metaKey('format')).finally(() => database.close()))?.readUInt32BE(0)
 }
 
 async function expectReplay(at: Place, folder: string, height: number): Promise<void> {
@@ -122,13 +100,13 @@ async function expectReplay(at: Place, folder: string, height: number): Promise<
   }
 }
 
-describe('the network of release 0.1.0', () => {
+describe.each(FIXTURES)('the network of $release', ({ release, tip, stateKeys, crashed }) => {
   it('resumes after an orderly stop, with one replica from its backup', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     rmSync(at('network/notified/data'), { recursive: true })
     const restored = await etalon(at, 'restore /backup --config /network/notified/config.json')
-    expect(restored).toMatchObject({ exit: 0, json: { height: TIP } })
-    const height = await resume(at, 'network', async (client, url) => {
+    expect(restored).toMatchObject({ exit: 0, json: { height: tip } })
+    const height = await resume(at, 'network', async (client, [url]) => {
       const run = async (line: string) => (await etalon(at, `${line} --url ${url} G`)).json
       const admin = '--key /network/nmi/admin.key.json'
       expect(await run('privacy verify-disclosure /files/disclosure.json')).toMatchObject({ document: 'report-42' })
@@ -147,7 +125,7 @@ describe('the network of release 0.1.0', () => {
       expect(running.json).toMatchObject({ error: { code: 'ledger/locked' } })
       await run('export --out /online.jsonl')
     })
-    expect(height).toBeGreaterThan(TIP)
+    expect(height).toBeGreaterThan(tip)
     await expectReplay(at, 'network', height)
     const { to } = (await etalon(at, 'export verify /online.jsonl G')).json
     await etalon(at, `export --config /network/nmi/config.json --to ${to} --out /offline.jsonl`)
@@ -155,12 +133,13 @@ describe('the network of release 0.1.0', () => {
   })
 
   it('resumes after a crash of all replicas, with the final block that only the logs hold', async () => {
-    const at = copy('1e5742b')
+    const [at, spare] = [copy(release), copy(release)]
     const last = jsonOf(at('receipts/before-crash.json'))
     for (const name of ORGANIZATIONS) {
       const { json } = await etalon(at, `ledger verify --config /crashed/${name}/config.json`)
       expect(json.holds).toBe(true)
       expect(json.blocks, name).toBeLessThan(Number(last.height))
+      expect(await formatOf(spare(`crashed/${name}/data/ledger`)), name).toBe(crashed)
     }
     const height = await resume(at, 'crashed', async (client) => {
       const receipt = await client.receipt(String(last.transaction))
@@ -170,13 +149,13 @@ describe('the network of release 0.1.0', () => {
   })
 
   it('starts a ledger from its snapshot', async () => {
-    const at = copy('1e5742b')
+    const at = copy(release)
     rmSync(at('network/utility/data'), { recursive: true })
     const imported = await etalon(at, 'snapshot import /files/snapshot.bin --config /network/utility/config.json')
-    expect(imported).toMatchObject({ exit: 0, json: { height: TIP, header: jsonOf(at('backup/manifest.json')).hash } })
+    expect(imported).toMatchObject({ exit: 0, json: { height: tip, header: jsonOf(at('backup/manifest.json')).hash } })
     const { json } = await etalon(at, 'ledger verify --config /network/utility/config.json')
-    expect(json).toMatchObject({ holds: true, blocks: TIP, stateKeys: 70 })
+    expect(json).toMatchObject({ holds: true, blocks: tip, stateKeys })
     await etalon(at, 'export --config /network/utility/config.json --out /export.jsonl')
-    expect((await etalon(at, 'export verify /export.jsonl G')).json).toMatchObject({ valid: true, to: TIP })
+    expect((await etalon(at, 'export verify /export.jsonl G')).json).toMatchObject({ valid: true, to: tip })
   })
 })

@@ -1,8 +1,9 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { RELEASES } from '../../scripts/releases.mjs'
 import { canonicalText } from '../../src/codec/genesis.js'
 import { inProcess } from '../cli/support.js'
-import { etalon, fixtureCopies, jsonOf, RELEASES, textOf } from './support.js'
+import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 
 /** Files of the releases after other programs or people have handled them. */
 

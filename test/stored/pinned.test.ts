@@ -2,15 +2,17 @@ import { spawnSync } from 'node:child_process'
 import { readFileSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { pathsIn, RELEASES, type Release, sha256Of } from './support.js'
+import { RELEASES } from '../../scripts/releases.mjs'
+import { pathsIn, sha256Of } from './support.js'
 
 /**
  * These files stand for the data of users. If a build cannot read them, fix the build. To compute a hash, run this in the
  * folder of the release: `find . -type f | cut -c3- | LC_ALL=C sort | xargs sha256sum | sha256sum`
  */
-const PINNED: Readonly<Record<Release, string>> = {
+const PINNED: Readonly<Record<string, string>> = {
   '138621a': '720b23402073abcc44110a2747d48b30c1f2b08457389ab94a57b152c331e80a',
   '1e5742b': '9a8fc6b5c42c7f88b573859f6c5badf21927eacf58fefd89018e3fd999ab8465',
+  '33160e8': '65d3f7588be3788f016d592c5211eee634f9ccf850b23dd275a089cbc5a7adae',
 }
 
 describe.each(RELEASES)('the fixture of %s', (release) => {

@@ -5,15 +5,13 @@ import { Level } from 'level'
 import { sealRow } from '../../src/ledger/rows.js'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 
-export type Release = '138621a' | '1e5742b'
-export const RELEASES: readonly Release[] = ['138621a', '1e5742b']
 export const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility'] as const
 
 /** Returns a path within a copy of a fixture. */
 export type Place = (path: string) => string
 
 /** Returns a function that copies a fixture. The copies are removed after the tests of the file. */
-export function fixtureCopies(): (release: Release) => Place {
+export function fixtureCopies(): (release: string) => Place {
   const at = temporaryFolder()
   let copies = 0
   return (release) => {

@@ -1,0 +1,57 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { RELEASES, releasesSince } from '../../scripts/releases.mjs'
+
+/**
+ * What every release must have recorded, by the first release that has it. A new kind of snapshot or of stored file gets
+ * a line here when it is released.
+ */
+const KINDS = [
+  {
+    since: '138621a',
+    snapshots: ['answers', 'commands', 'config', 'errors', 'metrics', 'openapi', 'types', 'values'],
+    stored: ['network/nmi/data/ledger', 'receipts/pki.json', 'files/batch-record.json', 'printed/genesis.json'],
+  },
+  {
+    since: '1e5742b',
+    snapshots: [],
+    stored: [
+      'crashed/nmi/data/wal',
+      'backup/manifest.json',
+      'home/etalon',
+      'files/snapshot.bin',
+      'files/recovery.json',
+    ],
+  },
+  {
+    since: '33160e8',
+    snapshots: ['gateway', 'python', 'tables'],
+    stored: [
+      'files/fleet-record.json',
+      'gateway/batch/data/store',
+      'gateway/single/data/store',
+      'tables/csv/tables.json',
+      'tables/parquet/tables.json',
+      'tables/feed.sql',
+    ],
+  },
+]
+
+describe('every release', () => {
+  it.each(RELEASES)('has its interface snapshots and stored files: %s', (release) => {
+    const paths = KINDS.filter(({ since }) => releasesSince(since).includes(release)).flatMap(
+      ({ snapshots, stored }) => [
+        ...snapshots.map((name) => `test/fixtures/interface/${release}/${name}.txt`),
+        ...stored.map((path) => `test/fixtures/${release}/${path}`),
+      ],
+    )
+    expect(paths.filter((path) => !existsSync(path))).toEqual([])
+  })
+
+  it('that the page on compatibility names is in scripts/releases.mjs', () => {
+    const page = readFileSync('docs/reference/compatibility.md', 'utf8')
+    const named = [...page.matchAll(/^\| \d+\.\d+\.\d+ \| ([0-9a-f]{7}) \|/gm)].map(([, commit]) => commit)
+    expect(named).toContain(RELEASES[0])
+    expect(RELEASES).toEqual(expect.arrayContaining(named))
+  })
+})
