@@ -16,6 +16,7 @@ import { logbook } from './logbook/contract.js'
 import { measuring } from './measuring/contract.js'
 import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
+import { pki22 } from './pki/v2-2/contract.js'
 import { privacy } from './privacy/contract.js'
 
 /**
@@ -31,6 +32,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   pki,
   privacy,
   pki21,
+  pki22,
 ]
 
 const SYSTEM: SystemContracts = {
@@ -46,14 +48,35 @@ const SYSTEM: SystemContracts = {
  * const runtime = createRuntime({ contracts: [...BUILT_IN_CONTRACTS, weights], suite, genesis })
  * const { receipts, changes } = runtime.execute({ height: 1, timeMs }, [transaction], state)
  */
-export const createRuntime = (options: RuntimeOptions): Runtime =>
-  createEngine({ ...options, system: SYSTEM, codeHashes: CODE_HASHES, initial: initialVersions(options) })
+export function createRuntime(options: RuntimeOptions): Runtime {
+  const contracts = withAllVersions(options.contracts)
+  const initial = initialVersions(contracts, options.genesis)
+  return createEngine({ ...options, contracts, system: SYSTEM, codeHashes: CODE_HASHES, initial })
+}
 
-/** A program may leave out built-in contracts, also if the genesis names them. */
-function initialVersions({ contracts, genesis }: RuntimeOptions): Genesis['contracts'] {
-  const has = (list: readonly Contract[], name: string): boolean => list.some((contract) => contract.name === name)
-  const isLeftOut = (name: string): boolean => has(BUILT_IN_CONTRACTS, name) && !has(contracts, name)
-  return genesis.contracts && Object.fromEntries(Object.entries(genesis.contracts).filter(([name]) => !isLeftOut(name)))
+/**
+ * A built-in contract stands for all its versions, because a program cannot name those of later releases. A version that
+ * the program defines itself takes the place of a later built-in one with the same number.
+ */
+function withAllVersions(chosen: readonly Contract[]): readonly Contract[] {
+  const isBuiltIn = (contract: Contract): boolean => BUILT_IN_CONTRACTS.includes(contract)
+  const own = chosen.filter((contract) => !isBuiltIn(contract))
+  const available = BUILT_IN_CONTRACTS.filter((it) => it.follows === undefined || !has(own, it.name, it.version))
+  return chosen.flatMap((contract) => {
+    if (!isBuiltIn(contract)) return contract
+    const isFirst = chosen.find((it) => it.name === contract.name && isBuiltIn(it)) === contract
+    return isFirst ? available.filter(({ name }) => name === contract.name) : []
+  })
+}
+
+const has = (list: readonly Contract[], name: string, version?: string): boolean =>
+  list.some((contract) => contract.name === name && contract.version === (version ?? contract.version))
+
+/** A program may leave out a built-in contract, or replace it with its own, also if the genesis names it. */
+function initialVersions(contracts: readonly Contract[], genesis: Genesis): Genesis['contracts'] {
+  const isLeftOut = ([name, version]: readonly [string, string]): boolean =>
+    !has(contracts, name, version) && has(BUILT_IN_CONTRACTS, name, has(contracts, name) ? version : undefined)
+  return genesis.contracts && Object.fromEntries(Object.entries(genesis.contracts).filter((it) => !isLeftOut(it)))
 }
 
 /**

@@ -9,6 +9,7 @@ import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
 import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
+import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
 import type { privacy } from '../../src/contracts/privacy/contract.js'
 
 /** The compiler checks this test (`npm run check`). If it fails, run `npm run codegen`. */
@@ -22,7 +23,7 @@ interface Contracts {
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: typeof measuring
-  readonly pki: Changed<typeof pki, typeof pki21>
+  readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22 & { queries: object }>
   readonly privacy: typeof privacy
 }
 

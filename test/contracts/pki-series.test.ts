@@ -1,11 +1,10 @@
 import { expect, it } from 'vitest'
 import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
-import { pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { MeterChain, testKey } from './pki-support.js'
 import { genesisOf } from './support.js'
 
-/** Where pki 2.1.0 keeps counters. */
+/** Where the versions of pki keep counters. */
 
 const [one, two] = [testKey('p256', 1), testKey('p256', 2)]
 
@@ -14,6 +13,16 @@ function chainOf(pki: string): MeterChain {
   chain.enliven('meter', one)
   return chain
 }
+
+function switchTo(chain: MeterChain, version: string): void {
+  const [code] = BUILT_IN_CONTRACTS.filter((it) => it.name === 'pki' && it.version === version).map((it) =>
+    codeHashOf(it, nativeSuite),
+  )
+  const approved = [{ version, code: code ?? '', from: chain.height, proposal: 0 }]
+  chain.state.apply([{ key: 'governance/contracts/pki', value: canonicalBytes(approved) }])
+}
+
+const stored = (chain: MeterChain, key: string) => JSON.parse(new TextDecoder().decode(chain.state.get(key)))
 
 const changed = ({ changes }: MeterChain) => changes.map(({ key, value }) => `${value ? '+' : '-'}${key}`)
 
@@ -56,8 +65,7 @@ it('keeps the counters of an old key when the first batch is of a new one', asyn
 it('continues the counters and the chain that 2.0.0 left', async () => {
   const chain = chainOf('2.0.0')
   const { entry } = chain.own('meter', one, 5).value
-  const approved = [{ version: '2.1.0', code: codeHashOf(pki21, nativeSuite), from: chain.height, proposal: 0 }]
-  chain.state.apply([{ key: 'governance/contracts/pki', value: canonicalBytes(approved) }])
+  switchTo(chain, '2.1.0')
   expect(await countersOf(chain)).toEqual([5])
   expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
   const { value, events } = chain.own('meter', one, 6)
@@ -66,8 +74,8 @@ it('continues the counters and the chain that 2.0.0 left', async () => {
   expect(chain.own('meter', one, 6).code).toBe('pki/counter-replayed')
 })
 
-it('keeps the counters of each key when late records of an old key arrive between those of a new one', async () => {
-  const chain = chainOf('2.1.0')
+it.each(['2.1.0', '2.2.0'])('%s keeps the counters of two keys whose records alternate', async (version) => {
+  const chain = chainOf(version)
   chain.own('meter', one, 5)
   const timeMs = chain.timeMs
   chain.rotate('meter', one, two)
@@ -86,4 +94,32 @@ it('keeps the counters of each key when late records of an old key arrive betwee
   const replayed = 'pki/counter-replayed'
   expect(results.map(({ code }) => code)).toEqual(['', replayed, '', replayed, '', replayed])
   expect(await countersOf(chain)).toEqual([6, 2])
+})
+
+it('2.2.0 writes every counter where programs of 0.1.0 and of 0.2.0 read it', () => {
+  const chain = chainOf('2.2.0')
+  const sends = [
+    [1, () => chain.own('meter', one, 1)],
+    [9, () => chain.batch(chain.batchOf('meter', 2, 9), one)],
+    [10, () => chain.own('meter', one, 10)],
+  ] as const
+  for (const [counter, send] of sends) {
+    expect([send().code, changed(chain)]).toEqual(['', APART])
+    expect(stored(chain, 'pki/counters/meter/1')).toMatchObject({ record: { counter } })
+    expect(stored(chain, 'pki/records/meter')).toMatchObject({ key: 1, counters: { record: { counter } } })
+  }
+})
+
+it.each(['2.0.0', '2.1.0'])('2.2.0 continues what %s left, and that version continues after it', async (version) => {
+  const chain = chainOf(version)
+  chain.own('meter', one, 5)
+  switchTo(chain, '2.2.0')
+  expect(chain.own('meter', one, 5).code).toBe('pki/counter-replayed')
+  chain.rotate('meter', one, two)
+  expect(chain.own('meter', two, 3).events[0]?.data).toMatchObject({ inInstrument: { counter: 2 } })
+  expect([1, 2].map((key) => stored(chain, `pki/counters/meter/${key}`).record.counter)).toEqual([5, 3])
+  switchTo(chain, version)
+  expect([3, 4].map((counter) => chain.own('meter', two, counter).code)).toEqual(['pki/counter-replayed', ''])
+  switchTo(chain, '2.2.0')
+  expect(await countersOf(chain)).toEqual([5, 4])
 })

@@ -203,6 +203,36 @@ describe('the versions in a genesis', () => {
     expect(runtime.versions.map(({ name }) => name)).not.toContain('fuel')
   })
 
+  describe('let a program choose among the built-in contracts', () => {
+    const NAMES = ['governance', 'identity', 'pki']
+    const named = (name: string) => BUILT_IN_CONTRACTS.filter((it) => it.name === name)
+    const [first, newest] = [named('pki')[0], named('pki').at(-1)] as [Contract, Contract]
+    const pkiOf = (pki: readonly Contract[], contracts?: Readonly<Record<string, string>>) => {
+      const chain = new Chain(
+        [...named('governance'), ...named('identity'), ...pki],
+        genesisOf(contracts && { contracts }),
+      )
+      const inForce = chain.runtime.inForce(1, chain.state).versions
+      expect(inForce.map(({ name }) => name)).toEqual(NAMES)
+      return inForce.at(-1)
+    }
+
+    it.each([first, newest])('by name, if it finds pki $version', (found) => {
+      expect(pkiOf([found], foundingVersions())?.version).toBe(newest.version)
+      expect(pkiOf([found], { pki: '2.1.0' })?.version).toBe('2.1.0')
+      expect(pkiOf([found])?.version).toBe('2.0.0')
+    })
+
+    it('with a changed copy in the place of one', () => {
+      expect(pkiOf([{ ...first, queries: { ...first.queries } }], foundingVersions())?.version).toBe('2.0.0')
+    })
+
+    it('with a version of its own whose number a later release uses', () => {
+      const own = nextVersion(first, { version: newest.version })
+      expect(pkiOf([...named('pki'), own], foundingVersions())?.code).toBe(codeHashOf(own, nativeSuite))
+    })
+  })
+
   it.each([[[]], [null], [{ pki: 2 }], [{ pki: '2' }], [{ 'P K I': '2.0.0' }]])('cannot be %j', (contracts) => {
     const replicas = [{ ...VIEW[0], peerId: `12D3KooW${'a'.repeat(44)}` }]
     const text = (value: unknown) => JSON.stringify({ ...genesisOf(), replicas, contracts: value })

@@ -11,91 +11,92 @@ import { Instrument, KeyNumber } from '../arguments.js'
 import { loadInstrument, loadKey, NOT_ACTIVE } from '../instrument.js'
 import { SIGNATURE_COST } from '../measuring-key.js'
 import { demandEntitled, RECORD_AHEAD } from '../methods/anchor.js'
+import type { OpenSeries } from '../series.js'
 import { examineAnyRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { RECORD } from './arguments.js'
-import { seriesInChain } from './series.js'
 
-export const anchor = defineMethod({
-  summary:
-    'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
-  args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
-  roles: 'any',
-  cost: SIGNATURE_COST,
-  ahead: { task: examineAnyRecord, ...RECORD_AHEAD },
-  events: ['pki/anchored'],
-  refusals: [
-    'pki/unknown-instrument',
-    'pki/unknown-key',
-    'pki/bad-record',
-    'pki/counter-missing',
-    'pki/wrong-usage',
-    ...NOT_ACTIVE,
-    'pki/not-operator',
-    'pki/counter-replayed',
-    'pki/bad-signature',
-  ],
-  handler(ctx, { key: wanted, instrument, format }) {
-    const record = loadInstrument(ctx, instrument)
-    const key = loadKey(ctx, record, wanted)
-    const examined = ctx.run(examineAnyRecord, signingKey(key))
-    if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
-    const { signed, cryptographic, messageHash } = examined
-    if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
-    const { counter, counterSigned, stream } = signed
-    if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
-    const judgedMs = statedTime(signed, ctx.timeMs)
-    demandEntitled(ctx, record, key, judgedMs, counterSigned)
-    const series = seriesInChain(ctx.state, instrument, key.number)
-    const last = series.counters[stream]
-    if (!isNew(signed, last)) {
-      return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
-    }
-    if (cryptographic !== 'good') {
-      return ctx.refuse(
-        'pki/bad-signature',
-        `the signature by key ${key.number} of ${instrument} in the format ${format} is ${cryptographic}`,
-      )
-    }
-    const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
-    const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
-    const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
-    const inInstrument = series.append(ctx, Object.assign({}, series.counters, { [stream]: now }))
-    const { number } = key
-    const { organization } = ctx.caller
-    ctx.emit('pki/anchored', {
-      counter,
-      counterSigned,
-      findings,
-      format,
-      gap,
-      inInstrument,
-      instrument,
-      key: number,
-      messageHash,
-      organization,
-    })
-    const legal = judgeKey(record, key, { timeMs: judgedMs })
-    const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
-    // Clients need the local time to judge the key again by later events.
-    const localMs = signed.readings.at(-1)?.localMs
-    const verdict = isCertain ? 'entitled' : 'undecided'
-    const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
-    return {
-      counter,
-      counterSigned,
-      cryptographic: { verdict: cryptographic },
-      entry: ctx.transaction,
-      gap,
-      key: number,
-      legal: { knownAtHeight: ctx.height, ...local, status: 'active', timeMs: judgedMs, verdict },
-      previous: last?.counter ?? null,
-      quality: qualityOf(signed, findings),
-      quantity: quantityOf(signed),
-      readings: readingsOf(signed),
-    }
-  },
-})
+export const anchorIn = (openSeries: OpenSeries) =>
+  defineMethod({
+    summary:
+      'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
+    args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
+    roles: 'any',
+    cost: SIGNATURE_COST,
+    ahead: { task: examineAnyRecord, ...RECORD_AHEAD },
+    events: ['pki/anchored'],
+    refusals: [
+      'pki/unknown-instrument',
+      'pki/unknown-key',
+      'pki/bad-record',
+      'pki/counter-missing',
+      'pki/wrong-usage',
+      ...NOT_ACTIVE,
+      'pki/not-operator',
+      'pki/counter-replayed',
+      'pki/bad-signature',
+    ],
+    handler(ctx, { key: wanted, instrument, format }) {
+      const record = loadInstrument(ctx, instrument)
+      const key = loadKey(ctx, record, wanted)
+      const examined = ctx.run(examineAnyRecord, signingKey(key))
+      if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
+      const { signed, cryptographic, messageHash } = examined
+      if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)
+      const { counter, counterSigned, stream } = signed
+      if (counter === undefined) return ctx.refuse('pki/counter-missing', `the format ${format} contains no counter`)
+      const judgedMs = statedTime(signed, ctx.timeMs)
+      demandEntitled(ctx, record, key, judgedMs, counterSigned)
+      const series = openSeries(ctx.state, instrument, key.number)
+      const last = series.counters[stream]
+      if (!isNew(signed, last)) {
+        return ctx.refuse('pki/counter-replayed', `the last counter of key ${key.number} is ${last?.counter}`)
+      }
+      if (cryptographic !== 'good') {
+        return ctx.refuse(
+          'pki/bad-signature',
+          `the signature by key ${key.number} of ${instrument} in the format ${format} is ${cryptographic}`,
+        )
+      }
+      const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
+      const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
+      const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
+      const inInstrument = series.append(ctx, Object.assign({}, series.counters, { [stream]: now }))
+      const { number } = key
+      const { organization } = ctx.caller
+      ctx.emit('pki/anchored', {
+        counter,
+        counterSigned,
+        findings,
+        format,
+        gap,
+        inInstrument,
+        instrument,
+        key: number,
+        messageHash,
+        organization,
+      })
+      const legal = judgeKey(record, key, { timeMs: judgedMs })
+      const isCertain = judgeInAllZones(record, { key, signed, legal }, ctx.timeMs).verdict === 'entitled'
+      // Clients need the local time to judge the key again by later events.
+      const localMs = signed.readings.at(-1)?.localMs
+      const verdict = isCertain ? 'entitled' : 'undecided'
+      const local: { readonly localMs?: number } = localMs === undefined ? {} : { localMs }
+      return {
+        counter,
+        counterSigned,
+        cryptographic: { verdict: cryptographic },
+        entry: ctx.transaction,
+        gap,
+        key: number,
+        legal: { knownAtHeight: ctx.height, ...local, status: 'active', timeMs: judgedMs, verdict },
+        previous: last?.counter ?? null,
+        quality: qualityOf(signed, findings),
+        quantity: quantityOf(signed),
+        readings: readingsOf(signed),
+      }
+    },
+  })
 
 /** Returns the time at which the key must have been entitled. A zone that is not signed counts only as far as it is possible. */
 function statedTime(signed: SignedRecord, blockMs: TimeMs): TimeMs {

@@ -5,7 +5,7 @@ import { addKey, propose } from '../methods/proposal.js'
 import { emergencyRotate, rotate } from '../methods/rotation.js'
 import { instrumentIn } from '../queries.js'
 import type { PkiRefusal } from '../refusals.js'
-import { anchor } from './anchor.js'
+import { anchorIn } from './anchor.js'
 import { anchoredRoot, anchorRecords, fleetEvents, fleetRefusals } from './anchor-records.js'
 import { withAnyRecord } from './arguments.js'
 import { directory } from './directory.js'
@@ -21,7 +21,7 @@ export const changes = {
     addKey: withAnyRecord(addKey),
     rotate: withAnyRecord(rotate),
     emergencyRotate: withAnyRecord(emergencyRotate),
-    anchor,
+    anchor: anchorIn(seriesInChain),
     anchorBatch: anchorBatchIn(seriesOfBatches),
     anchorRecords,
   },

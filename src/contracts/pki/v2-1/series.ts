@@ -5,7 +5,7 @@ import { type OpenSeries, seriesApart } from '../series.js'
 /** The end of a chain. It may also hold the key that signed last, and its counters. */
 type ChainEnd = RecordChain & { readonly key?: number; readonly counters?: CountersRecord }
 
-const ends = table<ChainEnd>(recordChains.name)
+export const ends = table<ChainEnd>(recordChains.name)
 
 /**
  * Keeps the counters of the key that signed last in the end of the chain, so that a record changes one state key. Those of
