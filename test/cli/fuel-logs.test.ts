@@ -66,7 +66,21 @@ describe('a log of tank levels', () => {
     expect([committed(text), ...volumes(text)]).toEqual(times(2, 30_000_000))
   })
 
+  it.each([
+    ['a range that reaches past the last row', plain(), '1-6,7-999'],
+    ['a comment instead of a header', logOf('# export of the logger', (it, i) => `${i},${it}`)],
+    ['a title instead of a header', logOf('Speed test (car 7)', (it, i) => `${i};${it}`)],
+    ['too few titles', logOf('Time,Level', (it, i) => `${i},OK,${it}`)],
+    ['too many titles', logOf('Date,Time,Level', (it, i) => `${i},${it}`)],
+    ['a long remark below the rows', `${plain()}Stopped, by hand, at noon\n`],
+    ['an open quote below the rows', `${plain()}"cut off`],
+    ['a remark in the title', logOf('Time,Level (sensor 1)', (it, i) => `${i},${it}`)],
+  ])('is read by its rows as in release 0.1.0, with %s', (_, text, rows = ROWS.rows) => {
+    expect(committed(text, { ...ROWS, rows })).toBe(30_000_000)
+  })
+
   it.each<[string, string, LevelOptions]>([
+    ['over 150 km', `${stuck('Odometer (km);Fuel (%)', (i) => `${i * 30}`).replaceAll(',', '.')}a;b;c`, ROWS],
     ['line 2: the row is longer', logOf('Time,Fuel level (%)', (it, i) => `${i},${comma(it)}`), ROWS],
     ['the header says litres', logOf('Time,Fuel level (L)', (it, i) => `${i},${it / 2}`), ROWS],
     ['80.5 L is above the tank of 50 L', logOf('Time,Fuel level (L)', (it, i) => `${i},${it}`), {}],
@@ -86,7 +100,8 @@ describe('a log of tank levels', () => {
     ['line 4: the level "low" is not a number', plain().replace('2,20.5', '2,low'), ROWS],
     ['line 6: the time', logOf('Date,Fuel (%)', (it, i) => `2026-03-${i === 4 ? 10 : 10 + i},${it}`), {}],
     ['Title rows count', `Car 7\n${plain()}`, ROWS],
-    ['row 900 is beyond the end', plain(), { rows: '1-6,7-900' }],
+    ['a range has no level', plain(), { rows: '1-6,800-900' }],
+    ['line 2: the row is longer', logOf('# export', (it, i) => `${i},${comma(it)}`), ROWS],
     ['the ranges overlap', plain(), { rows: '1-9,4-12' }],
     ['the log has 2 refuels', plain([...LEVELS, ...LEVELS]), {}],
     ['the log shows no refuel', plain(times(9, 20)), {}],

@@ -2,9 +2,11 @@ import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
 import { say, usage } from '../../output.js'
 import { badTable, naming, readTableText } from '../../tables/records.js'
-import { isVolume } from './channels.js'
+import { parseTable } from '../../tables/table.js'
+import { isLogTitle, isVolume } from './channels.js'
 import { findRefuels, type Refuel } from './find-refuels.js'
 import { FULL_PPM, LEVEL_PPM_MIN, type Log, parseLog } from './log.js'
+import { regularTable } from './ragged.js'
 import { stuckCheck } from './stuck-sensor.js'
 import { fullLevel, levelsOf, originOf, type SurveyOptions, surveyLog } from './survey.js'
 
@@ -73,12 +75,12 @@ function refuelInRows(text: string, rows: string, options: LevelOptions): Chosen
   if (first <= end && next <= last) throw bad(': the ranges overlap')
   const isBefore = (line: number) => line >= first && line <= last
   const isAfter = (line: number) => line >= next && line <= end
-  const log = parseLog(text, options, (line) => isBefore(line) || isAfter(line))
+  const isChosen = (line: number) => isBefore(line) || isAfter(line)
+  const log = parseLog(isTable(text) ? text : (regularTable(text, origin, isChosen) ?? text), options, isChosen)
   const top = log.table.headerLine
   const bottom = Math.max(log.table.rows.at(-1)?.line ?? 0, log.table.dropped.at(-1)?.line ?? 0)
   const within = `Use rows from ${Math.max(0, top + 1 - origin)} to ${bottom - origin}, or leave out --rows. Title rows count.`
   if (Math.min(first, next) <= top) throw bad(`: the header is row ${top - origin} (line ${top})`, within)
-  if (Math.max(last, end) > bottom) throw bad(`: row ${Math.max(last, end) - origin} is beyond the end`, within)
   const [before = [], after = []] = [isBefore, isAfter].map((isIn) => log.samples.filter(({ line }) => isIn(line)))
   if (before.length === 0 || after.length === 0) throw bad(': a range has no level', within)
   const { refuels } = findRefuels(first < next ? log.samples : log.samples.toReversed(), fullLevel(log, undefined))
@@ -93,7 +95,17 @@ function refuelInRows(text: string, rows: string, options: LevelOptions): Chosen
   }
   const stuck = stuckCheck(log, options.distance, origin)({ before, after })
   if (stuck !== undefined) throw stuck
-  return { ...log, refuel: { before, after } }
+  const cut = Math.max(last, end) > bottom ? [`the table ends with row ${bottom - origin}`] : []
+  return { ...log, notes: [...log.notes, ...cut], refuel: { before, after } }
+}
+
+function isTable(text: string): boolean {
+  try {
+    return parseTable(text, isLogTitle).rows.length > 0
+  } catch (error) {
+    if (error instanceof EtalonError) return false
+    throw error
+  }
 }
 
 const LISTS = 'Write {"before": […], "after": […]} with many levels each, in ppm of the tank, or use --percent.'

@@ -77,7 +77,9 @@ export function parseLog(text: string, options: LogOptions, isChosen?: (line: nu
   )
   const cells = channel.rows.map((row) => ({ ...row, ...splitUnit(row.cells[channel.index] ?? '') }))
   const used = cells.filter(({ line }) => isUsed(line))
-  const unit = unitOf(channel, used, options, notes)
+  // With chosen rows, release 0.1.0 read a title such as `Level (sensor 1)`.
+  const isRemark = isChosen !== undefined && levelUnitOf(channel.unit) === undefined && !OTHER_UNIT.test(channel.unit)
+  const unit = unitOf(isRemark ? { ...channel, unit: '' } : channel, used, options, notes)
   const mark = decimalMarkOf(cells.map((it) => it.text))
   const dropped = [...table.dropped]
   const samples: Sample[] = []
@@ -94,6 +96,9 @@ export function parseLog(text: string, options: LogOptions, isChosen?: (line: nu
   if (samples.length === 0) throw badTable(`the column ${quoted(channel.name)} has no level above 0`, OTHER_COLUMN)
   return { table, channels, column: channel.name, unit, samples, dropped, notes }
 }
+
+/** Brackets in a title that name a unit, or say that the numbers are not yet levels. */
+const OTHER_UNIT = /^\S{1,3}$|gal|lit(?:er|re|ro)|raw|byte|ohm|volt|inch|miles|gram|count/
 
 const OTHER_COLUMN = 'Check the file, or choose another column with --column.'
 
