@@ -82,6 +82,7 @@ export function errorDocument(error: unknown): {
   readonly remedy: string
   readonly transaction?: string
   readonly validUntil?: string
+  readonly reportedCode?: string | undefined
 } {
   const { code, message, remedy } = knownError(error) ?? {
     code: 'cli/bug',
@@ -90,7 +91,14 @@ export function errorDocument(error: unknown): {
   }
   if (!(error instanceof OutcomeUnknownError)) return { code, message, remedy }
   const { id, validUntilMs } = error.transaction
-  return { code, message, remedy, transaction: id, validUntil: timeText(validUntilMs) }
+  return {
+    code,
+    message,
+    remedy,
+    transaction: id,
+    validUntil: timeText(validUntilMs),
+    reportedCode: error.reportedCode,
+  }
 }
 
 /** Returns an error that has a remedy, or `undefined` for a bug. */

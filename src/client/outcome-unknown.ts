@@ -15,12 +15,15 @@ import type { EncodedTransaction } from './transaction.js'
  */
 export class OutcomeUnknownError extends EtalonError {
   readonly transaction: EncodedTransaction
+  /** The code with which a replica refused the transaction. It is not confirmed, because that replica may be faulty. */
+  readonly reportedCode: string | undefined
 
   /** @param reason why there is no outcome, as a sentence without its period */
-  constructor(transaction: EncodedTransaction, reason: string, cause?: unknown) {
+  constructor(transaction: EncodedTransaction, reason: string, cause?: unknown, reportedCode?: string) {
     const { id, validUntilMs } = transaction
     const text = `${reason}. Transaction ${id} may have been executed. Otherwise, it can still be executed until ${timeText(validUntilMs)}`
     super('transaction/outcome-unknown', text, { cause })
     this.transaction = transaction
+    this.reportedCode = reportedCode
   }
 }

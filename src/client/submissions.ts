@@ -96,7 +96,7 @@ export class Submissions {
     if (!mayBeKept) throw error
     const refusal = attempts.findLast((attempt) => wasAnswered(attempt) && !mayHaveArrived(attempt))
     const reason = refusal && `${refusal.url} refused it (${refusal.error.code}: ${refusal.error.message})`
-    throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()), error)
+    throw new OutcomeUnknownError(transaction, reason ?? (await this.#reason()), error, refusal?.error.code)
   }
 
   /** As `EtalonClient.outcome`. */

@@ -95,9 +95,11 @@ describe('a refusal', () => {
 
   it('leaves the outcome unknown if no other replica can confirm it', async () => {
     const client = clientOf({ urls: [urls[0], 'http://127.0.0.1:1'], fetch: firstLies(refusing('identity/unknown')) })
-    await expect(client.submit('logbook', 'append', entry())).rejects.toThrow(
-      /refused it \(identity\/unknown.*may have/,
-    )
+    await expect(client.submit('logbook', 'append', entry())).rejects.toMatchObject({
+      code: 'transaction/outcome-unknown',
+      reportedCode: 'identity/unknown',
+      message: expect.stringMatching(/refused it \(identity\/unknown.*may have/),
+    })
   })
 
   it('does not count if the request only took too long', async () => {

@@ -119,7 +119,8 @@ class Submissions:
         try:
             receipt = yield from self.outcome(transaction)
         except OutcomeUnknownError as unknown:
-            raise OutcomeUnknownError(transaction, told) from unknown
+            refusals = (it.code for it in errors.values() if it.code not in TRANSIENT or it.code in _DECLINED)
+            raise OutcomeUnknownError(transaction, told, next(refusals, None)) from unknown
         if receipt is None:
             expired = EtalonError("transaction/expired", f"{transaction.id} was not executed before it expired: {told}")
             raise RefusedError(expired, transaction, unconfirmed=False)

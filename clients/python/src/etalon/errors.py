@@ -42,9 +42,13 @@ class RefusedError(EtalonError):
 
 
 class OutcomeUnknownError(EtalonError):
-    """The transaction may have been executed. Do not submit the call again: ask `Client.outcome(error.transaction)`."""
+    """The transaction may have been executed. Do not submit the call again: ask `Client.outcome(error.transaction)`.
 
-    def __init__(self, transaction: Transaction, reason: str) -> None:
+    `reported_code` is the code with which a replica refused it. That replica may be faulty.
+    """
+
+    def __init__(self, transaction: Transaction, reason: str, reported_code: str | None = None) -> None:
         super().__init__("transaction/outcome-unknown", f"the outcome of {transaction.id} is unknown: {reason}")
         self.remedy = "Do not submit the call again. Ask `client.outcome(error.transaction)` until it has an answer."
         self.transaction = transaction
+        self.reported_code = reported_code

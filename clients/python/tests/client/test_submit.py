@@ -158,6 +158,7 @@ def test_the_outcome_is_unknown_after_a_lost_answer_and_known_later(network):
 
     with pytest.raises(OutcomeUnknownError) as raised:
         network.client(lose, urls=network.urls[:1]).logbook.append(**note())
+    assert raised.value.reported_code == "api/unauthorized"
     transaction = pickle.loads(pickle.dumps(raised.value)).transaction
     assert network.client().outcome(transaction).transaction == transaction.id
     assert network.client().send(transaction.data).transaction == transaction.id
