@@ -86,6 +86,7 @@ export function readBatchRecord(
   otherState?: string,
 ): BatchRecordVerdict {
   const { record, index, path, receipt, instrument: ownState } = parse(text)
+  light.learnLinks([receipt, ownState, otherState])
   const { batch, root, anchored } = batchOfReceipt<AnchoredBatch>(light, receipt, 'pki/batch-anchored')
   const { count, instrument, key, firstCounter, lastCounter } = batch
   if (!isInBatch(suite.sha256, { root, count }, record, index, siblingsOf(path))) {

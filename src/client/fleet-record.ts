@@ -82,6 +82,7 @@ export function readFleetRecord(
 ): FleetRecordVerdict {
   const file = parse(text)
   const { instrument, key, record, index } = file
+  light.learnLinks([file.receipt, file.state, otherState])
   const { batch, root, anchored } = batchOfReceipt<AnchoredRecords>(light, file.receipt, 'pki/records-anchored')
   const { count, organization } = batch
   if (!verifyInclusion(suite.sha256, fleetLeaf(suite.sha256, file), index, count, siblingsOf(file.path), root)) {

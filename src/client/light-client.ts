@@ -35,6 +35,7 @@ import type {
   ViewId,
   ViewLink,
 } from '../types/index.js'
+import { linksIn } from './file-links.js'
 import { format2CertificateProblem } from './format-2.js'
 
 /**
@@ -160,6 +161,15 @@ export class LightClient {
   }
 
   /**
+   * Adds the valid links of receipts and state files. Call it before you verify files that belong together, because one of
+   * them may contain the recovery that left another one behind. It reports nothing; verifying a damaged file does.
+   * @param files texts, or their parsed JSON
+   */
+  learnLinks(files: Iterable<unknown>): void {
+    for (const file of files) this.follow(linksIn(this.#suite.sha256, file))
+  }
+
+  /**
    * Explains why a recovery statement for the newest known view is invalid, signatures aside. Returns nothing if it is
    * valid (rule T3).
    */
@@ -208,9 +218,10 @@ export class LightClient {
     const signers = signatures.map(({ replica, signature }) => `${replica}:${toHex(signature)}`)
     // The cache key covers the whole certificate, so a modified certificate is verified again.
     const fingerprint = [height, kind, view, regency, ...signers].join()
-    if (this.#checked.get(certificate.header) === fingerprint) return undefined
+    // Before the cache, because a recovery may have become known since.
     const known = this.#viewOf(certificate)
     if (known === undefined) return this.#unknown(certificate)
+    if (this.#checked.get(certificate.header) === fingerprint) return undefined
     const network = { networkId: this.networkId, suite: this.#suite }
     const problem = this.#isFormat2
       ? format2CertificateProblem({ ...certificate, kind: 'persist', digest: certificate.header }, known, network)

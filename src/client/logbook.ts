@@ -170,6 +170,7 @@ export function readLogExport(
   if (document === undefined)
     return { problem: newerText(text, 'the export')?.message ?? 'this is not an export of a log' }
   const { chain, filter, receipts, end } = document
+  light.learnLinks([...receipts, end])
   const spec = logChain(chain)
   const events: ChainedEvent[] = []
   for (const receipt of receipts) {

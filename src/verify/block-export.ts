@@ -35,14 +35,16 @@ export interface ExportSummary {
 }
 
 /**
+ * @param readLines returns the lines. They are read twice, because a later link may be a recovery that left blocks behind
  * @param name name of the file in messages
  * @throws EtalonError `release/newer`
  */
 export async function verifyExport(
   light: LightClient,
-  lines: AsyncIterable<string> | Iterable<string>,
+  readLines: () => AsyncIterable<string> | Iterable<string>,
   name: string,
 ): Promise<ExportSummary> {
+  for await (const text of readLines()) if (text.includes('"etalon-view-1"')) light.learnLinks([text])
   const archive = isFormat2(light.genesis) ? new (await import('../format-2/index.js')).ArchiveCheck(light) : undefined
   let range: { readonly from: Height; readonly to: Height } | undefined
   let transactions = 0
@@ -54,7 +56,7 @@ export async function verifyExport(
     ...(archive === undefined ? {} : { state: archive.state ?? null }),
     ...(problem === undefined ? {} : { problem }),
   })
-  for await (const text of lines) {
+  for await (const text of readLines()) {
     number += 1
     if (text.trim() === '') continue
     const line = parsed(text)

@@ -113,7 +113,7 @@ async function verifyProven(
     case 'log-export':
       return { kind, valid: true, ...verifyLogExport(light, text) }
     case 'block-export':
-      return { kind, ...(await verifyExport(light, text.split(/\r\n?|\n/), 'the file')) }
+      return { kind, ...(await verifyExport(light, () => text.split(/\r\n?|\n/), 'the file')) }
   }
 }
 

@@ -40,6 +40,7 @@ export interface NamedText {
  * @throws EtalonError `receipt/other-network`, `receipt/not-proven`, and those of `readInstrumentState`
  */
 export function verifyReceipt(light: LightClient, text: string, proof?: NamedText): ReceiptVerdict {
+  light.learnLinks([text, proof?.text])
   const read = light.readReceipt(text)
   if ('problem' in read) throw notProven(text, toHex(light.networkId), read.problem)
   const summary = summarize(light.genesis, light.networkId, read.proven)

@@ -18,7 +18,7 @@ const verify = checking('verify')
   .description('verify an exported file offline, against the genesis alone')
   .argument('<file>', 'file written by `etalon export`')
   .action(async (path, options) => {
-    const summary = await verifyExport(new LightClient(genesisOf(options), nativeSuite), linesOf(path), path)
+    const summary = await verifyExport(new LightClient(genesisOf(options), nativeSuite), () => linesOf(path), path)
     printExport(options.json, summary)
   })
 

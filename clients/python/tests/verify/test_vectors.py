@@ -55,3 +55,7 @@ def test_network(name: str) -> None:
 def test_file(case: Any) -> None:
     verdict, reason = CASES.verdict(case)
     assert verdict == case["verdict"], reason
+
+
+def test_records_that_contain_a_recovery() -> None:
+    assert Cases(vectors("recovery.json")).disagreements() == []

@@ -38,7 +38,7 @@ export async function printProven(
       return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true })
     }
     case 'block-export': {
-      const lines = bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/)
+      const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
       const summary = { kind, ...(await verifyExport(light, lines, path)) }
       return (await import('../export.js')).printExport(options.json, summary)
     }

@@ -49,6 +49,16 @@ def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) ->
     closed(document, "the file", "format record index path receipt" + (" instrument key" if fleet else ""), member)
     files: list[object] = [as_text(document[member], member)] if member in document else []
     files += [] if newer_state is None else [newer_state]
+    anchored, states, learned = _prove_parts(chain, document, files, fleet)
+    if len(learned.views) > len(chain.views):
+        # A later part may contain the recovery that left an earlier one behind.
+        _prove_parts(learned, document, files, fleet)
+    return _judge(anchored, max(states, key=lambda state: state.height, default=None)), learned
+
+
+def _prove_parts(
+    chain: Chain, document: dict[str, Any], files: list[object], fleet: bool
+) -> tuple[Anchored, list[State], Chain]:
     receipt, chain = prove_receipt(chain, *_open_part(as_text(document["receipt"], "receipt"), "receipt"))
     anchored = prove_anchored(document, receipt, fleet)
     states = []
@@ -59,7 +69,7 @@ def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) ->
             state.exists and state.key == f"pki/instruments/{anchored.instrument}",
             f"the state file has no value for the instrument {anchored.instrument[:64]!r}",
         )
-    return _judge(anchored, max(states, key=lambda state: state.height, default=None)), chain
+    return anchored, states, chain
 
 
 def _open_part(file: object, kind: str) -> tuple[str, dict[str, Any]]:
