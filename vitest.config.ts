@@ -75,7 +75,7 @@ const FIRST = [
   'test/model/',
 ]
 
-/** Files whose searches are larger in `npm run test:long`. */
+/** Files whose searches are larger in `npm run test:campaigns`. */
 const searches = (): string[] =>
   readdirSync(at('test'), { recursive: true, encoding: 'utf8' })
     .map((name) => `test/${name}`)
@@ -90,7 +90,8 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
 function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project('releases', { include: [RELEASES] })]
-  if (tier === 'long') return [project('long', { include: [...LONG, ...searches()] })]
+  if (tier === 'long') return [project('long', { include: LONG })]
+  if (tier === 'searches') return [project('searches', { include: searches() })]
   const leftOut = { quick: [...LONG, ...SLOW], short: LONG }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
   const exclude = [MOCKING, RELEASES, ...leftOut]

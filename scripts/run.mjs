@@ -62,6 +62,7 @@ const COMMANDS = {
   test: () => tests(rest.some((word, i) => word.includes('test/') && rest[i - 1] !== '--exclude') ? 'named' : 'short'),
   quick: () => tests('quick', QUICK),
   long: () => tests('long'),
+  searches: () => tests('searches'),
   // Tests against the released builds, which need the git history.
   releases: () => {
     for (const commit of RELEASES) releasedBuild(commit)

@@ -7,6 +7,7 @@ import { decodeTransaction } from '../../src/codec/transaction.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { derSeal } from '../../src/formats/records/record.js'
+import { shortOrLong } from '../support/search.js'
 import { type Files, judgeOf } from './proofs/cases.js'
 import { fileVectors } from './proofs/make-files.js'
 import { signatureVectors, transactionVectors } from './proofs/make-signatures.js'
@@ -70,7 +71,7 @@ describe('the vectors of the specification', () => {
 it('judges seeded mutations without an unexpected error, and accepts only those that keep the content', () => {
   const out = process.env.ETALON_MUTATIONS
   const random = new Random(6962)
-  const cases = Array.from({ length: out === undefined ? 1_000 : 100_000 }, (_, i) => {
+  const cases = Array.from({ length: out === undefined ? 1_000 : shortOrLong(10_000, 100_000) }, (_, i) => {
     const base = random.below(files.bases.length)
     const edit = mutation(random, files.bases[base]?.text ?? '')
     return { name: `mutation ${i}`, base, edit, verdict: verdictOn(base, edit) }

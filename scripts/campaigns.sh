@@ -1,0 +1,56 @@
+#!/usr/bin/env bash
+# `npm run test:campaigns`: the searches and campaigns that take too long for every commit.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+node scripts/setup.mjs
+
+work=$(mktemp -d)
+background=
+trap '[ -z "$background" ] || kill -- "-$background" 2>/dev/null; rm -rf "$work"' EXIT
+
+step() { echo "== $SECONDS s: $1" >&2; }
+
+# Runs a program that prints JSON, and checks a condition on it.
+expect() {
+  local result
+  result=$(mktemp -p "$work")
+  node "${@:2}" | tee "$result"
+  node scripts/check-json.mjs "$result" "$1"
+}
+
+simulations() {
+  renice -n 19 -p "$BASHPID" >/dev/null
+  expect 'violations === 0 && stuck === 0 && simulatedHours >= 40' dist/src/sim/main.js --seeds 40 --hours 1 --json
+  expect 'violations === 0 && scenarios === 60' dist/src/sim/main.js --twins 3 --sample 60 --json
+  node scripts/model.mjs cores --first 1000 --size 20
+  expect 'worlds.baseline.sensitivity === 1' dist/bench/worlds/main.js fuel --world baseline --seeds 1 --json
+  expect 'diskBytes > 0' dist/bench/main.js ledger --blocks 1200 --transactions 50 --keys 100 --retain 400
+  expect 'Object.keys(micros).length > 0' dist/bench/main.js micro --quick --json
+}
+
+# They need no real time, so they run whenever the rest leaves a core idle. The trap ends their process group.
+set -m
+simulations </dev/null >"$work/simulations.out" 2>&1 &
+background=$!
+set +m
+
+export ETALON_MUTATIONS="$work/mutations.json"
+step 'searches at their full size'
+node scripts/run.mjs searches
+step 'the Python verifier on the same mutations'
+clients/python/check.sh
+
+step 'chaos'
+expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
+  dist/bench/chaos/main.js --minutes 0.5 --json
+
+step 'CPU time against the last report'
+node dist/bench/main.js check
+
+step 'simulator, model and worlds'
+status=0
+wait "$background" || status=$?
+background=
+cat "$work/simulations.out"
+[ "$status" = 0 ]
+step 'all campaigns passed'
