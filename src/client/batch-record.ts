@@ -4,7 +4,7 @@ import { parseExactJson } from '../base/exact-json.js'
 import { withoutMark } from '../base/file-text.js'
 import { newerFormat, refuseNewer } from '../base/formats.js'
 import type { CryptoSuite } from '../crypto/index.js'
-import { isBareRecord, readAnyRecord } from '../domain/pki/any-record.js'
+import { isBareRecord } from '../domain/pki/any-record.js'
 import { type BatchLegalVerdict, judgeInAllZones } from '../domain/pki/batch-verdict.js'
 import { assess, type RecordFinding } from '../domain/pki/findings/findings.js'
 import type { InstrumentRecord } from '../domain/pki/key-status.js'
@@ -12,6 +12,7 @@ import { judgeRecord } from '../domain/pki/record-verdict.js'
 import type { BareRecord, CryptographicVerdict, SignedRecord } from '../domain/pki/signed-record.js'
 import { isProblem } from '../formats/problem.js'
 import type { Height, TimeMs } from '../types/index.js'
+import { readCorrectedRecord } from './corrected-record.js'
 import type { LightClient } from './light-client.js'
 import { instrumentStateKey, isInBatch } from './pki.js'
 import { readStateFile } from './state-file.js'
@@ -176,7 +177,7 @@ export function judgeByStates(
   const { keys, height: knownAtHeight } = state
   const anchoredMs = anchored.timeMs
   const { serial } = keys
-  const judged = judgeRecord(suite, keys, { ...record, instrument }, { number, anchoredMs }, readAnyRecord)
+  const judged = judgeRecord(suite, keys, { ...record, instrument }, { number, anchoredMs }, readCorrectedRecord)
   if (isProblem(judged)) {
     const cryptographic = { verdict: 'malformed', problem: judged.problem } as const
     return { cryptographic, legal: null, knownAtHeight, quality: { findings: [] } }

@@ -27,15 +27,17 @@ const CLOCKS: Readonly<Record<string, ClockState>> = {
   S: 'synchronized',
 }
 
-/** Units in D-SI notation, by their names in records. */
-export type UnitNames = Readonly<Record<string, string>>
+/** The parts in which readers of the format differ. */
+export interface OcmfDialect {
+  /** Units in D-SI notation, by their names in records. */
+  readonly units: Readonly<Record<string, string>>
+  readonly parseTime: typeof parseOcmfTime
+}
 
-/** Units of the format (table 20). */
-export const OCMF_UNITS: UnitNames = {
-  kWh: '\\kilo\\watt\\hour',
-  Wh: '\\watt\\hour',
-  mOhm: '\\milli\\ohm',
-  uOhm: '\\micro\\ohm',
+/** The format as it is specified, with the units of its table 20. */
+export const PLAIN_OCMF: OcmfDialect = {
+  units: { kWh: '\\kilo\\watt\\hour', Wh: '\\watt\\hour', mOhm: '\\milli\\ohm', uOhm: '\\micro\\ohm' },
+  parseTime: parseOcmfTime,
 }
 
 const REASONS = /^[BCXELRAPST]$/
@@ -47,7 +49,7 @@ export interface ReadReadings {
   readonly notes: readonly string[]
 }
 
-export function parseReadings(list: JsonText | undefined, units: UnitNames = OCMF_UNITS): ReadReadings {
+export function parseReadings(list: JsonText | undefined, dialect: OcmfDialect = PLAIN_OCMF): ReadReadings {
   if (!Array.isArray(list) || list.length === 0) return { readings: [], notes: ['the record has no readings RD'] }
   const notes: string[] = []
   const readings: Reading[] = []
@@ -58,7 +60,7 @@ export function parseReadings(list: JsonText | undefined, units: UnitNames = OCM
     }
     if (isJsonObject(item)) {
       inherit(inherited, item)
-      readings.push(parseReading(inherited, item.get('RV'), units, note))
+      readings.push(parseReading(inherited, item.get('RV'), dialect, note))
     } else note('it is not an object')
   }
   if (list.length > OCMF_READINGS_MAX) notes.push(`the readings after number ${OCMF_READINGS_MAX} are not read`)
@@ -76,16 +78,16 @@ function inherit(inherited: Map<string, JsonText>, item: JsonObject): void {
 type Note = (text: string) => void
 
 /** @param raw the field RV, which is never inherited */
-function parseReading(members: JsonObject, raw: JsonText | undefined, units: UnitNames, note: Note): Reading {
+function parseReading(members: JsonObject, raw: JsonText | undefined, dialect: OcmfDialect, note: Note): Reading {
   const reason = textOf(members, 'TX')
   if (reason !== '' && !REASONS.test(reason)) note(`the reason TX ${shown(reason)} is unknown`)
   const meter = textOf(members, 'ST')
   if (!METER_STATES.test(meter)) note(`the state of the meter ST ${shown(meter)} is unknown`)
   const errors = textOf(members, 'EF')
   if (!/^[Et]{0,2}$/.test(errors)) note(`the error flags EF ${shown(errors)} are unknown`)
-  const { timeMs, clock } = parseTime(members.get('TM'), note)
+  const { timeMs, clock } = parseTime(members.get('TM'), dialect, note)
   const { value, obis, accumulating, unit } =
-    raw === undefined ? NOTHING_MEASURED : parseMeasured(members, raw, units, note)
+    raw === undefined ? NOTHING_MEASURED : parseMeasured(members, raw, dialect, note)
   return { timeMs, clock, reason: reason === '' ? undefined : reason, meter, errors, value, obis, accumulating, unit }
 }
 
@@ -103,7 +105,7 @@ type Measured = Pick<Reading, 'value' | 'obis' | 'accumulating' | 'unit'>
 
 const NOTHING_MEASURED: Measured = { value: undefined, obis: undefined, accumulating: false, unit: undefined }
 
-function parseMeasured(members: JsonObject, raw: JsonText, units: UnitNames, note: Note): Measured {
+function parseMeasured(members: JsonObject, raw: JsonText, { units }: OcmfDialect, note: Note): Measured {
   // Some manufacturers write the number as a text padded with spaces.
   const text = isJsonNumber(raw) ? raw.number : typeof raw === 'string' ? raw.trim() : ''
   const value = parseDecimal(text) === undefined ? undefined : text
@@ -120,10 +122,10 @@ function parseMeasured(members: JsonObject, raw: JsonText, units: UnitNames, not
   return { value, obis: formatObis(obis), accumulating: isAccumulating(obis), unit }
 }
 
-function parseTime(value: JsonText | undefined, note: Note): Pick<Reading, 'timeMs' | 'clock'> {
+function parseTime(value: JsonText | undefined, dialect: OcmfDialect, note: Note): Pick<Reading, 'timeMs' | 'clock'> {
   const [text = '', letter = '', ...rest] = typeof value === 'string' ? value.split(' ') : []
   const clock = Object.hasOwn(CLOCKS, letter) && rest.length === 0 ? CLOCKS[letter] : undefined
-  const time = parseOcmfTime(text)
+  const time = dialect.parseTime(text)
   if (clock === undefined) note('the time TM does not end in a blank and one of the states U, I, R, S')
   if (isProblem(time)) note('the time TM is not like 2018-07-24T13:22:04,000+0200')
   return { timeMs: isProblem(time) ? undefined : time.timeMs, clock: clock ?? 'unknown' }

@@ -2,7 +2,7 @@ import { fromBase64, fromHex } from '../base/bytes.js'
 import type { EcdsaCurve } from '../crypto/curve-names.js'
 import type { EcdsaScheme } from '../crypto/ecdsa.js'
 import { isJsonObject, type JsonObject, parseJsonText } from './json-text.js'
-import { OCMF_UNITS, parseReadings, type UnitNames } from './ocmf-readings.js'
+import { type OcmfDialect, PLAIN_OCMF, parseReadings } from './ocmf-readings.js'
 import { isProblem, type Problem } from './problem.js'
 import type { Reading } from './reading.js'
 import { derSeal, RECORD_LENGTH_MAX } from './records/record.js'
@@ -56,7 +56,7 @@ const CURVE_NAMES: Readonly<Record<string, EcdsaCurve>> = {
 /** Default if `SA` is missing (format, table 8 and table 22). */
 const DEFAULT_ALGORITHM = 'ECDSA-secp256r1-SHA256'
 
-export function parseOcmf(text: string, units: UnitNames = OCMF_UNITS): Ocmf | Problem {
+export function parseOcmf(text: string, dialect: OcmfDialect = PLAIN_OCMF): Ocmf | Problem {
   if (text.length > RECORD_LENGTH_MAX) return { problem: `the record has more than ${RECORD_LENGTH_MAX} characters` }
   const trimmed = text.trim()
   // The payload may contain bars.
@@ -68,17 +68,17 @@ export function parseOcmf(text: string, units: UnitNames = OCMF_UNITS): Ocmf | P
   const signed = parseSignature(seal.value)
   if (isProblem(signed)) return signed
   const payload = trimmed.slice(5, bar)
-  return withPayload(signed, payload, units)
+  return withPayload(signed, payload, dialect)
 }
 
 type OcmfSeal = Pick<Ocmf, 'scheme' | 'signature' | 'isDer'>
 
-function withPayload({ scheme, signature, isDer }: OcmfSeal, payload: string, units: UnitNames): Ocmf {
+function withPayload({ scheme, signature, isDer }: OcmfSeal, payload: string, dialect: OcmfDialect): Ocmf {
   const read = parseJsonText(payload)
   const members: JsonObject = !isProblem(read) && isJsonObject(read.value) ? read.value : new Map()
   const page = parsePagination(members)
   const version = members.get('FV')
-  const { readings, notes } = parseReadings(members.get('RD'), units)
+  const { readings, notes } = parseReadings(members.get('RD'), dialect)
   const unreadable = isProblem(read) ? read.problem : 'it is not an object'
   return {
     scheme,

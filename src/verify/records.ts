@@ -1,5 +1,5 @@
+import { readCorrectedRecord } from '../client/corrected-record.js'
 import { nativeSuite } from '../crypto/native.js'
-import { readAnyRecord } from '../domain/pki/any-record.js'
 import type { RecordFinding } from '../domain/pki/findings/findings.js'
 import {
   type BareRecord,
@@ -99,14 +99,14 @@ function check(record: BareRecord, given: GivenKey | undefined, contained: strin
     return unread('unknown', 'malformed', 'it is in no known format, and no signature is given for it')
   }
   const input = { ...record, instrument: '' }
-  const first = readAnyRecord('p256', input)
+  const first = readCorrectedRecord('p256', input)
   if (isProblem(first)) return unread(format, 'malformed', first.problem)
   const curve = isPlain(format) ? undefined : curveOf(first)
   const statedText = contained ?? first.publicKey
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
   const key = first.unchecked === undefined ? (given?.(curve) ?? stated) : undefined
   // Formats without an own signature scheme use that of the key.
-  const signed = key === undefined ? first : readAnyRecord(key.curve, input)
+  const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
   const source = given === undefined ? 'stated' : 'given'
   const isOther = given !== undefined && statedText !== undefined && stated?.key !== key?.key

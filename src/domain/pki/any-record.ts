@@ -13,11 +13,16 @@ import {
 /** All formats of records. Replicas read them from pki 2.1.0 on. */
 export const RECORD_FORMATS: readonly RecordFormat[] = [...new Set([...CONTRACT_FORMATS, ...METER_FORMAT_NAMES])]
 
-/** Reads a record in any format. */
-export const readAnyRecord: RecordReader = (curve, input) => {
-  const { format, message } = input
-  return isMeterFormat(format) ? withReadings(input, readMeterRecord(format, message)) : readRecord(curve, input)
-}
+/** Returns a reader of all formats, given one for the formats of meters. */
+export const anyRecordReader =
+  (readMeter: typeof readMeterRecord): RecordReader =>
+  (curve, input) => {
+    const { format, message } = input
+    return isMeterFormat(format) ? withReadings(input, readMeter(format, message)) : readRecord(curve, input)
+  }
+
+/** Reads a record in any format as the contract does. Offline verdicts use `readCorrectedRecord`. */
+export const readAnyRecord: RecordReader = anyRecordReader(readMeterRecord)
 
 const isMeterFormat = (format: RecordFormat): format is MeterFormatName =>
   METER_FORMAT_NAMES.some((name) => name === format)

@@ -4,7 +4,7 @@ import { compactSignature, type EcdsaScheme } from '../../crypto/ecdsa.js'
 import { type RsaScheme, verifyRsa } from '../../crypto/rsa.js'
 import type { CryptoSuite } from '../../crypto/suite.js'
 import { parseJws } from '../../formats/jws.js'
-import { OCMF_UNITS } from '../../formats/ocmf-readings.js'
+import { PLAIN_OCMF } from '../../formats/ocmf-readings.js'
 import { isProblem, type Problem } from '../../formats/problem.js'
 import type { PublicKey } from '../../formats/public-key.js'
 import { CLOCK_STATES, type ClockState, type Reading } from '../../formats/reading.js'
@@ -85,7 +85,7 @@ export type RecordReader = (curve: SigningCurve, input: RecordInput) => SignedRe
 export const readRecord: RecordReader = (curve, input) => {
   switch (input.format) {
     case 'ocmf':
-      return withReadings(input, readOcmf(input.message, OCMF_UNITS))
+      return withReadings(input, readOcmf(input.message, PLAIN_OCMF))
     case 'jws':
       return readJws(input)
     case 'etalon-1':

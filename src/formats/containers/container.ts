@@ -1,5 +1,6 @@
+import { readCorrected } from '../corrections.js'
 import { isProblem, type Problem } from '../problem.js'
-import { meterFormatOf, readMeterRecord } from '../records/formats.js'
+import { meterFormatOf } from '../records/formats.js'
 import { captureRecords } from './capture.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'
@@ -117,5 +118,5 @@ function isWhole(text: string, [record = unnamed(''), ...others]: readonly Conte
 
 function isReadable(text: string): boolean {
   const format = meterFormatOf(text)
-  return format !== undefined && !isProblem(readMeterRecord(format, text))
+  return format !== undefined && !isProblem(readCorrected(format, text))
 }

@@ -29,6 +29,7 @@ def jws(payload: str, header: str = '{"alg":"ES256"}') -> str:
         (f'{{"PG":"F0","RD":[{{}},{{"TM":"{TIME} S"}}]}}', 0, None),
         (f'{{"RD":[{{"TM":"early I"}},{{"TM":"{TIME} R"}}]}}', None, TIME_MS),
         ('{"RD":[{"TM":"2018-07-24T06:52:04,000-0430 S"}]}', None, TIME_MS),
+        ('{"RD":[{"TM":"2018-07-24T06:52:04,000-04:30 S"}]}', None, TIME_MS),
         ('{"RD":[{"TM":"2018-02-29T13:22:04,000+0200 S"}]}', None, None),
         ('{"RD":[{"TM":"2018-07-24T13:22:04,000+1500 S"}]}', None, None),
         ('{"PG":"T9007199254740992"}', None, None),

@@ -25,7 +25,7 @@ _ALGORITHM = re.compile(f"ECDSA-({'|'.join(_CURVES)})-SHA(256|384|512)")
 _SEAL_DEFAULTS = {"SA": "ECDSA-secp256r1-SHA256", "SE": "hex", "SM": "application/x-der"}
 _PAGE = re.compile("[TF](0|[1-9][0-9]{0,15})")
 _TIME_WITH_CLOCK = re.compile("([^ ]*) [IRS]")
-_TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d),(\d{3})([+-])(0\d|1[0-4])([0-5]\d)", re.ASCII)
+_TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d),(\d{3})([+-])(0\d|1[0-4]):?([0-5]\d)", re.ASCII)
 
 
 def read_ocmf(message: str) -> Reading:

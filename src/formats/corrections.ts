@@ -1,0 +1,21 @@
+import { parseOcmfTime } from './civil-time.js'
+import type { OcmfDialect } from './ocmf-readings.js'
+import type { Problem } from './problem.js'
+import { readMeterRecord } from './records/formats.js'
+import { FIELD_OCMF, readOcmf } from './records/ocmf.js'
+import type { MeterFormatName, MeterRecord } from './records/record.js'
+
+/**
+ * Released contracts reach the parsers in frozen/, so their results never change. Offline verification reads records
+ * through this file, which passes those parsers the parts that it corrects.
+ */
+
+const OCMF: OcmfDialect = {
+  ...FIELD_OCMF,
+  // Some stations write the offset as `+01:00`, where the format has `+0100`.
+  parseTime: (text) => parseOcmfTime(text.replace(/([+-]\d\d):(\d\d)$/, '$1$2')),
+}
+
+/** Reads a record of a format by today's rules. Never throws. */
+export const readCorrected = (format: MeterFormatName, text: string): MeterRecord | Problem =>
+  format === 'ocmf' ? readOcmf(text, OCMF) : readMeterRecord(format, text)
