@@ -19,7 +19,7 @@ export function releasesSince(commit) {
   return RELEASES.slice(RELEASES.indexOf(commit))
 }
 
-/** Folder of all builds. The tests in test/releases read the same variable. */
+/** Folder of all builds. */
 export const releasesFolder = resolve(process.env.ETALON_RELEASES ?? join(root, '.releases'))
 
 /** @param {string} commit */

@@ -1,3 +1,4 @@
+import type { Genesis } from '../../src/types/index.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Driver } from './driver.js'
@@ -41,10 +42,18 @@ export class Tally {
 
 /**
  * Generates the calls of a seed from the state of the released build, and performs each step on both builds.
+ * @param contracts the versions that the genesis names, by default none
  * @throws Error at the first difference
  */
-export async function compareSeed(released: Build, own: Build, seed: number, tally: Tally): Promise<void> {
-  const start = { name: `seed ${seed}`, genesis: genesisWith(seed % 3), probe: false }
+export async function compareSeed(
+  released: Build,
+  own: Build,
+  seed: number,
+  tally: Tally,
+  contracts?: Genesis['contracts'],
+): Promise<void> {
+  const genesis = { ...genesisWith(seed % 3), ...(contracts && { contracts }) }
+  const start = { name: `seed ${seed}`, genesis, probe: false }
   const machine = new Machine(own, start)
   const driver = await Driver.start(released, start, async (entry) => {
     const [step, outcome] = entry

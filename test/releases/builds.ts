@@ -1,17 +1,16 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-
-export type Release = '138621a' | '1e5742b'
+import { releasesFolder } from '../../scripts/releases.mjs'
 
 /** Returns the folder of a released build, which `npm run test:releases` made from the git history. */
-export function releaseFolder(release: Release): string {
-  const folder = join(process.env.ETALON_RELEASES ?? '.releases', release)
+export function releaseFolder(release: string): string {
+  const folder = join(releasesFolder, release)
   if (!existsSync(join(folder, '.built'))) throw new Error(`${release} is not built; run \`npm run test:releases\``)
   return folder
 }
 
 /** Imports a compiled module of a released build, such as `src/contracts/index.js`. */
-export async function importReleased<T>(release: Release, path: string): Promise<T> {
+export async function importReleased<T>(release: string, path: string): Promise<T> {
   return (await import(/* @vite-ignore */ pathToFileURL(join(releaseFolder(release), 'dist', path)).href)) as T
 }

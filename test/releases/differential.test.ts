@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
 import { type Build, loadBuild, THIS_BUILD } from '../history/build.js'
 import { compareSeed, Tally } from '../history/compare.js'
 import { releaseFolder } from './builds.js'
@@ -14,8 +15,12 @@ function count(name: string, usual: number): number {
 const FIRST_SEED = count('ETALON_FIRST_SEED', 1)
 const SEEDS = Array.from({ length: count('ETALON_SEEDS', 3) }, (_, index) => FIRST_SEED + index)
 
-describe('this build and release 0.1.0', async () => {
-  const released = await loadBuild(releaseFolder('1e5742b'))
+describe.each(releasesSince('1e5742b'))('this build and the release %s', async (release) => {
+  const released = await loadBuild(releaseFolder(release))
+  const newest = new Map(released.BUILT_IN_CONTRACTS.map((it) => [it.name, it]))
+  // The versions of a network that the release founds. 1e5742b names none in a genesis.
+  const versions =
+    release === '1e5742b' ? undefined : Object.fromEntries([...newest].map(([name, it]) => [name, it.version]))
   const tally = new Tally()
 
   it('are different code', () => {
@@ -23,18 +28,18 @@ describe('this build and release 0.1.0', async () => {
   })
 
   it.each(SEEDS)('agree on the calls of seed %i', async (seed) => {
-    await compareSeed(released, THIS_BUILD, seed, tally)
+    await compareSeed(released, THIS_BUILD, seed, tally, versions)
   })
 
   it('were compared on calls of which many succeed and many are refused', () => {
-    process.stdout.write(`${SEEDS.length} seeds from ${FIRST_SEED}: ${tally}\n`)
+    process.stdout.write(`${release}, ${SEEDS.length} seeds from ${FIRST_SEED}: ${tally}\n`)
     expect(tally.done / tally.transactions).toBeGreaterThan(0.4)
     expect(tally.done / tally.transactions).toBeLessThan(0.8)
   })
 
   // One seed has one number of endorsements, and with none of them nothing can be endorsed.
   it.runIf(SEEDS.length >= 3)('were compared on a success of every method and query', () => {
-    const calls = released.BUILT_IN_CONTRACTS.flatMap(({ name, methods, queries }) => [
+    const calls = [...newest.values()].flatMap(({ name, methods, queries }) => [
       ...Object.keys(methods).map((method) => `method ${name}.${method}`),
       ...Object.keys(queries).map((query) => `query ${name}.${query}`),
     ])
@@ -43,7 +48,7 @@ describe('this build and release 0.1.0', async () => {
 
   it('differ if one of them accepts no signature, and the report names the seed and the call', async () => {
     const deaf: Build = { ...THIS_BUILD, suite: { ...THIS_BUILD.suite, verifyEd25519: () => false } }
-    await expect(compareSeed(released, deaf, 7, new Tally())).rejects.toThrow(
+    await expect(compareSeed(released, deaf, 7, new Tally(), versions)).rejects.toThrow(
       /ETALON_FIRST_SEED=7 .*\nblock \d+ .* fuel\.commit by club with \{"vehicle"/,
     )
   })

@@ -2,7 +2,8 @@ import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { type Release, releaseFolder } from './builds.js'
+import { RELEASES } from '../../scripts/releases.mjs'
+import { releaseFolder } from './builds.js'
 import {
   fourPorts,
   type Installation,
@@ -133,10 +134,8 @@ describe.each(WAYS)('the package %s', (way) => {
 
   if (way !== 'from git as a dependency') return
 
-  it.each<[Release, RegExp]>([
-    ['138621a', /^\d+ done \{\s+entry: /],
-    ['1e5742b', /^final at height \d+: done\n$/],
-  ])('runs the program in the README of %s', async (release, output) => {
+  it.each(RELEASES)('runs the program in the README of %s', async (release) => {
+    const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
     cpSync(join(here.app, '.etalon/up/maker/admin.key.json'), join(here.app, 'admin.key.json'))
     writeFileSync(join(here.app, `${release}.mjs`), programIn(join(releaseFolder(release), 'README.md')))
@@ -144,17 +143,24 @@ describe.each(WAYS)('the package %s', (way) => {
   })
 
   // The format-2 release has no folder of examples.
-  describe('with the examples of release 0.1.0', () => {
+  it.each([
+    ['1e5742b', 'meter-gateway.mjs'],
+    ['33160e8', 'anchor-batch.mjs'],
+  ])('takes a record from the meter to the inspector with the examples of %s', async (release, anchoring) => {
+    cpSync(join(releaseFolder(release), 'examples'), join(here.app, release), { recursive: true })
+    const example = (name: string, ...args: readonly string[]) => run(here.app, node, `${release}/${name}`, ...args)
+    const [station, records] = [`station-${release}`, `${release}/records`]
+    await example('meter.mjs', station, records, '3')
+    await example(anchoring, station, records)
+    const files = ['.etalon/up/genesis.json', `${records}/T2.ocmf`, `${records}/T2.ocmf.proof.json`]
+    expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
+  })
+
+  // 1e5742b and 33160e8 have the same files for these.
+  describe('with the other examples of the releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 
     beforeAll(() => cpSync(join(releaseFolder('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))
-
-    it('takes a record from the meter to the inspector', async () => {
-      await example('meter.mjs', 'station-1', 'records', '3')
-      await example('meter-gateway.mjs', 'station-1', 'records')
-      const files = ['.etalon/up/genesis.json', 'records/T2.ocmf', 'records/T2.ocmf.proof.json']
-      expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
-    })
 
     it('registers a refuel', async () => {
       const submit = (organization: string, method: string, args: object) =>

@@ -1,0 +1,246 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { expect, onTestFinished } from 'vitest'
+import { RELEASE } from '../../src/base/release.js'
+import type * as Client from '../../src/client/index.js'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import type * as Node from '../../src/index.js'
+import type { Releases } from '../../src/replica/status/releases.js'
+import { lastJson, spawned } from '../cli/support.js'
+import { testKey } from '../contracts/pki-support.js'
+import { pcdfRecord } from '../support/meter-records.js'
+import { eventually, Processes, type StatusDocument } from '../support/processes.js'
+import { importReleased, releaseFolder } from './builds.js'
+import { AllContractsLoad } from './upgrade-load.js'
+
+/** Upgrades a running network of a release one replica at a time, and then switches contracts by votes. */
+
+const MODULE = resolve('test/support/next-logbook.mjs')
+const FOUNDERS = [0, 1, 2, 3]
+/** Keeps every block. */
+const ARCHIVE = 0
+const JOINER = 4
+
+type Status = StatusDocument &
+  Partial<Releases> & { voting: number; silent?: string; snapshot: number; peers: { release?: string }[] }
+
+/** The state of the one upgrade that runs in this process. */
+let folder: string
+/** The version of the release. */
+let old: string
+/** Replicas that run this build. The others run the release. */
+let upgraded: Set<number>
+let processes: Processes
+let load: AllContractsLoad
+
+const status = (id: number) => processes.status(id) as Promise<Status>
+const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
+const configOf = (id: number): string => join(folder, organization(id), 'config.json')
+
+function configure(id: number, changes: object): void {
+  writeFileSync(configOf(id), JSON.stringify({ ...JSON.parse(readFileSync(configOf(id), 'utf8')), ...changes }))
+}
+
+/** Waits for a condition, and fails at once if the load has failed. */
+async function until(condition: () => boolean | Promise<boolean>, what: string): Promise<void> {
+  await eventually(async () => load.failure !== undefined || (await condition()), what)
+  if (load.failure !== undefined) throw load.failure
+}
+
+/** Waits until all running replicas vote, and every contract has been called again. */
+async function settle(members = 5): Promise<void> {
+  const ids = processes.cluster.running().flatMap(({ id }) => (id < members ? [id] : []))
+  await until(
+    async () => (await Promise.all(ids.map(status))).every((it) => it.voting === ids.length && !it.silent),
+    'all vote',
+  )
+  const { rounds } = load
+  await until(() => load.rounds >= rounds + 2, 'a whole round of the load')
+}
+
+/** Starts a stopped replica on a release. This build also gets the next version of logbook. */
+async function startOn(id: number, release: string): Promise<void> {
+  if (release === old) upgraded.delete(id)
+  else upgraded.add(id)
+  configure(id, { contracts: release === old ? undefined : [MODULE], retainBlocks: undefined })
+  await processes.cluster.startReplica(id)
+  expect((await status(id)).release ?? '0.1.0').toBe(release)
+}
+
+async function replace(id: number, release: string): Promise<void> {
+  await processes.cluster.stopReplica(id)
+  await startOn(id, release)
+  await settle()
+}
+
+/** A network that a release founds and runs, under a load from the client of that release. */
+async function found(release: string): Promise<void> {
+  const { LocalCluster } = await importReleased<typeof Node>(release, 'src/index.js')
+  const { EtalonClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
+  // A short window lets replicas prune early.
+  await LocalCluster.prepare({ folder, replicas: 4, organizations: 5, parameters: { dedupWindowMs: 20_000 } })
+  const released = { path: pathToFileURL(join(releaseFolder(release), 'dist/bundle/cli/main.js')), args: ['start'] }
+  for (const name of ['notified', 'maker', 'utility']) {
+    const path = join(folder, name, 'config.json')
+    writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), retainBlocks: 1 }))
+  }
+  const program = (id: number) => (upgraded.has(id) ? undefined : released)
+  processes = await Processes.start(4, { folder, organizations: 5, program, config: { snapshotEveryBlocks: 20 } })
+  const { genesis } = processes.cluster
+  expect(genesis.contracts === undefined).toBe(old === '0.1.0')
+  const clients = FOUNDERS.map((id) => {
+    const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.url(it))
+    return [organization(id), new EtalonClient({ genesis, urls, identity: processes.identity(id) })]
+  })
+  load = new AllContractsLoad(Object.fromEntries(clients))
+}
+
+async function changeLeader(): Promise<void> {
+  const { leader, regency } = await status(1)
+  const witness = leader === 1 ? 2 : 1
+  await processes.cluster.stopReplica(leader, 'SIGKILL')
+  await until(async () => (await status(witness)).regency > regency, 'another leader')
+  await settle()
+  await startOn(leader, upgraded.has(leader) ? RELEASE : old)
+  await settle()
+}
+
+/** The archive is stopped meanwhile, because the new replica would take its blocks instead of a snapshot. */
+async function joinBySnapshot(): Promise<void> {
+  const { cluster } = processes
+  const changes = [{ kind: 'add', ...(await cluster.publicInfo(JOINER)) }]
+  const proposed = await load.submit('notified', 'governance', 'propose', {
+    title: 'join',
+    changes,
+    expiresMs: Date.now() + 3_600_000,
+  })
+  const { proposal } = proposed.result as { proposal: number }
+  await cluster.stopReplica(ARCHIVE)
+  await startOn(JOINER, RELEASE)
+  await until(async () => (await status(JOINER)).finalized > proposed.height, 'the new replica has caught up')
+  expect(await (await fetch(`${processes.url(JOINER)}/metrics`)).text()).toMatch(
+    /snapshot_total\{kind="installed"\} [1-9]/,
+  )
+  await startOn(ARCHIVE, RELEASE)
+  await settle(4)
+  for (const id of [1, 2, 3]) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
+  await until(async () => (await status(JOINER)).view === 1, 'the next view')
+  await settle()
+}
+
+/** Runs a command of this build as the admin of an organization. */
+function org(id: number, ...args: string[]) {
+  const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
+  return spawned(['org', ...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
+}
+
+/** Proposes the next version while replica 3 still runs the old release. */
+async function proposeVersion(): Promise<string> {
+  const proposed = await org(1, 'propose', 'contract', 'logbook', '99.0.0', '--from', '0')
+  const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
+  const warning = `logbook 99.0.0, which proposal ${proposal} would run from height 0 on, is missing at utility (${old})`
+  await until(async () => (await status(1)).missingVersions?.length === 1, 'the warning')
+  const shown = await spawned(['status', '--url', processes.url(1), '--url', processes.url(3)])
+  expect(shown.stdout).toContain(warning)
+  expect(shown.stdout).toMatch(new RegExp(`notified .* ${RELEASE}\\n.*utility .* ${old}\\n`))
+  expect((await spawned(['doctor', configOf(1)])).stdout).toMatch(/WARNING +contracts +logbook 99\.0\.0/)
+  const early = await org(1, 'vote', proposal, '--approve')
+  expect(early.stderr).toContain(warning)
+  expect(early.stderr).toContain('org/version-unseen')
+  return proposal
+}
+
+async function switchVersion(proposal: string): Promise<number> {
+  await until(async () => (await status(1)).missingVersions?.length === 0, 'all have the version')
+  for (const id of FOUNDERS) expect((await org(id, 'vote', proposal, '--approve')).exit).toBe(0)
+  const inForce = async () =>
+    (await status(JOINER)).contractVersions?.filter((it) => it.name === 'logbook' && it.inForce)
+  await until(async () => (await inForce())?.[0]?.version === '99.0.0', 'the new version')
+  await settle()
+  const [approved] = await processes.client(1).query('governance', 'versions', { contract: 'logbook' })
+  return approved?.from ?? 0
+}
+
+/** Switches to each later built-in version, while the client of the release goes on anchoring records. */
+async function switchPki(): Promise<void> {
+  const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
+  const verify = async () =>
+    (await spawned(['meter', 'verify', 'absent', pcdfRecord(testKey('p256', 1)), ...network])).stderr
+  const inForce = async () => (await status(1)).contractVersions?.find((it) => it.name === 'pki' && it.inForce)?.version
+  const first = old === '0.1.0' ? '2.0.0' : processes.cluster.genesis.contracts?.pki
+  expect(await inForce()).toBe(first)
+  expect(await verify()).toContain(
+    first === '2.0.0' ? 'records in the format pcdf need pki 2.1.0' : 'pki/unknown-instrument',
+  )
+  const versions = BUILT_IN_CONTRACTS.flatMap(({ name, version }) => (name === 'pki' ? [version] : []))
+  for (const version of versions.slice(versions.indexOf(first ?? '') + 1)) {
+    const proposed = await org(1, 'propose', 'contract', 'pki', version, '--from', '0')
+    const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
+    for (const id of FOUNDERS) await org(id, 'vote', proposal, '--approve')
+    await until(async () => (await inForce()) === version, `pki ${version}`)
+    await settle()
+    expect(await verify()).toContain('pki/unknown-instrument')
+  }
+}
+
+async function expectNothingLost(): Promise<void> {
+  const ids = [...FOUNDERS, JOINER]
+  const height = await processes.height()
+  for (const id of ids) await processes.reaches(id, height)
+  const tips = await Promise.all(ids.map((id) => processes.block(id, height)))
+  expect(new Set(tips.map(({ hash }) => hash)).size).toBe(1)
+  for (const id of ids) expect(await processes.evidence(id)).toEqual([])
+  const heights = new Set(load.acknowledged.map(({ receipt }) => receipt.height))
+  for (const height of heights) {
+    const { hash, receipts } = await processes.block(ARCHIVE, height)
+    for (const { receipt } of load.acknowledged.filter(({ receipt }) => receipt.height === height)) {
+      expect(receipt.proven.sealed.hash).toBe(hash)
+      expect(receipts.map(({ transaction }) => transaction)).toContain(receipt.transaction)
+    }
+  }
+}
+
+/** Runs the whole upgrade. Call it in a test. */
+export async function upgradeFrom(release: string): Promise<void> {
+  folder = mkdtempSync(join(tmpdir(), 'etalon-upgrade-'))
+  old = JSON.parse(readFileSync(join(releaseFolder(release), 'package.json'), 'utf8')).version
+  upgraded = new Set()
+  onTestFinished(async ({ task }) => {
+    await processes?.close(task.result?.state === 'fail')
+    await load?.finish()
+    rmSync(folder, { recursive: true, force: true })
+  })
+  await found(release)
+  for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
+  await replace(1, RELEASE)
+  await replace(2, RELEASE)
+  await until(
+    async () => (await status(1)).peers.map(({ release }) => release).join() === [old, RELEASE, old].join(),
+    'releases of peers',
+  )
+  await changeLeader()
+  await joinBySnapshot()
+  await replace(2, old)
+  await replace(2, RELEASE)
+  const proposal = await proposeVersion()
+  await replace(3, RELEASE)
+  const from = await switchVersion(proposal)
+  await switchPki()
+  await load.finish()
+  expect(load.failure).toBeUndefined()
+
+  const stamps = load.acknowledged.filter(({ method }) => method === 'stamp').map(({ receipt }) => receipt)
+  expect(load.unknownStamps).toBeGreaterThan(10)
+  expect(stamps.length).toBeGreaterThan(0)
+  expect(Math.min(...stamps.map(({ height }) => height))).toBeGreaterThanOrEqual(from)
+  expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(7)
+  await expectNothingLost()
+
+  await processes.cluster.stop()
+  const replay = lastJson(await spawned(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
+  expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
+  expect(replay.transactions).toBeGreaterThanOrEqual(load.acknowledged.length)
+  process.stderr.write(`replayed ${replay.blocks} blocks with ${replay.transactions} transactions; switch at ${from}\n`)
+}
