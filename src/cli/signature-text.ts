@@ -1,5 +1,5 @@
 import type { Certificate } from '../verify/dcc/certificate.js'
-import type { SignatureReport, TrustReport } from '../verify/dcc/report.js'
+import type { SignatureReport, TrustReport, ValidSignature } from '../verify/dcc/report.js'
 
 /** The contents of a calibration certificate in words. */
 export function certificateRows({
@@ -30,9 +30,10 @@ export function signatureRows(report: SignatureReport): readonly (readonly [stri
     case 'valid':
       return [
         ['signature', `valid for the whole file, by ${report.signer}`],
+        ['signer', report.certificateSigned ? 'the signature covers the certificate of the signer' : KEY_ONLY],
         ['signed', report.signingTime === null ? 'at an unknown time' : `${report.signingTime}, as the signer states`],
         ['trust', trustText(report.trust)],
-        ...(report.trust.state === 'not-checked' ? [] : ([['revocation', revocationText(report.trust)]] as const)),
+        ...(report.trust.state === 'not-checked' ? [] : ([['revocation', revocationText(report)]] as const)),
       ]
   }
 }
@@ -43,7 +44,13 @@ const REVOCATION = {
   'not-checked': 'unknown: ',
 } as const satisfies Record<TrustReport['revocation'], string>
 
-const revocationText = ({ revocation, revocationWhy }: TrustReport): string => REVOCATION[revocation] + revocationWhy
+const KEY_ONLY =
+  'ONLY THE KEY IS PROVEN: the signature does not cover its certificate, so anyone can replace that by another one for the same key'
+
+function revocationText({ trust: { revocation, revocationWhy }, certificateSigned }: ValidSignature): string {
+  const limit = certificateSigned || revocation !== 'not-revoked' ? '' : ', but another one for the same key may be'
+  return REVOCATION[revocation] + revocationWhy + limit
+}
 
 function trustText({ state, why, at }: TrustReport): string {
   if (state === 'not-checked') return `not checked: ${why}`

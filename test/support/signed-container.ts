@@ -29,6 +29,7 @@ export function signedContainer(
   content: string,
   signingMs: number,
   isPlain = false,
+  more: readonly Attribute[] = [],
 ): Buffer {
   const own = AsnConvert.parse(new X509Certificate(certificate.toString('pem')).raw, Certificate)
   const octets = (bytes: Uint8Array) => AsnConvert.serialize(new OctetString(bytes))
@@ -44,11 +45,13 @@ export function signedContainer(
       attrType: '1.2.840.113549.1.9.4',
       attrValues: [octets(createHash('sha256').update(content).digest())],
     }),
+    ...more,
   ]
   const encoded = attributes.map((it) => Buffer.from(AsnConvert.serialize(it))).sort(Buffer.compare)
   const body = Buffer.concat(encoded)
-  // The attributes have fewer than 128 bytes.
-  const signature = sign('sha256', Buffer.concat([Buffer.of(0x31, body.length), body]), {
+  const { length } = body
+  const size = length < 0x80 ? [length] : length < 0x100 ? [0x81, length] : [0x82, length >> 8, length & 0xff]
+  const signature = sign('sha256', Buffer.concat([Buffer.of(0x31, ...size), body]), {
     key: privateKey,
     dsaEncoding: isPlain ? 'ieee-p1363' : 'der',
   })

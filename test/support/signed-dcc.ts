@@ -38,9 +38,14 @@ let serial = 16
 /** Creates a key with a certificate, issued by another signer or by itself. */
 export async function newSigner(
   name: string,
-  { issuer, algorithm = P256, days = 9000 }: { issuer?: Signer; algorithm?: Algorithm; days?: number } = {},
+  {
+    issuer,
+    algorithm = P256,
+    days = 9000,
+    keys: given,
+  }: { issuer?: Signer; algorithm?: Algorithm; days?: number; keys?: CryptoKeyPair } = {},
 ): Promise<Signer> {
-  const keys = (await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as CryptoKeyPair
+  const keys = given ?? ((await webcrypto.subtle.generateKey(algorithm, true, ['sign', 'verify'])) as CryptoKeyPair)
   const certificate = await X509CertificateGenerator.create(
     {
       serialNumber: (serial++).toString(16),

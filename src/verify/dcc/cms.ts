@@ -2,17 +2,24 @@ import { createHash, timingSafeEqual, verify, X509Certificate } from 'node:crypt
 import { type Attribute, ContentInfo, SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import { Time } from '@peculiar/asn1-x509'
-import { fromBER, OctetString } from 'asn1js'
+import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { compareBytes } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { DIGESTS, signatureSchemeOf } from './algorithms.js'
 import type { SignatureFinding } from './report.js'
+import { type CertificateDigest, selectSigner } from './signer.js'
 
 /** Files in a signed container (CMS, RFC 5652), with the ending .p7m. The container holds the whole file. */
 
 const SIGNED_DATA = '1.2.840.113549.1.7.2'
 const MESSAGE_DIGEST = '1.2.840.113549.1.9.4'
 const SIGNING_TIME = '1.2.840.113549.1.9.5'
+/** The attributes signingCertificate and signingCertificateV2 (RFC 5035), each with its default hash. */
+const SIGNING_CERTIFICATES = new Map([
+  ['1.2.840.113549.1.9.16.2.12', 'sha1'],
+  ['1.2.840.113549.1.9.16.2.47', 'sha256'],
+])
+const SHA_1 = '1.3.14.3.2.26'
 
 export interface SignedContainer {
   readonly content: Uint8Array
@@ -39,7 +46,7 @@ export function openContainer(file: Uint8Array): SignedContainer | undefined {
 function openSigned(der: Uint8Array): SignedContainer {
   const { contentType, content: body } = AsnConvert.parse(der, ContentInfo)
   if (contentType !== SIGNED_DATA) throw new Error('it contains no signed data')
-  const { encapContentInfo, signerInfos, certificates = [] } = AsnConvert.parse(body, SignedData)
+  const { encapContentInfo, signerInfos } = AsnConvert.parse(body, SignedData)
   const { single, any } = encapContentInfo.eContent ?? {}
   const content = single === undefined ? octetsOf(any) : new Uint8Array(single.buffer)
   if (content === undefined) throw new Error('it does not contain the signed file')
@@ -48,10 +55,32 @@ function openSigned(der: Uint8Array): SignedContainer {
   if (signerInfos.length > 1) {
     return { content, signature: { state: 'unsupported', why: 'there is more than one signature' } }
   }
-  const known = [...certificates].flatMap(({ certificate }) =>
-    certificate === undefined ? [] : [new X509Certificate(Buffer.from(AsnConvert.serialize(certificate)))],
+  return { content, signature: verifySigner(signer, content, certificatesOf(body)) }
+}
+
+const membersOf = (value: AsnType | undefined): readonly AsnType[] =>
+  value instanceof Constructed ? value.valueBlock.value : []
+
+/** Returns the certificates with their own bytes, because a new encoding can have another digest. */
+function certificatesOf(signedData: ArrayBuffer): readonly X509Certificate[] {
+  // They are the member with the context-specific tag 0.
+  const set = membersOf(fromBER(signedData).result).find(
+    ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === 0,
   )
-  return { content, signature: verifySigner(signer, content, known) }
+  return membersOf(set).flatMap((it) => (it instanceof Sequence ? [new X509Certificate(it.valueBeforeDecodeView)] : []))
+}
+
+/** Returns the digest of the first certificate that an attribute names, which is that of the signer (RFC 5035, section 5.4). */
+function namedCertificate(value: ArrayBuffer, byDefault: string): CertificateDigest {
+  const [certificates] = membersOf(fromBER(value).result)
+  const [first, second] = membersOf(membersOf(certificates)[0])
+  const [algorithm] = membersOf(first)
+  const stated = algorithm instanceof ObjectIdentifier ? algorithm.getValue() : undefined
+  const digest = stated === undefined ? first : second
+  return {
+    hash: stated === undefined ? byDefault : stated === SHA_1 ? 'sha1' : DIGESTS[stated],
+    digest: new Uint8Array(digest instanceof OctetString ? digest.getValue() : new ArrayBuffer(0)),
+  }
 }
 
 /** Joins the parts of an octet string, which BER allows. */
@@ -76,18 +105,29 @@ function verifySigner(
     return { state: 'invalid', why: 'the digest does not match the content' }
   }
   const signed = signedAttrs === undefined ? content : encodeSet(signedAttrs)
-  const signer = certificates.find(({ publicKey: key }) => {
+  const candidates = certificates.filter((certificate) => {
     try {
-      return verify(scheme.hash, signed, { key, ...scheme.options }, Buffer.from(signature.buffer))
+      return verify(
+        scheme.hash,
+        signed,
+        { key: certificate.publicKey, ...scheme.options },
+        Buffer.from(signature.buffer),
+      )
     } catch {
       // The key of this certificate has another type.
       return false
     }
   })
-  if (signer === undefined) return { state: 'invalid', why: 'the signature does not match the content' }
+  if (candidates.length === 0) return { state: 'invalid', why: 'the signature does not match the content' }
+  const named = (signedAttrs ?? []).flatMap(({ attrType, attrValues }) => {
+    const hash = SIGNING_CERTIFICATES.get(attrType)
+    return hash === undefined ? [] : attrValues.map((value) => [namedCertificate(value, hash)])
+  })
+  const selected = selectSigner(candidates, named)
+  if ('state' in selected) return selected
   const time = attributeOf(signedAttrs, SIGNING_TIME)
   const signingMs = time === undefined ? undefined : AsnConvert.parse(time, Time).getTime().getTime()
-  return { state: 'valid', signer, certificates, algorithm: signatureAlgorithm.algorithm, signingMs }
+  return { state: 'valid', ...selected, certificates, algorithm: signatureAlgorithm.algorithm, signingMs }
 }
 
 const attributeOf = (attributes: readonly Attribute[] | undefined, type: string): ArrayBuffer | undefined =>

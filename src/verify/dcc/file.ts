@@ -30,7 +30,7 @@ export function readCertificateFile(bytes: Uint8Array): CertificateFile {
   })
 }
 
-/** Nothing signs the certificate in a signature, and OpenSSL reads one whose dates are damaged. */
+/** A signature need not cover its certificate, and OpenSSL reads one whose dates are damaged. */
 function withReadableDates(finding: SignatureFinding): SignatureFinding {
   if (finding.state !== 'valid') return finding
   const { signer, signingMs = 0 } = finding
@@ -49,7 +49,7 @@ export function reportSignature(
   provenMs: number,
 ): SignatureReport {
   if (finding.state !== 'valid') return finding
-  const { signer, certificates, algorithm, signingMs } = finding
+  const { signer, isCertificateSigned, certificates, algorithm, signingMs } = finding
   const time = { claimedMs: signingMs, provenMs }
   return {
     state: 'valid',
@@ -57,6 +57,7 @@ export function reportSignature(
     issuer: oneLine(signer.issuer),
     validTo: new Date(signer.validTo).toISOString(),
     algorithm,
+    certificateSigned: isCertificateSigned,
     signingTime: signingMs === undefined ? null : new Date(signingMs).toISOString(),
     trust: store === undefined ? TRUST_NOT_CHECKED : judgeTrust(signer, certificates, store, time),
   }

@@ -13,6 +13,11 @@ export interface ValidSignature {
   readonly issuer: string
   readonly validTo: string
   readonly algorithm: string
+  /**
+   * Whether the signature covers the certificate of the signer, or its digest. If not, it proves only the key: `signer` and
+   * `trust` are those of a certificate that anyone can have put in place of another one for the same key.
+   */
+  readonly certificateSigned: boolean
   /** Time that the signer stated and signed. `null`: none. */
   readonly signingTime: string | null
   readonly trust: TrustReport
@@ -45,6 +50,7 @@ export type SignatureFinding =
   | {
       readonly state: 'valid'
       readonly signer: X509Certificate
+      readonly isCertificateSigned: boolean
       /** Certificates in the signature. They may lead to a trust anchor. */
       readonly certificates: readonly X509Certificate[]
       readonly algorithm: string

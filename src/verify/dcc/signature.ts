@@ -2,15 +2,15 @@ import { verify, X509Certificate } from 'node:crypto'
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
 import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.js'
 import type { SignatureFinding } from './report.js'
+import { type CertificateDigest, selectSigner } from './signer.js'
 import { children, only, select, textOf } from './xml.js'
-import { DS, SIGNATURES } from './xml-algorithms.js'
+import { DIGESTS, DS, SIGNATURES } from './xml-algorithms.js'
 import {
   algorithmOf,
   canonical,
   canonicalizationOf,
   elementWithId,
   hasDigest,
-  type Reference,
   readReference,
   Unsupported,
 } from './xml-reference.js'
@@ -28,6 +28,9 @@ const CERTIFICATES_MAX = 16
  */
 const REFERENCES_MAX = 8
 const XADES = 'http://uri.etsi.org/01903/v1.3.2#'
+/** Selects the properties that name the certificate of the signer, in any version of XAdES. */
+const SIGNING_CERTIFICATE = `descendant-or-self::*[starts-with(namespace-uri(), 'http://uri.etsi.org/01903/')]
+  [local-name() = 'SigningCertificate' or local-name() = 'SigningCertificateV2']`
 
 const NO_MATCH = { state: 'invalid', why: 'the signature does not match the content' } as const
 
@@ -58,12 +61,18 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   if (listed.length > REFERENCES_MAX) throw new Unsupported(`more than ${REFERENCES_MAX} references`)
   const references = listed.map(readReference)
   const signed = canonical(document, canonicalizationOf(only(info, DS, 'CanonicalizationMethod')), info)
-  const certificates = certificatesOf(signature)
+  // Only these parts of the signature count. Anyone can change the rest.
+  const parts = references.flatMap(({ id, isEnveloped }) =>
+    id === undefined || isEnveloped ? [] : (elementWithId(document, id) ?? []),
+  )
+  const covered = certificatesIn(parts)
+  const others = certificatesIn([signature]).filter(({ raw }) => !covered.some((it) => it.raw.equals(raw)))
+  const certificates = [...covered, ...others].slice(0, CERTIFICATES_MAX)
   if (certificates.length === 0) throw new Unsupported('it contains no X.509 certificate of the signer')
   const value = Buffer.from(textOf(only(signature, DS, 'SignatureValue')), 'base64')
   // The certificate of the signer is often not the first.
-  const signer = certificates.find((certificate) => isSignedBy(certificate, algorithm, signed, value))
-  if (signer === undefined) return NO_MATCH
+  const candidates = certificates.filter((certificate) => isSignedBy(certificate, algorithm, signed, value))
+  if (candidates.length === 0) return NO_MATCH
 
   const whole = references.filter(
     ({ id, isEnveloped }) =>
@@ -76,18 +85,20 @@ function check(document: XmlDocument, signature: XmlElement): SignatureFinding {
   if (whole.length === 0 || hidesValues)
     return { state: 'invalid', why: 'the signature does not cover the whole certificate' }
   if (!references.every((it) => it.isEnveloped || hasDigest(document, it))) return NO_MATCH
-  const signingMs = signingTimeOf(document, references)
+  const signingMs = signingTimeOf(parts)
+  const selected = selectSigner(candidates, namedCertificates(parts), covered)
   signature.remove()
   if (!references.every((it) => !it.isEnveloped || hasDigest(document, it))) return NO_MATCH
   // A stylesheet decides what people see.
   if (whole.every(({ id }) => id !== undefined) && document.eval('count(/processing-instruction())') !== 0) {
     throw new Unsupported('it covers only the root element, and not the processing instructions outside it')
   }
-  return { state: 'valid', signer, certificates, algorithm, signingMs }
+  return 'state' in selected ? selected : { state: 'valid', ...selected, certificates, algorithm, signingMs }
 }
 
-function certificatesOf(signature: XmlElement): readonly X509Certificate[] {
-  return select(signature, 'descendant::n:X509Certificate', DS)
+function certificatesIn(parts: readonly XmlElement[]): readonly X509Certificate[] {
+  return parts
+    .flatMap((part) => select(part, 'descendant-or-self::n:X509Certificate', DS))
     .slice(0, CERTIFICATES_MAX)
     .flatMap((element) => {
       try {
@@ -113,11 +124,22 @@ function isSignedBy(certificate: X509Certificate, algorithm: string, signed: Buf
 }
 
 /** Returns the time in the properties that XAdES signs (ETSI EN 319 132-1, section 5.2.1). */
-function signingTimeOf(document: XmlDocument, references: readonly Reference[]): number | undefined {
-  const [time] = references.flatMap(({ id, isEnveloped }) => {
-    const element = id === undefined || isEnveloped ? undefined : elementWithId(document, id)
-    return element === undefined ? [] : select(element, 'self::n:SignedProperties/descendant::n:SigningTime', XADES)
-  })
+function signingTimeOf(parts: readonly XmlElement[]): number | undefined {
+  const [time] = parts.flatMap((part) => select(part, 'self::n:SignedProperties/descendant::n:SigningTime', XADES))
   const timeMs = Date.parse(textOf(time))
   return Number.isNaN(timeMs) ? undefined : timeMs
+}
+
+/** Returns the digests of the certificates that XAdES signs (ETSI EN 319 132-1, section 5.2.2). Others may be of CAs. */
+function namedCertificates(parts: readonly XmlElement[]): readonly (readonly CertificateDigest[])[] {
+  const named = (parent: XmlElement, name: string) => select(parent, `descendant::*[local-name() = '${name}']`, DS)
+  const digestOf = (element: XmlElement): CertificateDigest => {
+    const method = algorithmOf(named(element, 'DigestMethod')[0])
+    const digest = Buffer.from(textOf(named(element, 'DigestValue')[0]), 'base64')
+    return { hash: method === `${DS}sha1` ? 'sha1' : DIGESTS.get(method), digest }
+  }
+  return parts
+    .flatMap((part) => select(part, SIGNING_CERTIFICATE, DS))
+    .slice(0, CERTIFICATES_MAX)
+    .map((property) => named(property, 'CertDigest').slice(0, CERTIFICATES_MAX).map(digestOf))
 }

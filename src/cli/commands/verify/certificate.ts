@@ -27,6 +27,7 @@ function titleOf({ signature }: CertificateVerdict): string {
     case 'invalid':
       return 'NOT VALID'
     case 'valid':
+      if (signature.trust.state === 'trusted' && !signature.certificateSigned) return 'valid for the key of the signer'
       return BY_TRUST[signature.trust.state]
   }
 }
