@@ -21,10 +21,17 @@ function readLimit(option: string, text: string, partOfDay: string): number {
   throw usage(`${option} cannot be ${text}`, 'Write it like 2026-11-25 or 2026-11-25T10:00:00Z.')
 }
 
-/** Reads the period between `--from` and `--to`. @throws EtalonError `cli/usage` */
-export const readPeriod = ({ from, to }: { readonly from?: string | undefined; readonly to?: string | undefined }) => ({
-  ...(from === undefined ? {} : { fromMs: readLimit('--from', from, 'T00:00:00Z') }),
-  ...(to === undefined ? {} : { toMs: readLimit('--to', to, 'T23:59:59.999Z') }),
+/**
+ * Reads the period between `--from` and `--to`.
+ * @param prefix start of the names of both options
+ * @throws EtalonError `cli/usage`
+ */
+export const readPeriod = (
+  { from, to }: { readonly from?: string | undefined; readonly to?: string | undefined },
+  prefix = '--',
+) => ({
+  ...(from === undefined ? {} : { fromMs: readLimit(`${prefix}from`, from, 'T00:00:00Z') }),
+  ...(to === undefined ? {} : { toMs: readLimit(`${prefix}to`, to, 'T23:59:59.999Z') }),
 })
 
 export const optionalTime = (option: string, text: string | undefined): number | undefined =>

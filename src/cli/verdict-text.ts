@@ -1,4 +1,6 @@
 import { timeText } from '../base/time-text.js'
+import { keyReason, keyReasonText } from '../client/key-reason.js'
+import type { SignedTime } from '../client/signed-time.js'
 import type { BatchLegalVerdict } from '../domain/pki/batch-verdict.js'
 import { RECORD_FINDINGS, type RecordFinding } from '../domain/pki/findings/findings.js'
 
@@ -51,7 +53,18 @@ function legalText(legal: BatchLegalVerdict): string {
   const since = invalidSinceMs === null ? '' : `; revoked as of ${timeText(invalidSinceMs)}`
   if (verdict === 'entitled') return `entitled to sign${at}${since}`
   const why = status === 'active' ? `it may only sign for ${usages.join(', ')}` : status
-  return `NOT ENTITLED to sign${at}: ${why}${since}`
+  const late = keyReason(legal) === 'late' ? `; ${keyReasonText(legal)}` : ''
+  return `NOT ENTITLED to sign${at}: ${why}${since}${late}`
+}
+
+/** Returns a local time in ISO 8601, which has no zone. */
+export const localTimeText = (localMs: number): string => timeText(localMs).replace(/Z$/, '')
+
+/** Returns the time of measurement, with what limits its meaning. */
+export function signedTimeText(time: SignedTime | null): string {
+  if (time === null) return 'no signed time'
+  const text = time.isLocal ? `${localTimeText(time.timeMs)} local time, zone not signed` : timeText(time.timeMs)
+  return time.clock === 'unknown' ? `${text}, clock not set` : text
 }
 
 function timesText({ timeMs, possibleMs }: BatchLegalVerdict): string {

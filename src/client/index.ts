@@ -35,6 +35,7 @@ export {
   timedRecordStatement,
 } from '../domain/pki/statements.js'
 export { contributionStatement } from '../domain/privacy/statements.js'
+export type { ClockState } from '../formats/reading.js'
 export type { StateProof } from '../ports.js'
 export type {
   BlockHeader,
@@ -120,6 +121,7 @@ export {
   revealArguments,
   type TankLevels,
 } from './fuel.js'
+export { keyReasonText } from './key-reason.js'
 export { type ClientSigner, ed25519Signer, type MemberKey, p256Signer, readMemberKey } from './keys.js'
 export { LightClient, type ProvenRecovery } from './light-client.js'
 export {
@@ -144,6 +146,7 @@ export {
 } from './pki.js'
 export type { QuorumState } from './quorum-read.js'
 export { anchoredRecords, type RecordFilter } from './records.js'
+export { type SignedTime, signedTimeOfReceipt, signedTimeOfRecord } from './signed-time.js'
 export type { VerifiedState } from './state-answer.js'
 export { type ProvenState, readStateFile, type StateFile } from './state-file.js'
 export { type Call, type EncodedTransaction, encodeCall, type Identity } from './transaction.js'

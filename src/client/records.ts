@@ -26,8 +26,8 @@ export interface RecordFilter {
 }
 
 /**
- * Iterates over the anchored records of an instrument, newest first, each with its proven receipt. The chain proves that
- * none is missing.
+ * Iterates over the records of an instrument that were anchored alone, and over its batches, newest first, each with its
+ * proven receipt. The chain proves that none of these is missing. It does not contain fleet batches.
  * @throws EtalonError as `eventsOfChain`
  * @example
  * for await (const { receipt } of anchoredRecords(client, 'meter-1')) console.log(receipt.timeMs, receipt.result)

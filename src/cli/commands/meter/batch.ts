@@ -13,6 +13,7 @@ import {
   type ProvenReceipt,
   readBatchRecord,
   readFleetRecord,
+  signedTimeOfRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { isBareRecord, readAnyRecord } from '../../../domain/pki/any-record.js'
@@ -29,7 +30,7 @@ import { genesisOf } from '../../network.js'
 import { failUnless, printResult, readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card, escaped } from '../../table.js'
-import { verdictRows } from '../../verdict-text.js'
+import { signedTimeText, verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
 import { defined, keyNumber, NUMBER } from './options.js'
 
@@ -210,12 +211,15 @@ function checkedText(it: BatchRecordVerdict | FleetRecordVerdict): string {
   const { instrument, index, count, anchored } = it
   const title = TITLES[outcomeOf(it)]
   const when = `at height ${anchored.height}, ${timeText(anchored.timeMs)}`
+  const proviso = it.cryptographic.verdict === 'good' ? '' : ' (not proven)'
+  const measured = ['measured', signedTimeText(signedTimeOfRecord(it)) + proviso] as const
   if (!('counter' in it)) {
-    const rows = [['anchored', `in a batch ${when}`] as const, ...verdictRows(it)]
+    const rows = [['anchored', `in a batch ${when}`] as const, measured, ...verdictRows(it)]
     return card(`${title}: record ${index + 1} of ${count} of ${instrument}`, rows)
   }
   return card(`${title}: a record of ${escaped(instrument)}`, [
     ['anchored', `by ${it.organization} ${when}, as record ${index + 1} of ${count} of a fleet batch`],
+    measured,
     ...verdictRows(it),
     ['counter', it.counter.note],
   ])

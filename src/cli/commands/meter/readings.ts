@@ -1,4 +1,13 @@
-import { type JudgedRecord, judgedRecords, type LegalVerdict } from '../../../client/index.js'
+import { timeText } from '../../../base/time-text.js'
+import {
+  type JudgedRecord,
+  judgedRecords,
+  keyReasonText,
+  type LegalVerdict,
+  type SignedTime,
+  signedTimeOfReceipt,
+} from '../../../client/index.js'
+import { canBeWithin, isDated } from '../../../client/signed-time.js'
 import { formatObis, parseObis } from '../../../formats/obis.js'
 import { isProblem } from '../../../formats/problem.js'
 import type { QuantityText } from '../../../formats/quantity.js'
@@ -8,55 +17,132 @@ import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
 import { columns } from '../../table.js'
 import { readPeriod } from '../../times.js'
+import { localTimeText, signedTimeText } from '../../verdict-text.js'
 import { INSTRUMENT } from './options.js'
 
 /** Largest value of `--limit`. */
 const LIMIT_MAX = 100_000
 
+const HELP = `
+A batch of the instrument is one row, because the ledger has only the root of its records. Records in fleet batches, as a
+gateway anchors them, do not appear at all: the ledger does not know their instruments.
+
+--signed-from and --signed-to leave out records without a signed time, and those whose clock was not set. They keep batches,
+and each local time without a zone that lies in the period in some zone. A date is a day in UTC.`
+
+const FLEET_NOTE =
+  'records in fleet batches are not listed, because the ledger does not know their instruments; ask whoever anchored them, such as a gateway'
+
 /** Lists the anchored records of an instrument. */
 export const readings = reading('readings')
   .description(
-    'list the anchored records of an instrument, newest first, with proofs and the current verdict on their keys',
+    'list the records of an instrument that were anchored alone, and its batches, newest first, with proofs and the current verdict on their keys',
   )
   .argument(...INSTRUMENT)
-  .option('--from <time>', 'earliest time of their blocks, such as 2026-11-25 or 2026-11-25T10:00:00Z')
-  .option('--to <time>', 'latest time; a date includes the whole day')
+  .option('--signed-from <time>', 'earliest signed time of measurement, such as 2026-11-25 or 2026-11-25T10:00:00Z')
+  .option('--signed-to <time>', 'latest signed time of measurement; a date includes the whole day')
+  .option('--from <time>', 'earliest time of anchoring, which can be long after the measurement')
+  .option('--to <time>', 'latest time of anchoring; a date includes the whole day')
   .option('--register <obis>', 'only readings of this register, such as 1-0:1.8.0, and batches')
   .option('--limit <n>', 'maximum number of records', '20')
+  .addHelpText('after', HELP)
   .action(async (instrument, options) => {
     const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
     const filter = { ...readPeriod(options), ...readRegister(options.register) }
-    const records: JudgedRecord[] = []
-    for await (const record of judgedRecords(readerOf(options).client, instrument, filter)) {
-      records.push(record)
-      if (records.length >= limit) break
-    }
+    const period = readPeriod({ from: options.signedFrom, to: options.signedTo }, '--signed-')
+    const found = await select(judgedRecords(readerOf(options).client, instrument, filter), period, limit)
+    const { records, undated } = found
     const knownAtHeight = records[0]?.knownAtHeight ?? null
-    const documents = records.map(({ data, receipt, legal }) => ({
-      time: new Date(receipt.timeMs).toISOString(),
-      height: receipt.height,
-      transaction: receipt.transaction,
-      quantity: quantityOf(receipt.result),
-      ...data,
-      legal,
-    }))
-    const rows = documents.map(({ time, transaction, quantity, legal, ...data }) => [
-      time,
-      contentText(data, quantity),
-      keyText(legal),
-      transaction,
-    ])
+    const batches = records.filter(isBatch)
+    const coverage = {
+      single: records.length - batches.length,
+      batches: batches.length,
+      recordsInBatches: batches.reduce((sum, { data }) => sum + Number(data.count), 0),
+      undatedLeftOut: undated,
+      limitReached: records.length === limit,
+      fleetBatches: { listed: false, note: FLEET_NOTE },
+    }
     printResult(
       options.json,
-      { instrument, knownAtHeight, records: documents },
-      rows.length === 0 ? 'no records' : columns(rows),
+      { instrument, knownAtHeight, records: records.map(documentOf), coverage },
+      records.length === 0 ? 'no records that were anchored alone' : columns([HEAD, ...records.map(rowOf)]),
     )
-    const isCut = records.length === limit
-    say(`${records.length} records, proven${isCut ? '; older ones may exist (--limit)' : ' and complete'}`)
-    const invalid = records.filter(({ legal }) => legal?.verdict === 'not-entitled').length
-    if (invalid > 0)
-      say(`${invalid} NOT VALID: the key was not entitled to sign, as is known at height ${knownAtHeight}`)
+    const rest = coverage.limitReached ? 'older ones may exist (--limit)' : 'the replica left none out'
+    say(`records anchored alone: ${coverage.single}, proven; ${rest}`)
+    if (batches.length > 0) {
+      const count = `${batches.length}, with ${coverage.recordsInBatches} records`
+      say(`batches: ${count} that are not listed; \`etalon meter extract\` proves one of them`)
+    }
+    if (undated > 0) say(`left out, because they do not sign a time or their clock was not set: ${undated}`)
+    say(FLEET_NOTE)
+    for (const [verdict, title] of Object.entries(TITLES)) {
+      const count = records.filter(({ legal }) => legal?.verdict === verdict).length
+      if (count > 0) say(`${count} ${title}, as is known at height ${knownAtHeight}`)
+    }
   })
+
+const TITLES = {
+  'not-entitled': 'NOT VALID: the key was not entitled to sign',
+  undecided: 'NOT DECIDED: the key may not have been entitled to sign',
+}
+
+const isBatch = ({ data }: JudgedRecord): boolean => data.count !== undefined
+
+/** Returns the first records that can have been measured in a period, and how many did not tell their time. */
+async function select(all: AsyncIterable<JudgedRecord>, period: ReturnType<typeof readPeriod>, limit: number) {
+  const hasPeriod = Object.keys(period).length > 0
+  const records: JudgedRecord[] = []
+  let undated = 0
+  // Signed times can be in any order, so an early one does not end the search.
+  for await (const record of all) {
+    const time = signedTimeOfReceipt(record.receipt)
+    if (!hasPeriod || isBatch(record) || (isDated(time) && canBeWithin(time, period))) records.push(record)
+    else if (!isDated(time)) undated += 1
+    if (records.length >= limit) break
+  }
+  return { records, undated }
+}
+
+function documentOf(record: JudgedRecord) {
+  const { data, receipt, legal } = record
+  return {
+    time: timeText(receipt.timeMs),
+    height: receipt.height,
+    transaction: receipt.transaction,
+    quantity: quantityOf(receipt.result),
+    ...data,
+    legal,
+    ...timeFields(signedTimeOfReceipt(receipt)),
+    reason: reasonOf(record),
+  }
+}
+
+/** A local time has a field of its own, so that no program takes it for UTC. */
+const timeFields = (time: SignedTime | null) => ({
+  signedTime: time === null || time.isLocal ? null : timeText(time.timeMs),
+  signedLocalTime: time?.isLocal === true ? localTimeText(time.timeMs) : null,
+  clock: time?.clock ?? null,
+})
+
+function reasonOf(record: JudgedRecord): string {
+  const { legal } = record
+  if (legal === null) return 'each record of a batch has a verdict of its own'
+  return isBatch(record) ? 'the key was already revoked when the batch was anchored' : keyReasonText(legal)
+}
+
+const HEAD = ['anchored', 'measured', 'record', 'key', 'transaction']
+
+function rowOf(record: JudgedRecord): readonly string[] {
+  const { data, receipt, legal } = record
+  return [
+    timeText(receipt.timeMs),
+    isBatch(record) ? 'not on the ledger' : signedTimeText(signedTimeOfReceipt(receipt)),
+    contentText(data, quantityOf(receipt.result)),
+    keyText(legal),
+    receipt.transaction,
+    legal === null || legal.verdict === 'entitled' ? '' : reasonOf(record),
+  ]
+}
 
 /** Batches have no common verdict. */
 function keyText(legal: LegalVerdict | null): string {
@@ -76,7 +162,8 @@ const quantityOf = (result: unknown): QuantityText | null =>
   (result as { readonly quantity?: QuantityText | null } | null)?.quantity ?? null
 
 function contentText(data: Readonly<Record<string, unknown>>, quantity: QuantityText | null): string {
-  if (data.count !== undefined) return `${data.count} records, counters ${data.firstCounter} to ${data.lastCounter}`
+  if (data.count !== undefined)
+    return `batch of ${data.count} records, counters ${data.firstCounter} to ${data.lastCounter}`
   const text = quantity === null ? `format ${data.format}` : quantityText(quantity)
   return `counter ${data.counter}: ${text}`
 }

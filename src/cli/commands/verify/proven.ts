@@ -1,5 +1,5 @@
 import { fileText } from '../../../base/file-text.js'
-import { LightClient, readStateFile } from '../../../client/index.js'
+import { LightClient, readStateFile, signedTimeOfReceipt } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { verifyExport } from '../../../verify/block-export.js'
 import { verifyLogExport } from '../../../verify/log-export.js'
@@ -12,7 +12,7 @@ import { failUnless, printResult, say, usage } from '../../output.js'
 import { receiptText } from '../../receipt-text.js'
 import { columns, escaped, indent } from '../../table.js'
 import { valueText } from '../../value-text.js'
-import { verdictRows } from '../../verdict-text.js'
+import { signedTimeText, verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
 import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
@@ -60,7 +60,10 @@ function printReceipt(light: LightClient, text: string, { proof: name, page, jso
     : status === 'done'
       ? 'valid'
       : 'valid receipt of a refused transaction'
-  const rows = verdicts === undefined ? unprovenRows(verdict) : verdictRows(verdicts)
+  const rows =
+    verdicts === undefined
+      ? unprovenRows(verdict)
+      : [['measured', signedTimeText(signedTimeOfReceipt(verdict))], ...verdictRows(verdicts)]
   const whole = [
     `${title}${reformatted ? ' (reformatted, contents proven)' : ''}`,
     receiptText(light.genesis, verdict),

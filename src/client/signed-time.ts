@@ -1,0 +1,66 @@
+import { readAnyRecord } from '../domain/pki/any-record.js'
+import { ZONES } from '../domain/pki/findings/times.js'
+import type { BareRecord } from '../domain/pki/signed-record.js'
+import { isProblem } from '../formats/problem.js'
+import type { ClockState } from '../formats/reading.js'
+import type { TimeMs } from '../types/index.js'
+
+/** The time of measurement that an instrument signed. Of a record with several readings, it is that of the last one. */
+export interface SignedTime {
+  /** Since 1970. If `isLocal`, it is what the clock of the instrument showed, read as if it were UTC. */
+  readonly timeMs: TimeMs
+  /** Whether the signature covers a local time without its zone. */
+  readonly isLocal: boolean
+  /** `unknown`: the clock was not set, so the time says nothing. */
+  readonly clock: ClockState
+}
+
+interface AnchoredResult {
+  readonly quality?: { readonly timeMs: TimeMs | null; readonly clock: ClockState }
+  readonly legal?: { readonly localMs?: number }
+}
+
+/**
+ * Returns the signed time in the receipt of a record that was anchored alone.
+ * @returns `null` if the record signs no time, or the receipt is that of a batch
+ * @example
+ * const measuredMs = signedTimeOfReceipt(receipt)?.timeMs
+ */
+export function signedTimeOfReceipt({ result }: { readonly result: unknown }): SignedTime | null {
+  const { quality, legal } = (result ?? {}) as AnchoredResult
+  return signedTime(quality?.timeMs ?? undefined, legal?.localMs, quality?.clock)
+}
+
+/**
+ * Returns the time that a record states. It is proven only if the signature of the record is good.
+ * @returns `null` if the record signs no time, or cannot be read
+ * @example
+ * const measuredMs = signedTimeOfRecord(readFleetRecord(light, nobleSuite, text))?.timeMs
+ */
+export function signedTimeOfRecord(of: {
+  readonly instrument: string
+  readonly record: BareRecord
+}): SignedTime | null {
+  // What a record says does not depend on the curve of its key.
+  const read = readAnyRecord('p256', { ...of.record, instrument: of.instrument })
+  return isProblem(read) ? null : signedTime(read.timeMs, read.readings.at(-1)?.localMs, read.clock)
+}
+
+const signedTime = (timeMs?: TimeMs, localMs?: number, clock: ClockState = 'unknown'): SignedTime | null =>
+  timeMs === undefined ? null : { timeMs: localMs ?? timeMs, isLocal: localMs !== undefined, clock }
+
+/** Returns whether a record tells when it was made. */
+export const isDated = (time: SignedTime | null): time is SignedTime => time !== null && time.clock !== 'unknown'
+
+/** Returns whether a time can lie in a period, whose limits are inclusive. A local time can be of any zone. */
+export function canBeWithin(
+  { timeMs, isLocal }: SignedTime,
+  { fromMs = Number.NEGATIVE_INFINITY, toMs = Number.POSITIVE_INFINITY }: Period,
+): boolean {
+  return timeMs - (isLocal ? ZONES.west : 0) >= fromMs && timeMs - (isLocal ? ZONES.east : 0) <= toMs
+}
+
+interface Period {
+  readonly fromMs?: number | undefined
+  readonly toMs?: number | undefined
+}
