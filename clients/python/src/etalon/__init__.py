@@ -5,6 +5,7 @@ from .client import Client
 from .errors import EtalonError, OutcomeUnknownError, RefusedError, remedy_of
 from .events import LedgerEvent, Position
 from .identity import MemberKey, Token
+from .readings import KeyVerdict, SignedTime, judge_anchored, signed_time_of
 from .receipts import result_of
 from .transaction import Transaction
 from .values import to_json, with_decimals
@@ -16,18 +17,22 @@ __all__ = [
     "Client",
     "EtalonError",
     "Genesis",
+    "KeyVerdict",
     "LedgerEvent",
     "MemberKey",
     "OutcomeUnknownError",
     "Position",
     "Receipt",
     "RefusedError",
+    "SignedTime",
     "State",
     "Token",
     "Transaction",
     "Verifier",
+    "judge_anchored",
     "remedy_of",
     "result_of",
+    "signed_time_of",
     "to_json",
     "with_decimals",
 ]
