@@ -8,6 +8,7 @@ import { type Database, ODD_CELL, openExport, populate, questions } from './supp
 const at = temporaryFolder()
 const ID = expect.stringMatching(/^[0-9a-f]{64}$/)
 const TIME = expect.any(Number)
+const saying = (words: string) => expect.stringContaining(words)
 const KWH = '\\kilo\\watt\\hour'
 
 let network: Nodes
@@ -55,13 +56,23 @@ describe('the tables of a network', () => {
     for (const database of [parquet, csv]) {
       const answers = []
       for (const sql of questions()) answers.push(await database.query(sql))
+      // The meters anchor at the same time, so the batch has no fixed place among the readings.
+      const stolen = [
+        ['stolen', 1, 1, '10.5', KWH, false, ID, saying('was entitled'), TIME, TIME, 1],
+        ['stolen', 1, 2, '12345678901234567890.123456789012345678', KWH, true, ID, saying('revoked'), TIME, TIME, 1],
+      ]
+      const batch = ['gaps', 1, 6, null, null, null, ID, saying('a verdict of its own'), null, TIME, 3]
+      const ofBothMeters = stolen.toSpliced(answers[1]?.findIndex(([it]) => it === 'gaps') ?? 0, 0, batch)
       expect(answers).toEqual([
         [['opened', 'utility', TIME, true]],
         [
-          ['stolen', 1, 1, '10.5', KWH, false, ID],
-          ['stolen', 1, 2, '12345678901234567890.123456789012345678', KWH, true, ID],
+          ...ofBothMeters,
+          [null, null, null, null, null, null, null, saying('fleet batches are not judged'), null, null, 500],
         ],
-        [['gaps', 'utility', 5, 4]],
+        [
+          ['gaps', 'utility', 5, 4, saying('neither alone nor in a batch of this meter')],
+          [null, null, 500, null, saying('fleet batches are not checked')],
+        ],
         [['north', 'short-2', TIME, 9]],
         [[ODD_CELL, '-0.0030', '0.002', '\\kilogram', ID]],
       ])
