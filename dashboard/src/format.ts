@@ -13,6 +13,7 @@ export const chooseClock = (clock: Clock): void => store(STORED_CLOCK, clock)
 const language = currentLanguage()
 const zone = currentClock() === 'utc' ? { timeZone: 'UTC' } : {}
 const clock = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium', ...zone })
+const localClock = new Intl.DateTimeFormat(language, { dateStyle: 'medium', timeStyle: 'medium', timeZone: 'UTC' })
 const shortClock = new Intl.DateTimeFormat(language, {
   ...{ hour: '2-digit', minute: '2-digit', second: '2-digit', hourCycle: 'h23' },
   ...zone,
@@ -29,6 +30,13 @@ const values = new Intl.NumberFormat(language, { maximumSignificantDigits: 15 })
 /** Fields of records may contain times that no date can represent. */
 export const formatTime = (ms: number): string =>
   Number.isNaN(new Date(ms).valueOf()) ? `${ms} ms` : `${clock.format(ms)} ${zoneOf(ms)}`
+
+/** Formats what a clock of an unknown zone showed, given as if it were UTC. */
+export const formatLocalTime = (localMs: number): string => localClock.format(localMs)
+
+/** Returns the time at which the chosen clock shows the same as a clock of an unknown zone did. */
+export const onChosenClock = (localMs: number): number =>
+  currentClock() === 'utc' ? localMs : Date.parse(new Date(localMs).toISOString().replace('Z', ''))
 
 /** For example "04:13:10". */
 export const formatClock = (ms: number): string => shortClock.format(ms)

@@ -1,6 +1,4 @@
 import { EtalonClient } from '../../src/client/client.js'
-import type { LightClient } from '../../src/client/light-client.js'
-import type { VerifiedReceipt } from '../../src/client/verified-receipt.js'
 import { parseGenesis } from '../../src/codec/genesis.js'
 import { get } from './replica.js'
 import { BASE, READER } from './session.js'
@@ -22,10 +20,4 @@ export function verifyingClient(): Promise<EtalonClient> {
     client = undefined
   })
   return client
-}
-
-/** Returns the organizations whose signatures prove a receipt. */
-export function signersOf({ view }: LightClient, { proven }: VerifiedReceipt): readonly string[] {
-  const organizations = new Map(view.replicas.map(({ id, organization }) => [id, organization]))
-  return proven.finality.certificate.signatures.map(({ replica }) => organizations.get(replica) ?? String(replica))
 }

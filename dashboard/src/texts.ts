@@ -1,3 +1,4 @@
+import { KEY_REASONS } from '../../src/client/key-reason.js'
 import { store, stored } from './stored.js'
 
 /** All texts of the dashboard. `{name}` is replaced by a value. */
@@ -482,10 +483,41 @@ const TEXTS = {
   keys: ['Keys', 'Schlüssel', 'Chaves'],
   network: ['Network', 'Netz', 'Rede'],
   chooseFiles: ['Choose files', 'Dateien wählen', 'Escolher ficheiros'],
+  origin: [
+    'Network: {network}, id {id}… Signed by: {signers}.',
+    'Netz: {network}, Kennung {id}… Unterschrieben von: {signers}.',
+    'Rede: {network}, identificador {id}… Assinado por: {signers}.',
+  ],
+  networkId: ['Id of the network', 'Kennung des Netzes', 'Identificador da rede'],
+  afterRecovery: ['After a recovery', 'Nach einer Wiederherstellung', 'Após uma recuperação'],
+  batchOrigin: ['Who vouches for the batch', 'Wer für den Stapel einsteht', 'Quem garante o lote'],
+  allValid: [
+    'All {good} files are valid.',
+    'Alle {good} Dateien sind gültig.',
+    'Todos os {good} ficheiros são válidos.',
+  ],
+  notAllValid: [
+    'Not all files are valid. Valid: {good}. Not valid: {bad}. Not decided: {open}.',
+    'Nicht alle Dateien sind gültig. Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
+    'Nem todos os ficheiros são válidos. Válidos: {good}. Não válidos: {bad}. Não decididos: {open}.',
+  ],
+  fileDetails: ['Details', 'Einzelheiten', 'Detalhes'],
+  validState: [
+    'Valid: this is a proof of {key} at height {height}.',
+    'Gültig: Das ist ein Beweis von {key} auf Höhe {height}.',
+    'Válido: esta é uma prova de {key} na altura {height}.',
+  ],
+  genesisNotUsed: [
+    'The genesis document cannot be used: {problem}',
+    'Das Genesis-Dokument ist nicht verwendbar: {problem}',
+    'O documento génese não pode ser usado: {problem}',
+  ],
+  scannedCode: ['Scanned code', 'Gescannter Code', 'Código lido'],
+  inThisPage: ['File in this page', 'Datei in dieser Seite', 'Ficheiro nesta página'],
   chooseFilesNote: [
-    'Choose or drop a receipt or a record of a batch, the genesis document of its network, and a newer proof of the instrument if you have one. The files stay in your browser.',
-    'Wählen Sie einen Beleg oder einen Datensatz eines Stapels, das Genesis-Dokument seines Netzes und, falls vorhanden, einen neueren Beweis zum Messgerät, oder ziehen Sie sie hierher. Die Dateien bleiben in Ihrem Browser.',
-    'Escolha ou largue aqui um recibo ou um registo de um lote, o documento génese da sua rede e, se a tiver, uma prova mais recente do instrumento. Os ficheiros ficam no navegador.',
+    'Choose or drop receipts or records of batches, the genesis document of their network, and newer proofs of the instruments if you have any. Each file gets its own verdict. The files stay in your browser.',
+    'Wählen Sie Belege oder Datensätze von Stapeln, das Genesis-Dokument ihres Netzes und, falls vorhanden, neuere Beweise zu den Messgeräten, oder ziehen Sie sie hierher. Jede Datei erhält ihr eigenes Urteil. Die Dateien bleiben in Ihrem Browser.',
+    'Escolha ou largue aqui recibos ou registos de lotes, o documento génese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada ficheiro recebe o seu veredicto. Os ficheiros ficam no navegador.',
   ],
   addressCode: [
     'Address: scan it with any phone.',
@@ -563,9 +595,158 @@ const TEXTS = {
   reading: ['Reading', 'Messwert', 'Leitura'],
   readings: ['Readings', 'Messwerte', 'Leituras'],
   readingsNote: [
-    'Your browser verifies each record. They form a chain, so the replica cannot leave one out.',
-    'Ihr Browser prüft jeden Datensatz. Sie bilden eine Kette, daher kann die Replik keinen auslassen.',
-    'O navegador verifica cada registo. Formam uma cadeia, por isso a réplica não pode omitir nenhum.',
+    'These are the records that were anchored alone, and one row for each batch of this instrument. Your browser verifies that the replica leaves none of these out. The records inside a batch are not on the ledger. Records in fleet batches, as a gateway anchors them, do not appear here at all: ask the operator for them.',
+    'Dies sind die einzeln verankerten Datensätze und eine Zeile für jeden Stapel dieses Messgeräts. Ihr Browser prüft, dass die Replik keinen davon auslässt. Die Datensätze in einem Stapel stehen nicht im Register. Datensätze in Stapeln vieler Messgeräte, wie ein Gateway sie verankert, erscheinen hier gar nicht: Fragen Sie den Betreiber danach.',
+    'Estes são os registos ancorados individualmente e uma linha por cada lote deste instrumento. O navegador verifica que a réplica não omite nenhum destes. Os registos dentro de um lote não estão na rede. Os registos em lotes de muitos instrumentos, como os ancora um gateway, não aparecem aqui: peça-os ao operador.',
+  ],
+  noSingleRecords: [
+    'No record was anchored alone or in a batch of this instrument. It may have records in fleet batches.',
+    'Kein Datensatz wurde einzeln oder in einem Stapel dieses Messgeräts verankert. Es kann Datensätze in Stapeln vieler Messgeräte haben.',
+    'Nenhum registo foi ancorado individualmente ou num lote deste instrumento. Pode ter registos em lotes de muitos instrumentos.',
+  ],
+  firstMeasured: ['Measured from', 'Gemessen ab', 'Medidas desde'],
+  lastMeasured: ['Measured until', 'Gemessen bis', 'Medidas até'],
+  measuredNote: [
+    'This period leaves out records without a signed time, and those whose clock was not set. It keeps batches, and each local time that lies in the period in some time zone.',
+    'Dieser Zeitraum lässt Datensätze ohne unterschriebene Zeit aus, und solche, deren Uhr nicht gestellt war. Stapel bleiben, ebenso jede Ortszeit, die in irgendeiner Zeitzone im Zeitraum liegt.',
+    'Este período omite os registos sem hora assinada e aqueles cujo relógio não estava acertado. Mantém os lotes e cada hora local que caia no período em algum fuso horário.',
+  ],
+  measuredAt: ['Measured', 'Gemessen', 'Medida'],
+  anchoredAt: ['Anchored', 'Verankert', 'Ancorada'],
+  noSignedTime: ['no signed time', 'keine unterschriebene Zeit', 'sem hora assinada'],
+  clockNotSet: ['the clock was not set', 'die Uhr war nicht gestellt', 'o relógio não estava acertado'],
+  zoneNotSigned: [
+    'local time; its zone is not signed',
+    'Ortszeit; ihre Zone ist nicht unterschrieben',
+    'hora local; o fuso não está assinado',
+  ],
+  signedTime: ['Signed time of measurement', 'Unterschriebene Zeit der Messung', 'Hora assinada da medição'],
+  signedLocalTime: [
+    'Signed local time without zone',
+    'Unterschriebene Ortszeit ohne Zone',
+    'Hora local assinada sem fuso',
+  ],
+  meterClock: ['Clock of the instrument', 'Uhr des Messgeräts', 'Relógio do instrumento'],
+  covers: ['Covers', 'Umfasst', 'Abrange'],
+  coversSingle: [
+    'one record that was anchored alone; this file lacks all records in batches',
+    'einen einzeln verankerten Datensatz; dieser Datei fehlen alle Datensätze in Stapeln',
+    'um registo ancorado individualmente; faltam neste ficheiro todos os registos em lotes',
+  ],
+  coversBatch: [
+    'a batch of {count} records; this file lacks all records in batches',
+    'einen Stapel von {count} Datensätzen; dieser Datei fehlen alle Datensätze in Stapeln',
+    'um lote de {count} registos; faltam neste ficheiro todos os registos em lotes',
+  ],
+  batchOf: [
+    'batch of {count} records, not shown',
+    'Stapel von {count} Datensätzen, nicht gezeigt',
+    'lote de {count} registos, não mostrados',
+  ],
+  batchNoVerdict: [
+    'each record of a batch has a verdict of its own',
+    'jeder Datensatz eines Stapels hat ein eigenes Urteil',
+    'cada registo de um lote tem o seu próprio veredicto',
+  ],
+  batchRevoked: [
+    'the key was already revoked when the batch was anchored',
+    'der Schlüssel war schon widerrufen, als der Stapel verankert wurde',
+    'a chave já estava revogada quando o lote foi ancorado',
+  ],
+  batchUnchecked: [
+    'The records in this batch were not checked. Each has a proof of its own.',
+    'Die Datensätze in diesem Stapel wurden nicht geprüft. Jeder hat einen eigenen Beweis.',
+    'Os registos deste lote não foram verificados. Cada um tem a sua própria prova.',
+  ],
+  bySignedTime: [
+    'by signed time of measurement',
+    'nach unterschriebener Zeit der Messung',
+    'por hora assinada da medição',
+  ],
+  byLocalTime: [
+    'by the local time of the instrument',
+    'nach der Ortszeit des Messgeräts',
+    'pela hora local do instrumento',
+  ],
+  byAnchoring: [
+    'by time of anchoring, for lack of a usable signed time',
+    'nach Zeit der Verankerung, da eine brauchbare unterschriebene Zeit fehlt',
+    'por hora de ancoragem, por falta de uma hora assinada utilizável',
+  ],
+  chartNote: [
+    'Only the readings of the table below are drawn.',
+    'Nur die Messwerte der Tabelle unten sind gezeichnet.',
+    'Só estão desenhadas as leituras da tabela abaixo.',
+  ],
+  chartDoubtful: [
+    'A red ring is a reading that is not valid, or not decided.',
+    'Ein roter Ring ist ein Messwert, der nicht gültig oder nicht entschieden ist.',
+    'Um anel vermelho é uma leitura não válida ou não decidida.',
+  ],
+  readingUnproven: [
+    'What the record states, without proof',
+    'Was der Datensatz angibt, ohne Beweis',
+    'O que o registo indica, sem prova',
+  ],
+  'reason-entitled': [
+    KEY_REASONS.entitled,
+    'der Schlüssel war zur Zeit des Datensatzes berechtigt',
+    'a chave estava autorizada à hora do registo',
+  ],
+  'reason-late': [
+    KEY_REASONS.late,
+    'der Datensatz ist vor den Widerruf datiert, war aber bis dahin nicht verankert; ein gestohlener Schlüssel kann jede Zeit angeben',
+    'o registo tem data anterior à revogação, mas não estava ancorado até então; uma chave roubada pode indicar qualquer hora',
+  ],
+  'reason-revoked': [
+    KEY_REASONS.revoked,
+    'der Schlüssel war zur Zeit des Datensatzes schon widerrufen',
+    'a chave já estava revogada à hora do registo',
+  ],
+  'reason-retired': [
+    KEY_REASONS.retired,
+    'der Schlüssel war zur Zeit des Datensatzes schon außer Dienst',
+    'a chave já estava fora de uso à hora do registo',
+  ],
+  'reason-expired': [
+    KEY_REASONS.expired,
+    'der Schlüssel war zur Zeit des Datensatzes abgelaufen',
+    'a chave tinha expirado à hora do registo',
+  ],
+  'reason-suspended': [
+    KEY_REASONS.suspended,
+    'der Schlüssel war zur Zeit des Datensatzes ausgesetzt',
+    'a chave estava suspensa à hora do registo',
+  ],
+  'reason-seal-broken': [
+    KEY_REASONS['seal-broken'],
+    'das Siegel war zur Zeit des Datensatzes gebrochen',
+    'o selo estava quebrado à hora do registo',
+  ],
+  'reason-not-yet-active': [
+    KEY_REASONS['not-yet-active'],
+    'der Schlüssel war zur Zeit des Datensatzes noch nicht aktiv',
+    'a chave ainda não estava ativa à hora do registo',
+  ],
+  'reason-wrong-usage': [
+    KEY_REASONS['wrong-usage'],
+    'der Schlüssel darf keine Messungen unterschreiben',
+    'a chave não pode assinar medições',
+  ],
+  'reason-in-no-zone': [
+    KEY_REASONS['in-no-zone'],
+    'die Zeitzone ist nicht unterschrieben, und der Schlüssel war zu keiner der möglichen Zeiten berechtigt',
+    'o fuso horário não está assinado, e a chave não estava autorizada em nenhum dos momentos possíveis',
+  ],
+  'reason-zone-not-signed': [
+    KEY_REASONS['zone-not-signed'],
+    'die Zeitzone ist nicht unterschrieben, und der Schlüssel war nur zu einigen der möglichen Zeiten berechtigt',
+    'o fuso horário não está assinado, e a chave só estava autorizada em alguns dos momentos possíveis',
+  ],
+  'reason-proof-too-old': [
+    KEY_REASONS['proof-too-old'],
+    'der Stand des Messgeräts ist älter als der Stapel',
+    'o estado do instrumento é anterior ao lote',
   ],
   firstDay: ['Anchored from', 'Verankert ab', 'Ancoradas desde'],
   lastDay: ['Anchored until', 'Verankert bis', 'Ancoradas até'],
@@ -573,11 +754,6 @@ const TEXTS = {
     'Readings of {series}: {count}, from {first} to {last}',
     'Messwerte von {series}: {count}, von {first} bis {last}',
     'Leituras de {series}: {count}, de {first} a {last}',
-  ],
-  chartNote: [
-    'The readings of the table below, at the times when they were anchored.',
-    'Die Messwerte der Tabelle unten, zu den Zeiten ihrer Verankerung.',
-    'As leituras da tabela abaixo, nos momentos em que foram ancoradas.',
   ],
   searching: [
     'Your browser verifies records: {count} so far …',

@@ -239,7 +239,7 @@ test.skipIf(!isInstalled)(
       `: ${values.length}, from ${values.at(-1)} to ${values[0]}`,
     )
     await rows.getByText('Records with counters before this one are missing.').first().waitFor()
-    const day = (await rows.locator('time').first().getAttribute('datetime'))?.slice(0, 10) ?? ''
+    const day = (await rows.locator('[data-label=Anchored] time').first().getAttribute('datetime'))?.slice(0, 10) ?? ''
     for (const [from, to, expected] of [
       ['2999-01-01', '', page.getByText(NO_MATCH)],
       [day, day, chart],

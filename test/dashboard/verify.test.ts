@@ -15,6 +15,7 @@ import {
   fleetRecordFile,
   instrumentStateKey,
   recordStatement,
+  timedRecordStatement,
 } from '../../dist/src/client/index.js'
 import { nativeSuite } from '../../dist/src/crypto/native.js'
 import { makeMeter, proposal, signText } from '../../dist/src/demo/meter.js'
@@ -29,6 +30,7 @@ import { Processes } from '../support/processes.js'
 
 const WAIT_MS = 120_000
 const METER = 'meter-7'
+const MEASURED_MS = Date.UTC(2026, 1, 3, 4, 5)
 /** As it is in a folder of the reader, without a server. */
 const ALONE = new URL('../../dist/dashboard/verify.html', import.meta.url).href
 /** A text that would end a script if the page did not escape it. */
@@ -39,7 +41,7 @@ let processes: Processes
 let browser: Browser
 let page: Page
 /** Files of a reading whose key was revoked later, as of an earlier time. */
-const files = { genesis: '', note: '', refused: '', reading: '', old: '', newer: '', record: '', fleet: '' }
+const files = { genesis: '', note: '', refused: '', reading: '', old: '', newer: '', record: '', fleet: '', timed: '' }
 let reading = ''
 let ofBatch = ''
 /** Transactions of the entries about a probe, which fill more than two pages of their table. */
@@ -84,9 +86,16 @@ beforeAll(async () => {
   const extracted = { record: records[1], index: 1, path: proofs, receipt: inBatch.file, instrument }
   files.record = JSON.stringify({ format: 'etalon-batch-record-1', ...extracted })
   const inFleet = { instrument: METER, key: 1, record: records[0] as BareRecord }
-  const fleet = fleetBatchOf(nativeSuite.sha256, [fleetLeaf(nativeSuite.sha256, inFleet)])
+  const timed = { format: 'etalon-2', counter: 4, timeMs: MEASURED_MS, clock: 'synchronized', message: '15' } as const
+  const ofTime = signText(meter, timedRecordStatement(METER, 4, MEASURED_MS, timed.clock, timed.message))
+  const withTime = { ...inFleet, record: { ...timed, signature: ofTime } }
+  const fleet = fleetBatchOf(
+    nativeSuite.sha256,
+    [inFleet, withTime].map((it) => fleetLeaf(nativeSuite.sha256, it)),
+  )
   const receipt = (await maker.submit('pki', 'anchorRecords', fleet.statement)).file
   files.fleet = fleetRecordFile(inFleet, { index: 0, path: fleet.path(0), receipt, state: await state() })
+  files.timed = fleetRecordFile(withTime, { index: 1, path: fleet.path(1), receipt, state: await state() })
   await maker.submit('pki', 'revoke', { instrument: METER, reason: 'stolen', invalidSinceMs: anchored.timeMs - 1 })
   files.newer = await state()
   files.reading = anchored.file
@@ -216,6 +225,45 @@ test.skipIf(!isInstalled)('the dashboard marks a reading whose key was revoked l
 })
 
 const chooseFiles = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names)
+
+test.skipIf(!isInstalled)('the page names the network and the signers of every kind of file', async () => {
+  const { network, replicas } = processes.cluster.genesis
+  const id = JSON.parse(files.reading).network
+  const field = (name: string) => page.locator(`dt:text-is("${name}") + dd`).textContent()
+  for (const name of ['reading', 'record', 'fleet', 'old']) {
+    await page.goto(ALONE)
+    await chooseFiles(path('genesis'), path(name))
+    await page
+      .getByText(`Network: ${network}, id ${id.slice(0, 16)}… Signed by: ${replicas[0]?.organization}.`)
+      .waitFor()
+    expect([await field('Id of the network'), await field('Signed by')], name).toEqual([id, replicas[0]?.organization])
+  }
+})
+
+test.skipIf(!isInstalled)('the page shows when a record of a batch was measured', async () => {
+  const measured = page.locator('dt:text-is("Measured") + dd')
+  await openAlone(files.record)
+  expect(await measured.textContent()).toBe('no signed time')
+  await openAlone(files.timed)
+  expect(await measured.locator('time').getAttribute('datetime')).toBe(new Date(MEASURED_MS).toISOString())
+})
+
+test.skipIf(!isInstalled)('the page judges each of several files, by the newest state of its instrument', async () => {
+  writeFileSync(path('changed'), files.fleet.replace('12.5', '92.5'))
+  writeFileSync(path('text'), 'Dear inspector')
+  const verdicts = async () => (await page.locator('.file h3').allTextContents()).map((text) => text.split(':')[0])
+  await page.goto(ALONE)
+  await chooseFiles(...['changed', 'genesis', 'text', 'record'].map(path))
+  await says(/^Not all files are valid. Valid: 1. Not valid: 2. Not decided: 0./)
+  expect(await page.locator('.file > h2').allTextContents()).toEqual(['changed.json', 'record.json', 'text.json'])
+  expect(await verdicts()).toEqual(['The record is not proven', 'Valid', expect.stringMatching(/^text.json is no/)])
+  expect(await violations(page)).toEqual([])
+  await chooseFiles(...['reading', 'fleet'].map(path))
+  await says(/^All 2 files are valid/)
+  await chooseFiles(...['reading', 'fleet', 'note', 'newer', 'old'].map(path))
+  await says(/^Not all files are valid. Valid: 3. Not valid: 2./)
+  expect(await verdicts()).toEqual(['NOT VALID', 'NOT VALID', 'Valid', 'Valid', 'Valid'])
+})
 
 test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it', async () => {
   await page.goto(`${processes.url(0)}/#/transaction/${reading}`)

@@ -1,9 +1,9 @@
-import { toHex } from '../../../src/base/bytes.js'
 import { readStateFile } from '../../../src/client/state-file.js'
 import { nobleSuite } from '../../../src/crypto/noble.js'
 import { useData } from '../live.js'
+import { originOf } from '../origin.js'
 import { Card } from '../parts/card.js'
-import { Fields } from '../parts/fields.js'
+import { OriginFields } from '../parts/origin.js'
 import { Saved } from '../parts/saved.js'
 import { Value } from '../parts/value.js'
 import { Verdict } from '../parts/verdict.js'
@@ -16,7 +16,7 @@ async function provenEntry(stateKey: string) {
   return {
     ...readStateFile(client.light, nobleSuite.sha256, file),
     file,
-    networkId: toHex(client.light.networkId),
+    origin: originOf(client.light, file),
     genesis: await genesisText(),
   }
 }
@@ -26,14 +26,13 @@ export function StatePage({ stateKey }: { readonly stateKey: string }) {
   const { data, error } = useData(() => provenEntry(stateKey), stateKey)
   if (error !== undefined) return <Verdict isGood={false} text={t('entryNotProven', { problem: error })} />
   if (data === undefined) return <Verdict text={t('loading')} />
-  const { height, value, file, networkId, genesis } = data
+  const { height, value, file, origin, genesis } = data
   return (
     <>
       <Verdict isGood text={t(value === undefined ? 'provenAbsent' : 'provenState', { height })} />
       <Card title={stateKey}>
         <Value value={value} />
-        <Fields of={[[t('network'), <code key="network">{networkId}</code>]]} />
-        <p class="note">{t('genesisNote')}</p>
+        <OriginFields of={origin} />
         <Saved kind="evidence" file={file} genesis={genesis} />
       </Card>
     </>

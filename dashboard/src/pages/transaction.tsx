@@ -1,4 +1,3 @@
-import { toHex } from '../../../src/base/bytes.js'
 import { currentVerdict, judgeAnchored } from '../../../src/client/anchored-key.js'
 import type { EtalonClient } from '../../../src/client/client.js'
 import { instrumentStateKey } from '../../../src/client/pki.js'
@@ -6,21 +5,20 @@ import { readStateFile } from '../../../src/client/state-file.js'
 import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
 import { nobleSuite } from '../../../src/crypto/noble.js'
 import { useData } from '../live.js'
+import { originOf } from '../origin.js'
 import { type CheckedReceipt, Receipt } from '../parts/receipt.js'
-import { ReceiptVerdict } from '../parts/receipt-verdict.js'
+import { receiptSentence } from '../parts/receipt-verdict.js'
 import { Verdict } from '../parts/verdict.js'
-import { genesisText, signersOf, verifyingClient } from '../proofs.js'
+import { genesisText, verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'
 
 /** Loads a receipt and verifies it in the browser. */
 async function check(id: string): Promise<CheckedReceipt> {
   const client = await verifyingClient()
   const receipt = await client.receipt(id)
-  const { light } = client
   return {
     receipt,
-    networkId: toHex(light.networkId),
-    signers: signersOf(light, receipt),
+    origin: originOf(client.light, receipt.file),
     genesis: await genesisText(),
     ...(await judged(client, receipt)),
   }
@@ -51,7 +49,7 @@ export function TransactionPage({ id }: { readonly id: string }) {
       ) : data === undefined ? (
         <Verdict text={t('verifying')} />
       ) : (
-        <ReceiptVerdict {...data} />
+        <Verdict {...receiptSentence(data)} />
       )}
       {data === undefined ? <code>{id}</code> : <Receipt {...data} />}
     </>

@@ -1,31 +1,44 @@
 import { type BatchRecordVerdict, outcomeOf } from '../../../src/client/batch-record.js'
 import type { FleetRecordVerdict } from '../../../src/client/fleet-record.js'
+import { signedTimeOfRecord } from '../../../src/client/signed-time.js'
 import { readAnyRecord } from '../../../src/domain/pki/any-record.js'
 import { isProblem } from '../../../src/formats/problem.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { formatTime } from '../format.js'
+import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
+import { Time } from './cells.js'
 import { Fields } from './fields.js'
 import { KeyVerdict, statusText } from './key-verdict.js'
-import { Verdict } from './verdict.js'
+import { Measured } from './measured.js'
+import { OriginFields, originText } from './origin.js'
+import type { Sentence } from './verdict.js'
 
-/** One record of an anchored batch: whether it is valid, what it says, and what its file does not prove. */
-export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
-  const { record, instrument, key, index, count, anchored, cryptographic, legal, knownAtHeight, quality } = verdict
-  const { height, timeMs } = anchored
+/** Says whether a record of a batch is valid. */
+export function recordSentence(verdict: BatchRecordVerdict, origin: Origin): Sentence {
+  const { instrument, index, count, anchored } = verdict
+  const when = t('recordAnchored', { height: anchored.height, time: formatTime(anchored.timeMs) })
+  return { ...sentenceOf(verdict, { position: index + 1, count, instrument }), note: `${when} ${originText(origin)}` }
+}
+
+/** One record of an anchored batch: what it says, who vouches for it, and what its file does not prove. */
+export function BatchRecord(properties: {
+  readonly verdict: BatchRecordVerdict | FleetRecordVerdict
+  readonly origin: Origin
+}) {
+  const { verdict, origin } = properties
+  const { record, instrument, key, anchored, cryptographic, legal, knownAtHeight, quality } = verdict
   const counter = record.counter ?? '–'
   return (
     <>
-      <Verdict
-        {...sentenceOf(verdict, { position: index + 1, count, instrument })}
-        note={t('recordAnchored', { height, time: formatTime(timeMs) })}
-      />
-      <Card title={t('reading')}>
+      <Card title={t(cryptographic.verdict === 'good' ? 'reading' : 'readingUnproven')}>
         <p class="reading">{quantitiesOf(verdict).join(', ') || t('noQuantity')}</p>
         <Fields
           of={[
             [t('instrument'), instrument],
+            [t('measuredAt'), <Measured key="measured" time={signedTimeOfRecord(verdict)} />],
+            [t('anchoredAt'), <Time key="anchored" ms={anchored.timeMs} />],
             [t('counter'), 'counter' in verdict ? t('counterUnchecked', { counter }) : counter],
             [t('signature'), [cryptographic.verdict, cryptographic.problem].filter(Boolean).join(': ')],
             [t('key'), key],
@@ -34,6 +47,9 @@ export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
             [t('signedText'), <code key="text">{record.message}</code>],
           ]}
         />
+      </Card>
+      <Card title={t('batchOrigin')}>
+        <OriginFields of={origin} />
       </Card>
       <Card title={t('notProvenTitle')}>
         <ul>
@@ -52,7 +68,7 @@ export function BatchRecord(verdict: BatchRecordVerdict | FleetRecordVerdict) {
 const withCode = (text: string) =>
   text.split('`').map((part, i) => (i % 2 === 0 ? part : <code key={part}>{part}</code>))
 
-function sentenceOf(verdict: BatchRecordVerdict, place: object): { readonly text: string; readonly isGood?: boolean } {
+function sentenceOf(verdict: BatchRecordVerdict, place: object): Sentence {
   const { cryptographic, legal } = verdict
   // A position in a fleet batch counts the records of other instruments too, so those texts leave it out.
   const kind = 'counter' in verdict ? 'fleetRecord' : 'record'

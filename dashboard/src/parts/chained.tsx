@@ -64,11 +64,13 @@ export function Chained<Event extends ChainedEvent>(
   properties: Selection<Event> & {
     readonly label: string
     readonly columns: readonly Column<Event>[]
+    /** What to say if the chain has no events. */
+    readonly empty?: string
     /** Shown above the table. */
     readonly summary?: (events: readonly Event[]) => ComponentChildren
   },
 ) {
-  const { label, source, columns, filter, isShown = () => true, summary } = properties
+  const { label, source, columns, filter, isShown = () => true, empty, summary } = properties
   const { events, verified, state, error, resume } = useSearch(properties)
   async function* all(): AsyncGenerator<Event> {
     for await (const event of source(await verifyingClient())) if (isShown(event)) yield event
@@ -88,6 +90,7 @@ export function Chained<Event extends ChainedEvent>(
           label={label}
           rows={events}
           isFiltered={filter !== undefined}
+          empty={empty}
           keyOf={({ receipt }) => receipt.transaction}
           columns={columns}
           all={all}

@@ -20,8 +20,10 @@ export function Chart(properties: {
   readonly label: string
   readonly timesMs: readonly number[]
   readonly values: readonly number[]
+  /** For each value, whether to draw it as a red ring apart from the line. */
+  readonly doubtful?: readonly boolean[]
 }) {
-  const { kind, label, timesMs, values } = properties
+  const { kind, label, timesMs, values, doubtful } = properties
   const height = HEIGHTS[kind]
   const place = useRef<HTMLDivElement>(null)
   const plot = useRef<UPlot>()
@@ -53,10 +55,15 @@ export function Chart(properties: {
           {},
           kind === 'rate'
             ? { stroke: colour('--accent'), fill: colour('--accent-pale'), points: { show: false } }
-            : { stroke: colour('--accent'), points: { show: true, fill: colour('--accent') } },
+            : { stroke: colour('--accent'), spanGaps: true, points: { show: true, fill: colour('--accent') } },
+          {
+            stroke: colour('--bad'),
+            paths: () => null,
+            points: { show: true, size: 9, width: 2, fill: colour('--card') },
+          },
         ],
       },
-      [[], []],
+      [[], [], []],
       target,
     )
     plot.current = made
@@ -69,8 +76,9 @@ export function Chart(properties: {
   }, [kind])
 
   useEffect(() => {
-    plot.current?.setData([timesMs.map((ms) => ms / 1_000), [...values]])
-  }, [timesMs, values])
+    const only = (isDoubtful: boolean) => values.map((it, at) => ((doubtful?.[at] ?? false) === isDoubtful ? it : null))
+    plot.current?.setData([timesMs.map((ms) => ms / 1_000), only(false), only(true)])
+  }, [timesMs, values, doubtful])
 
   return <div ref={place} class="chart" role="img" aria-label={label} />
 }

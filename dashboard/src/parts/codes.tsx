@@ -15,7 +15,7 @@ export function AddressCode() {
 }
 
 /** Holds the proof of a receipt, so that paper alone can be verified. */
-export function ProofCode({ receipt, networkId }: Pick<CheckedReceipt, 'receipt' | 'networkId'>) {
+export function ProofCode({ receipt, networkId }: Pick<CheckedReceipt, 'receipt'> & { readonly networkId: string }) {
   const format = async () => ({ digits: await formatReceiptCode(fromHex(networkId) as Uint8Array, receipt.proven) })
   const { data, error } = useData(format, receipt.transaction)
   if (data?.digits === undefined) return <p>{error ?? (data === undefined ? t('loading') : t('noProofCode'))}</p>

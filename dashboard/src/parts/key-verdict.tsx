@@ -1,3 +1,4 @@
+import { keyReason } from '../../../src/client/key-reason.js'
 import type { BatchLegalVerdict } from '../../../src/domain/pki/batch-verdict.js'
 import type { LegalVerdict } from '../../../src/domain/pki/record-verdict.js'
 import { formatTime } from '../format.js'
@@ -8,10 +9,20 @@ import { Mark } from './mark.js'
 export const statusText = ({ status, invalidSinceMs }: Pick<LegalVerdict, 'status' | 'invalidSinceMs'>): string =>
   status === 'revoked' && invalidSinceMs !== null ? t('revokedSince', { time: formatTime(invalidSinceMs) }) : status
 
-/** Whether a key was entitled to sign a record. A batch has no common verdict. */
-export function KeyVerdict({ legal }: { readonly legal: Pick<BatchLegalVerdict, 'verdict' | 'status'> | null }) {
+export const reasonText = (legal: BatchLegalVerdict): string => t(`reason-${keyReason(legal)}`)
+
+export function verdictText({ verdict, status }: BatchLegalVerdict): string {
+  return verdict === 'not-entitled' ? t('notEntitled', { status }) : t(verdict)
+}
+
+/** Whether a key was entitled to sign a record, and if not, why. A batch has no common verdict. */
+export function KeyVerdict({ legal, reason }: { readonly legal: BatchLegalVerdict | null; readonly reason?: string }) {
   if (legal === null) return <>–</>
-  if (legal.verdict === 'undecided') return <Mark>{t('undecided')}</Mark>
-  const isGood = legal.verdict === 'entitled'
-  return <Mark isGood={isGood}>{isGood ? t('entitled') : t('notEntitled', { status: legal.status })}</Mark>
+  const isGood = legal.verdict === 'undecided' ? undefined : legal.verdict === 'entitled'
+  return (
+    <span>
+      <Mark isGood={isGood}>{verdictText(legal)}</Mark>
+      {isGood ? null : <small class="remark">{reason ?? reasonText(legal)}</small>}
+    </span>
+  )
 }

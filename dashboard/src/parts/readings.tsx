@@ -1,16 +1,17 @@
 import { type JudgedRecord, judgedRecords } from '../../../src/client/anchored-key.js'
-import type { QuantityText } from '../../../src/formats/quantity.js'
-import { quantityText } from '../../../src/formats/quantity-text.js'
+import { canBeWithin, isDated, signedTimeOfReceipt } from '../../../src/client/signed-time.js'
 import { useAddress } from '../address.js'
-import { timeOnDay } from '../format.js'
+import { isoTime } from '../csv.js'
+import { formatNumber, timeOnDay } from '../format.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
-import { quantityFields, Time, transactionColumn, unitSymbol } from './cells.js'
+import { quantityFields, Time, transactionColumn } from './cells.js'
 import { Chained } from './chained.js'
-import { Chart } from './chart.js'
 import { TextFilter } from './filters.js'
 import { Findings } from './findings.js'
-import { KeyVerdict } from './key-verdict.js'
+import { KeyVerdict, reasonText, verdictText } from './key-verdict.js'
+import { Measured, measuredFields } from './measured.js'
+import { quantityOf, ReadingCharts, readingText } from './reading-charts.js'
 import type { Column } from './table.js'
 
 const PAGE = 20
@@ -18,9 +19,25 @@ const PAGE = 20
 const PERIOD_PAGE = 480
 
 const findingsOf = ({ data }: JudgedRecord) => data.findings as readonly string[] | undefined
+const isBatch = ({ data }: JudgedRecord): boolean => data.count !== undefined
+
+function reasonOf(record: JudgedRecord): string {
+  if (record.legal === null) return t('batchNoVerdict')
+  return isBatch(record) ? t('batchRevoked') : reasonText(record.legal)
+}
 
 const COLUMNS: readonly Column<JudgedRecord>[] = [
-  { title: t('time'), cell: ({ receipt }) => <Time ms={receipt.timeMs} /> },
+  {
+    title: t('measuredAt'),
+    cell: (record) => (isBatch(record) ? '–' : <Measured time={signedTimeOfReceipt(record.receipt)} />),
+    // Programs read the columns of a file by their position, so this one comes after the others.
+    csv: () => ({}),
+  },
+  {
+    title: t('anchoredAt'),
+    cell: ({ receipt }) => <Time ms={receipt.timeMs} />,
+    csv: ({ receipt }) => ({ [t('time')]: isoTime(receipt.timeMs) }),
+  },
   {
     title: t('counter'),
     cell: ({ data }) => String(data.counter ?? `${data.firstCounter} – ${data.lastCounter}`),
@@ -31,95 +48,71 @@ const COLUMNS: readonly Column<JudgedRecord>[] = [
   },
   {
     title: t('reading'),
-    cell: (record) => readingText(quantityOf(record)),
+    cell: (record) =>
+      isBatch(record)
+        ? t('batchOf', { count: formatNumber(Number(record.data.count)) })
+        : readingText(quantityOf(record)),
     csv: (record) => quantityFields(quantityOf(record)),
   },
-  { title: t('keyAtThatTime'), cell: ({ legal }) => <KeyVerdict legal={legal} /> },
+  {
+    title: t('keyAtThatTime'),
+    cell: (record) => <KeyVerdict legal={record.legal} reason={reasonOf(record)} />,
+    csv: ({ legal }) => ({ [t('keyAtThatTime')]: legal && verdictText(legal) }),
+  },
   {
     title: t('findings'),
     cell: (record) => <Findings of={findingsOf(record)} />,
     csv: (record) => ({ [t('findings')]: findingsOf(record)?.join(', ') }),
   },
-  transactionColumn(t('transaction')),
+  {
+    ...transactionColumn(t('transaction')),
+    csv: (record) => ({
+      [t('transaction')]: record.receipt.transaction,
+      ...measuredFields(signedTimeOfReceipt(record.receipt)),
+      [t('reason')]: reasonOf(record),
+      // The file is read without the page, so it must say itself what it lacks.
+      [t('covers')]: isBatch(record) ? t('coversBatch', { count: record.data.count }) : t('coversSingle'),
+    }),
+  },
 ]
 
-/** The anchored records of an instrument in a period, as a chart and a table. */
+const periodOf = (from: string | undefined, to: string | undefined) => ({
+  fromMs: timeOnDay(from, '00:00:00'),
+  toMs: timeOnDay(to, '23:59:59.999'),
+})
+
+/** The records of an instrument that were anchored alone, and its batches, as a chart and a table. */
 export function Readings({ instrument }: { readonly instrument: string }) {
-  const { from, to } = useAddress().filters
-  const fromMs = timeOnDay(from, '00:00:00')
-  const toMs = timeOnDay(to, '23:59:59.999')
-  const hasPeriod = fromMs !== undefined || toMs !== undefined
+  const { from, to, signedFrom, signedTo } = useAddress().filters
+  const anchored = periodOf(from, to)
+  const signed = periodOf(signedFrom, signedTo)
+  const hasSigned = (signed.fromMs ?? signed.toMs) !== undefined
+  const hasPeriod = hasSigned || (anchored.fromMs ?? anchored.toMs) !== undefined
+  const isShown = (record: JudgedRecord): boolean => {
+    // The source could skip newer records too, but would then show no progress, and could not be stopped.
+    if (anchored.toMs !== undefined && record.receipt.timeMs > anchored.toMs) return false
+    const time = signedTimeOfReceipt(record.receipt)
+    return !hasSigned || isBatch(record) || (isDated(time) && canBeWithin(time, signed))
+  }
   return (
     <Card title={t('readings')} note={t('readingsNote')}>
       <div class="query">
+        <TextFilter name="signedFrom" type="date" label={t('firstMeasured')} />
+        <TextFilter name="signedTo" type="date" label={t('lastMeasured')} />
         <TextFilter name="from" type="date" label={t('firstDay')} />
         <TextFilter name="to" type="date" label={t('lastDay')} />
       </div>
+      {hasSigned ? <p class="note">{t('measuredNote')}</p> : null}
       <Chained
         label={t('readings')}
-        source={(client) => judgedRecords(client, instrument, { fromMs: fromMs ?? 0 })}
-        filter={hasPeriod ? `${fromMs} ${toMs}` : undefined}
-        // The source could skip newer records too, but would then show no progress, and could not be stopped.
-        isShown={({ receipt }) => toMs === undefined || receipt.timeMs <= toMs}
+        source={(client) => judgedRecords(client, instrument, { fromMs: anchored.fromMs ?? 0 })}
+        filter={hasPeriod ? JSON.stringify([anchored, signed]) : undefined}
+        isShown={isShown}
         page={hasPeriod ? PERIOD_PAGE : PAGE}
         columns={COLUMNS}
-        summary={(records) => <Charts records={records} />}
+        empty={t('noSingleRecords')}
+        summary={(records) => <ReadingCharts records={records} />}
       />
     </Card>
   )
 }
-
-interface Point {
-  readonly timeMs: number
-  readonly quantity: Quantity
-}
-
-/** One chart for each register and unit, because their values cannot be compared. */
-function Charts({ records }: { readonly records: readonly JudgedRecord[] }) {
-  const series = new Map<string, Point[]>()
-  for (const record of records) {
-    const quantity = quantityOf(record)
-    if (quantity === undefined) continue
-    const name = `${quantity.obis ?? t('value')} (${unitSymbol(quantity.unit)})`
-    series.set(name, [{ timeMs: record.receipt.timeMs, quantity }, ...(series.get(name) ?? [])])
-  }
-  if (series.size === 0) return null
-  return (
-    <>
-      {Array.from(series, ([name, points]) => (
-        <figure key={name} class="readings">
-          <figcaption>{name}</figcaption>
-          <Chart
-            kind="readings"
-            label={t('chartOf', {
-              series: name,
-              count: points.length,
-              first: readingText(points[0]?.quantity),
-              last: readingText(points.at(-1)?.quantity),
-            })}
-            timesMs={points.map(({ timeMs }) => timeMs)}
-            values={points.map(({ quantity }) => Number(quantity.value))}
-          />
-        </figure>
-      ))}
-      <p class="note">{t('chartNote')}</p>
-    </>
-  )
-}
-
-type Quantity = QuantityText & { readonly obis?: string | null }
-
-interface Anchored {
-  readonly quantity?: Quantity | null
-  readonly readings?: { readonly last: { readonly [field in 'value' | 'unit' | 'obis']: string | null } | null }
-}
-
-/** Returns the quantity of a record, or else its last reading. A batch has neither. */
-function quantityOf({ receipt }: JudgedRecord): Quantity | undefined {
-  const { quantity, readings } = (receipt.result ?? {}) as Anchored
-  const { value = null, unit = null, obis = null } = readings?.last ?? {}
-  return quantity ?? (value === null || unit === null ? undefined : { value, unit, obis })
-}
-
-const readingText = (quantity: QuantityText | undefined): string =>
-  quantity === undefined ? '–' : quantityText(quantity)

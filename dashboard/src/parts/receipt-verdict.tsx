@@ -1,22 +1,26 @@
 import { t } from '../texts.js'
 import { statusText } from './key-verdict.js'
+import { originText } from './origin.js'
 import type { CheckedReceipt } from './receipt.js'
-import { Verdict } from './verdict.js'
+import type { Sentence } from './verdict.js'
 
 /** Says whether a receipt and the reading in it are valid. */
-export function ReceiptVerdict({ receipt, signers, current }: CheckedReceipt) {
-  const checked = t('verified', { count: signers.length })
-  if (receipt.status === 'refused') return <Verdict isGood={false} text={t('validRefusal')} note={checked} />
-  const isReading = receipt.events.some(({ name }) => name === 'pki/anchored')
+export function receiptSentence({ receipt, origin, current }: CheckedReceipt): Sentence {
+  const note = `${t('verified', { count: origin.signers.length })} ${originText(origin)}`
+  if (receipt.status === 'refused') return { isGood: false, text: t('validRefusal'), note }
+  const has = (...names: readonly string[]) => receipt.events.some(({ name }) => names.includes(name))
   const legal = current?.legal
   if (legal?.verdict === 'not-entitled') {
-    return <Verdict isGood={false} text={t('invalidReading', { status: statusText(legal) })} note={checked} />
+    return { isGood: false, text: t('invalidReading', { status: statusText(legal) }), note }
   }
-  if (!isReading) return <Verdict isGood text={t('validReceipt')} note={checked} />
+  if (!has('pki/anchored')) {
+    const isBatch = has('pki/batch-anchored', 'pki/records-anchored')
+    return { isGood: true, text: t('validReceipt'), note: isBatch ? `${note} ${t('batchUnchecked')}` : note }
+  }
   const { verdict } = legal ?? (receipt.result as { readonly legal: { readonly verdict: string } }).legal
-  if (verdict === 'undecided') return <Verdict text={t('undecidedReading')} note={checked} />
+  if (verdict === 'undecided') return { text: t('undecidedReading'), note }
   const known = t(current === undefined ? 'knownByReceipt' : 'knownByState', {
     height: current?.knownAtHeight ?? receipt.height,
   })
-  return <Verdict isGood text={t('validReading')} note={`${checked} ${known}`} />
+  return { isGood: true, text: t('validReading'), note: `${note} ${known}` }
 }

@@ -1,28 +1,30 @@
 import { refusalText } from '../../../src/base/time-text.js'
 import type { CurrentVerdict } from '../../../src/client/anchored-key.js'
 import { instrumentStateKey } from '../../../src/client/pki.js'
+import { signedTimeOfReceipt } from '../../../src/client/signed-time.js'
 import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
 import type { LegalVerdict } from '../../../src/domain/pki/record-verdict.js'
-import type { QuantityText } from '../../../src/formats/quantity.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { formatTime } from '../format.js'
+import type { Origin } from '../origin.js'
 import { t } from '../texts.js'
 import { Card } from './card.js'
+import { Time } from './cells.js'
 import { ProofCode } from './codes.js'
 import { EntryText } from './entry-text.js'
 import { Fields } from './fields.js'
 import { Findings } from './findings.js'
 import { KeyVerdict } from './key-verdict.js'
 import { StateProof } from './links.js'
+import { Measured } from './measured.js'
+import { OriginFields } from './origin.js'
+import { quantityOf } from './reading-charts.js'
 import { Saved } from './saved.js'
 import { Value } from './value.js'
 
 export interface CheckedReceipt {
   readonly receipt: VerifiedReceipt
-  /** Hexadecimal. */
-  readonly networkId: string
-  /** Organizations whose replicas signed the block. */
-  readonly signers: readonly string[]
+  readonly origin: Origin
   /** Verdict on the key of a reading by a newer state of its instrument. */
   readonly current?: CurrentVerdict
   /** Text of the genesis document. */
@@ -35,7 +37,7 @@ export interface CheckedReceipt {
 
 /** A verified receipt: what it proves, who signed it, and its content. */
 export function Receipt(checked: CheckedReceipt) {
-  const { receipt, networkId, signers } = checked
+  const { receipt, origin } = checked
   const { height, timeMs, status, code, detail, events, result, file } = receipt
   // `etalon verify` takes the state of an instrument only with the receipt of a single record.
   const isReading = events.some(({ name }) => name === 'pki/anchored')
@@ -49,16 +51,9 @@ export function Receipt(checked: CheckedReceipt) {
           <li>{t('proven2')}</li>
           <li>{t('notProven')}</li>
         </ul>
-        <Fields
-          of={[
-            [t('signedBy'), signers.join(', ')],
-            [t('transaction'), <code key="id">{receipt.transaction}</code>],
-            [t('network'), <code key="network">{networkId}</code>],
-          ]}
-        />
-        <p class="note">{t('genesisNote')}</p>
+        <OriginFields of={origin} more={[[t('transaction'), <code key="id">{receipt.transaction}</code>]]} />
         <Saved kind="receipt" file={file} genesis={checked.genesis} state={isReading ? checked.state : undefined}>
-          <ProofCode receipt={receipt} networkId={networkId} />
+          <ProofCode receipt={receipt} networkId={origin.networkId} />
         </Saved>
       </Card>
       <Card title={t('outcome')} note={t('outcomeNote', { height })}>
@@ -90,10 +85,9 @@ function Entry({ receipt: { events, transaction } }: Pick<CheckedReceipt, 'recei
 }
 
 interface Anchored {
-  readonly quantity: QuantityText | null
   readonly counter: number
   readonly cryptographic: { readonly verdict: string }
-  readonly legal: Pick<LegalVerdict, 'verdict' | 'status'>
+  readonly legal: Omit<LegalVerdict, 'usages' | 'invalidSinceMs'>
 }
 
 /** The reading of an instrument, if the transaction anchored one. */
@@ -104,10 +98,11 @@ function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
     readonly instrument: string
     readonly findings?: readonly string[]
   }
-  const { quantity, counter, cryptographic, legal } = receipt.result as Anchored
+  const { counter, cryptographic, legal } = receipt.result as Anchored
+  const quantity = quantityOf({ receipt })
   return (
     <Card title={t('reading')}>
-      <p class="reading">{quantity === null ? t('noQuantity') : quantityText(quantity)}</p>
+      <p class="reading">{quantity === undefined ? t('noQuantity') : quantityText(quantity)}</p>
       <Fields
         of={[
           [
@@ -120,9 +115,14 @@ function Reading({ receipt, current, isAlone = false }: CheckedReceipt) {
               </a>
             ),
           ],
+          [t('measuredAt'), <Measured key="measured" time={signedTimeOfReceipt(receipt)} />],
+          [t('anchoredAt'), <Time key="anchored" ms={receipt.timeMs} />],
           [t('counter'), counter],
           [t('signature'), cryptographic.verdict],
-          [t('keyAtThatTime'), <KeyVerdict key="key" legal={current?.legal ?? legal} />],
+          [
+            t('keyAtThatTime'),
+            <KeyVerdict key="key" legal={current?.legal ?? { ...legal, usages: ['measure'], invalidSinceMs: null }} />,
+          ],
           [t('findings'), <Findings key="findings" of={findings} />],
           ...(isAlone ? [] : [[t('keys'), <StateProof key="keys" of={instrumentStateKey(instrument)} />] as const]),
         ]}

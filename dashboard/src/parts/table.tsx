@@ -23,12 +23,14 @@ export function Table<T>(
     readonly label: string
     /** Whether a search selected the rows, so that others may exist. */
     readonly isFiltered?: boolean
+    /** What to say if there are no rows and no search. */
+    readonly empty?: string | undefined
     /** Loads all rows for the CSV file, if `rows` may be only some of them. */
     readonly all?: () => AsyncIterable<T>
   },
 ) {
-  const { label, isFiltered = false, all, ...content } = properties
-  if (content.rows.length === 0) return <p class="note">{t(isFiltered ? 'noMatch' : 'nothing')}</p>
+  const { label, isFiltered = false, empty = t('nothing'), all, ...content } = properties
+  if (content.rows.length === 0) return <p class="note">{isFiltered ? t('noMatch') : empty}</p>
   async function* source() {
     for await (const row of all?.() ?? content.rows) {
       yield content.columns.map(({ title, cell, csv }) => csv?.(row) ?? { [title]: textOf(cell(row)) })

@@ -1,0 +1,152 @@
+import type { ComponentChildren } from 'preact'
+import { toHex } from '../../src/base/bytes.js'
+import type { EtalonError } from '../../src/base/errors.js'
+import { judgeAnchored } from '../../src/client/anchored-key.js'
+import { readBatchRecord } from '../../src/client/batch-record.js'
+import { readFleetRecord } from '../../src/client/fleet-record.js'
+import { LightClient } from '../../src/client/light-client.js'
+import { instrumentStateKey } from '../../src/client/pki.js'
+import { readStateFile } from '../../src/client/state-file.js'
+import { verifiedReceipt } from '../../src/client/verified-receipt.js'
+import { parseGenesis } from '../../src/codec/genesis.js'
+import { nobleSuite } from '../../src/crypto/index.js'
+import { originOf } from './origin.js'
+import { BatchRecord, recordSentence } from './parts/batch-record.js'
+import { Card } from './parts/card.js'
+import { OriginFields, originText } from './parts/origin.js'
+import { type CheckedReceipt, Receipt } from './parts/receipt.js'
+import { receiptSentence } from './parts/receipt-verdict.js'
+import { Value } from './parts/value.js'
+import type { Sentence } from './parts/verdict.js'
+import { t } from './texts.js'
+
+/** Gives each file of the verification page its verdict. */
+
+export interface NamedFile {
+  readonly name: string
+  readonly text: string
+}
+
+export interface Files {
+  readonly genesis: readonly NamedFile[]
+  /** Receipts, and records of batches. */
+  readonly evidence: readonly NamedFile[]
+  readonly state: readonly NamedFile[]
+}
+
+export interface Judged {
+  readonly name: string
+  readonly sentence: Sentence
+  readonly details?: ComponentChildren
+}
+
+interface Network {
+  readonly light: LightClient
+  readonly genesis: string
+}
+
+/** Returns the format that a file names, without its number. */
+export const formatOf = (text: string): string | undefined => /"format":\s*"([a-z-]+)-[0-9]+"/.exec(text)?.[1]
+
+const failure = (key: 'notVerified' | 'proofNotUsed' | 'recordNotProven' | 'genesisNotUsed', error: unknown) => ({
+  sentence: { isGood: false, text: t(key, { problem: String((error as Error).message) }) },
+})
+
+/** Returns a verdict for each file, except for a usable genesis, and for the one state by which a single file is judged. */
+export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged[] {
+  const networks: Network[] = []
+  const unusable: Judged[] = []
+  for (const { name, text } of genesis) {
+    try {
+      networks.push({ light: new LightClient(parseGenesis(text)), genesis: text })
+    } catch (error) {
+      unusable.push({ name, ...failure('genesisNotUsed', error) })
+    }
+  }
+  const [first] = networks
+  if (first === undefined) return unusable
+  // This only selects a genesis. The verification compares the ids.
+  const networkOf = (text: string) => networks.find(({ light }) => text.includes(toHex(light.networkId))) ?? first
+  const [onlyState] = state.length === 1 && evidence.length === 1 ? state : []
+  const judgeAll = (): readonly Judged[] => {
+    const states = state.map(({ name, text }) => ({ name, text, ...judgeState(networkOf(text), text) }))
+    const judged = evidence.map(({ name, text }) => {
+      const network = networkOf(text)
+      const newest = (instrument: string | undefined) =>
+        states
+          .filter(
+            (it) => it.network === network && instrument !== undefined && it.key === instrumentStateKey(instrument),
+          )
+          .sort((a, b) => b.height - a.height)[0]
+      // A reader who gives one state for one file expects it to count, so a state that does not fit is an error.
+      const stateOf = (instrument: string | undefined) => (onlyState ?? newest(instrument))?.text
+      return { name, ...(formatOf(text)?.endsWith('-record') ? judgeRecord : judgeReceipt)(network, text, stateOf) }
+    })
+    if (evidence.length > 0) return onlyState === undefined ? [...judged, ...states] : judged
+    return states.length === 1 ? states.map((it) => ({ ...it, sentence: it.alone })) : states
+  }
+  // One file can contain the recovery that left the block of another behind, so all links are learned first.
+  if (evidence.length + state.length > 1) judgeAll()
+  return [...unusable, ...judgeAll()]
+}
+
+/** Returns the state file by which to judge a record of an instrument. */
+type StateOf = (instrument: string | undefined) => string | undefined
+
+function judgeReceipt({ light, genesis }: Network, text: string, stateOf: StateOf): Omit<Judged, 'name'> {
+  let checked: CheckedReceipt
+  try {
+    const read = light.readReceipt(text)
+    if ('problem' in read) throw new Error(read.problem)
+    const receipt = verifiedReceipt(light.networkId, read.proven)
+    checked = { receipt, origin: originOf(light, text), genesis, isAlone: true }
+  } catch (error) {
+    return failure('notVerified', error)
+  }
+  const event = checked.receipt.events.find(({ name }) => name === 'pki/anchored' || name === 'pki/batch-anchored')
+  const state = stateOf((event?.data as { readonly instrument: string } | undefined)?.instrument)
+  if (state !== undefined) {
+    try {
+      const proven = readStateFile(light, nobleSuite.sha256, state)
+      const current = { legal: judgeAnchored(proven, checked.receipt), knownAtHeight: proven.height }
+      checked = { ...checked, current, state }
+    } catch (error) {
+      return failure('proofNotUsed', error)
+    }
+  }
+  return { sentence: receiptSentence(checked), details: <Receipt {...checked} /> }
+}
+
+function judgeRecord({ light }: Network, text: string, stateOf: StateOf): Omit<Judged, 'name'> {
+  const read = formatOf(text) === 'etalon-fleet-record' ? readFleetRecord : readBatchRecord
+  try {
+    const own = read(light, nobleSuite, text)
+    const state = stateOf(own.instrument)
+    const verdict = state === undefined ? own : read(light, nobleSuite, text, state)
+    const origin = originOf(light, text)
+    return { sentence: recordSentence(verdict, origin), details: <BatchRecord verdict={verdict} origin={origin} /> }
+  } catch (error) {
+    const advice = (error as EtalonError).code === 'proof/not-proven' ? { note: t('recordNotProvenNote') } : {}
+    return { sentence: { ...failure('recordNotProven', error).sentence, ...advice } }
+  }
+}
+
+/** @returns also the sentence for a state that is the only file, and its key and height if it is proven */
+function judgeState(network: Network, text: string) {
+  try {
+    const { key, height, value } = readStateFile(network.light, nobleSuite.sha256, text)
+    const origin = originOf(network.light, text)
+    const note = originText(origin)
+    const details = (
+      <Card title={key}>
+        <Value value={value} />
+        <OriginFields of={origin} />
+      </Card>
+    )
+    const sentence = { isGood: true, text: t('validState', { key, height }), note }
+    return { network, key, height, sentence, alone: { text: t('proofAlone', { key, height }), note }, details }
+  } catch (error) {
+    const { sentence } = failure('proofNotUsed', error)
+    return { network, key: undefined, height: 0, sentence, alone: sentence }
+  }
+}

@@ -1,0 +1,43 @@
+import { toHex } from '../../src/base/bytes.js'
+import { withoutMark } from '../../src/base/file-text.js'
+import type { LightClient } from '../../src/client/light-client.js'
+import type { CertificateDocument, ViewLinkDocument } from '../../src/codec/view-links.js'
+
+/** Who vouches for a file. Anyone can found a network, so a verdict means nothing without this. */
+export interface Origin {
+  readonly network: string
+  /** Hexadecimal. */
+  readonly networkId: string
+  /** Organizations whose replicas signed the block. */
+  readonly signers: readonly string[]
+  /** The reasons of the recoveries that lead to these replicas. */
+  readonly recoveries: readonly string[]
+}
+
+interface Finality {
+  readonly certificate?: CertificateDocument | null
+  readonly views?: readonly ViewLinkDocument[]
+}
+
+/** The members of a receipt, of a state file and of the record of a batch that lead to a certificate. */
+interface ProofFile extends Pick<Finality, 'views'> {
+  readonly proof?: Finality
+  readonly answer?: Finality
+  readonly receipt?: string
+}
+
+/** @param file a receipt, a state file or the record of a batch that `light` has verified */
+export function originOf(light: LightClient, file: string): Origin {
+  const { receipt, proof, answer, views = proof?.views ?? [] } = JSON.parse(withoutMark(file)) as ProofFile
+  if (receipt !== undefined) return originOf(light, receipt)
+  const { view = 0, signatures = [] } = (proof ?? answer)?.certificate ?? {}
+  // The replicas of a later view may be others. Only a receipt of format 2 can lack the link to its own view.
+  const { replicas } = view === 0 ? light.genesis : (views[view - 1] ?? light.view)
+  const organizations = new Map(replicas.map(({ id, organization }) => [id, organization]))
+  return {
+    network: light.genesis.network,
+    networkId: toHex(light.networkId),
+    signers: signatures.map(({ replica }) => organizations.get(replica) ?? String(replica)),
+    recoveries: views.flatMap(({ recovery }) => recovery?.reason ?? []),
+  }
+}

@@ -1,0 +1,27 @@
+import type { SignedTime } from '../../../src/client/signed-time.js'
+import { type CsvFields, isoTime } from '../csv.js'
+import { formatLocalTime } from '../format.js'
+import { t } from '../texts.js'
+import { Time } from './cells.js'
+
+const localIso = (localMs: number): string => isoTime(localMs).replace(/Z$/, '')
+
+/** The time of measurement, with what limits its meaning. */
+export function Measured({ time }: { readonly time: SignedTime | null }) {
+  if (time === null) return <span class="note">{t('noSignedTime')}</span>
+  const { timeMs, isLocal, clock } = time
+  const limit = clock === 'unknown' ? 'clockNotSet' : isLocal ? 'zoneNotSigned' : undefined
+  return (
+    <span>
+      {isLocal ? <time dateTime={localIso(timeMs)}>{formatLocalTime(timeMs)}</time> : <Time ms={timeMs} />}
+      {limit === undefined ? null : <small class="remark">{t(limit)}</small>}
+    </span>
+  )
+}
+
+/** A local time has a column of its own, so that nobody takes it for UTC. */
+export const measuredFields = (time: SignedTime | null): CsvFields => ({
+  [t('signedTime')]: time === null || time.isLocal ? '' : isoTime(time.timeMs),
+  [t('signedLocalTime')]: time?.isLocal === true ? localIso(time.timeMs) : '',
+  [t('meterClock')]: time?.clock,
+})

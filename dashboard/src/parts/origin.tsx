@@ -1,0 +1,30 @@
+import type { ComponentChildren } from 'preact'
+import type { Origin } from '../origin.js'
+import { t } from '../texts.js'
+import { Fields } from './fields.js'
+
+/** Names the network and the signers in one sentence, which stands below each verdict. */
+export const originText = ({ network, networkId, signers }: Origin): string =>
+  t('origin', { network, id: networkId.slice(0, 16), signers: signers.join(', ') })
+
+/** The network and the signers of a file, followed by further fields. */
+export function OriginFields(properties: {
+  readonly of: Origin
+  readonly more?: readonly (readonly [string, ComponentChildren])[]
+}) {
+  const { of, more = [] } = properties
+  return (
+    <>
+      <Fields
+        of={[
+          [t('signedBy'), of.signers.join(', ')],
+          ...more,
+          [t('network'), of.network],
+          [t('networkId'), <code key="id">{of.networkId}</code>],
+          ...(of.recoveries.length === 0 ? [] : [[t('afterRecovery'), of.recoveries.join('; ')] as const]),
+        ]}
+      />
+      <p class="note">{t('genesisNote')}</p>
+    </>
+  )
+}
