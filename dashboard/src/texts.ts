@@ -496,10 +496,11 @@ const TEXTS = {
     'Alle {good} Dateien sind gültig.',
     'Todos os {good} ficheiros são válidos.',
   ],
-  notAllValid: [
-    'Not all files are valid. Valid: {good}. Not valid: {bad}. Not decided: {open}.',
-    'Nicht alle Dateien sind gültig. Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
-    'Nem todos os ficheiros são válidos. Válidos: {good}. Não válidos: {bad}. Não decididos: {open}.',
+  notAllValid: ['Not all files are valid.', 'Nicht alle Dateien sind gültig.', 'Nem todos os ficheiros são válidos.'],
+  fileCounts: [
+    'Valid: {good}. Not valid: {bad}. Not decided: {open}.',
+    'Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
+    'Válidos: {good}. Não válidos: {bad}. Não decididos: {open}.',
   ],
   fileDetails: ['Details', 'Einzelheiten', 'Detalhes'],
   validState: [

@@ -113,10 +113,12 @@ function Result({ files }: { readonly files: Chosen }) {
   }
   const count = (isGood: boolean | undefined) => judged.filter(({ sentence }) => sentence.isGood === isGood).length
   const [good, bad, open] = [count(true), count(false), count(undefined)]
-  const outcome = bad > 0 ? { isGood: false } : open > 0 ? {} : { isGood: true }
+  const mixed = { text: t('notAllValid'), note: t('fileCounts', { good, bad, open }) }
+  const summary =
+    bad > 0 ? { ...mixed, isGood: false } : open > 0 ? mixed : { text: t('allValid', { good }), isGood: true }
   return (
     <>
-      <Verdict {...outcome} text={t(good === judged.length ? 'allValid' : 'notAllValid', { good, bad, open })} />
+      <Verdict {...summary} />
       {judged.map(({ name, sentence, details }, index) => (
         <section key={`${index} ${name}`} class="card file" aria-label={name}>
           <h2>{name}</h2>

@@ -4,12 +4,13 @@ import { currentClock, formatClock, formatDate, formatValue } from '../format.js
 
 const HEIGHTS = { rate: 160, readings: 240 }
 /** Width of a time on the axis. */
-const LABEL_WIDTH = 72
+const LABEL_WIDTH = 84
 const DIGIT_WIDTH = 8
 
-/** Returns the times of an axis. The first time of each day has its date below it. */
+/** Returns the times of an axis. The first time of each day has its date below it. Whole days have only their dates. */
 function timeLabels(seconds: readonly number[]): string[] {
   const dates = seconds.map((second) => formatDate(second * 1_000))
+  if (seconds.every((second) => formatClock(second * 1_000) === '00:00:00')) return dates
   return seconds.map((second, at) => `${formatClock(second * 1_000)}\n${dates[at] === dates[at - 1] ? '' : dates[at]}`)
 }
 

@@ -2,7 +2,7 @@ import { fromUtf8, toBase64 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import { parseExactJson } from '../../../base/exact-json.js'
 import { timeText } from '../../../base/time-text.js'
-import { outcomeOf } from '../../../client/batch-record.js'
+import { outcomeOf, parseRecordFile } from '../../../client/batch-record.js'
 import {
   type BatchRecordFile,
   type BatchRecordVerdict,
@@ -22,6 +22,7 @@ import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
 import { type BatchStatement, batchStatement } from '../../../domain/pki/statements.js'
 import { isProblem } from '../../../formats/problem.js'
+import { type ReceiptSummary, summarize } from '../../../verify/receipt-summary.js'
 import { checking, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
 import { readInstrumentSigner } from '../../instrument-key.js'
@@ -190,7 +191,9 @@ export function printBatchRecord(text: string, options: CheckOptions, more: { re
     writeNewFile(options.page, verificationPage(JSON.stringify(genesis), text, newer))
     say(`page written to ${options.page}`)
   }
-  printResult(options.json, result, `${checkedText(it)}\n${messageText(it.record.message)}`)
+  const { receipt } = parseRecordFile<BatchRecordFile>(text)
+  const origin = summarize(genesis, light.networkId, provenReceipt(light, receipt ?? ''))
+  printResult(options.json, result, `${checkedText(it, origin)}\n${messageText(it.record.message)}`)
   failUnless(valid)
 }
 
@@ -207,18 +210,26 @@ const TITLES = {
   'not-checked': 'anchored; signature not checked',
 } as const
 
-function checkedText(it: BatchRecordVerdict | FleetRecordVerdict): string {
+function checkedText(
+  it: BatchRecordVerdict | FleetRecordVerdict,
+  { network, networkId, signers }: ReceiptSummary,
+): string {
   const { instrument, index, count, anchored } = it
   const title = TITLES[outcomeOf(it)]
   const when = `at height ${anchored.height}, ${timeText(anchored.timeMs)}`
   const proviso = it.cryptographic.verdict === 'good' ? '' : ' (not proven)'
   const measured = ['measured', signedTimeText(signedTimeOfRecord(it)) + proviso] as const
+  const origin = [
+    ['network', `${network}, id ${networkId}`],
+    ['signed by', signers.map(({ organization }) => organization).join(', ')],
+  ] as const
   if (!('counter' in it)) {
-    const rows = [['anchored', `in a batch ${when}`] as const, measured, ...verdictRows(it)]
+    const rows = [['anchored', `in a batch ${when}`] as const, ...origin, measured, ...verdictRows(it)]
     return card(`${title}: record ${index + 1} of ${count} of ${instrument}`, rows)
   }
   return card(`${title}: a record of ${escaped(instrument)}`, [
     ['anchored', `by ${it.organization} ${when}, as record ${index + 1} of ${count} of a fleet batch`],
+    ...origin,
     measured,
     ...verdictRows(it),
     ['counter', it.counter.note],
