@@ -1,9 +1,9 @@
-import { readAnyRecord } from '../domain/pki/any-record.js'
 import { ZONES } from '../domain/pki/findings/times.js'
 import type { BareRecord } from '../domain/pki/signed-record.js'
 import { isProblem } from '../formats/problem.js'
 import type { ClockState } from '../formats/reading.js'
 import type { TimeMs } from '../types/index.js'
+import { readCorrectedRecord } from './corrected-record.js'
 
 /** The time of measurement that an instrument signed. Of a record with several readings, it is that of the last one. */
 export interface SignedTime {
@@ -42,7 +42,7 @@ export function signedTimeOfRecord(of: {
   readonly record: BareRecord
 }): SignedTime | null {
   // What a record says does not depend on the curve of its key.
-  const read = readAnyRecord('p256', { ...of.record, instrument: of.instrument })
+  const read = readCorrectedRecord('p256', { ...of.record, instrument: of.instrument })
   return isProblem(read) ? null : signedTime(read.timeMs, read.readings.at(-1)?.localMs, read.clock)
 }
 

@@ -25,6 +25,7 @@ import { batchStatement } from '../../dist/src/domain/pki/statements.js'
 import { inProcess } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { Processes } from '../support/processes.js'
+import { recoveryFiles } from '../verify/proofs/make-recovery.js'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
 
@@ -265,6 +266,26 @@ test.skipIf(!isInstalled)('the page judges each of several files, by the newest 
   await page.getByText('Valid: 3. Not valid: 2. Not decided: 0.').waitFor()
   expect(await verdicts()).toEqual(['NOT VALID', 'NOT VALID', 'Valid', 'Valid', 'Valid'])
 })
+
+test.skipIf(!isInstalled)(
+  'the page rejects a file if another one contains the recovery that left it behind',
+  async () => {
+    const { genesis, kept, lost, inNewView } = await recoveryFiles()
+    const chosen = {
+      founded: JSON.stringify(genesis),
+      lost: lost.receipt,
+      kept: kept.fleetRecord(inNewView(lost.state)),
+    }
+    for (const [name, text] of Object.entries(chosen)) writeFileSync(path(name), text)
+    await page.goto(ALONE)
+    await chooseFiles(...['genesis', ...Object.keys(chosen), 'note'].map(path))
+    await page.getByText('Valid: 2. Not valid: 1.').waitFor()
+    await page
+      .getByRole('region', { name: 'lost.json' })
+      .getByText(/^The receipt is not proven: .*recovery/)
+      .waitFor()
+  },
+)
 
 test.skipIf(!isInstalled)('a photo of a printed receipt is enough to verify it', async () => {
   await page.goto(`${processes.url(0)}/#/transaction/${reading}`)

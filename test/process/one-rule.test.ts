@@ -158,6 +158,9 @@ describe('SQL', () => {
       ['paused', null, 'each record of a batch has a verdict of its own', 5],
       [null, null, expect.stringContaining('fleet batches are not judged'), readings.length],
     ])
+    expect(await query(questions()[2] ?? '')).toEqual([
+      [null, null, readings.length, null, expect.stringContaining('fleet batches are not checked')],
+    ])
   }
 
   it('gives the same verdicts in DuckDB', async () => {

@@ -1,7 +1,7 @@
 import { type BatchRecordVerdict, outcomeOf } from '../../../src/client/batch-record.js'
+import { readCorrectedRecord } from '../../../src/client/corrected-record.js'
 import type { FleetRecordVerdict } from '../../../src/client/fleet-record.js'
 import { signedTimeOfRecord } from '../../../src/client/signed-time.js'
-import { readAnyRecord } from '../../../src/domain/pki/any-record.js'
 import { isProblem } from '../../../src/formats/problem.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { formatTime } from '../format.js'
@@ -89,7 +89,7 @@ function sentenceOf(verdict: BatchRecordVerdict, place: object): Sentence {
 /** Returns the quantities in a record. */
 function quantitiesOf({ record, instrument }: BatchRecordVerdict): readonly string[] {
   // What a record says does not depend on the curve of its key.
-  const read = readAnyRecord('p256', { ...record, instrument })
+  const read = readCorrectedRecord('p256', { ...record, instrument })
   if (isProblem(read)) return []
   const { quantity, readings } = read
   const stated = quantity === undefined || isProblem(quantity) ? [] : [quantity]
