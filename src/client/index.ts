@@ -35,7 +35,6 @@ export {
   timedRecordStatement,
 } from '../domain/pki/statements.js'
 export { contributionStatement } from '../domain/privacy/statements.js'
-export type { ClockState } from '../formats/reading.js'
 export type { StateProof } from '../ports.js'
 export type {
   BlockHeader,

@@ -12,7 +12,7 @@ export interface SignedTime {
   /** Whether the signature covers a local time without its zone. */
   readonly isLocal: boolean
   /** `unknown`: the clock was not set, so the time says nothing. */
-  readonly clock: ClockState
+  readonly clock: 'unknown' | 'informative' | 'relative' | 'synchronized'
 }
 
 interface AnchoredResult {

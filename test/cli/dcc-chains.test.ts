@@ -175,7 +175,15 @@ describe('a revocation list', () => {
   it('is not consulted for a signer that is an anchor, and the report says so', () => {
     const files = filesOf(planOf(5))
     const trust = judge({ ...files, anchor: files.signer })
-    const signature = { state: 'valid', signer: '', issuer: '', validTo: '', algorithm: '', signingTime: null } as const
+    const signature = {
+      state: 'valid',
+      signer: '',
+      issuer: '',
+      validTo: '',
+      algorithm: '',
+      certificateSigned: true,
+      signingTime: null,
+    } as const
     expect(trust.state).toBe('trusted')
     expect(signatureRows({ ...signature, trust })).toContainEqual([
       'revocation',
