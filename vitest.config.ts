@@ -36,6 +36,7 @@ const LONG = [
   'dashboard/dashboard',
   'process/snapshot-join',
   'process/up',
+  'process/one-rule',
   'process/total-crash',
   'process/recovery',
   'process/paused-follower',

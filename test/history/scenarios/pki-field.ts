@@ -23,7 +23,7 @@ import { enliven } from './pki-limits.js'
 const [WEAK, STRONG] = [keyAt('secp192r1', 1), keyAt('p256', 1)]
 const HOUR_MS = 3_600_000
 
-type Sample = readonly [instrument: string, format: string, message: string]
+type Sample = readonly [instrument: string, format: keyof typeof FORMS | 'ocmf', message: string]
 
 const anchor = ([instrument, format, message]: Sample): Call =>
   call('pki.anchor', 'maker', { instrument, format, message })
@@ -128,7 +128,14 @@ async function readers(driver: Driver): Promise<void> {
     await driver.aside(() => driver.block([anchor(sample), anchor(sample)]))
     const framed = ODD_CHARACTERS.flatMap((it) => [it + message, message + it])
     const odd = message === householdSml() ? ODD_SML : []
-    for (const form of [message, '', message.slice(0, -20), ...framed, ...odd, ...FORMS[format](message)]) {
+    for (const form of [
+      message,
+      '',
+      message.slice(0, -20),
+      ...framed,
+      ...odd,
+      ...FORMS[format as keyof typeof FORMS](message),
+    ]) {
       await driver.ask('pki.verify', { instrument, format, message: form })
     }
     await driver.tryEach(SAMPLES.map(([, other]) => anchor([instrument, other, message])))

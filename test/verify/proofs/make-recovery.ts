@@ -17,6 +17,7 @@ import { foundingVersions } from '../../../src/contracts/index.js'
 import { nativeSuite } from '../../../src/crypto/native.js'
 import { ed25519PublicKey } from '../../../src/crypto/native-keys.js'
 import { createSigner } from '../../../src/node/signer.js'
+import type { SealedHeader } from '../../../src/types/index.js'
 import { InProcessNetwork, PATIENT, testSeed, until } from '../../support/in-process.js'
 import { testRecovery } from '../../support/recovery.js'
 import type { Files } from './cases.js'
@@ -76,7 +77,7 @@ export async function recoveryFiles() {
   /** Returns a state file as the new view certifies it. */
   function inNewView(text: string): string {
     const { answer, ...file } = JSON.parse(text)
-    const { header, hash } = decodeHeader(sha256, Buffer.from(answer.header, 'base64')) as never
+    const { header, hash } = decodeHeader(sha256, Buffer.from(answer.header, 'base64')) as SealedHeader
     const vote = {
       view: 1,
       kind: 'accept',

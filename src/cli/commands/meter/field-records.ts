@@ -50,7 +50,7 @@ export async function explainingFormat<T>(format: string | undefined, call: () =
     const isNewer = format !== undefined && !CONTRACT_FORMATS.some((it) => it === format)
     if (isNewer && error instanceof EtalonError && error.code === 'runtime/invalid-arguments') {
       say(
-        `records in the format ${format} need pki 2.1.0; \`etalon contracts\` shows the version that the network runs`,
+        `records in the format ${format} need pki 2.1.0 or later; \`etalon contracts\` shows the version that the network runs`,
       )
     }
     throw error
