@@ -1,0 +1,39 @@
+import { describe, expect, it } from 'vitest'
+import { judgeAnchored, LightClient, readLogExport, readStateFile } from '../../src/client/index.js'
+import { newestOfQuorum } from '../../src/client/quorum-read.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { GENESIS, recorded } from '../support/recorded.js'
+
+/** A state that is proven but old hides later events, such as a revocation. */
+
+const { sha256 } = nativeSuite
+const light = new LightClient(GENESIS, nativeSuite)
+/** States of meter-77 before its records were anchored, and after. */
+const [OLD, NEW] = [recorded('files/first-view.proof.json'), recorded('files/meter.proof.json')]
+
+it('returns the newest answer of a quorum, in whichever place it arrives', async () => {
+  const answers = [4, 9, 7].map(async (height, replica) => ({ replica, height, value: `at ${height}` }))
+  expect(await newestOfQuorum(() => light.view, answers)).toEqual({ height: 9, value: 'at 9', replicas: [0, 1, 2] })
+})
+
+it('judges no anchored record by a state from before its block', () => {
+  const { time, ...receipt } = JSON.parse(recorded('receipts/pki.json'))
+  const judge = (state: string) =>
+    judgeAnchored(readStateFile(light, sha256, state), { ...receipt, timeMs: Date.parse(time) })
+  expect(judge(NEW)).toMatchObject({ verdict: 'entitled' })
+  expect(() => judge(OLD)).toThrow(expect.objectContaining({ code: 'proof/too-old' }))
+})
+
+describe('an export of the logbook', () => {
+  const whole = JSON.parse(recorded('files/log-export.json'))
+  const [newer, older] = whole.receipts
+
+  it.each([
+    ['oldest', newer],
+    ['newest', older],
+  ])('is not complete without its %s entry', (which, kept) => {
+    expect(readLogExport(light, sha256, JSON.stringify({ ...whole, receipts: [kept] }))).toEqual({
+      problem: `the ${which} entry is missing`,
+    })
+  })
+})
