@@ -704,7 +704,8 @@ export const ERROR_GROUPS = {
       'gateway/not-anchored': {
         status: 409,
         title: 'The record is safe in the gateway, and has no proof yet',
-        remedy: 'Repeat the request later. If this lasts, see `/v1/health`.',
+        remedy:
+          'Repeat the request later. After a recovery of the network, the gateway anchors lost records again. If this lasts, see `/v1/health`.',
       },
       'gateway/ambiguous': {
         status: 409,

@@ -2,6 +2,7 @@ import { EtalonError } from '../base/errors.js'
 import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../client/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
 import { idPrefix } from './judge.js'
+import type { Recoveries } from './recovery/recoveries.js'
 import { type Accepted, type Anchored, type Batch, KEYS, RANGES } from './store/rows.js'
 import { need, type Store } from './store/store.js'
 
@@ -16,34 +17,46 @@ const TREES_KEPT = 4
 /** A record in the store. */
 export interface Found {
   readonly accepted: Accepted
-  /** Absent while the record waits. */
+  /** Absent while the record waits, also after a recovery has left its block behind. */
   readonly anchored: Anchored | undefined
   /** `index`: position in the tree. */
   readonly inBatch?: { readonly batch: Batch; readonly index: number }
 }
 
+const notAnchored = ({ id }: Accepted): EtalonError =>
+  new EtalonError('gateway/not-anchored', `${id} is not anchored yet`)
+
 /** Finds accepted records, and writes their proofs. */
 export class Archive {
   readonly #store: Store
   readonly #client: EtalonClient
-  /** By root, oldest first. */
+  readonly #recoveries: Recoveries
+  /** By first page and root, oldest first. */
   readonly #trees = new Map<string, PagedTree>()
   /** The page that was read last. Programs tend to ask for records in the order in which they sent them. */
-  #page: { readonly number: number; readonly records: readonly Accepted[] } | undefined
+  #page: readonly Accepted[] = []
 
-  constructor(store: Store, client: EtalonClient) {
+  constructor(store: Store, client: EtalonClient, recoveries: Recoveries) {
     this.#store = store
     this.#client = client
+    this.#recoveries = recoveries
   }
 
   async byId(id: string): Promise<Found | undefined> {
+    await this.#recoveries.learnIfStale()
+    const found = await this.#stored(id)
+    const isLost = found?.anchored !== undefined && this.#recoveries.isLeftBehind(found.anchored)
+    return isLost ? { accepted: found.accepted, anchored: undefined } : found
+  }
+
+  async #stored(id: string): Promise<Found | undefined> {
     const store = this.#store
     const row = store.get(KEYS.record(id))
     if (row === undefined || row === 'trimmed') return undefined
     if ('id' in row) return { accepted: row, anchored: row.anchored }
     const [page, index] = row
-    if (this.#page?.number !== page) this.#page = { number: page, records: need(store, KEYS.page(page)) }
-    const accepted = this.#page.records[index] as Accepted
+    if (this.#page[index]?.id !== id) this.#page = need(store, KEYS.page(page))
+    const accepted = this.#page[index] as Accepted
     if (page >= store.counts.pages.first) return { accepted, anchored: undefined }
     const [[, batch] = []] = await store.list(RANGES.batchesFrom(page), 1)
     // The batch may have been trimmed meanwhile.
@@ -64,7 +77,8 @@ export class Archive {
    * @throws EtalonError `gateway/not-anchored`, `gateway/busy`
    */
   async proof({ accepted, anchored, inBatch }: Found): Promise<string> {
-    if (anchored === undefined) throw new EtalonError('gateway/not-anchored', `${accepted.id} is not anchored yet`)
+    if (anchored === undefined) throw notAnchored(accepted)
+    this.#recoveries.demandSameViews()
     const { receipt, height } = anchored
     if (inBatch === undefined) return receipt
     const { batch, index } = inBatch
@@ -76,12 +90,16 @@ export class Archive {
           cause,
         })
       })
+    // That answer may have been the first sign of a recovery.
+    if (this.#recoveries.isLeftBehind(anchored)) throw notAnchored(accepted)
     return fleetRecordFile(accepted, { index, path, receipt, state })
   }
 
   #tree(batch: Batch): PagedTree {
-    const tree = this.#trees.get(batch.root) ?? treeOf(this.#store, batch)
-    this.#trees.set(batch.root, tree)
+    // After a recovery, other pages can have the same root.
+    const key = `${batch.firstPage} ${batch.root}`
+    const tree = this.#trees.get(key) ?? treeOf(this.#store, batch)
+    this.#trees.set(key, tree)
     const [oldest = ''] = this.#trees.keys()
     if (this.#trees.size > TREES_KEPT) this.#trees.delete(oldest)
     return tree

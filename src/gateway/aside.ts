@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import { enqueue } from './inbox.js'
+import type { Observed } from './metrics.js'
 import { type Aside, type Delivery, KEYS, RANGES, type Reason } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
@@ -27,10 +28,26 @@ export function setAside(change: Change, delivery: Delivery, reason: Reason, awa
   return number
 }
 
-export type AsideAction = 'retry' | 'discard'
+/** Puts entries before the inbox. @returns how many of them existed */
+export async function retryAside(store: Store, numbers: readonly number[]): Promise<number> {
+  return (await takeAside(store, numbers, 'retry')).length
+}
 
-/** Takes entries off the list, and puts them before the inbox or drops them. @returns how many of them existed */
-export function takeAside(store: Store, numbers: readonly number[], action: AsideAction): Promise<number> {
+/** Deletes entries, and logs each. @returns how many of them existed */
+export async function discardAside(
+  { store, logger, totals }: Observed,
+  numbers: readonly number[],
+  by: '--keep' | 'request',
+): Promise<number> {
+  const entries = await takeAside(store, numbers, 'discard')
+  for (const { number, code, delivery } of entries) {
+    logger.info({ entry: number, code, source: delivery.source, by }, 'deleted an entry that was set aside')
+  }
+  totals.deleted.entry += entries.length
+  return entries.length
+}
+
+function takeAside(store: Store, numbers: readonly number[], action: 'retry' | 'discard'): Promise<readonly Aside[]> {
   return store.update((change) => {
     const entries = numbers.flatMap((number) => change.get(KEYS.aside(number)) ?? [])
     for (const { number, delivery, awaits } of entries) {
@@ -41,7 +58,7 @@ export function takeAside(store: Store, numbers: readonly number[], action: Asid
     change.counts.aside -= entries.length
     const deliveries = entries.map(({ delivery }) => delivery)
     if (action === 'retry') enqueue(change, 'retries', deliveries)
-    return entries.length
+    return entries
   })
 }
 
@@ -61,7 +78,7 @@ export async function retryAwaiting(store: Store, names: readonly string[]): Pro
     while (store.counts.aside > 0) {
       const numbers = (await store.list(RANGES.awaiting(name), ASIDE_PAGE_SIZE)).map(([, number]) => number)
       if (numbers.length === 0) break
-      await takeAside(store, numbers, 'retry')
+      await retryAside(store, numbers)
     }
   }
 }

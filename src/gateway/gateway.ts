@@ -3,18 +3,21 @@ import { toHex } from '../base/bytes.js'
 import type { EtalonError } from '../base/errors.js'
 import { diskOf } from '../node/disk.js'
 import type { Logger } from '../ports.js'
+import type { AsideEvent } from './anchoring/anchored.js'
 import { Archive } from './archive.js'
 import { asideRoutes } from './http/aside.js'
 import { deliveryRoutes, type Tickets } from './http/deliveries.js'
 import { recordRoutes } from './http/records.js'
 import { createServer, type HttpOptions, listen } from './http/server.js'
 import { Inbox } from './inbox.js'
+import { ClientId } from './inputs/client-id.js'
 import { FolderInput, type FolderOptions } from './inputs/folder.js'
 import type { Input } from './inputs/input.js'
 import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
 import { type Observed, registryOf, Totals } from './metrics.js'
 import type { Network } from './network.js'
-import { Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
+import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
+import { Recoveries } from './recovery/recoveries.js'
 import { openStore } from './store/open-store.js'
 import { Trouble } from './trouble.js'
 
@@ -30,7 +33,7 @@ export interface GatewayOptions extends PipelineOptions {
   /** Replaces `OUTCOME_WAIT_MS_MAX`. */
   readonly outcomeWaitMs?: number
   readonly folder?: FolderOptions | undefined
-  /** Without a client id, the one in the data folder is used. */
+  /** Without a client id, `ClientId` chooses one. */
   readonly mqtt?: (Omit<MqttOptions, 'clientId'> & { readonly clientId?: string | undefined }) | undefined
 }
 
@@ -47,18 +50,21 @@ export interface Gateway {
  */
 export async function startGateway(options: GatewayOptions, network: Network, logger: Logger): Promise<Gateway> {
   const app = createServer(options.http, logger)
-  const { store, id } = await openStore(options.data, toHex(network.client.light.networkId))
+  const networkId = toHex(network.client.light.networkId)
+  const folder = await openStore(options.data, networkId)
+  const { store } = folder
   const inbox = new Inbox(store, diskOf(options.data), options.backlogMax)
-  const observed = { store, inbox, trouble: new Trouble(logger), totals: new Totals() }
+  const observed = { store, inbox, trouble: new Trouble(logger), totals: new Totals(), logger }
   const tickets: Tickets = new Map()
-  const pipeline = new Pipeline(options, { ...observed, network, events: eventsOf(observed.totals, tickets) })
+  const recoveries = new Recoveries(network, options.passMs ?? PASS_MS)
+  const pipeline = new Pipeline(options, { ...observed, network, recoveries, events: eventsOf(observed, tickets) })
   const inputs: Input[] = []
   let mqtt: MqttInput | undefined
 
   const registry = registryOf(observed)
   deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
-  recordRoutes(app, new Archive(store, network.client))
-  asideRoutes(app, store)
+  recordRoutes(app, new Archive(store, network.client, recoveries))
+  asideRoutes(app, observed)
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   app.get('/v1/health', async (_, reply) => {
     const health = await healthOf(observed, pipeline.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
@@ -81,9 +87,14 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
     if (options.folder !== undefined) inputs.push(await FolderInput.start(options.folder, observed))
     if (options.mqtt !== undefined) {
       const { MqttInput } = await import('./inputs/mqtt.js')
-      mqtt = new MqttInput({ ...options.mqtt, clientId: options.mqtt.clientId ?? id }, observed)
+      const purpose = [networkId, network.organization, ...options.mqtt.topics.filters.toSorted()]
+      mqtt = new MqttInput(
+        { ...options.mqtt, clientId: new ClientId(options.mqtt.clientId, folder, purpose) },
+        observed,
+      )
       inputs.push(mqtt)
     }
+    if (options.keepMs === 0) logger.warn({}, 'a time of 0 for --keep means for ever, so nothing is deleted')
     running = pipeline.run(stopping.signal)
     return { url, failed: store.failed, stop }
   } catch (error) {
@@ -92,20 +103,35 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   }
 }
 
-function eventsOf(totals: Totals, tickets: Tickets): PipelineModules['events'] {
+function eventsOf({ totals, logger }: Observed, tickets: Tickets): PipelineModules['events'] {
+  /** Logs one line for each source and code, because a file can have thousands of records with the same fault. */
+  const setAside = (entries: readonly AsideEvent[]): void => {
+    const lines = new Map<string, { source: string; code: string; detail: string; entry: number; records: number }>()
+    for (const { source, code, detail, number } of entries) {
+      const line = lines.get(`${code} ${source}`) ?? { source, code, detail, entry: number, records: 0 }
+      line.records += 1
+      lines.set(`${code} ${source}`, line)
+      totals.addAside(code)
+    }
+    for (const line of lines.values()) logger.warn(line, 'set records aside')
+  }
   return {
-    sorted({ delivery: { ticket }, outcomes }) {
-      for (const it of outcomes) {
-        if (it.outcome === 'set-aside') totals.addAside(it.code)
-        else totals.records[it.outcome] += 1
+    sorted(all) {
+      const entries: AsideEvent[] = []
+      for (const { delivery, outcomes } of all) {
+        for (const it of outcomes) {
+          if (it.outcome === 'set-aside') entries.push({ ...it, source: delivery.source })
+          else totals.records[it.outcome] += 1
+        }
+        if (delivery.ticket !== undefined) tickets.get(delivery.ticket)?.(outcomes)
       }
-      if (ticket !== undefined) tickets.get(ticket)?.(outcomes)
+      setAside(entries)
     },
     anchored(records) {
       totals.records.anchored += records
       totals.transactions += 1
     },
-    setAside: (code) => totals.addAside(code),
+    setAside,
   }
 }
 
@@ -119,5 +145,6 @@ async function healthOf({ store, inbox, trouble }: Observed, hasCaughtUp: boolea
     ...(full === undefined ? {} : { full }),
   }
   const { aside, instruments } = store.counts
-  return { healthy: Object.keys(problems).length === 0, problems, backlog: store.backlog, aside, instruments }
+  const counts = { backlog: store.backlog, waitingFiles: inbox.pile?.files ?? 0, aside, instruments }
+  return { healthy: Object.keys(problems).length === 0, problems, warnings: trouble.warnings, ...counts }
 }

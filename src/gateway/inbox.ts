@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { Disk } from '../ports.js'
-import { type Delivery, KEYS } from './store/rows.js'
+import type { TimeMs } from '../types/index.js'
+import { type Accepted, type Delivery, KEYS } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
 /** Deliveries in one row, and about the records that are read between two syncs. */
@@ -17,17 +18,28 @@ const RECHECK_MS = 250
  */
 const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
 /**
- * File, message or request body that a gateway receives.
- * @limit bytes: A request gets `api/too-large`. A file or a message is listed as set aside, without its content.
+ * Message or request body that a gateway receives.
+ * @limit bytes: A request gets `api/too-large`. A message is listed as set aside, without its content.
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
 
-/** Returns the delivery that stands for a file or message which is too large to keep. */
-export const tooLarge = (source: string, bytes: number): Delivery => ({
+/** Returns the delivery that stands for something which an input could not read. */
+export const unreadable = (source: string, problem: string): Delivery => ({
   source,
   receivedMs: Date.now(),
   text: '',
-  problem: `it has ${bytes} bytes, and the gateway reads at most ${DELIVERY_BYTES_MAX}`,
+  problem,
+})
+
+export const tooLarge = (source: string, bytes: number, bytesMax = DELIVERY_BYTES_MAX): Delivery =>
+  unreadable(source, `it has ${bytes} bytes, and the gateway reads at most ${bytesMax}`)
+
+/** Returns the delivery from which an accepted record can be judged again. */
+export const deliveryOf = ({ source, receivedMs, instrument, record }: Accepted): Delivery => ({
+  source,
+  receivedMs,
+  instrument,
+  text: JSON.stringify(record),
 })
 
 /** Appends deliveries to a queue. */
@@ -59,6 +71,8 @@ export class Inbox {
   readonly #backlogMax: number
   /** Deliveries since the start, by input. */
   readonly received = { folder: 0, http: 0, mqtt: 0 }
+  /** The files that the folder has found and not yet read, and since when there are any. */
+  pile: { files: number; readonly sinceMs: TimeMs } | undefined
   #gathering: Gathering | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY

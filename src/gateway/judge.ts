@@ -94,7 +94,7 @@ function acceptedOf(signer: Signer, { source, receivedMs }: Delivery, { record }
 
 /** Applies the rules of `pki.anchor` on keys, which the proof of a record in a batch applies again. */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // The clock of this machine may be behind that of the block which activated the key.
+  // The clocks of the replicas may be behind that of the block which activated the key.
   const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)

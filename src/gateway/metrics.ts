@@ -1,26 +1,31 @@
 import type { Registry } from 'prom-client'
 import { type MetricFamily, registryOfFamilies } from '../node/metric-families.js'
+import type { Logger } from '../ports.js'
 import type { Inbox } from './inbox.js'
 import type { Store } from './store/store.js'
-import { PARTS, type Trouble } from './trouble.js'
+import { PARTS, type Trouble, WARNINGS } from './trouble.js'
 
 /** Totals since the start. They are plain numbers, because a counter with labels is slow for every record. */
 export class Totals {
   readonly records = { accepted: 0, duplicate: 0, anchored: 0 }
   /** By code. */
   readonly setAside: Record<string, number> = {}
+  readonly deleted = { record: 0, entry: 0 }
   transactions = 0
+  leftBehind = 0
 
   addAside(code: string): void {
     this.setAside[code] = (this.setAside[code] ?? 0) + 1
   }
 }
 
+/** What the parts of a gateway share, and what its health and its metrics show. */
 export interface Observed {
   readonly store: Store
   readonly inbox: Inbox
   readonly trouble: Trouble
   readonly totals: Totals
+  readonly logger: Logger
 }
 
 /** All metrics of a gateway. */
@@ -49,6 +54,22 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
     read: ({ totals }) => totals.transactions,
   },
   {
+    name: 'etalon_gateway_left_behind_total',
+    help: 'Anchored records whose block a recovery left behind. The gateway judges and anchors them again.',
+    read: ({ totals }) => totals.leftBehind,
+  },
+  {
+    name: 'etalon_gateway_deleted_total',
+    help: 'Anchored records, and entries that were set aside, which the gateway deleted.',
+    label: 'kind',
+    read: ({ totals }) => totals.deleted,
+  },
+  {
+    name: 'etalon_gateway_waiting_files',
+    help: 'Files that the gateway has found in its folder and not read yet.',
+    read: ({ inbox }) => inbox.pile?.files ?? 0,
+  },
+  {
     name: 'etalon_gateway_backlog',
     help: 'Records that are safe, and neither anchored nor set aside. An unread container counts as one.',
     read: ({ store }) => store.backlog,
@@ -68,6 +89,12 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
     help: '1 while a part fails. The health route says why.',
     label: 'part',
     read: ({ trouble }) => Object.fromEntries(PARTS.map((part) => [part, Number(trouble.problems.has(part))])),
+  },
+  {
+    name: 'etalon_gateway_warning',
+    help: '1 while a warning stands, such as that of a lost session at the broker. The health route has its text.',
+    label: 'kind',
+    read: ({ trouble: { warnings } }) => Object.fromEntries(WARNINGS.map((kind) => [kind, Number(kind in warnings)])),
   },
   {
     name: 'etalon_gateway_instruments',

@@ -1,35 +1,40 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { NetworkClock } from '../client/network-clock.js'
+import type { TimeMs } from '../types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
 import { Singles } from './anchoring/singles.js'
 import { Follower } from './directory/follower.js'
-import type { Network } from './network.js'
+import type { Observed } from './metrics.js'
+import { type Network, witnessesOf } from './network.js'
+import type { Recoveries } from './recovery/recoveries.js'
+import { Repair } from './recovery/repair.js'
 import { type Sorted, Sorter, type SorterOptions } from './sorter.js'
-import type { Store } from './store/store.js'
-import { trim } from './trim.js'
-import type { Trouble } from './trouble.js'
+import { Steadiness } from './steadiness.js'
+import { Trimmer } from './trim.js'
 
 /** Shortest time from the start of one pass to the next, ms. It bounds the rate at which the directory is refreshed. */
-const PASS_MS = 1_000
+export const PASS_MS = 1_000
 /** Age from which the directory is refreshed although nothing has arrived, in passes. */
 const REFRESH_PASSES = 10
 /** Longest pause after failures, in passes. */
 const BACKOFF_PASSES = 8
+/** Difference between the clock of the machine and that of the network from which the gateway warns, ms. */
+const CLOCK_WARNING_MS = 60_000
 
 export interface PipelineOptions extends SorterOptions {
   /** Time for which a record waits for others: for a fuller batch, or for a single one with a lower counter, ms. */
   readonly waitMs: number
-  /** Time after which anchored records and those set aside are trimmed, ms. Absent: never. */
+  /** Age at which anchored records and those set aside are trimmed, ms. Absent or 0: never. */
   readonly keepMs?: number | undefined
   /** Replaces `PASS_MS`. */
   readonly passMs?: number
 }
 
-export interface PipelineModules {
-  readonly store: Store
+export interface PipelineModules extends Observed {
   readonly network: Network
-  readonly trouble: Trouble
-  readonly events: AnchoringEvents & { sorted(sorted: Sorted): void }
+  readonly recoveries: Recoveries
+  readonly events: AnchoringEvents & { sorted(sorted: readonly Sorted[]): void }
 }
 
 /**
@@ -44,6 +49,10 @@ export class Pipeline {
   readonly #sorter: Sorter
   readonly #singles: Singles
   readonly #batches: Batches
+  readonly #repair: Repair
+  readonly #trimmer: Trimmer
+  readonly #networkClock: NetworkClock
+  readonly #steadiness = new Steadiness()
   #refreshedMs = Number.NEGATIVE_INFINITY
 
   constructor(options: PipelineOptions, modules: PipelineModules) {
@@ -52,13 +61,16 @@ export class Pipeline {
     this.#modules = modules
     this.#passMs = options.passMs ?? PASS_MS
     this.#follower = new Follower(store, network)
+    this.#repair = new Repair(modules, modules.recoveries, this.#follower)
+    this.#trimmer = new Trimmer(modules, network)
+    this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
     this.#sorter = new Sorter(options, store, network)
     // Both run in either mode, because an earlier start may have left records of the other one.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
   }
 
-  /** Whether the directory has been current since the start. */
+  /** Whether the directory has been current since the start, and since the last recovery. */
   get hasCaughtUp(): boolean {
     return Number.isFinite(this.#refreshedMs)
   }
@@ -83,33 +95,67 @@ export class Pipeline {
 
   async #pass(signal: AbortSignal): Promise<void> {
     const { store, events, trouble } = this.#modules
-    const { waitMs, keepMs } = this.#options
-    const receivedByMs = Date.now() - waitMs
+    const { keepMs = 0 } = this.#options
+    const receivedByMs = await this.#singlesDueBy()
     // A record is judged by a directory that is newer than its arrival.
     const { inbox, unread } = store.counts
-    await this.#refresh(unread > 0 || trouble.problems.has('network') ? 0 : REFRESH_PASSES)
+    await this.#refresh(signal, unread > 0 || trouble.problems.has('network') ? 0 : REFRESH_PASSES)
     while (!signal.aborted) {
-      const sorted = await this.#sorter.sort(inbox.next)
+      const sorted = await this.#sorter.sort(inbox.next, await this.#networkTime())
       if (sorted.length === 0) break
-      for (const it of sorted) events.sorted(it)
+      events.sorted(sorted)
       await this.#batches.anchor()
-      await this.#refresh(REFRESH_PASSES)
+      await this.#refresh(signal, REFRESH_PASSES)
     }
-    if (keepMs !== undefined) await this.#repeat(signal, () => trim(store, Date.now() - keepMs))
+    await this.#trimmer.dateAside()
+    if (keepMs > 0) await this.#repeat(signal, () => this.#trimmer.trim(keepMs))
     await this.#repeat(signal, () => this.#batches.anchor())
-    await this.#repeat(signal, () => this.#singles.anchor(receivedByMs))
+    if (receivedByMs !== undefined) await this.#repeat(signal, () => this.#singles.anchor(receivedByMs))
   }
 
-  /** Refreshes the directory if it has reached an age, in passes. */
-  async #refresh(passes: number): Promise<void> {
-    if (performance.now() - this.#refreshedMs < passes * this.#passMs) return
-    await this.#follower.catchUp()
+  /** Returns the time after which a single record must wait for those with lower counters, or nothing if all must. */
+  async #singlesDueBy(): Promise<TimeMs | undefined> {
+    const { inbox, trouble } = this.#modules
+    const { waitMs } = this.#options
+    const isFull = (await inbox.whyFull()) !== undefined
+    if (isFull) trouble.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
+    if (!this.#steadiness.hasLasted(waitMs)) return undefined
+    // The files that are still unread may have lower counters. But a full gateway must make room for them.
+    const pileMs = isFull ? undefined : inbox.pile?.sinceMs
+    return Math.min(Date.now() - waitMs, (pileMs ?? Number.POSITIVE_INFINITY) - 1)
+  }
+
+  /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
+  async #networkTime(): Promise<TimeMs> {
+    const { trouble } = this.#modules
+    const nowMs = await this.#networkClock.nowMs()
+    const { aheadMs } = this.#networkClock
+    const how = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
+    if (Math.abs(aheadMs) < CLOCK_WARNING_MS) trouble.withdraw('clock')
+    else trouble.warn('clock', `the clock of this machine is ${how} the network`)
+    return nowMs
+  }
+
+  /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
+  async #refresh(signal: AbortSignal, passes: number): Promise<void> {
+    const { recoveries, network } = this.#modules
+    const repair = this.#repair
+    if (!repair.isDue && performance.now() - this.#refreshedMs < passes * this.#passMs) return
+    await recoveries.learn()
+    recoveries.demandSameViews()
+    // After a start, the client knows the recoveries of the store only once a replica has answered.
+    if (repair.isDue) await network.client.height()
+    if (!repair.isDue) await this.#follower.catchUp()
+    while (repair.isDue) {
+      this.#refreshedMs = Number.NEGATIVE_INFINITY
+      await repair.run(signal)
+    }
     this.#refreshedMs = performance.now()
   }
 
-  /** Repeats a step while it finds work, for about the time of one pass. */
+  /** Repeats a step while it finds work, for about the time of one pass. Any answer can reveal a recovery, which ends it. */
   async #repeat(signal: AbortSignal, step: () => Promise<boolean>): Promise<void> {
     const endMs = performance.now() + this.#passMs
-    while (!signal.aborted && (await step()) && performance.now() < endMs);
+    while (!signal.aborted && !this.#repair.isDue && (await step()) && performance.now() < endMs);
   }
 }

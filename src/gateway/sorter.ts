@@ -1,16 +1,14 @@
 import { isProblem } from '../formats/problem.js'
+import type { TimeMs } from '../types/index.js'
 import { addPages } from './anchoring/batches.js'
 import { addSingle } from './anchoring/singles.js'
 import { setAside } from './aside.js'
 import { GROUP_SIZE } from './inbox.js'
 import { type Judgement, type Judging, judge } from './judge.js'
 import type { Network } from './network.js'
-import { type Accepted, type Delivery, KEYS, type Reason } from './store/rows.js'
+import { type Accepted, type Delivery, KEYS, type Mode, type Reason } from './store/rows.js'
 import { type Change, need, type Store } from './store/store.js'
 import { type Unpacked, unpack } from './unpack.js'
-
-/** How a gateway anchors: each record by a transaction of its own, or many by one root. */
-export type Mode = 'single' | 'batch'
 
 /** What became of one record of a delivery. */
 export type Outcome =
@@ -46,14 +44,15 @@ export class Sorter {
   /**
    * Sorts the next group of deliveries. Retries come first, because they are older.
    * @param before first row of the inbox to leave
+   * @param nowMs time of the network
    * @returns nothing if none was left
    */
-  async sort(before: number): Promise<readonly Sorted[]> {
+  async sort(before: number, nowMs: TimeMs): Promise<readonly Sorted[]> {
     const { inbox, retries } = this.#store.counts
     if (retries.first === retries.next && inbox.first >= before) return []
-    const { client, organization } = this.#network
+    const { organization } = this.#network
     return await this.#store.update((change) => {
-      const judging = { rows: change, organization, nowMs: Date.now() - client.clockAheadMs }
+      const judging = { rows: change, organization, nowMs }
       const sorted: Sorted[] = []
       const paged = new Map<string, Accepted>()
       for (let records = 0; records < GROUP_SIZE; ) {
@@ -79,15 +78,17 @@ export class Sorter {
     const { accepted, signed } = judged
     const { id, counter } = accepted
     if (judged.kind === 'duplicate' || paged.has(id)) return { outcome: 'duplicate', id }
-    const floor = change.counts.isTrimmed ? change.get(KEYS.floor(accepted)) : undefined
+    const { again } = delivery
+    const floor = change.counts.isTrimmed && again === undefined ? change.get(KEYS.floor(accepted)) : undefined
     if (floor !== undefined && counter !== null && counter <= floor) {
       return aside({
         code: 'gateway/too-old',
         detail: `its counter is ${counter}, and those up to ${floor} are trimmed`,
       })
     }
-    if (this.#options.mode === 'batch') paged.set(id, accepted)
-    else if (counter !== null) addSingle(change, accepted, signed.timeMs)
+    if ((again ?? this.#options.mode) === 'batch') paged.set(id, accepted)
+    else if (counter !== null)
+      addSingle(change, again === undefined ? accepted : { ...accepted, isAgain: true }, signed.timeMs)
     else return aside({ code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' })
     return { outcome: 'accepted', id }
   }

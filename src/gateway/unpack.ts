@@ -1,11 +1,18 @@
-import { parseExactJson } from '../base/exact-json.js'
 import { isBareRecord, readAnyRecord } from '../domain/pki/any-record.js'
 import type { BareRecord, SignedRecord } from '../domain/pki/signed-record.js'
-import { CONTAINER_RECORDS_MAX, readContainer } from '../formats/containers/container.js'
+import { readContainer } from '../formats/containers/container.js'
 import { isProblem, type Problem } from '../formats/problem.js'
 import { RECORD_LENGTH_MAX } from '../formats/records/record.js'
 import { formatOf } from '../verify/records.js'
+import { isTooLarge, jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
+
+/**
+ * Records in one delivery to a gateway. No delivery has room for so many signed ones.
+ * @limit records: It is set aside as `gateway/unreadable`.
+ */
+const DELIVERY_RECORDS_MAX = 32_768
+const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`
 
 /** One record of a delivery. */
 export interface Unpacked {
@@ -30,7 +37,7 @@ export function unpack(delivery: Delivery): readonly Unpacked[] {
   }
 }
 
-function recordsOf(delivery: Delivery): readonly Unpacked[] {
+function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
   const whole = (problem: string): readonly Unpacked[] => [{ delivery, read: { problem } }]
   if (delivery.problem !== undefined) return whole(delivery.problem)
   const text = delivery.text.trim()
@@ -42,17 +49,29 @@ function recordsOf(delivery: Delivery): readonly Unpacked[] {
   }
   const lines = jsonRecords(text)
   if (lines !== undefined) {
-    if (lines.length > CONTAINER_RECORDS_MAX) return whole(`it has more than ${CONTAINER_RECORDS_MAX} records`)
+    if (lines.length > DELIVERY_RECORDS_MAX) return whole(TOO_MANY)
     return lines.map((line) => unpackJson(delivery, line))
   }
   const contained = readContainer(text)
   if (contained === undefined) return [{ delivery, read: readText(text) }]
-  if (isProblem(contained)) return whole(contained.problem)
+  if (isProblem(contained)) {
+    const records = isTooLarge(contained) && !isPiece ? inPieces(delivery) : []
+    return records.length > 0 ? records : whole(contained.problem)
+  }
   if (contained.length === 0) return whole('the container has no records')
-  return contained.map(({ text: message, publicKey }) => ({
+  return contained.map(({ text: message, publicKey = delivery.publicKey }) => ({
     delivery: { ...delivery, text: message, publicKey },
     read: readText(message.trim()),
   }))
+}
+
+function inPieces(delivery: Delivery): readonly Unpacked[] {
+  const records: Unpacked[] = []
+  for (const piece of split(delivery.text)) {
+    records.push(...(isProblem(piece) ? [{ delivery, read: piece }] : recordsOf({ ...delivery, ...piece }, true)))
+    if (records.length > DELIVERY_RECORDS_MAX) return [{ delivery, read: { problem: TOO_MANY } }]
+  }
+  return records
 }
 
 function readText(message: string): ReadRecord | Problem {
@@ -71,17 +90,6 @@ function readBare(record: BareRecord): ReadRecord | Problem {
   return signed.unchecked === undefined ? { record, signed } : { problem: signed.unchecked }
 }
 
-/** Returns the texts of records as `etalon meter sign` prints them: one per line, in an array, or a single one. */
-function jsonRecords(text: string): readonly string[] | undefined {
-  if (!text.includes('"message"')) return undefined
-  const whole = parseJson(text)
-  if (isBareRecord(whole)) return [text]
-  if (Array.isArray(whole)) return whole.some(isBareRecord) ? whole.map((it) => JSON.stringify(it)) : undefined
-  const lines = text.split(/[\r\n]+/).filter((line) => line.trim() !== '')
-  const isRecord = (line: string): boolean => /^\s*\{.*"message"/.test(line) && isBareRecord(parseJson(line))
-  return lines.slice(0, CONTAINER_RECORDS_MAX).some(isRecord) ? lines : undefined
-}
-
 function unpackJson(delivery: Delivery, text: string): Unpacked {
   const value = parseJson(text)
   const own = { ...delivery, text }
@@ -92,13 +100,5 @@ function unpackJson(delivery: Delivery, text: string): Unpacked {
   return {
     delivery: { ...own, instrument: own.instrument ?? (typeof instrument === 'string' ? instrument : undefined) },
     read: readBare({ format, message, signature, counter, timeMs, clock }),
-  }
-}
-
-function parseJson(text: string): unknown {
-  try {
-    return parseExactJson(text)
-  } catch {
-    return undefined
   }
 }

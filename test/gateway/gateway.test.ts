@@ -9,12 +9,9 @@ import { openStore } from '../../src/gateway/store/open-store.js'
 import { jwsOf, newKey, testKey } from '../contracts/pki-support.js'
 import { alfenRecord } from '../support/meter-records.js'
 import { eventually } from '../support/processes.js'
-import { newMeter, reading, World } from './support.js'
+import { at, MODES, newMeter, outcomes, reading, World } from './support.js'
 
 const world = new World()
-const MODES = ['batch', 'single'] as const
-const at = (instrument: string, counter: number): string => `/v1/instruments/${instrument}/records/${counter}`
-const outcomes = (all: readonly { outcome: string; code?: string }[]) => all.map(({ outcome, code }) => code ?? outcome)
 
 /** The same record with the other signature that anyone can compute from an ECDSA signature. */
 function withOtherSignature(record: string): string {
@@ -99,11 +96,15 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     const meter = await world.enrol()
     const anchored = await world.counting()
     const data = world.newFolder()
-    const trimming = await world.start({ mode, data, keepMs: 0 })
+    const trimming = await world.start({ mode, data, keepMs: 1 })
     await trimming.deliver(`${reading(meter, 1)}\n${reading(meter, 2)}\nOCMF|broken`)
     const isGone = async (): Promise<boolean> =>
       (await fetch(`${trimming.url}${at(meter.instrument, 2)}/proof`)).status === 404
-    await eventually(async () => (await isGone()) && (await trimming.aside()).length === 0, 'the trim')
+    await trimming.drained()
+    await eventually(async () => {
+      await world.block()
+      return (await isGone()) && (await trimming.aside()).length === 0
+    }, 'the trim')
     await trimming.stop()
     const gateway = await world.start({ mode, data })
     const again = await gateway.deliver(`${reading(meter, 2)}\n${reading(meter, 3)}`)

@@ -1,13 +1,14 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, expect } from 'vitest'
+import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
 import { type ClientOptions, EtalonClient, type VerifiedReceipt } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../src/gateway/gateway.js'
 import type { Outcome } from '../../src/gateway/sorter.js'
-import { createLogger } from '../../src/node/logger.js'
+import type { Logger } from '../../src/ports.js'
 import { verifyEvidence } from '../../src/verify/index.js'
+import { inProcess } from '../cli/support.js'
 import { ocmfOf, type TestKey, testKey } from '../contracts/pki-support.js'
 import { eventually, Nodes } from '../support/processes.js'
 
@@ -33,18 +34,83 @@ export function reading({ serial, key }: Meter, counter: number, timeMs = Date.U
   return ocmfOf(key, 'ECDSA-secp256r1-SHA256', { FV: '1.0', MS: serial, PG: `F${counter}`, RD })
 }
 
+export const MODES = ['batch', 'single'] as const
+
+/** Path of the records of an instrument with a counter. */
+export const at = (instrument: string, counter: number): string => `/v1/instruments/${instrument}/records/${counter}`
+
+/** Returns the code of each record that was set aside, and the outcome of each other one. */
+export const outcomes = (all: readonly { outcome: string; code?: string }[]): readonly string[] =>
+  all.map(({ outcome, code }) => code ?? outcome)
+
+/** Returns a function that sets the clock of the gateways of a test off by a time. The replica keeps the true one. */
+export function wrongClock(): (offsetMs: number) => void {
+  const now = Date.now
+  let offsetMs = 0
+  const isGateway = (): boolean => /src\/(?:gateway|client)\//.test(new Error().stack?.split('\n')[3] ?? '')
+  Date.now = () => now() + (isGateway() ? offsetMs : 0)
+  onTestFinished(() => {
+    Date.now = now
+  })
+  return (ms) => {
+    offsetMs = ms
+  }
+}
+
+export type LogLine = { readonly message: string } & Readonly<Record<string, unknown>>
+
+export interface Health {
+  readonly healthy: boolean
+  readonly problems: Readonly<Record<string, string>>
+  readonly warnings: Readonly<Record<string, string>>
+  readonly backlog: number
+  readonly waitingFiles: number
+  readonly aside: number
+  readonly instruments: number
+}
+
 /** Calls the routes of a running gateway. */
 export class Caller {
   readonly url: string
   readonly stop: () => Promise<void>
+  readonly log: readonly LogLine[]
 
-  constructor(gateway: Gateway) {
+  constructor(gateway: Gateway, log: readonly LogLine[] = []) {
+    this.log = log
     this.url = gateway.url
     this.stop = gateway.stop
   }
 
   async json<T = Record<string, unknown>>(path: string, method = 'GET'): Promise<T> {
     return (await (await fetch(this.url + path, { method })).json()) as T
+  }
+
+  health(): Promise<Health> {
+    return this.json('/v1/health')
+  }
+
+  healthy(): Promise<void> {
+    return eventually(async () => (await this.health()).healthy, 'a healthy gateway')
+  }
+
+  /** Waits for a warning, and returns its text. The log and the metrics must have it too. */
+  async warning(kind: string): Promise<string> {
+    await eventually(async () => kind in (await this.health()).warnings, `the warning ${kind}`)
+    expect(await this.metric(`warning{kind="${kind}"}`)).toBe(1)
+    const text = (await this.health()).warnings[kind] ?? ''
+    expect(this.log).toContainEqual({ warning: kind, message: text })
+    return text
+  }
+
+  /** @param name without `etalon_gateway_`, and with its label */
+  async metric(name: string): Promise<number> {
+    const lines = (await (await fetch(`${this.url}/metrics`)).text()).split('\n')
+    return Number(lines.find((line) => line.startsWith(`etalon_gateway_${name} `))?.split(' ')[1])
+  }
+
+  /** Returns when a whole pass has run, with a directory as new as the ledger. It delivers the body twice for that. */
+  async pass(body: string): Promise<void> {
+    for (let i = 0; i < 2; i++) await this.deliver(body)
   }
 
   send(body: string, path = '/v1/records'): Promise<Response> {
@@ -71,16 +137,16 @@ export class Caller {
   }
 }
 
-/** One replica for the tests of a file, and the gateways of each test. */
+/** The replicas for the tests of a file, and the gateways of each test. */
 export class World {
   nodes: Nodes = undefined as never
   readonly folder = mkdtempSync(join(tmpdir(), 'etalon-gateway-'))
   #callers: Caller[] = []
   #folders = 0
 
-  constructor() {
+  constructor(replicas = 1) {
     beforeAll(async () => {
-      this.nodes = await Nodes.start(1, { organizations: 4 })
+      this.nodes = await Nodes.start(replicas, { organizations: 4 })
     })
     afterEach(async () => {
       await Promise.all(this.#callers.splice(0).map(({ stop }) => stop()))
@@ -91,6 +157,10 @@ export class World {
     })
   }
 
+  get urls(): readonly string[] {
+    return this.nodes.cluster.running().map(({ url }) => url)
+  }
+
   newFolder(): string {
     return join(this.folder, String(this.#folders++))
   }
@@ -98,7 +168,7 @@ export class World {
   client(organization = UTILITY, options: Partial<ClientOptions> = {}): EtalonClient {
     const { nodes } = this
     const identity = nodes.identity(organization)
-    const own = { genesis: nodes.cluster.genesis, urls: [nodes.url(0)], suite: nativeSuite, timeoutMs: 200_000 }
+    const own = { genesis: nodes.cluster.genesis, urls: this.urls, suite: nativeSuite, timeoutMs: 200_000 }
     return new EtalonClient({ ...own, identity, ...options })
   }
 
@@ -106,8 +176,11 @@ export class World {
     const http = { host: '127.0.0.1', port: 0, tokens: {} }
     const defaults = { mode: 'batch', batchSize: 100, waitMs: 0, backlogMax: 1_000, passMs: 25, http } as const
     const all = { ...defaults, data: this.newFolder(), outcomeWaitMs: 200_000, ...options }
-    const network = { client, organization: 'utility', addresses: 1 }
-    const caller = new Caller(await startGateway(all, network, createLogger('silent')))
+    const network = { client, organization: 'utility', urls: this.urls }
+    const log: LogLine[] = []
+    const write: Logger['info'] = (fields, message) => void log.push({ ...fields, message })
+    const logger = { debug: write, info: write, warn: write, error: write }
+    const caller = new Caller(await startGateway(all, network, logger), log)
     this.#callers.push(caller)
     return caller
   }
@@ -133,6 +206,41 @@ export class World {
     await this.propose(meter, args)
     await this.endorse(meter)
     return meter
+  }
+
+  /** Adds a block. @returns its time */
+  async block(): Promise<number> {
+    return (await this.client(NMI).submit('logbook', 'append', { category: 'note', subject: 'a', payload: 'b' })).timeMs
+  }
+
+  /** Backs up the only replica. @returns a function by which it loses its disk, and recovers from that backup */
+  async backUp(): Promise<() => Promise<void>> {
+    const { cluster } = this.nodes
+    const organization = cluster.genesis.organizations[NMI]?.id ?? ''
+    const folder = this.newFolder()
+    mkdirSync(folder)
+    const places: Readonly<Record<string, readonly string[]>> = {
+      CONFIG: ['--config', join(cluster.folder, organization, 'config.json')],
+      GENESIS: ['--genesis', join(cluster.folder, 'genesis.json')],
+      KEY: ['--key', cluster.adminKeyFile(organization)],
+    }
+    const etalon = async (line: string): Promise<void> => {
+      const args = line.split(' ').flatMap((word) => places[word] ?? word.replace(/^\//, `${folder}/`))
+      const { exit, stderr } = await inProcess(...args)
+      expect(exit, stderr).toBe(0)
+    }
+    await etalon('backup CONFIG --out /backup')
+    return async () => {
+      await cluster.stopReplica(0)
+      rmSync(join(cluster.folder, organization, 'data'), { recursive: true })
+      await etalon('restore /backup CONFIG')
+      await etalon('recovery key CONFIG --out /candidate')
+      await etalon('recovery draft /candidate --reason lost GENESIS --out /statement')
+      await etalon('recovery sign /statement KEY GENESIS --out /signed')
+      await etalon('recovery combine /signed GENESIS --out /recovery')
+      await etalon('recovery apply /recovery CONFIG --yes')
+      await cluster.startReplica(0)
+    }
   }
 
   /** Returns a function that counts the records which the ledger has anchored from now on. */

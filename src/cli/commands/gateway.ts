@@ -25,7 +25,7 @@ const declared = submittingAs('gateway')
   .option('--batch-size <n>', 'most records in a batch', '10000')
   .option('--wait <duration>', 'time for which a record waits for others (default: 10s; 2s with --single)')
   .option('--backlog <n>', 'waiting records from which the inputs take nothing', '1000000')
-  .option('--keep <duration>', 'delete records and their proofs after this time, such as 400d (default: never)')
+  .option('--keep <duration>', 'delete records and their proofs at this age, such as 400d (default, and 0d: never)')
   .option('--folder <dir>', 'take the files that appear in this folder')
   .optionsGroup('HTTP options:')
   .option('--host <address>', 'address to listen on; any but loopback needs --operator-token-file', '127.0.0.1')
@@ -37,7 +37,10 @@ const declared = submittingAs('gateway')
   .optionsGroup('MQTT options:')
   .option('--mqtt <url>', 'take messages from this broker: mqtt://HOST:PORT, or mqtts:// for TLS')
   .option('--topic <filter>', 'topic filter, may be repeated; a level {instrument} names the instrument', collect)
-  .option('--mqtt-client-id <id>', 'name of the session at the broker (default: the id in the data folder)')
+  .option(
+    '--mqtt-client-id <id>',
+    'name of the session at the broker (default: the id in the data folder; a new folder derives it from the topics)',
+  )
   .option('--mqtt-version <version>', 'version of the protocol: 5 or 3.1.1 (default: 5)')
   .option('--mqtt-user <name>', 'user name at the broker')
   .option('--mqtt-password-file <file>', 'file with the password of that user')
@@ -54,7 +57,8 @@ export const gateway = declared
   .action(async (options) => {
     const own = gatewayOptions(options)
     const { client, submitter, urls } = submittingClient(options)
-    const network = { client, organization: submitter.identity.organization, addresses: new Set(urls).size }
+    const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
+    const network = { client, organization: submitter.identity.organization, urls: [...distinct] }
     // LevelDB has no option for the mode of its files.
     const mask = process.umask(OWNER_ONLY)
     const running = await startGateway(own, network, createLogger('info')).catch((error: unknown) => {

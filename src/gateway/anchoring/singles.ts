@@ -3,10 +3,12 @@ import { type EncodedTransaction, OutcomeUnknownError, type VerifiedReceipt } fr
 import type { TimeMs } from '../../types/index.js'
 import { setAside } from '../aside.js'
 import { idName } from '../directory/names.js'
+import { deliveryOf } from '../inbox.js'
 import type { Network } from '../network.js'
-import { type Accepted, afterTurnsOf, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
+import { afterTurnsOf, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
 import { type Change, need, type Store } from '../store/store.js'
-import { type AnchoringEvents, anchoredBy } from './anchored.js'
+import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js'
+import { addPages } from './batches.js'
 
 /**
  * Instruments for which a gateway has a single record in flight.
@@ -15,7 +17,7 @@ import { type AnchoringEvents, anchoredBy } from './anchored.js'
 const IN_FLIGHT_MAX = 256
 
 /** Queues a record for a transaction of its own. @param timeMs signed time, which orders records of one counter */
-export function addSingle(change: Change, accepted: Accepted, timeMs: TimeMs = 0): void {
+export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0): void {
   change.put(KEYS.record(accepted.id), accepted)
   change.put(KEYS.turn(accepted, timeMs), accepted.id)
   change.counts.singles += 1
@@ -77,15 +79,13 @@ export class Singles {
       }
     })
     const landed = await Promise.all(flights.map(async (flight) => ({ ...flight, result: await this.#send(flight) })))
-    await store.update((change) => {
-      for (const flight of landed) settle(change, flight, flight.result)
+    const refused = await store.update((change) => {
       const ids = landed.flatMap(({ single, result }) => (result.kind === 'anchored' ? single.id : []))
       if (ids.length > 0) change.put(KEYS.done(change.counts.done.next++), { doneMs: Date.now(), ids })
+      return landed.flatMap((flight) => settle(change, flight, flight.result) ?? [])
     })
-    for (const { result } of landed) {
-      if (result.kind === 'anchored') this.#events.anchored(1)
-      if (result.kind === 'refused') this.#events.setAside(result.reason.code)
-    }
+    for (const { result } of landed) if (result.kind === 'anchored') this.#events.anchored(1)
+    this.#events.setAside(refused)
     const [failure] = landed.flatMap(({ result }) => ('error' in result ? [result.error] : []))
     // A few failures must not slow the other instruments down.
     if (failure !== undefined && !landed.some(({ result }) => result.kind === 'anchored')) throw failure
@@ -115,21 +115,30 @@ export class Singles {
   }
 }
 
-function settle(change: Change, { turn, single }: Flight, result: Result): void {
-  if (result.kind === 'unknown') return
-  const { id, instrument, record, source, receivedMs } = single
+/** @returns the entry, if the record is set aside */
+function settle(change: Change, { turn, single }: Flight, result: Result): AsideEvent | undefined {
+  if (result.kind === 'unknown') return undefined
+  const { id, instrument, source, isAgain } = single
   const unsent = { ...single, sent: undefined }
   if (result.kind === 'void') {
     change.put(KEYS.record(id), unsent)
-    return
+    return undefined
   }
   change.delete(turn)
   change.counts.singles -= 1
   if (result.kind === 'anchored') {
     change.put(KEYS.record(id), { ...unsent, anchored: anchoredBy(result.receipt) })
-    return
+    return undefined
+  }
+  const { code, detail } = result.reason
+  const isPassedOver = code === 'pki/counter-replayed'
+  if (isPassedOver && isAgain === true) {
+    // A later record reached the recovered network first. Only a batch can still give this one a proof.
+    addPages(change, [unsent], 1)
+    return undefined
   }
   change.delete(KEYS.record(id))
-  const delivery = { source, receivedMs, instrument, text: JSON.stringify(record) }
-  setAside(change, delivery, result.reason, result.reason.code === 'pki/counter-replayed' ? [] : [idName(instrument)])
+  const delivery = { ...deliveryOf(single), again: isAgain === true ? ('single' as const) : undefined }
+  const number = setAside(change, delivery, { code, detail }, isPassedOver ? [] : [idName(instrument)])
+  return { source, number, code, detail }
 }

@@ -5,10 +5,9 @@ import { isSameJson } from '../../codec/same-json.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
 import type { Height } from '../../types/index.js'
-import { quorumOf } from '../../types/quorum.js'
 import { retryAwaiting } from '../aside.js'
-import type { Network } from '../network.js'
-import { KEYS } from '../store/rows.js'
+import { type Network, witnessesOf } from '../network.js'
+import { KEYS, RANGES } from '../store/rows.js'
 import type { Store } from '../store/store.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
@@ -16,6 +15,8 @@ import { idName, namesOf, putInstrument } from './names.js'
 const BLOCKS_AT_ONCE = 8
 /** Missed blocks up to which it is always cheap enough to read them. */
 const FEW_BLOCKS = 100
+/** Rows of the directory that are deleted in one write. */
+const ROWS_AT_ONCE = 4_096
 /** Events that name an instrument and leave its record as it is. */
 const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
 
@@ -45,6 +46,20 @@ export class Follower {
       if (!(error instanceof EtalonError && error.code === 'block/pruned')) throw error
       await this.#fill(tip)
     }
+  }
+
+  /** Forgets all instruments, and lists them again. A recovery can undo registrations, which no block does. */
+  async startOver(): Promise<void> {
+    const store = this.#store
+    await store.update(({ counts }) => Object.assign(counts, { height: null, filling: null, instruments: 0 }))
+    for (const range of RANGES.directory) {
+      for (let rows = await store.list(range, 1); rows.length > 0; rows = await store.list(range, ROWS_AT_ONCE)) {
+        await store.update((change) => {
+          for (const [key] of rows) change.delete(key)
+        })
+      }
+    }
+    await this.catchUp()
   }
 
   async #fill(tip: Height): Promise<void> {
@@ -86,9 +101,8 @@ export class Follower {
     args: QueryArgs<'pki', Q>,
     minHeight: Height,
   ): Promise<QueryResult<'pki', Q>> {
-    const { client, addresses } = this.#network
-    if (addresses < quorumOf(client.light.view.replicas.length).join)
-      return client.query('pki', query, args, { minHeight })
+    const { client, urls } = this.#network
+    if (urls.length < witnessesOf(this.#network)) return client.query('pki', query, args, { minHeight })
     return (await client.confirmedQuery('pki', query, args, { minHeight })).value
   }
 

@@ -1,8 +1,8 @@
 import type { FastifyInstance } from 'fastify'
 import { EtalonError } from '../../base/errors.js'
-import { type AsideAction, asidePages, takeAside } from '../aside.js'
+import { asidePages, discardAside, retryAside } from '../aside.js'
+import type { Observed } from '../metrics.js'
 import { type Aside, KEYS } from '../store/rows.js'
-import type { Store } from '../store/store.js'
 import { isoTime, wholeNumber } from './values.js'
 
 /**
@@ -17,7 +17,8 @@ interface Selection {
 }
 
 /** The routes that list, retry and discard what was set aside. */
-export function asideRoutes(app: FastifyInstance, store: Store): void {
+export function asideRoutes(app: FastifyInstance, observed: Observed): void {
+  const { store } = observed
   const entryOf = (number = ''): Aside => {
     const entry = store.get(KEYS.aside(wholeNumber('the number of the entry', number)))
     if (entry === undefined) throw new EtalonError('gateway/not-found', `nothing is set aside as ${number}`)
@@ -33,12 +34,13 @@ export function asideRoutes(app: FastifyInstance, store: Store): void {
     }
   }
   const take =
-    (action: AsideAction) => async (request: { params: Selection['Params']; query: Selection['Querystring'] }) => {
+    (action: (numbers: readonly number[]) => Promise<number>) =>
+    async (request: { params: Selection['Params']; query: Selection['Querystring'] }) => {
       const { number } = request.params
       let count = 0
       for await (const page of number === undefined ? selected(request.query) : [[entryOf(number)]]) {
         const numbers = page.map((entry) => entry.number)
-        if (numbers.length > 0) count += await takeAside(store, numbers, action)
+        if (numbers.length > 0) count += await action(numbers)
       }
       return { count }
     }
@@ -53,8 +55,14 @@ export function asideRoutes(app: FastifyInstance, store: Store): void {
     return { ...summaryOf(entry), text: entry.delivery.text }
   })
   for (const path of ['/v1/aside', '/v1/aside/:number']) {
-    app.post<Selection>(`${path}/retry`, take('retry'))
-    app.delete<Selection>(path, take('discard'))
+    app.post<Selection>(
+      `${path}/retry`,
+      take((numbers) => retryAside(store, numbers)),
+    )
+    app.delete<Selection>(
+      path,
+      take((numbers) => discardAside(observed, numbers, 'request')),
+    )
   }
 }
 

@@ -1,10 +1,6 @@
-import type { Inbox } from '../inbox.js'
-import type { Trouble } from '../trouble.js'
+import type { Observed } from '../metrics.js'
 
-export interface InputModules {
-  readonly inbox: Inbox
-  readonly trouble: Trouble
-}
+export type InputModules = Omit<Observed, 'totals'>
 
 /** A running input. */
 export interface Input {

@@ -2,7 +2,9 @@ import { connect, type IClientOptions, type IPublishPacket, type MqttClient } fr
 import { recordFileText } from '../../formats/containers/file-text.js'
 import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.js'
 import type { Delivery } from '../store/rows.js'
+import type { ClientId } from './client-id.js'
 import type { Input, InputModules } from './input.js'
+import { SESSION_NEVER_EXPIRES, Session } from './session.js'
 import type { Topics } from './topics.js'
 
 /**
@@ -12,16 +14,18 @@ import type { Topics } from './topics.js'
 const UNACKNOWLEDGED_MAX = 1_024
 /** Bytes of such messages from which the connection is not read. */
 const UNACKNOWLEDGED_BYTES = 4 * DELIVERY_BYTES_MAX
-const SESSION_NEVER_EXPIRES = 0xffff_ffff
+/** Pause before the next attempt to connect or to subscribe, ms. */
+const PAUSE_MS = 1_000
 const PUBACK = 0x40
 
 export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password' | 'ca' | 'cert' | 'key'> {
   readonly url: string
   readonly topics: Topics
-  /** Name of the session at the broker. */
-  readonly clientId: string
+  readonly clientId: ClientId
   /** 4 stands for MQTT 3.1.1. */
   readonly protocolVersion: 4 | 5
+  /** Replaces `PAUSE_MS`. */
+  readonly pauseMs?: number
 }
 
 /** Messages of one connection that share a sync. */
@@ -46,6 +50,7 @@ export class MqttInput implements Input {
   readonly #topics: Topics
   readonly #modules: InputModules
   readonly #client: MqttClient
+  readonly #session: Session
   readonly #stop: AbortController = new AbortController()
   #group: Group | undefined
   #acknowledged: Promise<void> = Promise.resolve()
@@ -53,15 +58,16 @@ export class MqttInput implements Input {
   #bytes = 0
   /** Lets the library read on. */
   #resume: (() => void) | undefined
-  #isSubscribed = false
 
-  constructor({ url, topics, ...options }: MqttOptions, modules: InputModules) {
+  constructor({ url, topics, clientId, pauseMs = PAUSE_MS, ...options }: MqttOptions, modules: InputModules) {
     this.#topics = topics
     this.#modules = modules
     const properties = { sessionExpiryInterval: SESSION_NEVER_EXPIRES, receiveMaximum: UNACKNOWLEDGED_MAX }
     const client = connect(url, {
       ...options,
       ...(options.protocolVersion === 5 ? { properties } : {}),
+      clientId: clientId.value,
+      reconnectPeriod: pauseMs,
       clean: false,
       resubscribe: false,
       reconnectOnConnackError: true,
@@ -69,28 +75,11 @@ export class MqttInput implements Input {
     })
     this.#client = client
     client.handleMessage = (packet, done) => this.#receive(packet, () => done(ACKNOWLEDGED_LATER))
-    client.on('connect', () => this.#subscribe())
-    client.on('error', (error) => modules.trouble.report('mqtt', error))
-    client.on('close', () => {
-      this.#isSubscribed = false
-      if (this.#stop.signal.aborted || modules.trouble.problems.has('mqtt')) return
-      modules.trouble.report('mqtt', new Error('the connection to the broker has closed'))
-    })
+    this.#session = new Session(client, { topics, clientId, pauseMs }, modules, this.#stop.signal)
   }
 
   get isSubscribed(): boolean {
-    return this.#isSubscribed
-  }
-
-  /** A broker may have lost the session, and the topics may have changed since the last start. */
-  #subscribe(): void {
-    const { trouble } = this.#modules
-    const { filters } = this.#topics
-    this.#client.subscribe([...filters], { qos: 1 }, (error, _, answer) => {
-      this.#isSubscribed = !error && answer?.granted.every((qos) => qos === 1) === true
-      if (this.#isSubscribed) trouble.clear('mqtt')
-      else trouble.report('mqtt', error ?? new Error(`the broker does not grant QoS 1 for ${filters.join(', ')}`))
-    })
+    return this.#session.isSubscribed
   }
 
   #receive({ topic, payload, qos, messageId }: IPublishPacket, readOn: () => void): void {
@@ -98,6 +87,7 @@ export class MqttInput implements Input {
       readOn()
       return
     }
+    this.#session.received(topic)
     const synced = this.#modules.inbox.accept('mqtt', this.#deliveryOf(topic, payload as Buffer))
     const { stream } = this.#client
     if (this.#group?.synced !== synced || this.#group.stream !== stream) {

@@ -2,13 +2,23 @@ import { EtalonError } from '../../base/errors.js'
 
 /** Level of a topic filter that stands for the id of the instrument. */
 const INSTRUMENT = '{instrument}'
+/** Prefix of a shared subscription, which the topic of a message lacks. EMQX also has the second form. */
+const SHARED = /^(?:\$share\/[^/]*|\$queue)\//
+
+/**
+ * Levels of a topic up to which a gateway searches for subscriptions that it has not noted.
+ * @limit levels: Of deeper filters, only the topic itself is unsubscribed.
+ */
+const SEARCHED_LEVELS_MAX = 6
 
 /** The topic filters of a gateway. */
 export class Topics {
   /** As the broker takes them. */
   readonly filters: readonly string[]
-  /** Levels of the filters that name the instrument. */
-  readonly #naming: readonly (readonly string[])[]
+  /** The shared filters without their prefix. */
+  readonly unshared: readonly string[]
+  /** Levels of each pattern as the topic of a message has them. */
+  readonly #levels: readonly (readonly string[])[]
 
   /** @throws EtalonError `cli/usage` */
   constructor(patterns: readonly string[]) {
@@ -19,18 +29,34 @@ export class Topics {
       throw new EtalonError('cli/usage', `"${bad.join('/')}" is not a topic filter`, { remedy })
     }
     this.filters = [...new Set(patterns.map((pattern) => pattern.replace(INSTRUMENT, '+')))]
-    // The topic of a message lacks the prefix of a shared subscription.
-    const unshared = split.map((levels) => (levels[0] === '$share' ? levels.slice(2) : levels))
-    this.#naming = unshared.filter((levels) => levels.includes(INSTRUMENT))
+    this.unshared = this.filters.filter((filter) => SHARED.test(filter)).map((filter) => filter.replace(SHARED, ''))
+    this.#levels = patterns.map((pattern) => pattern.replace(SHARED, '').split('/'))
+  }
+
+  matches(topic: string): boolean {
+    const parts = topic.split('/')
+    return this.#levels.some((levels) => matches(levels, parts))
   }
 
   /** Returns the id of the instrument in a topic, if a filter says where it is. */
   instrumentIn(topic: string): string | undefined {
-    if (this.#naming.length === 0) return undefined
     const parts = topic.split('/')
-    const levels = this.#naming.find((it) => matches(it, parts))
+    const levels = this.#levels.find((it) => it.includes(INSTRUMENT) && matches(it, parts))
     return levels && parts[levels.indexOf(INSTRUMENT)]
   }
+}
+
+/** Returns the filters that match a topic. */
+export function filtersMatching(topic: string): readonly string[] {
+  const parts = topic.split('/')
+  const found = [topic, '#']
+  let prefixes = ['']
+  for (const [at, part] of parts.slice(0, SEARCHED_LEVELS_MAX).entries()) {
+    const filters = prefixes.flatMap((prefix) => [prefix + part, `${prefix}+`])
+    prefixes = filters.map((filter) => `${filter}/`)
+    found.push(...prefixes.map((prefix) => `${prefix}#`), ...(at === parts.length - 1 ? filters : []))
+  }
+  return [...new Set(found)]
 }
 
 function isFilter(levels: readonly string[]): boolean {

@@ -18,13 +18,22 @@ interface Marker {
   readonly network: string
   /** Name of this gateway at a broker. */
   readonly id: string
+  /** `false` until the gateway first uses that name. Absent in a folder of 0.2.0, which may have used it. */
+  readonly isNamed?: boolean
+}
+
+/** The open data folder of a gateway. */
+export interface DataFolder extends Pick<Marker, 'id' | 'isNamed'> {
+  readonly store: Store
+  /** Stores the name at a broker for later starts. */
+  name(id: string): void
 }
 
 /**
  * Opens the data folder of a gateway, or creates it.
  * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
  */
-export async function openStore(folder: string, network: string): Promise<{ store: Store; id: string }> {
+export async function openStore(folder: string, network: string): Promise<DataFolder> {
   const path = join(folder, 'gateway.json')
   const found = existsSync(path) ? readMarker(path, network) : undefined
   mkdirSync(folder, { recursive: true, mode: 0o700 })
@@ -37,15 +46,21 @@ export async function openStore(folder: string, network: string): Promise<{ stor
     const remedy = 'Stop the other gateway, or give this one a data folder of its own.'
     throw new EtalonError('gateway/store-failed', `another process uses ${folder}`, { remedy })
   })
-  if (found !== undefined) return { store: new Store(level), id: found.id }
+  const write = (marker: Marker): void => replaceFile(path, `${JSON.stringify(marker)}\n`)
+  const opened = (marker: Marker): DataFolder => ({
+    ...marker,
+    store: new Store(level),
+    name: (id) => write({ ...marker, id, isNamed: true }),
+  })
+  if (found !== undefined) return opened(found)
   // The marker is written before the first row.
   if ((await level.keys({ limit: 1 }).all()).length > 0) {
     await level.close()
     throw failed(`${folder} has a store, but ${path} is missing`)
   }
-  const marker: Marker = { format: FORMAT, network, id: `etalon${randomBytes(8).toString('hex')}` }
-  replaceFile(path, `${JSON.stringify(marker)}\n`)
-  return { store: new Store(level), id: marker.id }
+  const marker: Marker = { format: FORMAT, network, id: `etalon${randomBytes(8).toString('hex')}`, isNamed: false }
+  write(marker)
+  return opened(marker)
 }
 
 function readMarker(path: string, network: string): Marker {

@@ -1,4 +1,5 @@
 import type { EncodedTransaction, FleetEntry } from '../../client/index.js'
+import type { ProvenRecovery } from '../../client/light-client.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
 import type { Height, TimeMs } from '../../types/index.js'
 
@@ -6,6 +7,9 @@ import type { Height, TimeMs } from '../../types/index.js'
 
 /** The key of a row whose value has the type `T`. */
 export type Key<T> = string & { readonly value?: T }
+
+/** How a gateway anchors: each record by a transaction of its own, or many by one root. */
+export type Mode = 'single' | 'batch'
 
 /** What an input received: a record or a container of records. */
 export interface Delivery {
@@ -21,6 +25,8 @@ export interface Delivery {
   readonly problem?: string | undefined
   /** Names the request that waits for the outcome. */
   readonly ticket?: string | undefined
+  /** The mode in which the record was accepted before a recovery of the network. */
+  readonly again?: Mode | undefined
 }
 
 /** A record whose signature is good. */
@@ -37,6 +43,8 @@ export interface Single extends Accepted {
   /** A transaction that may have been sent, with its bytes in base64. */
   readonly sent?: (Omit<EncodedTransaction, 'bytes'> & { readonly bytes: string }) | undefined
   readonly anchored?: Anchored
+  /** A recovery has left its first transaction behind. */
+  readonly isAgain?: boolean
 }
 
 export interface Anchored {
@@ -83,7 +91,22 @@ export interface Aside extends Reason {
   readonly awaits: readonly string[]
 }
 
-/** Anchored records that are trimmed together. */
+/** The entries with a number below `before` were set aside before the block of this time. */
+export interface AsideDate {
+  readonly before: number
+  readonly timeMs: TimeMs
+}
+
+/** A recovery of the network. `height` is its base. */
+export type Recovery = Pick<ProvenRecovery, 'view' | 'height' | 'timeMs'>
+
+/** The session at the broker, with every topic filter that it may have. */
+export interface SessionNote {
+  readonly clientId: string
+  readonly filters: readonly string[]
+}
+
+/** Anchored records that are trimmed together. `doneMs` is by the clock of the machine, and decides nothing. */
 export type Done = { readonly doneMs: TimeMs } & ({ readonly ids: readonly string[] } | { readonly batch: Batch })
 
 /** The numbers of the rows of a queue: `first` up to, but not including, `next`. */
@@ -92,7 +115,7 @@ export interface Span {
   next: number
 }
 
-/** Positions and totals. They are written with every change. */
+/** Positions and totals. They are written with every change. Those that an earlier release lacks start as in `noCounts`. */
 export interface Counts {
   inbox: Span
   retries: Span
@@ -106,12 +129,18 @@ export interface Counts {
   paged: number
   aside: number
   nextAside: number
+  /** The entries below this number have an `AsideDate`. */
+  datedAside: number
   instruments: number
   /** The directory reflects at least this block. `null` before it is first filled. */
   height: Height | null
   /** Progress of a listing of all instruments. */
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
+  /** Newest block with a trimmed record. */
+  trimmedHeight: Height
+  /** The recoveries against which all records were checked. */
+  recoveries: readonly Recovery[]
 }
 
 export const noCounts = (): Counts => ({
@@ -124,10 +153,13 @@ export const noCounts = (): Counts => ({
   paged: 0,
   aside: 0,
   nextAside: 1,
+  datedAside: 1,
   instruments: 0,
   height: null,
   filling: null,
   isTrimmed: false,
+  trimmedHeight: 0,
+  recoveries: [],
 })
 
 /** Numbers in keys sort as texts. */
@@ -148,6 +180,7 @@ export const KEYS = {
   counts: 'counts' as Key<Counts>,
   /** The batch that is being anchored. */
   sealed: 'sealed' as Key<Batch>,
+  session: 'session' as Key<SessionNote>,
   inbox: (number: number): Key<readonly Delivery[]> => `inbox/${sorted(number)}`,
   retries: (number: number): Key<readonly Delivery[]> => `retries/${sorted(number)}`,
   /** `trimmed` remains of a record without a counter. */
@@ -164,6 +197,7 @@ export const KEYS = {
   aside: (number: number): Key<Aside> => `aside/${sorted(number)}`,
   /** Number of the entry with this content. */
   asideHash: (hash: string): Key<number> => `aside-hash/${hash}`,
+  asideDate: (before: number): Key<AsideDate> => `aside-date/${sorted(before)}`,
   awaiting: (name: string, number: number): Key<number> => `awaiting/${JSON.stringify(name)}${sorted(number)}`,
   instrument: (id: string): Key<InstrumentRecord> => `instrument/${id}`,
   /** Ids of the instruments with a serial number or a key. */
@@ -176,6 +210,8 @@ export const RANGES = {
   /** Batches that end with this page or a later one. */
   batchesFrom: (page: number): Range<Batch & Anchored> => ({ gt: KEYS.batch(page - 1), lt: `batch/${END}` }),
   aside: (after: number, before: number): Range<Aside> => ({ gt: KEYS.aside(after), lt: KEYS.aside(before) }),
+  asideDates: within<AsideDate>('aside-date/'),
+  directory: [within<unknown>(KEYS.instrument('')), { gt: KEYS.name(''), lt: 'name0' }],
   awaiting: (name: string): Range<number> => within(`awaiting/${JSON.stringify(name)}`),
 } as const
 

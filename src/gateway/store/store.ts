@@ -54,7 +54,7 @@ export class Store implements Rows {
 
   constructor(level: Level) {
     this.#level = level
-    this.#counts = this.get(KEYS.counts) ?? noCounts()
+    this.#counts = { ...noCounts(), ...this.get(KEYS.counts) }
     this.failed = new Promise((resolve) => {
       this.#fail = resolve
     })

@@ -1,0 +1,61 @@
+import { hash } from 'node:crypto'
+import type { DataFolder } from '../store/open-store.js'
+
+/**
+ * Time after its first connection in which a new gateway gives way to another one with the same default client id.
+ * @limit ms: It keeps the id, and both gateways report the conflict.
+ */
+const PROBATION_MS = 30_000
+/**
+ * Gateways with the same options that each find a default client id of their own.
+ * @limit gateways: Further ones need `--mqtt-client-id`.
+ */
+const SIDE_BY_SIDE_MAX = 16
+
+/**
+ * The name of a gateway's session at the broker. A new data folder derives it from what the gateway takes for whom, so
+ * that a replacement finds the queue of a gateway whose folder is lost. Gateways that run side by side with the same
+ * options count up until each has an id of its own. From then on, the folder keeps it.
+ */
+export class ClientId {
+  readonly #folder: DataFolder
+  readonly #purpose: readonly string[]
+  #value: string
+  #attempt = 0
+  /** Monotonic time until which the id may change. */
+  #probationEndMs = 0
+
+  /** @param purpose network, organization and topic filters */
+  constructor(given: string | undefined, folder: DataFolder, purpose: readonly string[]) {
+    this.#folder = folder
+    this.#purpose = purpose
+    this.#value = given ?? folder.id
+    if (given === undefined && folder.isNamed === false) this.moveOn()
+  }
+
+  get value(): string {
+    return this.#value
+  }
+
+  /** Whether this start has chosen the id, and another gateway may still turn out to have it. */
+  get isOnProbation(): boolean {
+    return performance.now() < this.#probationEndMs
+  }
+
+  /** Whether the folder is of a release that did not note its session. */
+  get mayHaveHadSession(): boolean {
+    return this.#folder.isNamed === undefined
+  }
+
+  connected(): void {
+    this.#probationEndMs = Math.min(this.#probationEndMs, performance.now() + PROBATION_MS)
+  }
+
+  /** Takes the next id. Every broker accepts 23 letters and digits. */
+  moveOn(): void {
+    const id = `etalon${hash('sha256', JSON.stringify([...this.#purpose, this.#attempt++])).slice(0, 16)}`
+    this.#folder.name(id)
+    this.#value = id
+    this.#probationEndMs = this.#attempt < SIDE_BY_SIDE_MAX ? Number.POSITIVE_INFINITY : 0
+  }
+}

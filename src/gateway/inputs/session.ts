@@ -1,0 +1,195 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { IConnackPacket, MqttClient } from 'mqtt'
+import { KEYS } from '../store/rows.js'
+import type { ClientId } from './client-id.js'
+import type { InputModules } from './input.js'
+import { filtersMatching, type Topics } from './topics.js'
+
+export const SESSION_NEVER_EXPIRES = 0xffff_ffff
+/** Reason code of a DISCONNECT in MQTT 5. */
+const SESSION_TAKEN_OVER = 0x8e
+/** Connections in a row that the broker accepts and soon closes, from which another client must have the same id. */
+const SHORT_CONNECTIONS = 3
+/** A connection is short if it ends within so many pauses. The other client reconnects after one. */
+const SHORT_PAUSES = 5
+
+export interface SessionOptions {
+  readonly topics: Topics
+  readonly clientId: ClientId
+  /** Pause before the next attempt to connect or to subscribe, ms. */
+  readonly pauseMs: number
+}
+
+/** Keeps the session at the broker subscribed to the topics and to no others, and reports what endangers its queue. */
+export class Session {
+  readonly #client: MqttClient
+  readonly #options: SessionOptions
+  readonly #modules: InputModules
+  /** Present while the broker has accepted a connection. */
+  #connection: { readonly sinceMs: number; readonly end: AbortController } | undefined
+  #isSubscribed = false
+  /** A broker may refuse a subscription by closing the connection, which another id would not change. */
+  #wasSubscribed = false
+  #shortConnections = 0
+  /** Monotonic time of the last search for unknown subscriptions. */
+  #searchedMs: number | undefined
+
+  constructor(client: MqttClient, options: SessionOptions, modules: InputModules, stop: AbortSignal) {
+    this.#client = client
+    this.#options = options
+    this.#modules = modules
+    let reasonCode: number | undefined
+    client.on('connect', (connack) => {
+      const end = new AbortController()
+      this.#connection = { sinceMs: performance.now(), end }
+      options.clientId.connected()
+      void this.#keep(connack, end.signal)
+    })
+    client.on('disconnect', (packet) => {
+      reasonCode = packet.reasonCode
+    })
+    client.on('error', (error) => modules.trouble.report('mqtt', error))
+    client.on('close', () => {
+      this.#isSubscribed = false
+      this.#connection?.end.abort()
+      if (!stop.aborted) this.#closed(reasonCode)
+      this.#connection = undefined
+      reasonCode = undefined
+    })
+  }
+
+  get isSubscribed(): boolean {
+    return this.#isSubscribed
+  }
+
+  async #keep(connack: IConnackPacket, signal: AbortSignal): Promise<void> {
+    const { trouble } = this.#modules
+    const { pauseMs } = this.#options
+    const missing = new Set(this.#options.topics.filters)
+    this.#examine(connack)
+    while (!signal.aborted) {
+      try {
+        await this.#subscribe(missing, signal)
+        this.#wasSubscribed = true
+        // Otherwise two gateways with one id would both look healthy half of the time.
+        if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
+        this.#isSubscribed = true
+        return trouble.clear('mqtt')
+      } catch (error) {
+        if (!signal.aborted) trouble.report('mqtt', error)
+        await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
+      }
+    }
+  }
+
+  /** Reports what the broker says of the session. */
+  #examine({ sessionPresent, properties }: IConnackPacket): void {
+    const { store, trouble, logger } = this.#modules
+    const { clientId } = this.#options
+    const id = clientId.value
+    const known = store.get(KEYS.session)?.clientId
+    logger.info({ clientId: id, resumed: sessionPresent }, 'connected to the broker')
+    if (known !== undefined && known !== id && !clientId.isOnProbation) {
+      trouble.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
+    }
+    if (!sessionPresent && (known === undefined ? clientId.mayHaveHadSession : known === id)) {
+      const when = new Date().toISOString()
+      const unless = known === undefined ? ', unless the gateway never used this broker' : ''
+      trouble.warn('session-lost', `at ${when} the broker had lost the session ${id} with its queue${unless}`)
+    }
+    const seconds = properties?.sessionExpiryInterval ?? SESSION_NEVER_EXPIRES
+    if (seconds === SESSION_NEVER_EXPIRES) trouble.withdraw('session-expires')
+    else
+      trouble.warn('session-expires', `the broker drops the session and its queue ${seconds} s after a connection ends`)
+  }
+
+  /**
+   * Subscribes first and ends old subscriptions then, so that no message falls between them. The store lists every
+   * filter that the session may have.
+   * @param missing loses each filter that the broker grants
+   */
+  async #subscribe(missing: Set<string>, signal: AbortSignal): Promise<void> {
+    const { store, logger } = this.#modules
+    const { topics, clientId } = this.#options
+    const note = async (filters: readonly string[]): Promise<void> => {
+      await store.update((change) => change.put(KEYS.session, { clientId: clientId.value, filters }))
+      signal.throwIfAborted()
+    }
+    const known = store.get(KEYS.session)
+    const old = (known?.filters ?? []).filter((filter) => !topics.filters.includes(filter))
+    await note([...topics.filters, ...old])
+    const refusals: string[] = []
+    for (const filter of missing) {
+      const refusal = await this.#client.subscribeAsync(filter, { qos: 1 }).then(
+        ([granted]) => (granted?.qos === 1 ? undefined : 'it grants only QoS 0'),
+        (error: Error) => error.message,
+      )
+      signal.throwIfAborted()
+      if (refusal === undefined) missing.delete(filter)
+      else refusals.push(`${filter} (${refusal})`)
+    }
+    if (missing.size > 0) throw new Error(`the broker does not grant QoS 1 for ${refusals.join(', ')}`)
+    // A session that the gateway has not noted may have had the same topics before they were shared.
+    if (known === undefined) this.#endUnknown(topics.unshared)
+    if (old.length === 0) return
+    await this.#client.unsubscribeAsync(old)
+    await note(topics.filters)
+    logger.info({ filters: old.join(' ') }, 'ended the subscriptions of an earlier start')
+  }
+
+  /**
+   * Ends the subscriptions that the gateway does not know and that may have brought a message. MQTT cannot list them, so
+   * it names every filter that matches the topic. Next to a shared subscription, they would bring each message twice.
+   */
+  received(topic: string): void {
+    const { topics, clientId, pauseMs } = this.#options
+    const nowMs = performance.now()
+    const isFirst = this.#searchedMs === undefined
+    if (!this.#isSubscribed || clientId.isOnProbation || nowMs - (this.#searchedMs ?? -pauseMs) < pauseMs) return
+    const isWanted = topics.matches(topic)
+    if (isWanted && !(isFirst && topics.unshared.length > 0)) return
+    this.#searchedMs = nowMs
+    if (!isWanted) this.#modules.trouble.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
+    this.#endUnknown(filtersMatching(topic))
+  }
+
+  /** A broker may refuse some of these guesses, and still ends the others. */
+  #endUnknown(guesses: readonly string[]): void {
+    const others = guesses.filter((filter) => !this.#options.topics.filters.includes(filter))
+    if (others.length > 0) this.#client.unsubscribe(others, () => undefined)
+  }
+
+  #closed(reasonCode: number | undefined): void {
+    const { trouble } = this.#modules
+    const { clientId, pauseMs } = this.#options
+    const isShort = performance.now() - (this.#connection?.sinceMs ?? -Infinity) < SHORT_PAUSES * pauseMs
+    // Not every broker gives a reason, and none can in MQTT 3.1.1.
+    this.#shortConnections = isShort && reasonCode === undefined ? this.#shortConnections + 1 : 0
+    if (reasonCode === SESSION_TAKEN_OVER) this.#shortConnections = SHORT_CONNECTIONS
+    const id = clientId.value
+    if (this.#shortConnections < SHORT_CONNECTIONS) {
+      const reason = reasonCode === undefined ? '' : ` with the reason code ${reasonCode}`
+      if (!trouble.problems.has('mqtt')) trouble.report('mqtt', `the connection to the broker has closed${reason}`)
+    } else if (clientId.isOnProbation && (this.#wasSubscribed || reasonCode !== undefined)) this.#giveWay()
+    else {
+      const how = reasonCode === undefined ? 'the broker closes each connection at once, so probably ' : ''
+      const remedy = 'give each gateway its own --mqtt-client-id'
+      trouble.report('mqtt', `${how}another client with the client id ${id} has taken over the session; ${remedy}`)
+    }
+  }
+
+  #giveWay(): void {
+    const { trouble } = this.#modules
+    const { clientId } = this.#options
+    const taken = clientId.value
+    try {
+      clientId.moveOn()
+    } catch (error) {
+      trouble.report('mqtt', error)
+      return
+    }
+    this.#client.options.clientId = clientId.value
+    this.#shortConnections = 0
+    trouble.warn('client-id', `another gateway has the client id ${taken}, so this one has taken ${clientId.value}`)
+  }
+}

@@ -1,0 +1,122 @@
+import { isSameJson } from '../../codec/same-json.js'
+import type { Follower } from '../directory/follower.js'
+import { deliveryOf, enqueue } from '../inbox.js'
+import type { Observed } from '../metrics.js'
+import { type Accepted, type Batch, type Done, KEYS, type Mode, type Single } from '../store/rows.js'
+import { type Change, need } from '../store/store.js'
+import type { Recoveries } from './recoveries.js'
+
+/**
+ * Brings the store in line with a network that has recovered. The records of lost blocks become deliveries again, so
+ * they are judged by the instruments that the network has now. Each step can be repeated, and the store names the
+ * recoveries only at the end, so an interrupted repair simply begins again.
+ */
+export class Repair {
+  readonly #modules: Observed
+  readonly #recoveries: Recoveries
+  readonly #follower: Follower
+
+  constructor(modules: Observed, recoveries: Recoveries, follower: Follower) {
+    this.#modules = modules
+    this.#recoveries = recoveries
+    this.#follower = follower
+  }
+
+  get isDue(): boolean {
+    return !isSameJson(this.#recoveries.proven, this.#modules.store.counts.recoveries)
+  }
+
+  /** Rejects when the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { store, logger, trouble, totals } = this.#modules
+    const { proven } = this.#recoveries
+    logger.info(
+      { view: proven.at(-1)?.view, base: proven.at(-1)?.height },
+      'began to check the records against the recoveries of the network',
+    )
+    await this.#follower.startOver()
+    let lost = 0
+    for (let number = store.counts.done.first; number < store.counts.done.next; number++) {
+      const records = await this.#checkDone(number)
+      lost += records
+      totals.leftBehind += records
+      signal.throwIfAborted()
+    }
+    while (await store.update(returnWaitingPage)) signal.throwIfAborted()
+    const { trimmedHeight, recoveries: repaired } = store.counts
+    const isBeyondRepair = proven.some(
+      (it) => it.height < trimmedHeight && !repaired.some((old) => isSameJson(it, old)),
+    )
+    if (lost > 0 || isBeyondRepair) {
+      const deleted = isBeyondRepair ? '; --keep has deleted others of these blocks, which are not' : ''
+      const text = `a recovery to view ${proven.at(-1)?.view} left ${lost} records behind, which are anchored again`
+      trouble.warn('left-behind', text + deleted)
+    }
+    await store.update(({ counts }) => {
+      counts.recoveries = proven
+      counts.trimmedHeight = Math.min(trimmedHeight, proven.at(-1)?.height ?? trimmedHeight)
+    })
+  }
+
+  /** Returns the records of a row to the queue if their block is lost. @returns how many were */
+  async #checkDone(number: number): Promise<number> {
+    const { store, logger } = this.#modules
+    const key = KEYS.done(number)
+    // Requests are served between two rows.
+    await new Promise(setImmediate)
+    const done = need(store, key)
+    const keeping = (ids: readonly string[]): Done => ({ doneMs: done.doneMs, ids })
+    if ('batch' in done) {
+      const batch = need(store, KEYS.batch(done.batch.lastPage))
+      if (!this.#recoveries.isLeftBehind(batch)) return 0
+      await store.update((change) => {
+        returnBatch(change, batch)
+        change.put(key, keeping([]))
+      })
+      logger.warn({ records: batch.count, root: batch.root, height: batch.height }, 'found a batch in a lost block')
+      return batch.count
+    }
+    const lost = done.ids
+      .map((id) => need(store, KEYS.record(id)) as Required<Single>)
+      .filter(({ anchored }) => this.#recoveries.isLeftBehind(anchored))
+    const ids = lost.map(({ id }) => id)
+    if (ids.length === 0) return 0
+    await store.update((change) => {
+      returnRecords(change, lost, 'single')
+      change.put(key, keeping(done.ids.filter((id) => !ids.includes(id))))
+    })
+    logger.warn({ records: ids.length, ids: ids.join(' ') }, 'found records in a lost block')
+    return ids.length
+  }
+}
+
+function returnRecords(change: Change, records: readonly Accepted[], again: Mode): void {
+  for (const { id } of records) change.delete(KEYS.record(id))
+  const deliveries = records.map((accepted) => ({ ...deliveryOf(accepted), again }))
+  enqueue(change, 'retries', deliveries)
+}
+
+function returnPage(change: Change, page: number): number {
+  const records = need(change, KEYS.page(page))
+  returnRecords(change, records, 'batch')
+  change.delete(KEYS.page(page))
+  change.delete(KEYS.leaves(page))
+  return records.length
+}
+
+function returnBatch(change: Change, { firstPage, lastPage }: Batch): void {
+  for (let page = firstPage; page <= lastPage; page++) returnPage(change, page)
+  change.delete(KEYS.batch(lastPage))
+}
+
+/**
+ * Returns the last waiting page to the queue, because lost blocks may have entitled its records. A sealed batch stays,
+ * since it may be anchored already. @returns whether there was such a page
+ */
+function returnWaitingPage(change: Change): boolean {
+  const { counts } = change
+  const firstOpen = (change.get(KEYS.sealed)?.lastPage ?? counts.pages.first - 1) + 1
+  if (counts.pages.next === firstOpen) return false
+  counts.paged -= returnPage(change, --counts.pages.next)
+  return true
+}
