@@ -1,0 +1,73 @@
+import { once } from 'node:events'
+import { type AddressInfo, createServer, type Socket } from 'node:net'
+import { generate, type IConnackPacket, type Packet, parser } from 'mqtt-packet'
+import { onTestFinished } from 'vitest'
+
+const V5 = { protocolVersion: 5 }
+
+/** A broker of MQTT 5 with persistent sessions, which a test can make misbehave. It routes no messages by itself. */
+export class Broker {
+  url = ''
+  /** The filters of each session, by client id. */
+  readonly sessions = new Map<string, Set<string>>()
+  /** By client id. */
+  readonly connections = new Map<string, Socket>()
+  /** Answers to the next subscriptions. Later ones get QoS 1. */
+  readonly grants: number[] = []
+  properties: IConnackPacket['properties'] = {}
+  /** Whether a client learns why it is disconnected when another one takes its id. */
+  givesReason = true
+
+  static async start(): Promise<Broker> {
+    const broker = new Broker()
+    const server = createServer((socket) => broker.#serve(socket)).listen(0, '127.0.0.1')
+    await once(server, 'listening')
+    onTestFinished(() => void server.close())
+    broker.url = `mqtt://127.0.0.1:${(server.address() as AddressInfo).port}`
+    return broker
+  }
+
+  /** The filters of all sessions. */
+  get filters(): readonly string[] {
+    return [...this.sessions.values()].flatMap((filters) => [...filters])
+  }
+
+  /** Sends a message to every client. */
+  publish(topic: string, payload: string): void {
+    const packet = generate({ cmd: 'publish', topic, payload, qos: 1, messageId: 1, dup: false, retain: false }, V5)
+    for (const socket of this.connections.values()) socket.write(packet)
+  }
+
+  #serve(socket: Socket): void {
+    const send = (packet: Packet): unknown => socket.write(generate(packet, V5))
+    let filters = new Set<string>()
+    const packets = parser(V5).on('packet', (packet) => {
+      const messageId = packet.messageId ?? 0
+      if (packet.cmd === 'connect') {
+        const { clientId } = packet
+        const sessionPresent = this.sessions.has(clientId)
+        this.connections
+          .get(clientId)
+          ?.end(this.givesReason ? generate({ cmd: 'disconnect', reasonCode: 0x8e }, V5) : '')
+        this.connections.set(clientId, socket)
+        filters = this.sessions.get(clientId) ?? filters
+        this.sessions.set(clientId, filters)
+        send({ cmd: 'connack', reasonCode: 0, sessionPresent, properties: { ...this.properties } })
+      } else if (packet.cmd === 'subscribe') {
+        const granted = packet.subscriptions.map(({ topic }) => {
+          const grant = this.grants.shift() ?? 1
+          if (grant <= 1) filters.add(topic)
+          return grant
+        })
+        send({ cmd: 'suback', messageId, granted })
+      } else if (packet.cmd === 'unsubscribe') {
+        send({
+          cmd: 'unsuback',
+          messageId,
+          granted: packet.unsubscriptions.map((it) => (filters.delete(it) ? 0 : 0x11)),
+        })
+      }
+    })
+    socket.on('data', (data: Buffer) => packets.parse(data)).on('error', () => undefined)
+  }
+}
