@@ -112,3 +112,21 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: bev }
             exp_annotations: { summary: "512MiB are free on the disk of bev. Clients are refused soon." }
+  - name: a gateway whose broker has lost the session, and that sets records aside
+    interval: 30s
+    input_series:
+      - { series: 'etalon_gateway_warning{instance="depot",kind="session-lost"}', values: "0 0 1x10" }
+      - { series: 'etalon_gateway_aside{instance="depot"}', values: "3 3 5x10" }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: EtalonGatewayWarning, exp_alerts: [] }
+      - { eval_time: 30s, alertname: EtalonGatewaySetsAside, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: EtalonGatewayWarning
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: depot, kind: session-lost }
+            exp_annotations: { summary: "The gateway at depot warns of session-lost. GET /v1/health has the details." }
+      - eval_time: 2m
+        alertname: EtalonGatewaySetsAside
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: depot }
+            exp_annotations: { summary: "The gateway at depot has set records aside. GET /v1/aside lists them." }

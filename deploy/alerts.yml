@@ -1,4 +1,4 @@
-# Alerts for replicas of etalon. docs/how-to/monitor.md explains what to do about each.
+# Alerts for replicas and gateways of etalon. docs/how-to/monitor.md explains what to do about each.
 groups:
   - name: etalon
     rules:
@@ -91,3 +91,28 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has a proof that a replica broke the protocol ({{ $labels.kind }}). See GET /v1/evidence."
+  # docs/how-to/run-a-gateway.md explains these.
+  - name: etalon-gateway
+    rules:
+      - alert: EtalonGatewayFailing
+        expr: etalon_gateway_failing == 1
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The part {{ $labels.part }} of the gateway at {{ $labels.instance }} fails. GET /v1/health says why."
+      - alert: EtalonGatewayFull
+        expr: etalon_gateway_full == 1
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} takes no records, because its backlog or its disk is full."
+      - alert: EtalonGatewayWarning
+        expr: etalon_gateway_warning == 1
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} warns of {{ $labels.kind }}. GET /v1/health has the details."
+      - alert: EtalonGatewaySetsAside
+        expr: etalon_gateway_aside > min_over_time(etalon_gateway_aside[1h])
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} has set records aside. GET /v1/aside lists them."
