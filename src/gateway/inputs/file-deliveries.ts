@@ -9,7 +9,7 @@ import type { Delivery } from '../store/rows.js'
  * File in the folder of a gateway. One that is larger than a delivery is stored record by record.
  * @limit bytes: It is listed as set aside, and stays unread in the folder.
  */
-export const FILE_BYTES_MAX = 256 * 1024 * 1024 - 1024
+export const FILE_BYTES_MAX = 250 * 1024 * 1024
 
 /** Reads a file. @returns its deliveries in their order: at least one, and none larger than `DELIVERY_BYTES_MAX` */
 export async function fileDeliveries(path: Buffer, source: string, size: number): Promise<Iterable<Delivery>> {
@@ -17,7 +17,8 @@ export async function fileDeliveries(path: Buffer, source: string, size: number)
   const bytes = await readFile(path)
   const text = recordFileText(bytes)
   if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
-  const wrapper = wrapperOf(text)
+  // A binary file is in hexadecimal now, and a search in it would need many times its size in memory.
+  const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
   return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
 }
 
