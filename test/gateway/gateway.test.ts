@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { p256 } from '@noble/curves/nist.js'
 import { describe, expect, it } from 'vitest'
 import { recordStatement, rotationStatement } from '../../src/domain/pki/statements.js'
-import { DELIVERY_BYTES_MAX } from '../../src/gateway/inbox.js'
+import { DELIVERY_BYTES_MAX, Inbox } from '../../src/gateway/inbox.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
 import { jwsOf, newKey, testKey } from '../contracts/pki-support.js'
 import { alfenRecord } from '../support/meter-records.js'
@@ -114,7 +114,43 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
   })
 })
 
+describe('a batch', () => {
+  it('has no more records than its size', async () => {
+    const meter = await world.enrol()
+    const gateway = await world.start({ batchSize: 3, waitMs: 3_600_000 })
+    for (const first of [1, 3]) await gateway.deliver(`${reading(meter, first)}\n${reading(meter, first + 1)}`)
+    expect(await world.verify(await gateway.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true, count: 2 })
+  })
+
+  it('leaves the id of a trimmed record without a counter, so that it is not anchored again', async () => {
+    const { instrument, key } = await world.enrol()
+    const gateway = await world.start({ keepMs: 1 })
+    const record = jwsOf('ES256', key, JSON.stringify({ sub: instrument }))
+    await gateway.deliver(record)
+    await eventually(async () => {
+      await world.block()
+      return (await gateway.metric('deleted_total{kind="record"}')) === 1
+    }, 'the trim')
+    expect(outcomes(await gateway.deliver(record))).toEqual(['duplicate'])
+  })
+})
+
 describe('the instrument of a record', () => {
+  it('is found although the replicas have pruned the block that registered it', async () => {
+    const data = world.newFolder()
+    const before = await world.start({ data })
+    await before.healthy()
+    await before.stop()
+    const meter = await world.enrol()
+    const pruned = `/v1/blocks/${(await world.client().height()) - 1}/`
+    const client = world.client(undefined, {
+      fetch: async (url, init) =>
+        url.includes(pruned) ? Response.json({ code: 'block/pruned' }, { status: 410 }) : fetch(url, init),
+    })
+    const gateway = await world.start({ data }, client)
+    expect(await gateway.deliver(reading(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
+  })
+
   it('is found by serial number, key, subject or given id, and the signature decides between namesakes', async () => {
     const alfen = newMeter({ key: testKey('secp192r1', 1) })
     const [one, twin, plain] = [newMeter({ serial: 'same' }), newMeter({ serial: 'same' }), newMeter()]
@@ -169,6 +205,9 @@ describe('the instrument of a record', () => {
     const laterMs = Date.now() + 10_000
     const both = await gateway.deliver(`${reading(rotated, 1, laterMs)}\n${reading(meter, 2, laterMs)}`)
     expect(both).toMatchObject([{ outcome: 'accepted' }, { detail: expect.stringContaining('retired') }])
+    for (const key of [1, 2]) {
+      expect(await gateway.json(`${at(instrument, 1)}?key=${key}`)).toMatchObject({ records: [{ key }] })
+    }
     await world.call('revoke', { instrument, reason: 'stolen', invalidSinceMs: 0 })
     expect(await gateway.deliver(reading(rotated, 2, laterMs))).toMatchObject([
       { detail: expect.stringContaining('revoked') },
@@ -291,6 +330,13 @@ describe('the folder', () => {
 })
 
 describe('a full gateway', () => {
+  it('takes nothing while its disk is almost full', async () => {
+    const { store } = await openStore(world.newFolder(), 'aa')
+    const why = await new Inbox(store, { freeBytes: async () => 1_000_000 }, 10).whyFull()
+    await store.close()
+    expect(why).toBe('the disk has only 1000000 bytes free')
+  })
+
   it('refuses requests and leaves files until the replicas are back', async () => {
     const meter = await world.enrol()
     let isAway = true

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { GROUP_SIZE } from '../../src/gateway/inbox.js'
 import { KEYS } from '../../src/gateway/store/rows.js'
 import { Change } from '../../src/gateway/store/store.js'
 import { eventually } from '../support/processes.js'
@@ -121,6 +122,18 @@ describe('after a recovery, a gateway', () => {
     expect(await gateway.json(`${at(meter.instrument, 1)}/proof`)).toMatchObject({ code: 'gateway/busy' })
     await gateway.stop()
     expect(await provenKinds(await world.start(options), meter, 1)).toEqual(['receipt'])
+  })
+
+  it('proves a record whose batch has the same root as before, but other pages', async () => {
+    const meter = await world.enrol()
+    const count = GROUP_SIZE + 1
+    const gateway = await world.start({ batchSize: count, waitMs: 3_600_000 })
+    const recover = await world.backUp()
+    await anchor(gateway, meter, ...Array.from({ length: count }, (_, i) => i + 1))
+    await provenKinds(gateway, meter, count)
+    await recover()
+    await gateway.warning('left-behind')
+    expect(await provenKinds(gateway, meter, count)).toEqual(['fleet-record'])
   })
 
   it('judges a record again that waits for its batch, and says that --keep has deleted lost records', async () => {

@@ -224,12 +224,16 @@ export class World {
       GENESIS: ['--genesis', join(cluster.folder, 'genesis.json')],
       KEY: ['--key', cluster.adminKeyFile(organization)],
     }
-    const etalon = async (line: string): Promise<void> => {
+    const etalon = async (line: string): Promise<string> => {
       const args = line.split(' ').flatMap((word) => places[word] ?? word.replace(/^\//, `${folder}/`))
-      const { exit, stderr } = await inProcess(...args)
+      const { exit, stdout, stderr } = await inProcess(...args)
       expect(exit, stderr).toBe(0)
+      return stdout
     }
-    await etalon('backup CONFIG --out /backup')
+    // A final block is written a little later, and only then does a backup have it.
+    const height = await this.client().height()
+    do rmSync(join(folder, 'backup'), { recursive: true, force: true })
+    while (JSON.parse(await etalon('backup CONFIG --out /backup --json')).height < height)
     return async () => {
       await cluster.stopReplica(0)
       rmSync(join(cluster.folder, organization, 'data'), { recursive: true })
