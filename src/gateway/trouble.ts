@@ -21,7 +21,7 @@ export type Warning = (typeof WARNINGS)[number]
  * Time for which a warning of a gateway stands after its cause was last seen.
  * @limit ms: It remains only in the log.
  */
-const WARNING_MS = 86_400_000
+const WARNING_MS = 43_200_000
 
 /** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */
 export class Trouble {

@@ -7,7 +7,7 @@ import type { Delivery } from '../store/rows.js'
 
 /**
  * File in the folder of a gateway. One that is larger than a delivery is stored record by record.
- * @limit bytes: It is listed as set aside, and stays unread in the folder.
+ * @limit bytes: It is listed as set aside, and moves to `taken` unread.
  */
 export const FILE_BYTES_MAX = 250 * 1024 * 1024
 
