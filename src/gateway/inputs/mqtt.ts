@@ -75,7 +75,18 @@ export class MqttInput implements Input {
     })
     this.#client = client
     client.handleMessage = (packet, done) => this.#receive(packet, () => done(ACKNOWLEDGED_LATER))
-    this.#session = new Session(client, { topics, clientId, pauseMs }, modules, this.#stop.signal)
+    this.#session = new Session(client, { topics, clientId, pauseMs }, modules)
+    let reasonCode: number | undefined
+    client.on('connect', (connack) => this.#session.connected(connack))
+    client.on('error', (error) => modules.trouble.report('mqtt', error))
+    client.on('disconnect', (packet) => {
+      reasonCode = packet.reasonCode
+    })
+    client.on('close', () => {
+      if (this.#stop.signal.aborted) this.#session.end()
+      else this.#session.closed(reasonCode)
+      reasonCode = undefined
+    })
   }
 
   get isSubscribed(): boolean {

@@ -1,5 +1,4 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { IConnackPacket, MqttClient } from 'mqtt'
 import { KEYS } from '../store/rows.js'
 import type { ClientId } from './client-id.js'
 import type { InputModules } from './input.js'
@@ -13,6 +12,19 @@ const SHORT_CONNECTIONS = 3
 /** A connection is short if it ends within so many pauses. The other client reconnects after one. */
 const SHORT_PAUSES = 5
 
+/** What a session needs of the client of MQTT. */
+interface Subscriber {
+  readonly options: { clientId?: string }
+  subscribeAsync(filter: string, options: { readonly qos: 1 }): Promise<readonly { readonly qos: number }[]>
+  unsubscribeAsync(filters: string[]): Promise<unknown>
+}
+
+/** What the broker says when it accepts a connection. */
+interface Connack {
+  readonly sessionPresent: boolean
+  readonly properties?: { readonly sessionExpiryInterval?: number }
+}
+
 export interface SessionOptions {
   readonly topics: Topics
   readonly clientId: ClientId
@@ -22,7 +34,7 @@ export interface SessionOptions {
 
 /** Keeps the session at the broker subscribed to the topics and to no others, and reports what endangers its queue. */
 export class Session {
-  readonly #client: MqttClient
+  readonly #client: Subscriber
   readonly #options: SessionOptions
   readonly #modules: InputModules
   /** Present while the broker has accepted a connection. */
@@ -34,35 +46,31 @@ export class Session {
   /** Monotonic time of the last search for unknown subscriptions. */
   #searchedMs: number | undefined
 
-  constructor(client: MqttClient, options: SessionOptions, modules: InputModules, stop: AbortSignal) {
+  constructor(client: Subscriber, options: SessionOptions, modules: InputModules) {
     this.#client = client
     this.#options = options
     this.#modules = modules
-    let reasonCode: number | undefined
-    client.on('connect', (connack) => {
-      const end = new AbortController()
-      this.#connection = { sinceMs: performance.now(), end }
-      options.clientId.connected()
-      void this.#keep(connack, end.signal)
-    })
-    client.on('disconnect', (packet) => {
-      reasonCode = packet.reasonCode
-    })
-    client.on('error', (error) => modules.trouble.report('mqtt', error))
-    client.on('close', () => {
-      this.#isSubscribed = false
-      this.#connection?.end.abort()
-      if (!stop.aborted) this.#closed(reasonCode)
-      this.#connection = undefined
-      reasonCode = undefined
-    })
   }
 
   get isSubscribed(): boolean {
     return this.#isSubscribed
   }
 
-  async #keep(connack: IConnackPacket, signal: AbortSignal): Promise<void> {
+  connected(connack: Connack): void {
+    const end = new AbortController()
+    this.#connection = { sinceMs: performance.now(), end }
+    this.#options.clientId.connected()
+    void this.#keep(connack, end.signal)
+  }
+
+  /** Ends the work on the connection. */
+  end(): void {
+    this.#isSubscribed = false
+    this.#connection?.end.abort()
+    this.#connection = undefined
+  }
+
+  async #keep(connack: Connack, signal: AbortSignal): Promise<void> {
     const { trouble } = this.#modules
     const { pauseMs } = this.#options
     const missing = new Set(this.#options.topics.filters)
@@ -83,7 +91,7 @@ export class Session {
   }
 
   /** Reports what the broker says of the session. */
-  #examine({ sessionPresent, properties }: IConnackPacket): void {
+  #examine({ sessionPresent, properties }: Connack): void {
     const { store, trouble, logger } = this.#modules
     const { clientId } = this.#options
     const id = clientId.value
@@ -156,13 +164,15 @@ export class Session {
   /** A broker may refuse some of these guesses, and still ends the others. */
   #endUnknown(guesses: readonly string[]): void {
     const others = guesses.filter((filter) => !this.#options.topics.filters.includes(filter))
-    if (others.length > 0) this.#client.unsubscribe(others, () => undefined)
+    if (others.length > 0) this.#client.unsubscribeAsync(others).catch(() => undefined)
   }
 
-  #closed(reasonCode: number | undefined): void {
+  /** Reports a connection that has ended or failed. @param reasonCode of the broker's DISCONNECT, if it sent one */
+  closed(reasonCode: number | undefined): void {
     const { trouble } = this.#modules
     const { clientId, pauseMs } = this.#options
     const isShort = performance.now() - (this.#connection?.sinceMs ?? -Infinity) < SHORT_PAUSES * pauseMs
+    this.end()
     // Not every broker gives a reason, and none can in MQTT 3.1.1.
     this.#shortConnections = isShort && reasonCode === undefined ? this.#shortConnections + 1 : 0
     if (reasonCode === SESSION_TAKEN_OVER) this.#shortConnections = SHORT_CONNECTIONS
