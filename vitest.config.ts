@@ -27,6 +27,9 @@ const MOCKING = 'test/node/tracing-missing.test.ts'
 /** Tests that need the released builds or the registry. Only `npm run test:releases` runs them. */
 const RELEASES = 'test/releases/**/*.test.ts'
 
+/** Repeats the upgrade from an older release. Only the campaigns run it. */
+const OLDER_UPGRADE = 'test/releases/upgrade-older.test.ts'
+
 /** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
 const LONG = [
   'process/journeys',
@@ -90,7 +93,8 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
 function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
-  if (tier === 'releases') return [project('releases', { include: [RELEASES] })]
+  if (tier === 'releases') return [project('releases', { include: [RELEASES], exclude: [OLDER_UPGRADE] })]
+  if (tier === 'older') return [project('older', { include: [OLDER_UPGRADE] })]
   if (tier === 'long') return [project('long', { include: LONG })]
   if (tier === 'searches') return [project('searches', { include: searches() })]
   const leftOut = { quick: [...LONG, ...SLOW], short: LONG }[tier] ?? []

@@ -40,6 +40,9 @@ node scripts/run.mjs searches
 step 'the Python verifier on the same mutations'
 clients/python/check.sh
 
+step 'upgrade from an older release'
+node scripts/run.mjs older
+
 step 'chaos'
 expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
   dist/bench/chaos/main.js --minutes 0.5 --json

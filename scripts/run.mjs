@@ -31,6 +31,13 @@ function tests(tier, paths = []) {
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
+/** Runs tests against the released builds, which need the git history. */
+function againstReleases(tier) {
+  for (const commit of RELEASES) releasedBuild(commit)
+  process.env.ETALON_RELEASES = releasesFolder
+  return tests(tier)
+}
+
 /** Two lists that run side by side. The set-up has checked the types of src and bench. */
 const CHECKS = [
   [
@@ -63,12 +70,8 @@ const COMMANDS = {
   quick: () => tests('quick', QUICK),
   long: () => tests('long'),
   searches: () => tests('searches'),
-  // Tests against the released builds, which need the git history.
-  releases: () => {
-    for (const commit of RELEASES) releasedBuild(commit)
-    process.env.ETALON_RELEASES = releasesFolder
-    return tests('releases')
-  },
+  releases: () => againstReleases('releases'),
+  older: () => againstReleases('older'),
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],
   'pack-client': () => [join(root, 'scripts/pack-client.mjs'), ...rest],

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { nativeSuite } from '../crypto/native.js'
-import { readAnyRecord } from '../domain/pki/any-record.js'
+import { readCorrectedRecord } from '../client/corrected-record.js'
 import { judgeInAllZones } from '../domain/pki/batch-verdict.js'
 import type { InstrumentKey, InstrumentRecord } from '../domain/pki/key-status.js'
 import { judgedTime, judgeKey } from '../domain/pki/record-verdict.js'
@@ -72,7 +72,7 @@ function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadR
   // What the other formats sign depends neither on the id of the instrument nor on its curve.
   const isBound = record.format !== 'ocmf' && CONTRACT_FORMATS.some((format) => format === record.format)
   for (const key of instrument.keys.toReversed()) {
-    const signed = isBound ? readAnyRecord(key.curve, { ...record, instrument: instrument.instrument }) : first
+    const signed = isBound ? readCorrectedRecord(key.curve, { ...record, instrument: instrument.instrument }) : first
     if (!isProblem(signed) && checkRecord(nativeSuite, key, signed) === 'good') return { instrument, key, signed }
   }
   return undefined

@@ -1,4 +1,5 @@
-import { isBareRecord, readAnyRecord } from '../domain/pki/any-record.js'
+import { readCorrectedRecord } from '../client/corrected-record.js'
+import { isBareRecord } from '../domain/pki/any-record.js'
 import type { BareRecord, SignedRecord } from '../domain/pki/signed-record.js'
 import { readContainer } from '../formats/containers/container.js'
 import { isProblem, type Problem } from '../formats/problem.js'
@@ -85,7 +86,7 @@ function readBare(record: BareRecord): ReadRecord | Problem {
   }
   // A leaf of a batch cannot hold such a signature.
   if (record.signature?.includes('\n') === true) return { problem: 'the signature has a line break' }
-  const signed = readAnyRecord('p256', { ...record, instrument: '' })
+  const signed = readCorrectedRecord('p256', { ...record, instrument: '' })
   if (isProblem(signed)) return signed
   return signed.unchecked === undefined ? { record, signed } : { problem: signed.unchecked }
 }

@@ -16,7 +16,8 @@ import {
   signedTimeOfRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import { isBareRecord, readAnyRecord } from '../../../domain/pki/any-record.js'
+import { readCorrectedRecord } from '../../../client/corrected-record.js'
+import { isBareRecord } from '../../../domain/pki/any-record.js'
 import { defaultKey, type InstrumentRecord } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
@@ -87,7 +88,7 @@ function demandSigned(
 ): void {
   records.forEach((record, index) => {
     const input = { ...record, instrument: instrument.instrument }
-    const judged = judgeRecord(nativeSuite, instrument, input, { number }, readAnyRecord)
+    const judged = judgeRecord(nativeSuite, instrument, input, { number }, readCorrectedRecord)
     const what = `record ${index + 1}`
     if (isProblem(judged)) throw new EtalonError('records/invalid', `${what}: ${judged.problem}`)
     if (judged.cryptographic === 'good') return
