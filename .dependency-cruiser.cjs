@@ -116,6 +116,12 @@ module.exports = {
       to: { path: '^src/contracts/', pathNot: '^src/contracts/engine/' },
     },
     {
+      name: 'contracts-reach-only-frozen-parsers',
+      severity: 'error',
+      from: { path: '^src/(contracts|domain|formats/frozen)/' },
+      to: { path: '^src/formats/', pathNot: '^src/formats/frozen/' },
+    },
+    {
       name: 'format-2-loads-only-for-its-files',
       severity: 'error',
       from: { path: '^src/', pathNot: '^src/format-2/' },

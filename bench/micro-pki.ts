@@ -2,8 +2,8 @@ import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { utf8 } from '../src/base/bytes.js'
 import { ownScheme } from '../src/domain/pki/signed-record.js'
 import { possessionStatement, recordStatement } from '../src/domain/pki/statements.js'
-import { isProblem } from '../src/formats/problem.js'
-import { type PublicKey, parsePublicKey } from '../src/formats/public-key.js'
+import { isProblem } from '../src/formats/frozen/problem.js'
+import { type PublicKey, parsePublicKey } from '../src/formats/frozen/public-key.js'
 
 /** Instruments with keys of each algorithm, and a sequence of records that they sign. */
 export interface PkiCase {

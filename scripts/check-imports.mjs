@@ -42,6 +42,7 @@ const PLANTED = [
   ['client', "import '../replica/index.js'", 'the-client-knows-nothing-of-the-node'],
   ['contracts/engine', "import '../identity/records.js'", 'the-engine-knows-no-contract'],
   ['client', "import '../contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],
+  ['domain', "import '../formats/corrections.js'", 'contracts-reach-only-frozen-parsers'],
   ['node', "import type { B } from './other.js'\nexport type A = B[]", 'no-cycles'],
 ]
 for (const [room, code, rule] of PLANTED) {

@@ -1,6 +1,6 @@
 import { refusalText } from '../base/time-text.js'
 import { quorumOf } from '../consensus/index.js'
-import type { QuantityText } from '../formats/quantity.js'
+import type { QuantityText } from '../formats/frozen/quantity.js'
 import { quantityText } from '../formats/quantity-text.js'
 import type { Genesis } from '../types/index.js'
 import type { ReceiptSummary } from '../verify/receipt-summary.js'

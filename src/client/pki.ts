@@ -13,8 +13,8 @@ import {
 } from '../domain/pki/key-status.js'
 import type { BareRecord } from '../domain/pki/signed-record.js'
 import { type BatchStatement, type LeafRecord, leafStatement } from '../domain/pki/statements.js'
-import { isProblem } from '../formats/problem.js'
-import type { KeyCurve } from '../formats/public-key.js'
+import { isProblem } from '../formats/frozen/problem.js'
+import type { KeyCurve } from '../formats/frozen/public-key.js'
 import type { Height, TimeMs } from '../types/index.js'
 import type { ProvenState } from './state-file.js'
 

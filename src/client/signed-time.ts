@@ -1,7 +1,7 @@
 import { ZONES } from '../domain/pki/findings/times.js'
 import type { BareRecord } from '../domain/pki/signed-record.js'
-import { isProblem } from '../formats/problem.js'
-import type { ClockState } from '../formats/reading.js'
+import { isProblem } from '../formats/frozen/problem.js'
+import type { ClockState } from '../formats/frozen/reading.js'
 import type { TimeMs } from '../types/index.js'
 import { readCorrectedRecord } from './corrected-record.js'
 

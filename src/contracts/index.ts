@@ -15,8 +15,8 @@ export type {
 } from '../domain/pki/key-status.js'
 export type { RegisterValue } from '../domain/pki/session-quality.js'
 export type { CryptographicVerdict } from '../domain/pki/signed-record.js'
-export type { KeyCurve } from '../formats/public-key.js'
-export type { QuantityText } from '../formats/quantity.js'
+export type { KeyCurve } from '../formats/frozen/public-key.js'
+export type { QuantityText } from '../formats/frozen/quantity.js'
 export type { StateChange, StateReader, TaskJob } from '../ports.js'
 export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export type {

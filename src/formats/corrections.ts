@@ -1,9 +1,9 @@
-import { parseOcmfTime } from './civil-time.js'
-import type { OcmfDialect } from './ocmf-readings.js'
-import type { Problem } from './problem.js'
-import { readMeterRecord } from './records/formats.js'
-import { FIELD_OCMF, readOcmf } from './records/ocmf.js'
-import type { MeterFormatName, MeterRecord } from './records/record.js'
+import { parseOcmfTime } from './frozen/civil-time.js'
+import type { OcmfDialect } from './frozen/ocmf-readings.js'
+import type { Problem } from './frozen/problem.js'
+import { readMeterRecord } from './frozen/records/formats.js'
+import { FIELD_OCMF, readOcmf } from './frozen/records/ocmf.js'
+import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
 
 /**
  * Released contracts reach the parsers in frozen/, so their results never change. Offline verification reads records

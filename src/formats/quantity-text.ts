@@ -1,5 +1,5 @@
-import type { QuantityText } from './quantity.js'
-import { parseUnit } from './units.js'
+import type { QuantityText } from './frozen/quantity.js'
+import { parseUnit } from './frozen/units.js'
 
 /** Formats a quantity, for example `1325.121 ± 13.252 kg`. */
 export function quantityText({ value, unit, uncertainty }: QuantityText): string {

@@ -1,4 +1,4 @@
-import { isProblem } from '../formats/problem.js'
+import { isProblem } from '../formats/frozen/problem.js'
 import type { TimeMs } from '../types/index.js'
 import { addPages } from './anchoring/batches.js'
 import { addSingle } from './anchoring/singles.js'

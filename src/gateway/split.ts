@@ -6,8 +6,8 @@ import { encodedContents } from '../formats/containers/encoded.js'
 import type { Found } from '../formats/containers/found.js'
 import { textRecords } from '../formats/containers/text.js'
 import { xmlRecords } from '../formats/containers/xml.js'
-import { isProblem, type Problem } from '../formats/problem.js'
-import { RECORD_LENGTH_MAX } from '../formats/records/record.js'
+import { isProblem, type Problem } from '../formats/frozen/problem.js'
+import { RECORD_LENGTH_MAX } from '../formats/frozen/records/record.js'
 import { formatOf } from '../verify/records.js'
 
 /** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */

@@ -10,7 +10,7 @@
 
 export { EtalonError } from '../base/errors.js'
 export { parseGenesis } from '../codec/genesis.js'
-export type { Reading } from '../formats/reading.js'
+export type { Reading } from '../formats/frozen/reading.js'
 export type { ExportSummary } from './block-export.js'
 export type { Certificate } from './dcc/certificate.js'
 export type { SignatureReport, TrustReport, ValidSignature } from './dcc/report.js'

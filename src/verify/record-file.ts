@@ -1,6 +1,6 @@
 import { readContainer } from '../formats/containers/container.js'
 import { recordFileText } from '../formats/containers/file-text.js'
-import { isProblem } from '../formats/problem.js'
+import { isProblem } from '../formats/frozen/problem.js'
 import { formatOf, type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from './records.js'
 
 /** The verdict on a file with one signed record, or a container of them. */

@@ -9,9 +9,9 @@ import {
 } from '../domain/pki/signed-record.js'
 import { type ContainedRecord, readContainer } from '../formats/containers/container.js'
 import { parseKeyText } from '../formats/containers/key-text.js'
-import { isProblem } from '../formats/problem.js'
-import type { KeyCurve, PublicKey } from '../formats/public-key.js'
-import { meterFormatOf } from '../formats/records/formats.js'
+import { isProblem } from '../formats/frozen/problem.js'
+import type { KeyCurve, PublicKey } from '../formats/frozen/public-key.js'
+import { meterFormatOf } from '../formats/frozen/records/formats.js'
 import { type CheckedRecord, qualitiesOf } from './series.js'
 
 /** The verdict on a record by a public key alone, without a network. */

@@ -5,7 +5,7 @@ import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import { KEYS_MAX, REASON_LENGTH_MAX, SEAL_LENGTH_MAX, SEALS_MAX } from '../../src/contracts/pki/arguments.js'
 import { HISTORY_MAX } from '../../src/contracts/pki/instrument.js'
 import { type InstrumentRecord, KEY_USAGES } from '../../src/domain/pki/key-status.js'
-import { KEY_CURVES } from '../../src/formats/public-key.js'
+import { KEY_CURVES } from '../../src/formats/frozen/public-key.js'
 import { didKeyOf } from '../support/encodings.js'
 import { MeterChain, newKey, testKey } from './pki-support.js'
 

@@ -12,7 +12,7 @@ import {
   recordStatement,
   rotationStatement,
 } from '../../src/domain/pki/statements.js'
-import type { KeyCurve } from '../../src/formats/public-key.js'
+import type { KeyCurve } from '../../src/formats/frozen/public-key.js'
 import { toBase64Url } from '../support/encodings.js'
 import { Chain, type Result } from './support.js'
 

@@ -5,7 +5,7 @@ import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { nobleSuite } from '../../src/crypto/noble.js'
 import { checkText } from '../../src/domain/pki/signed-record.js'
-import { parsePublicKey } from '../../src/formats/public-key.js'
+import { parsePublicKey } from '../../src/formats/frozen/public-key.js'
 import { Chain, genesisOf, hashOf, p256Key } from './support.js'
 
 interface Vector {

@@ -14,7 +14,7 @@ import {
   parseDecimal,
   roundDecimal,
   subtractDecimals,
-} from '../../src/formats/decimal.js'
+} from '../../src/formats/frozen/decimal.js'
 
 const read = (text: string): Decimal => {
   const decimal = parseDecimal(text)

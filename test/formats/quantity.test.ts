@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { DISTRIBUTION_LENGTH_MAX, parseQuantity, type QuantityText } from '../../src/formats/quantity.js'
+import { DISTRIBUTION_LENGTH_MAX, parseQuantity, type QuantityText } from '../../src/formats/frozen/quantity.js'
 
 const GOOD: QuantityText = {
   value: '12.50',

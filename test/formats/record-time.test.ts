@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseIsoTime, parseShortTime } from '../../src/formats/record-time.js'
+import { parseIsoTime, parseShortTime } from '../../src/formats/frozen/record-time.js'
 
 describe('times of records', () => {
   it.each([

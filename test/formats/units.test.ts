@@ -1,9 +1,15 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { formatDecimal } from '../../src/formats/decimal.js'
-import { PREFIXES, UNITS } from '../../src/formats/unit-table.js'
-import { EXPONENT_MAX, parseUnit, UNIT_FACTORS_MAX, UNIT_LENGTH_MAX, type Unit } from '../../src/formats/units.js'
+import { formatDecimal } from '../../src/formats/frozen/decimal.js'
+import { PREFIXES, UNITS } from '../../src/formats/frozen/unit-table.js'
+import {
+  EXPONENT_MAX,
+  parseUnit,
+  UNIT_FACTORS_MAX,
+  UNIT_LENGTH_MAX,
+  type Unit,
+} from '../../src/formats/frozen/units.js'
 import { convertUnit, sameDimension } from '../support/convert-unit.js'
 
 interface Vectors {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { isProblem } from '../../src/formats/problem.js'
+import { isProblem } from '../../src/formats/frozen/problem.js'
 import {
   childOf,
   elementsNamed,
   parseXmlText,
   XML_TEXT_DEPTH_MAX,
   XML_TEXT_ELEMENTS_MAX,
-} from '../../src/formats/xml-text.js'
+} from '../../src/formats/frozen/xml-text.js'
 
 const rootOf = (text: string) => {
   const document = parseXmlText(text)

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, truncateSync, utimesSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
-import { isProblem } from '../../src/formats/problem.js'
+import { isProblem } from '../../src/formats/frozen/problem.js'
 import { DELIVERY_BYTES_MAX } from '../../src/gateway/inbox.js'
 import { FILE_BYTES_MAX, fileDeliveries } from '../../src/gateway/inputs/file-deliveries.js'
 import type { Delivery } from '../../src/gateway/store/rows.js'

@@ -1,5 +1,5 @@
-import { divideRounded, parseDecimal, type Rounding, tenTo } from '../../src/formats/decimal.js'
-import type { Unit } from '../../src/formats/units.js'
+import { divideRounded, parseDecimal, type Rounding, tenTo } from '../../src/formats/frozen/decimal.js'
+import type { Unit } from '../../src/formats/frozen/units.js'
 
 /** Uses the dimensions and factors of parsed units, so that tests can compare them with known conversions. */
 

@@ -1,7 +1,7 @@
 import { listLog } from '../../../src/client/logbook.js'
 import type { QueryResult } from '../../../src/client/typed.js'
 import { type ChainRecord, logbookKeys } from '../../../src/contracts/logbook/records.js'
-import type { QuantityText } from '../../../src/formats/quantity.js'
+import type { QuantityText } from '../../../src/formats/frozen/quantity.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { filtered, useAddress } from '../address.js'
 import type { CsvFields } from '../csv.js'

@@ -2,7 +2,7 @@ import { type BatchRecordVerdict, outcomeOf } from '../../../src/client/batch-re
 import { readCorrectedRecord } from '../../../src/client/corrected-record.js'
 import type { FleetRecordVerdict } from '../../../src/client/fleet-record.js'
 import { signedTimeOfRecord } from '../../../src/client/signed-time.js'
-import { isProblem } from '../../../src/formats/problem.js'
+import { isProblem } from '../../../src/formats/frozen/problem.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { formatTime } from '../format.js'
 import type { Origin } from '../origin.js'

@@ -1,5 +1,5 @@
-import type { QuantityText } from '../../../src/formats/quantity.js'
-import { parseUnit } from '../../../src/formats/units.js'
+import type { QuantityText } from '../../../src/formats/frozen/quantity.js'
+import { parseUnit } from '../../../src/formats/frozen/units.js'
 import { type CsvFields, isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { t } from '../texts.js'

@@ -1,6 +1,6 @@
 import type { JudgedRecord } from '../../../src/client/anchored-key.js'
 import { isDated, signedTimeOfReceipt } from '../../../src/client/signed-time.js'
-import type { QuantityText } from '../../../src/formats/quantity.js'
+import type { QuantityText } from '../../../src/formats/frozen/quantity.js'
 import { quantityText } from '../../../src/formats/quantity-text.js'
 import { onChosenClock } from '../format.js'
 import { t } from '../texts.js'

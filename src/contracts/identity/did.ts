@@ -1,4 +1,4 @@
-import { multikeyOf } from '../../formats/public-key.js'
+import { multikeyOf } from '../../formats/frozen/public-key.js'
 import { LIMITS } from '../../types/index.js'
 import { Limit, Name, PAGE_MAX } from '../engine/argument-types.js'
 import { defineQuery, type Json } from '../engine/contract.js'

@@ -13,8 +13,8 @@ import {
   standingOf,
   statusAt,
 } from '../../domain/pki/key-status.js'
-import { isProblem } from '../../formats/problem.js'
-import { type CurveKey, publicKeyOf } from '../../formats/public-key.js'
+import { isProblem } from '../../formats/frozen/problem.js'
+import { type CurveKey, publicKeyOf } from '../../formats/frozen/public-key.js'
 import type { TimeMs } from '../../types/index.js'
 import type { MethodContext, TaskContext } from '../engine/contract.js'
 import { KEYS_MAX } from './arguments.js'

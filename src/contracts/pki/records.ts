@@ -1,6 +1,6 @@
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
 import type { RegisterValue } from '../../domain/pki/session-quality.js'
-import type { KeyCurve } from '../../formats/public-key.js'
+import type { KeyCurve } from '../../formats/frozen/public-key.js'
 import type { Digest, TimeMs } from '../../types/index.js'
 import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'

@@ -12,8 +12,8 @@ import {
   type SignedRecord,
 } from '../../domain/pki/signed-record.js'
 import { possessionStatement } from '../../domain/pki/statements.js'
-import { isProblem, type Problem } from '../../formats/problem.js'
-import { type CurveKey, type KeyCurve, parsePublicKey } from '../../formats/public-key.js'
+import { isProblem, type Problem } from '../../formats/frozen/problem.js'
+import { type CurveKey, type KeyCurve, parsePublicKey } from '../../formats/frozen/public-key.js'
 import type { Digest } from '../../types/index.js'
 import { hashText } from '../engine/text.js'
 

@@ -1,6 +1,6 @@
-import { CLOCK_STATES } from '../../formats/reading.js'
-import { METER_FORMAT_NAMES, readMeterRecord } from '../../formats/records/formats.js'
-import type { MeterFormatName } from '../../formats/records/record.js'
+import { CLOCK_STATES } from '../../formats/frozen/reading.js'
+import { METER_FORMAT_NAMES, readMeterRecord } from '../../formats/frozen/records/formats.js'
+import type { MeterFormatName } from '../../formats/frozen/records/record.js'
 import {
   type BareRecord,
   CONTRACT_FORMATS,

@@ -1,4 +1,4 @@
-import type { KeyCurve } from '../../formats/public-key.js'
+import type { KeyCurve } from '../../formats/frozen/public-key.js'
 import type { Height, TimeMs } from '../../types/index.js'
 
 /**

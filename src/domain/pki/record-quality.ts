@@ -1,5 +1,5 @@
-import { isProblem } from '../../formats/problem.js'
-import { reportsError } from '../../formats/reading.js'
+import { isProblem } from '../../formats/frozen/problem.js'
+import { reportsError } from '../../formats/frozen/reading.js'
 import {
   isBeginMissing,
   isClockChanged,

@@ -1,7 +1,7 @@
-import { isJsonNumber, isJsonObject, type JsonText, parseJsonText } from '../../formats/json-text.js'
-import { formatObis, parseObis } from '../../formats/obis.js'
-import { isProblem, type Problem } from '../../formats/problem.js'
-import { parseQuantity, type QuantityText } from '../../formats/quantity.js'
+import { isJsonNumber, isJsonObject, type JsonText, parseJsonText } from '../../formats/frozen/json-text.js'
+import { formatObis, parseObis } from '../../formats/frozen/obis.js'
+import { isProblem, type Problem } from '../../formats/frozen/problem.js'
+import { parseQuantity, type QuantityText } from '../../formats/frozen/quantity.js'
 
 /**
  * Quantity in a message of the formats `etalon-1`, `etalon-2`, `fabpki` and `jws`. The message must be a JSON object

@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../crypto/suite.js'
-import { isProblem, type Problem } from '../../formats/problem.js'
+import { isProblem, type Problem } from '../../formats/frozen/problem.js'
 import type { Height, TimeMs } from '../../types/index.js'
 import {
   defaultKey,

@@ -1,7 +1,7 @@
-import { compareDecimals, type Decimal, multiplyDecimals, parseDecimal, tenTo } from '../../formats/decimal.js'
-import { isTransactionRegister, parseObis } from '../../formats/obis.js'
-import { isProblem } from '../../formats/problem.js'
-import { type Reading, reportsError } from '../../formats/reading.js'
+import { compareDecimals, type Decimal, multiplyDecimals, parseDecimal, tenTo } from '../../formats/frozen/decimal.js'
+import { isTransactionRegister, parseObis } from '../../formats/frozen/obis.js'
+import { isProblem } from '../../formats/frozen/problem.js'
+import { type Reading, reportsError } from '../../formats/frozen/reading.js'
 
 /** Rules of pki 2.0.0 for the readings of a record and the one before it. findings/ has those of later versions. */
 

@@ -1,5 +1,5 @@
 import { fromHex, toBase64 } from '../../base/bytes.js'
-import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../records/edl40.js'
+import { CUSTOMER_LENGTH, edl40Bytes, SERVER_ID_LENGTH } from '../frozen/records/edl40.js'
 import type { Found } from './found.js'
 
 /**

@@ -1,6 +1,6 @@
 import { readCorrected } from '../corrections.js'
-import { isProblem, type Problem } from '../problem.js'
-import { meterFormatOf } from '../records/formats.js'
+import { isProblem, type Problem } from '../frozen/problem.js'
+import { meterFormatOf } from '../frozen/records/formats.js'
 import { captureRecords } from './capture.js'
 import { encodedContents } from './encoded.js'
 import { wrapperOf } from './file-text.js'

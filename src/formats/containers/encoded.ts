@@ -1,6 +1,6 @@
 import { base64nopad } from '@scure/base'
 import { fromHex, fromUtf8 } from '../../base/bytes.js'
-import { fromBase32 } from '../binary-text.js'
+import { fromBase32 } from '../frozen/binary-text.js'
 import { recordFileText } from './file-text.js'
 import { CONTENT_LENGTH_MIN, type Found, guess, likely } from './found.js'
 

@@ -1,4 +1,4 @@
-import type { Problem } from '../problem.js'
+import type { Problem } from '../frozen/problem.js'
 
 export interface ContainedRecord {
   /** Name of the format in the container. The content decides. */

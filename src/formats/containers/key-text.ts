@@ -1,6 +1,6 @@
 import { fromBase64, fromUtf8 } from '../../base/bytes.js'
-import { isProblem, type Problem } from '../problem.js'
-import { type KeyCurve, type PublicKey, parsePublicKey } from '../public-key.js'
+import { isProblem, type Problem } from '../frozen/problem.js'
+import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
 
 /**
  * Public key with its separators and the text around it.

@@ -1,5 +1,5 @@
-import { isProblem, type Problem } from '../problem.js'
-import { RECORD_LENGTH_MAX } from '../records/record.js'
+import { isProblem, type Problem } from '../frozen/problem.js'
+import { RECORD_LENGTH_MAX } from '../frozen/records/record.js'
 import { CONTENT_LENGTH_MIN, type Found, guess, likely, unnamed } from './found.js'
 import { jsonSpan, parseJson } from './json-span.js'
 import { messageRecords } from './messages.js'

@@ -1,5 +1,5 @@
-import { isProblem, type Problem } from '../problem.js'
-import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../xml-text.js'
+import { isProblem, type Problem } from '../frozen/problem.js'
+import { childOf, elementsNamed, parseXmlText, type XmlElement } from '../frozen/xml-text.js'
 import { type Content, type Found, guess } from './found.js'
 
 /**

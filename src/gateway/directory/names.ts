@@ -1,6 +1,6 @@
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
-import { parseJws } from '../../formats/jws.js'
-import { isProblem } from '../../formats/problem.js'
+import { parseJws } from '../../formats/frozen/jws.js'
+import { isProblem } from '../../formats/frozen/problem.js'
 import { statedKey } from '../../verify/records.js'
 import { type Delivery, KEYS } from '../store/rows.js'
 import type { Change, Rows } from '../store/store.js'

@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises'
 import { recordFileText, wrapperOf } from '../../formats/containers/file-text.js'
-import { isProblem } from '../../formats/problem.js'
+import { isProblem } from '../../formats/frozen/problem.js'
 import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.js'
 import { split } from '../split.js'
 import type { Delivery } from '../store/rows.js'

@@ -1,6 +1,6 @@
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
 import { EtalonError } from '../../base/errors.js'
-import { parseUnit } from '../../formats/units.js'
+import { parseUnit } from '../../formats/frozen/units.js'
 import { attributeOf, children, only, select, textOf } from './xml.js'
 
 /** The fields of a digital calibration certificate that the registry needs (PTB, DCC schema 2.1 to 3.4). */

@@ -1,4 +1,4 @@
-import type { KeyCurve } from '../../../src/formats/public-key.js'
+import type { KeyCurve } from '../../../src/formats/frozen/public-key.js'
 import type { Genesis, Role } from '../../../src/types/index.js'
 import { type TestKey, testKey } from '../../contracts/pki-support.js'
 import { remembered } from '../../support/remembered.js'

@@ -1,7 +1,7 @@
 import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.js'
 import { defaultKey, type InstrumentRecord, KEY_USAGES, standingOf } from '../../../src/domain/pki/key-status.js'
 import { batchStatement, possessionStatement, rotationStatement } from '../../../src/domain/pki/statements.js'
-import { KEY_CURVES } from '../../../src/formats/public-key.js'
+import { KEY_CURVES } from '../../../src/formats/frozen/public-key.js'
 import { keyTexts } from './key-texts.js'
 import { mutatedText } from './mutate.js'
 import { signerOf } from './network.js'

@@ -10,7 +10,7 @@ import {
   listLog,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import type { QuantityText } from '../../../formats/quantity.js'
+import type { QuantityText } from '../../../formats/frozen/quantity.js'
 import { quantityText } from '../../../formats/quantity-text.js'
 import { verifyLogExport } from '../../../verify/log-export.js'
 import { readArguments } from '../../arguments.js'

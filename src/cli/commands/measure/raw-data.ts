@@ -1,5 +1,5 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
-import { decimalOf, formatDecimal } from '../../../formats/decimal.js'
+import { decimalOf, formatDecimal } from '../../../formats/frozen/decimal.js'
 import { parseArguments } from '../../arguments.js'
 import { command } from '../../command.js'
 import { writeNewFile } from '../../files.js'

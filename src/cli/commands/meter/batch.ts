@@ -3,6 +3,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { parseExactJson } from '../../../base/exact-json.js'
 import { timeText } from '../../../base/time-text.js'
 import { outcomeOf, parseRecordFile } from '../../../client/batch-record.js'
+import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import {
   type BatchRecordFile,
   type BatchRecordVerdict,
@@ -16,13 +17,12 @@ import {
   signedTimeOfRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { isBareRecord } from '../../../domain/pki/any-record.js'
 import { defaultKey, type InstrumentRecord } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
 import { type BatchStatement, batchStatement } from '../../../domain/pki/statements.js'
-import { isProblem } from '../../../formats/problem.js'
+import { isProblem } from '../../../formats/frozen/problem.js'
 import { type ReceiptSummary, summarize } from '../../../verify/receipt-summary.js'
 import { checking, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'

@@ -2,7 +2,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { readAnyRecord } from '../../../domain/pki/any-record.js'
 import { CONTRACT_FORMATS, type RecordFormat } from '../../../domain/pki/signed-record.js'
 import { readContainer } from '../../../formats/containers/container.js'
-import { isProblem } from '../../../formats/problem.js'
+import { isProblem } from '../../../formats/frozen/problem.js'
 import { formatOf } from '../../../verify/records.js'
 import { say } from '../../output.js'
 

@@ -1,6 +1,6 @@
 import { timeText } from '../../../base/time-text.js'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
-import { KEY_CURVES } from '../../../formats/public-key.js'
+import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
 import { collect, submitting, submittingAs } from '../../command.js'
 import { usage } from '../../output.js'
 import { readTime } from '../../times.js'

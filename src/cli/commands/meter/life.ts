@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { possessionStatement, rotationStatement } from '../../../domain/pki/statements.js'
-import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/public-key.js'
+import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/frozen/public-key.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
 import { readBinaryFile } from '../../files.js'
 import { readInstrumentPublicKey, readInstrumentSigner } from '../../instrument-key.js'

@@ -8,9 +8,9 @@ import {
   signedTimeOfReceipt,
 } from '../../../client/index.js'
 import { canBeWithin, isDated } from '../../../client/signed-time.js'
-import { formatObis, parseObis } from '../../../formats/obis.js'
-import { isProblem } from '../../../formats/problem.js'
-import type { QuantityText } from '../../../formats/quantity.js'
+import { formatObis, parseObis } from '../../../formats/frozen/obis.js'
+import { isProblem } from '../../../formats/frozen/problem.js'
+import type { QuantityText } from '../../../formats/frozen/quantity.js'
 import { quantityText } from '../../../formats/quantity-text.js'
 import { reading } from '../../command.js'
 import { printResult, readInteger, say, usage } from '../../output.js'

@@ -1,4 +1,4 @@
-import { KEY_CURVES } from '../../../formats/public-key.js'
+import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
 import { verifyRecords } from '../../../verify/record-file.js'
 import type { GivenKey } from '../../../verify/records.js'
 import { readInstrumentPublicKey } from '../../instrument-key.js'

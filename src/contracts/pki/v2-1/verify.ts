@@ -4,7 +4,7 @@ import { assess, findingsIn, isNew } from '../../../domain/pki/findings/findings
 import { NOW_KNOWN } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { RecordInput } from '../../../domain/pki/signed-record.js'
-import { isProblem } from '../../../formats/problem.js'
+import { isProblem } from '../../../formats/frozen/problem.js'
 import { HeightArgument } from '../../engine/argument-types.js'
 import { defineQuery } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

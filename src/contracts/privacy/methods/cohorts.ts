@@ -1,5 +1,5 @@
 import { CIPHERTEXT_DIGITS, ciphertextProblem, fromDigits, toDigits, verifyOpening } from '../../../crypto/paillier.js'
-import { parseUnit, UNIT_LENGTH_MAX } from '../../../formats/units.js'
+import { parseUnit, UNIT_LENGTH_MAX } from '../../../formats/frozen/units.js'
 import { Name } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'

@@ -1,7 +1,7 @@
-import { compareDecimals, parseDecimal } from '../../../formats/decimal.js'
-import { isTransactionRegister, parseObis } from '../../../formats/obis.js'
-import { isProblem } from '../../../formats/problem.js'
-import { type Reading, reportsError } from '../../../formats/reading.js'
+import { compareDecimals, parseDecimal } from '../../../formats/frozen/decimal.js'
+import { isTransactionRegister, parseObis } from '../../../formats/frozen/obis.js'
+import { isProblem } from '../../../formats/frozen/problem.js'
+import { type Reading, reportsError } from '../../../formats/frozen/reading.js'
 import { comparable, isEnergy, REGISTERS_MAX, type RegisterValue } from '../session-quality.js'
 import { isBegin } from './transaction.js'
 

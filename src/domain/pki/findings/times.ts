@@ -1,4 +1,4 @@
-import type { Reading } from '../../../formats/reading.js'
+import type { Reading } from '../../../formats/frozen/reading.js'
 import type { LastKnown } from '../record-quality.js'
 import type { SignedRecord } from '../signed-record.js'
 import { isBegin, isEnd, signedMs } from './transaction.js'

@@ -1,4 +1,4 @@
-import type { Reading } from '../../../formats/reading.js'
+import type { Reading } from '../../../formats/frozen/reading.js'
 
 /** What the readings of one record say about a transaction: a charging process from its begin to its end. */
 

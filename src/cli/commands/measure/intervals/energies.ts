@@ -8,7 +8,7 @@ import {
   parseDecimal,
   subtractDecimals,
   tenTo,
-} from '../../../../formats/decimal.js'
+} from '../../../../formats/frozen/decimal.js'
 import { type DecimalMark, decimalMarkOf, exactReadings, isBlank } from '../../../tables/numbers.js'
 import { badTable, quoted, type Row } from '../../../tables/records.js'
 import { columnNamed, plainTitle, type Table } from '../../../tables/table.js'

@@ -1,5 +1,5 @@
 import type { InstrumentRecord } from '../../../../domain/pki/key-status.js'
-import type { CurveKey } from '../../../../formats/public-key.js'
+import type { CurveKey } from '../../../../formats/frozen/public-key.js'
 import type { Cells } from './cells.js'
 import type { Field, Fields } from './list-file.js'
 

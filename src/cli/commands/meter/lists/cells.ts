@@ -1,6 +1,6 @@
 import { parseTime } from '../../../../base/time-text.js'
-import { isProblem } from '../../../../formats/problem.js'
-import { type CurveKey, KEY_CURVES, type KeyCurve } from '../../../../formats/public-key.js'
+import { isProblem } from '../../../../formats/frozen/problem.js'
+import { type CurveKey, KEY_CURVES, type KeyCurve } from '../../../../formats/frozen/public-key.js'
 import { readDate } from '../../../tables/dates.js'
 import { isBlank } from '../../../tables/numbers.js'
 import { quoted, type Row } from '../../../tables/records.js'

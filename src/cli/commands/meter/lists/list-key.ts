@@ -2,10 +2,10 @@ import { ECDH } from 'node:crypto'
 import { toHex } from '../../../../base/bytes.js'
 import { ECDSA_CURVES, type EcdsaCurve } from '../../../../crypto/curve-names.js'
 import { CURVES } from '../../../../crypto/curves.js'
-import { fromBase58 } from '../../../../formats/base58.js'
 import { parseKeyText } from '../../../../formats/containers/key-text.js'
-import { isProblem, type Problem } from '../../../../formats/problem.js'
-import { type CurveKey, type KeyCurve, publicKeyOf } from '../../../../formats/public-key.js'
+import { fromBase58 } from '../../../../formats/frozen/base58.js'
+import { isProblem, type Problem } from '../../../../formats/frozen/problem.js'
+import { type CurveKey, type KeyCurve, publicKeyOf } from '../../../../formats/frozen/public-key.js'
 import { certifiedKey } from '../../../instrument-key.js'
 
 /** Reads the public key in a cell, in every form that a file of `--public-key` can have as text. */

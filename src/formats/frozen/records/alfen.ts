@@ -1,4 +1,4 @@
-import { toHex } from '../../base/bytes.js'
+import { toHex } from '../../../base/bytes.js'
 import { fromBase32 } from '../binary-text.js'
 import { dlmsUnit, scaledValue } from '../dlms.js'
 import { formatObis, isAccumulating, parseObis } from '../obis.js'

@@ -1,4 +1,4 @@
-import { toHex } from '../../base/bytes.js'
+import { toHex } from '../../../base/bytes.js'
 import { fromBinaryText } from '../binary-text.js'
 import { isProblem, type Problem } from '../problem.js'
 import { childOf, parseXmlText } from '../xml-text.js'

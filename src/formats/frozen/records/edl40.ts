@@ -1,4 +1,4 @@
-import { toHex } from '../../base/bytes.js'
+import { toHex } from '../../../base/bytes.js'
 import { dlmsUnit, scaledValue } from '../dlms.js'
 import { formatObis, parseObis } from '../obis.js'
 import { isProblem } from '../problem.js'

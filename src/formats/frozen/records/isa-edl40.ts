@@ -1,4 +1,4 @@
-import { toHex } from '../../base/bytes.js'
+import { toHex } from '../../../base/bytes.js'
 import type { SmlEntry, SmlList } from '../sml-list.js'
 import {
   CUSTOMER_LENGTH,

@@ -1,4 +1,4 @@
-import { concatBytes, equalBytes, fromHex } from '../base/bytes.js'
+import { concatBytes, equalBytes, fromHex } from '../../base/bytes.js'
 import type { Problem } from './problem.js'
 
 /**

@@ -1,4 +1,4 @@
-import { fromBase64 } from '../base/bytes.js'
+import { fromBase64 } from '../../base/bytes.js'
 
 /** Decodes base64url without padding (RFC 7515 appendix C) strictly: each content has exactly one text. */
 export function fromBase64Url(text: string): Uint8Array | undefined {

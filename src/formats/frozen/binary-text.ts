@@ -1,5 +1,5 @@
 import { base32nopad } from '@scure/base'
-import { fromBase64, fromHex } from '../base/bytes.js'
+import { fromBase64, fromHex } from '../../base/bytes.js'
 
 /** Decodes bytes that a record or container contains as text: hexadecimal or base64, with white space anywhere. */
 export function fromBinaryText(text: string): Uint8Array | undefined {

@@ -1,4 +1,4 @@
-import { toHex } from '../base/bytes.js'
+import { toHex } from '../../base/bytes.js'
 import { isProblem, type Problem } from './problem.js'
 import { parseSml, type SmlValue } from './sml.js'
 

@@ -1,4 +1,4 @@
-import { fromHex, utf8 } from '../../base/bytes.js'
+import { fromHex, utf8 } from '../../../base/bytes.js'
 import { parseDecimal } from '../decimal.js'
 import { isProblem, type Problem } from '../problem.js'
 import type { Reading } from '../reading.js'

@@ -1,4 +1,4 @@
-import { fromHex } from '../../base/bytes.js'
+import { fromHex } from '../../../base/bytes.js'
 import { isProblem, type Problem } from '../problem.js'
 import { parseIsoTime } from '../record-time.js'
 import { childOf, parseXmlText, type XmlElement } from '../xml-text.js'

@@ -1,4 +1,4 @@
-import { utf8 } from '../../base/bytes.js'
+import { utf8 } from '../../../base/bytes.js'
 import { parseOcmf } from '../ocmf.js'
 import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.js'
 import { isProblem, type Problem } from '../problem.js'
