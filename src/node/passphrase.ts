@@ -4,7 +4,8 @@ import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { readBounded, SETUP_FILE_BYTES_MAX, TooLarge } from './bounded-file.js'
 
-let known: string | undefined
+/** By the value of ETALON_PASSPHRASE_FILE, which a program may change between two replicas. */
+const known = new Map<string | undefined, string>()
 
 /**
  * Returns the passphrase of encrypted key files: from the file that ETALON_PASSPHRASE_FILE names, from the systemd
@@ -12,8 +13,10 @@ let known: string | undefined
  * @throws EtalonError `keys/no-passphrase`
  */
 export function readPassphrase(): string {
-  known ??= fromFile() ?? fromTerminal()
-  if (known !== undefined && known !== '') return known
+  const source = process.env.ETALON_PASSPHRASE_FILE
+  const passphrase = known.get(source) ?? fromFile() ?? fromTerminal()
+  if (passphrase !== undefined) known.set(source, passphrase)
+  if (passphrase !== undefined && passphrase !== '') return passphrase
   throw new EtalonError('keys/no-passphrase', 'a key file is encrypted, and there is no passphrase')
 }
 
