@@ -44,9 +44,6 @@ const LONG = [
   'process/recovery',
   'process/paused-follower',
   'process/leader-crash',
-  'history/planted',
-  'sim/command',
-  'sim/adversary',
   'interface-check',
   'types',
   'replica/old-copy',
@@ -57,6 +54,9 @@ const LONG = [
   'cli/meter-lists',
   'tables/export',
 ].map((name) => `test/${name}.test.ts`)
+
+/** Files that only `npm run test:campaigns` runs: searches, and planted changes that the replay must find. */
+const CAMPAIGNS = ['history/planted', 'sim/adversary', 'sim/command'].map((name) => `test/${name}.test.ts`)
 
 /** Files in the folders of `npm run test:quick` that it leaves out, because each takes many seconds. */
 const SLOW = [
@@ -94,10 +94,10 @@ const project = (name: string, test: TestProjectInlineConfiguration['test']) => 
 /** @param tier set by scripts/run.mjs. Without one, any file of this checkout can run. */
 function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'releases') return [project('releases', { include: [RELEASES], exclude: [OLDER_UPGRADE] })]
-  if (tier === 'older') return [project('older', { include: [OLDER_UPGRADE] })]
+  if (tier === 'more-releases') return [project(tier, { include: [RELEASES], exclude: ['**/upgrade.test.ts'] })]
   if (tier === 'long') return [project('long', { include: LONG })]
-  if (tier === 'searches') return [project('searches', { include: searches() })]
-  const leftOut = { quick: [...LONG, ...SLOW], short: LONG }[tier] ?? []
+  if (tier === 'searches') return [project('searches', { include: [...CAMPAIGNS, ...searches()] })]
+  const leftOut = { quick: [...LONG, ...SLOW], short: [...LONG, ...CAMPAIGNS] }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
   const exclude = [MOCKING, RELEASES, ...leftOut]
   return [

@@ -40,8 +40,8 @@ node scripts/run.mjs searches
 step 'the Python verifier on the same mutations'
 clients/python/check.sh
 
-step 'upgrade from an older release'
-node scripts/run.mjs older
+step 'older releases, and the other ways to install'
+node scripts/run.mjs more-releases
 
 step 'chaos'
 expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \

@@ -1,5 +1,5 @@
 // Builds released commits of this repository from its git history, each with its own lock file and scripts.
-// `node scripts/releases.mjs` builds all of them and prints their folders.
+// `node scripts/releases.mjs` builds all of them and prints their folders; with `--newest`, only the last one.
 import { execFileSync } from 'node:child_process'
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -32,6 +32,18 @@ function sourcesOf(commit) {
 }
 
 /**
+ * Writes the files of a release into a folder, and builds nothing.
+ * @param {string} commit
+ * @param {string} folder
+ */
+export function unpackRelease(commit, folder) {
+  const input = sourcesOf(commit)
+  rmSync(folder, { recursive: true, force: true })
+  mkdirSync(folder, { recursive: true })
+  execFileSync('tar', ['-x', '-C', folder], { input })
+}
+
+/**
  * Returns the folder of a built release. Builds it the first time.
  * @param {string} commit
  * @returns {string}
@@ -41,15 +53,13 @@ export function releasedBuild(commit) {
   const stamp = join(folder, '.built')
   if (existsSync(stamp)) return folder
   process.stderr.write(`building the release ${commit}\n`)
-  const input = sourcesOf(commit)
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
-  execFileSync('tar', ['-x', '-C', folder], { input })
+  unpackRelease(commit, folder)
   execFileSync(process.execPath, ['scripts/setup.mjs'], { cwd: folder, stdio: ['ignore', 2, 2] })
   writeFileSync(stamp, '')
   return folder
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  for (const commit of RELEASES) process.stdout.write(`${releasedBuild(commit)}\n`)
+  const commits = process.argv[2] === '--newest' ? RELEASES.slice(-1) : RELEASES
+  for (const commit of commits) process.stdout.write(`${releasedBuild(commit)}\n`)
 }

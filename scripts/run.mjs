@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { RELEASES, releasedBuild, releasesFolder } from './releases.mjs'
+import { RELEASES, releasedBuild, releasesFolder, releasesSince } from './releases.mjs'
 import { setup } from './setup.mjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
@@ -27,13 +27,13 @@ const QUICK = [
 function tests(tier, paths = []) {
   Object.assign(process.env, { ETALON_TEST_COMPILED: '1', ETALON_TEST_TIER: tier })
   // Every process would spend a tenth of a second on these certificates. Only installations reach a registry.
-  if (tier !== 'releases') delete process.env.NODE_EXTRA_CA_CERTS
+  if (!tier.endsWith('releases')) delete process.env.NODE_EXTRA_CA_CERTS
   return [bin('vitest/vitest.mjs'), 'run', ...paths, ...rest]
 }
 
 /** Runs tests against the released builds, which need the git history. */
-function againstReleases(tier) {
-  for (const commit of RELEASES) releasedBuild(commit)
+function againstReleases(tier, commits) {
+  for (const commit of commits) releasedBuild(commit)
   process.env.ETALON_RELEASES = releasesFolder
   return tests(tier)
 }
@@ -70,8 +70,8 @@ const COMMANDS = {
   quick: () => tests('quick', QUICK),
   long: () => tests('long'),
   searches: () => tests('searches'),
-  releases: () => againstReleases('releases'),
-  older: () => againstReleases('older'),
+  releases: () => againstReleases('releases', RELEASES.slice(-1)),
+  'more-releases': () => againstReleases('more-releases', releasesSince('1e5742b').slice(0, -1)),
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],
   'pack-client': () => [join(root, 'scripts/pack-client.mjs'), ...rest],

@@ -3,6 +3,9 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { releasesFolder } from '../../scripts/releases.mjs'
 
+/** Whether this is the part of `npm run test:campaigns`, which has the older releases and the other ways to install. */
+export const isCampaign = process.env.ETALON_TEST_TIER === 'more-releases'
+
 /** Returns the folder of a released build, which `npm run test:releases` made from the git history. */
 export function releaseFolder(release: string): string {
   const folder = join(releasesFolder, release)

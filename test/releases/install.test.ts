@@ -2,8 +2,8 @@ import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASES } from '../../scripts/releases.mjs'
-import { releaseFolder } from './builds.js'
+import { RELEASES, unpackRelease } from '../../scripts/releases.mjs'
+import { isCampaign } from './builds.js'
 import {
   fourPorts,
   type Installation,
@@ -20,8 +20,15 @@ const at = (name: string): string => join(folder, name)
 const node = process.execPath
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { readonly version: string }
 
-const WAYS = ['from git as a dependency', 'from git with -g', 'from `npm pack` in a fresh clone'] as const
-const installed = new Map<(typeof WAYS)[number], Installation>()
+const source = `git+file://${at('repository')}`
+const INSTALLERS = {
+  'from git as a dependency': () => installAsDependency(at('dependency'), source),
+  'from git with -g': () => installGlobally(at('global'), source),
+  'from `npm pack` in a fresh clone': packAndInstall,
+}
+// Each way builds the package, which takes minutes.
+const WAYS = isCampaign ? Object.keys(INSTALLERS).slice(1) : Object.keys(INSTALLERS).slice(0, 1)
+const installed = new Map<string, Installation>()
 /** What `npm pack` printed, and then the set-up of `npm start` in the same clone. */
 const printed = { pack: '', setup: '' }
 
@@ -33,20 +40,16 @@ async function packAndInstall(): Promise<Installation> {
 }
 
 beforeAll(async () => {
+  for (const release of RELEASES) unpackRelease(release, at(release))
   await repositoryAt(at('repository'))
-  const url = `git+file://${at('repository')}`
-  const results = await Promise.allSettled([
-    installAsDependency(at('dependency'), url),
-    installGlobally(at('global'), url),
-    packAndInstall(),
-  ])
+  const results = await Promise.allSettled(WAYS.map((way) => INSTALLERS[way as keyof typeof INSTALLERS]()))
   for (const [i, way] of WAYS.entries()) {
     const result = results[i]
     if (result?.status !== 'fulfilled') throw result?.reason
     installed.set(way, result.value)
   }
   // Nothing may depend on the sources.
-  for (const name of ['repository', 'clone']) rmSync(at(name), { recursive: true })
+  for (const name of ['repository', 'clone']) rmSync(at(name), { recursive: true, force: true })
 }, 1_800_000)
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
@@ -62,11 +65,12 @@ function programIn(readme: string): string {
 const redirect = (url: string): string => `const { fetch } = globalThis
 globalThis.fetch = (address, init) => fetch(String(address).replace(/^http:\\/\\/[^/]+/, '${url}'), init)`
 
-it('builds a fresh clone once', () => {
-  const steps = ['installing dependencies', 'compiling', 'bundling the program', 'building the dashboard']
-  expect(steps.map((step) => printed.pack.split(`\n${step}`).length - 1)).toEqual([1, 1, 1, 1])
-  expect(printed.setup).toBe('')
-})
+if (isCampaign)
+  it('builds a fresh clone once', () => {
+    const steps = ['installing dependencies', 'compiling', 'bundling the program', 'building the dashboard']
+    expect(steps.map((step) => printed.pack.split(`\n${step}`).length - 1)).toEqual([1, 1, 1, 1])
+    expect(printed.setup).toBe('')
+  })
 
 describe.each(WAYS)('the package %s', (way) => {
   let here: Installation
@@ -138,7 +142,7 @@ describe.each(WAYS)('the package %s', (way) => {
     const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
     cpSync(join(here.app, '.etalon/up/maker/admin.key.json'), join(here.app, 'admin.key.json'))
-    writeFileSync(join(here.app, `${release}.mjs`), programIn(join(releaseFolder(release), 'README.md')))
+    writeFileSync(join(here.app, `${release}.mjs`), programIn(join(at(release), 'README.md')))
     expect(await run(here.app, node, '--import', './redirect.mjs', `${release}.mjs`)).toMatch(output)
   })
 
@@ -147,7 +151,7 @@ describe.each(WAYS)('the package %s', (way) => {
     ['1e5742b', 'meter-gateway.mjs'],
     ['33160e8', 'anchor-batch.mjs'],
   ])('takes a record from the meter to the inspector with the examples of %s', async (release, anchoring) => {
-    cpSync(join(releaseFolder(release), 'examples'), join(here.app, release), { recursive: true })
+    cpSync(join(at(release), 'examples'), join(here.app, release), { recursive: true })
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `${release}/${name}`, ...args)
     const [station, records] = [`station-${release}`, `${release}/records`]
     await example('meter.mjs', station, records, '3')
@@ -160,7 +164,7 @@ describe.each(WAYS)('the package %s', (way) => {
   describe('with the other examples of the releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 
-    beforeAll(() => cpSync(join(releaseFolder('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))
+    beforeAll(() => cpSync(join(at('1e5742b'), 'examples'), join(here.app, 'examples'), { recursive: true }))
 
     it('registers a refuel', async () => {
       const submit = (organization: string, method: string, args: object) =>
