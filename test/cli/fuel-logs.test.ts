@@ -70,12 +70,13 @@ describe('a log of tank levels', () => {
     ['a range that reaches past the last row', plain(), '1-6,7-999'],
     ['a comment instead of a header', logOf('# export of the logger', (it, i) => `${i},${it}`)],
     ['a title instead of a header', logOf('Speed test (car 7)', (it, i) => `${i};${it}`)],
+    ['a comment above decimal commas', logOf('# export', (it, i) => `${i};${comma(it)}`)],
     ['too few titles', logOf('Time,Level', (it, i) => `${i},OK,${it}`)],
     ['too many titles', logOf('Date,Time,Level', (it, i) => `${i},${it}`)],
     ['a long remark below the rows', `${plain()}Stopped, by hand, at noon\n`],
     ['an open quote below the rows', `${plain()}"cut off`],
     ['a remark in the title', logOf('Time,Level (sensor 1)', (it, i) => `${i},${it}`)],
-  ])('is read by its rows as in release 0.1.0, with %s', (_, text, rows = ROWS.rows) => {
+  ])('is read by its rows, with %s', (_, text, rows = ROWS.rows) => {
     expect(committed(text, { ...ROWS, rows })).toBe(30_000_000)
   })
 
@@ -100,6 +101,8 @@ describe('a log of tank levels', () => {
     ['line 4: the level "low" is not a number', plain().replace('2,20.5', '2,low'), ROWS],
     ['line 6: the time', logOf('Date,Fuel (%)', (it, i) => `2026-03-${i === 4 ? 10 : 10 + i},${it}`), {}],
     ['Title rows count', `Car 7\n${plain()}`, ROWS],
+    ['line 3: the row is longer', logOf('Time,Level', (it, i) => `${i},${comma(it)}`, [20, ...LEVELS]), ROWS],
+    ['line 2: the row is longer', logOf('# export', (it, i) => `${i},"${comma(it)}"`), ROWS],
     ['a range has no level', plain(), { rows: '1-6,800-900' }],
     ['line 2: the row is longer', logOf('# export', (it, i) => `${i},${comma(it)}`), ROWS],
     ['the ranges overlap', plain(), { rows: '1-9,4-12' }],

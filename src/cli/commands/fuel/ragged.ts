@@ -6,25 +6,28 @@ import { isLogTitle } from './channels.js'
  * other columns count from the left.
  */
 
-const SEPARATOR = /[,;\t]/
-
 /**
  * Returns such a file as a regular table with the same line numbers.
- * @returns `undefined` if a chosen line does not end in a number, or if all of them could end in a decimal comma
+ * @returns `undefined` if no chosen line ends in a number, or if a comma may be either a separator or a decimal mark
  */
 export function regularTable(text: string, origin: number, isChosen: (line: number) => boolean): string | undefined {
   const lines = text.trimEnd().split(LINE_BREAK)
-  const cellsOf = (line: string): string[] => line.split(SEPARATOR).map((cell) => cell.replaceAll('"', '').trim())
-  const hasLevel = (line: string): boolean => /^[+-]?[\d.]+(?:e[+-]?\d+)?$/i.test(cellsOf(line).at(-1) ?? '')
   const chosen = lines.filter((_, i) => isChosen(i + 1))
+  const separator = chosen.some((line) => /[;\t]/.test(line)) ? /[;\t]/ : ','
+  const cellsOf = (line: string): string[] => line.split(separator).map((cell) => cell.replaceAll('"', '').trim())
+  const levelOf = (line: string): string => cellsOf(line).at(-1) ?? ''
+  const hasLevel = (line: string): boolean => /^[+-]?[\d.,]+(?:e[+-]?\d+)?$/i.test(levelOf(line))
   const titles = cellsOf(lines[origin - 1] ?? '')
-  const isSplit = (line: string): boolean => /\d,\d{1,3}\s*$/.test(line) && cellsOf(line).length > titles.length
-  if (!chosen.every(hasLevel) || chosen.every(isSplit)) return undefined
+  const maySplitLevel = (line: string): boolean =>
+    /"[\d.]+,\d+"\s*$/.test(line) || (/\d,\d{1,3}\s*$/.test(line) && cellsOf(line).length > titles.length)
+  const hasPoints = chosen.some((line) => hasLevel(line) && levelOf(line).includes('.'))
+  if (!chosen.some(hasLevel) || (separator === ',' && !hasPoints && chosen.some(maySplitLevel))) return undefined
   const [title = ''] = titles
   const header = title.startsWith('#') || (titles.length === 1 && !isLogTitle(title)) ? ['level'] : titles
   const rowOf = (cells: readonly string[]): string[] =>
     header.map((_, i) => (i === header.length - 1 ? cells.at(-1) : cells[i]) ?? '')
+  const isRow = (line: string, number: number): boolean => isChosen(number) || hasLevel(line)
   return lines
-    .map((line, i) => (i + 1 === origin ? header : hasLevel(line) ? rowOf(cellsOf(line)) : []).join(';'))
+    .map((line, i) => (i + 1 === origin ? header : isRow(line, i + 1) ? rowOf(cellsOf(line)) : []).join(';'))
     .join('\n')
 }
