@@ -23,7 +23,7 @@ interface Contracts {
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: typeof measuring
-  readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22 & { queries: object }>
+  readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22>
   readonly privacy: typeof privacy
 }
 

@@ -1,5 +1,6 @@
 // Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
 
+import type { ArchiveRecord } from '../../domain/pki/archive.js'
 import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../domain/pki/key-status.js'
 import type { CryptographicVerdict } from '../../domain/pki/signed-record.js'
 import type { Digest } from '../../types/view.js'
@@ -1301,6 +1302,23 @@ export interface PkiMethods {
     readonly root: string
     readonly count: number
   }
+
+  /** Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number. */
+  openArchive(args: { readonly archive: number; readonly id: string }): {
+    readonly archive: number
+  }
+
+  /** Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros. */
+  closeArchive(args: {
+    readonly id: string
+    readonly closing: number
+    readonly previous: string
+    readonly root: string
+  }): {
+    readonly archive: number
+    readonly closing: number
+    readonly digest: Digest
+  }
 }
 
 /** Queries of the contract `pki`. */
@@ -1503,6 +1521,12 @@ export interface PkiQueries {
 
   /** The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end. */
   directory(args: { readonly after?: string }): readonly InstrumentRecord[]
+
+  /** The current archive of each organization after the name `after`, with its newest closing. */
+  archives(args: { readonly after?: string; readonly limit?: number }): readonly ArchiveRecord[]
+
+  /** An archive of an organization by its number, also one that has ended, or null if there is none. */
+  archive(args: { readonly organization: string; readonly archive: number }): ArchiveRecord | null
 }
 
 /** Methods of the contract `privacy`. */

@@ -28,6 +28,10 @@ export const PKI_EVENTS = [
   'retired',
   'seal-broken',
   'seal-renewed',
+  'verified',
+  'transferred',
+  'exchanged',
+  'installed',
 ] as const
 /** Event in the life of an instrument or of one of its keys. */
 export type PkiEvent = (typeof PKI_EVENTS)[number]
@@ -45,6 +49,15 @@ export type HistoryEntry = {
   readonly sinceMs: TimeMs
   /** Reason for people. May be empty. */
   readonly reason: string
+  /** `verified`: the end of the period of verification that begins at `sinceMs`. */
+  readonly untilMs?: TimeMs
+  /** `transferred`: the operator before and after. `sinceMs` is the time of the block. */
+  readonly from?: string
+  readonly to?: string
+  /** `exchanged`: the instrument that took the place of this one at `sinceMs`. */
+  readonly successor?: string
+  /** `installed`: the instrument whose place this one took at `sinceMs`. */
+  readonly predecessor?: string
 }
 
 /**

@@ -418,6 +418,14 @@ class Pki(_Calls[Submitted, Answered]):
         """Anchors records of any instruments by the root of their RFC 6962 tree. Checks neither signatures nor counters."""
         return self._submit("pki", "anchorRecords", _given({"root": root, "count": count}))
 
+    def open_archive(self, *, archive: int, id: str) -> Submitted:
+        """Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number."""
+        return self._submit("pki", "openArchive", _given({"archive": archive, "id": id}))
+
+    def close_archive(self, *, id: str, closing: int, previous: str, root: str) -> Submitted:
+        """Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros."""
+        return self._submit("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}))
+
     def instrument(self, *, instrument: str, confirmed: bool = False) -> Answered:
         """An instrument with its history and its keys, their status and last counters."""
         return self._query("pki", "instrument", _given({"instrument": instrument}), confirmed)
@@ -453,6 +461,14 @@ class Pki(_Calls[Submitted, Answered]):
     def directory(self, *, after: str | None = None, confirmed: bool = False) -> Answered:
         """The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end."""
         return self._query("pki", "directory", _given({"after": after}), confirmed)
+
+    def archives(self, *, after: str | None = None, limit: int | None = None, confirmed: bool = False) -> Answered:
+        """The current archive of each organization after the name `after`, with its newest closing."""
+        return self._query("pki", "archives", _given({"after": after, "limit": limit}), confirmed)
+
+    def archive(self, *, organization: str, archive: int, confirmed: bool = False) -> Answered:
+        """An archive of an organization by its number, also one that has ended, or null if there is none."""
+        return self._query("pki", "archive", _given({"organization": organization, "archive": archive}), confirmed)
 
 
 class Privacy(_Calls[Submitted, Answered]):

@@ -263,6 +263,8 @@ REMEDIES: dict[str, str] = {
     "pki/unknown-key": "List the keys with `etalon meter show`.",
     "pki/unknown-organization": "Check the id with `etalon org list`.",
     "pki/usage-taken": "Rotate the existing key, or retire or revoke it first.",
+    "pki/wrong-archive": "Read the current archive with the query `archives`. The detail names its number.",
+    "pki/wrong-closing": "Submit the closings in their order, each once. A gateway whose archive is behind the ledger says so.",
     "pki/wrong-state": "Check the status of the key with `etalon meter show`.",
     "pki/wrong-usage": "Sign with the measuring key.",
     "privacy/already-destroyed": "Do nothing. The statement is already recorded.",

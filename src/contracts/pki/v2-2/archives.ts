@@ -1,0 +1,98 @@
+import { type ArchiveRecord, type ClosingRecord, closingDigest, NO_DIGEST } from '../../../domain/pki/archive.js'
+import { Hash, Name, PAGE_MAX } from '../../engine/argument-types.js'
+import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { object, Type } from '../../engine/type.js'
+
+/** Archives and their closings. The network sees only roots, and makes sure that there is one set of books for any time. */
+
+/** The current archive of each organization. */
+const archives = table<ArchiveRecord>('archives')
+const endedArchives = table<ArchiveRecord, [organization: string, archive: number]>('ended-archives')
+const closings = table<ClosingRecord, [organization: string, archive: number, closing: number]>('closings')
+
+const Ordinal = Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })
+
+export const archiveEvents = {
+  'pki/archive-opened': 'An organization opened an archive, which ends its previous one: organization and archive.',
+  'pki/archive-closed': 'A closing of an archive: organization, archive, the number of the closing, and its root.',
+} as const
+
+export const archiveRefusals = {
+  'pki/wrong-archive': {
+    title: 'The call does not fit the current archive of the organization',
+    remedy: 'Read the current archive with the query `archives`. The detail names its number.',
+  },
+  'pki/wrong-closing': {
+    title: 'The closing does not follow the newest one of the archive',
+    remedy: 'Submit the closings in their order, each once. A gateway whose archive is behind the ledger says so.',
+  },
+} as const satisfies Refusals
+
+export const openArchive = defineMethod({
+  summary:
+    "Opens the next archive of the caller's organization, and ends its current one. `archive` is the new number.",
+  args: object({ archive: Ordinal, id: Hash }),
+  roles: 'any',
+  events: ['pki/archive-opened'],
+  refusals: ['pki/wrong-archive'],
+  handler(ctx, { archive, id }) {
+    const { organization } = ctx.caller
+    const current = archives.get(ctx.state, organization)
+    const next = (current?.archive ?? 0) + 1
+    if (archive !== next) return ctx.refuse('pki/wrong-archive', `the next archive of ${organization} is ${next}`)
+    const now = { height: ctx.height, timeMs: ctx.timeMs }
+    if (current !== undefined) endedArchives.set(ctx.state, [organization, current.archive], { ...current, ended: now })
+    archives.set(ctx.state, organization, { organization, archive, id, opened: now, ended: null, last: null })
+    ctx.emit('pki/archive-opened', { organization, archive })
+    return { archive }
+  },
+})
+
+export const closeArchive = defineMethod({
+  summary:
+    'Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros.',
+  args: object({ id: Hash, closing: Ordinal, previous: Hash, root: Hash }),
+  roles: 'any',
+  events: ['pki/archive-closed'],
+  refusals: ['pki/wrong-archive', 'pki/wrong-closing'],
+  handler(ctx, { id, closing, previous, root }) {
+    const { height, timeMs } = ctx
+    const { organization } = ctx.caller
+    const current = archives.get(ctx.state, organization)
+    if (current?.id !== id) {
+      const which = current === undefined ? 'no archive' : `archive ${current.archive}, whose id is another one`
+      return ctx.refuse('pki/wrong-archive', `${organization} has ${which}`)
+    }
+    const { archive, opened } = current
+    const last = current.last ?? { closing: 0, root: NO_DIGEST, digest: NO_DIGEST }
+    if (closing !== last.closing + 1 || previous !== last.root) {
+      return ctx.refuse('pki/wrong-closing', `the newest closing is ${last.closing}, with the root ${last.root}`)
+    }
+    const digest = closingDigest(ctx.crypto.sha256, last.digest, root, timeMs)
+    const added = { closing, root, digest, height, timeMs }
+    archives.set(ctx.state, organization, { ...current, last: added })
+    const record = { organization, archive, openedMs: opened.timeMs, ...added }
+    closings.set(ctx.state, [organization, archive, closing], record)
+    ctx.emit('pki/archive-closed', { organization, archive, closing, root })
+    return { archive, closing, digest }
+  },
+})
+
+export const archiveQueries = {
+  archives: defineQuery({
+    summary: 'The current archive of each organization after the name `after`, with its newest closing.',
+    args: object({ after: Type.Optional(Name), limit: Type.Optional(Type.Integer({ minimum: 1, maximum: PAGE_MAX })) }),
+    refusals: [],
+    handler: (ctx, page) => archives.list(ctx, page),
+  }),
+  archive: defineQuery({
+    summary: 'An archive of an organization by its number, also one that has ended, or null if there is none.',
+    args: object({ organization: Name, archive: Ordinal }),
+    refusals: [],
+    handler(ctx, { organization, archive }) {
+      const current = archives.get(ctx.state, organization)
+      return current?.archive === archive ? current : (endedArchives.get(ctx.state, [organization, archive]) ?? null)
+    },
+  }),
+}
