@@ -499,6 +499,11 @@ export const ERROR_GROUPS = {
         title: 'The proof is invalid or was changed',
         remedy: 'Do not rely on it. Request it from a replica again.',
       },
+      'proof/too-large': {
+        status: 400,
+        title: 'The series is larger than a verifier reads',
+        remedy: 'Ask for the series of a shorter period.',
+      },
       'proof/too-old': {
         title: 'The proof of an instrument is older than the record that it is to judge',
         remedy: 'Write a new one with `etalon meter proof`.',

@@ -31,6 +31,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   recipient: 1,
   recovery: 1,
   'recovery-candidate': 1,
+  series: 1,
   // A snapshot of format 1 has no name. Later ones begin with a line of JSON that names their format.
   snapshot: 1,
   state: 1,

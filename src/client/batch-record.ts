@@ -132,13 +132,13 @@ interface AnchoredBatch {
 }
 
 /** The keys of an instrument, as proven at a height. */
-interface ProvenKeys {
+export interface ProvenKeys {
   readonly keys: InstrumentRecord
   readonly height: Height
 }
 
 /** Verifies state files of an instrument and returns the newest one, so nobody can hide an event with an older one. */
-function newestState(
+export function newestState(
   light: LightClient,
   suite: CryptoSuite,
   instrument: string,

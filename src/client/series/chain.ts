@@ -1,0 +1,39 @@
+import { concatBytes, fromHex, utf8 } from '../../base/bytes.js'
+import { hashParts } from '../../crypto/hash-parts.js'
+import type { CryptoSuite } from '../../crypto/index.js'
+import { u64 } from '../../domain/pki/archive.js'
+import { judgedTime } from '../../domain/pki/record-verdict.js'
+import type { SignedRecord } from '../../domain/pki/signed-record.js'
+import type { Digest, TimeMs } from '../../types/index.js'
+
+/** The chain of an instrument's records, as gateways build it and verifiers follow it (docs/reference/proofs.md#series). */
+
+type Sha256 = CryptoSuite['sha256']
+
+const ENTRY_TAG = utf8('etalon/chain-entry/1\0')
+const LINK_TAG = utf8('etalon/chain-link/1\0')
+
+/** Returns the time of a record in its chain: the signed one, or 0 if it has none. */
+export const chainTimeOf = (signed: SignedRecord): TimeMs => Math.max(0, judgedTime(signed) ?? 0)
+
+/** @param leaf the result of `fleetLeaf` */
+export const entryHash = (sha256: Sha256, timeMs: TimeMs, leaf: Uint8Array): Uint8Array =>
+  hashParts(sha256, ENTRY_TAG, u64(timeMs), leaf)
+
+export const nextLink = (sha256: Sha256, link: Uint8Array, entry: Uint8Array): Uint8Array =>
+  hashParts(sha256, LINK_TAG, link, entry)
+
+/**
+ * Returns the value of a chain in the tree of a closing. It changes with every closing, so the proof of one instrument
+ * does not show whether its neighbours have sent anything.
+ */
+export const chainValue = (closing: number, link: Uint8Array): Uint8Array => concatBytes(u64(closing), link)
+
+/** Decodes a hash whose form was checked. */
+export const hashBytes = (hash: Digest): Uint8Array => fromHex(hash, 32) ?? new Uint8Array()
+
+/** The state key of an organization's current archive. */
+export const archiveStateKey = (organization: string): string => `pki/archives/${organization}`
+
+export const closingStateKey = (organization: string, archive: number, closing: number): string =>
+  `pki/closings/${organization}/${archive}/${closing}`

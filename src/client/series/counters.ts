@@ -1,0 +1,119 @@
+import { equalBytes } from '../../base/bytes.js'
+import { leavesOpen } from '../../domain/pki/findings/transaction.js'
+import type { TimeMs } from '../../types/index.js'
+import type { Period, SeriesFinding } from './findings.js'
+import type { Counted } from './records.js'
+
+/** Checks that the signed counters of a series run unbroken from one boundary of its period to the other. */
+
+/** Records with one key and unbroken counters. */
+export interface SeriesSegment {
+  readonly stream: string
+  readonly key: number
+  readonly firstCounter: number
+  readonly lastCounter: number
+  /** Times of its first and last record. */
+  readonly firstMs: TimeMs
+  readonly lastMs: TimeMs
+}
+
+/** The records of a stream in the order of their keys and counters, each once. */
+export type Stream = readonly Counted[]
+
+export interface Counters {
+  /** In the order of their names. */
+  readonly streams: readonly Stream[]
+  readonly segments: readonly SeriesSegment[]
+  /** The times, both included, within which no entry may be hidden. */
+  readonly firstMs: TimeMs
+  readonly lastMs: TimeMs
+  readonly findings: readonly SeriesFinding[]
+}
+
+export const byCounter = (a: Pick<Counted, 'key' | 'counter' | 'timeMs'>, b: typeof a): number =>
+  a.key - b.key || a.counter - b.counter || a.timeMs - b.timeMs
+
+/** Returns whether no counter is missing between two records. */
+export function follows(before: Counted, { key, counter, signed }: Counted): boolean {
+  const step = (signed.firstCounter ?? counter) - before.counter
+  return step === 1 || (step < 1 && key === before.key)
+}
+
+/**
+ * Returns the positions of the records that enclose a period: the one before the first that is later than its begin, and
+ * the one after the last that is earlier than its end. One that is missing is just outside the list.
+ */
+export function enclosing(times: readonly TimeMs[], { fromMs, toMs }: Period): readonly [number, number] {
+  const later = times.findIndex((timeMs) => timeMs > fromMs)
+  return [(later === -1 ? times.length : later) - 1, times.findLastIndex((timeMs) => timeMs < toMs) + 1]
+}
+
+export function judgeCounters(counted: readonly Counted[], period: Period): Counters {
+  const findings: SeriesFinding[] = []
+  const names = [...new Set(counted.map(({ signed }) => signed.stream))].sort()
+  const streams = names.map((name) =>
+    distinct(
+      counted.filter(({ signed }) => signed.stream === name),
+      findings,
+    ),
+  )
+  const segments: SeriesSegment[] = []
+  const begins: TimeMs[] = []
+  const ends: TimeMs[] = []
+  for (const stream of streams.length === 0 ? [[]] : streams) {
+    const [low, high] = enclosing(
+      stream.map(({ timeMs }) => timeMs),
+      period,
+    )
+    if (low < 0) findings.push({ code: 'begin-unproven', timeMs: period.fromMs })
+    if (high >= stream.length) findings.push({ code: 'end-unproven', timeMs: period.toMs })
+    begins.push(stream[low]?.timeMs ?? period.fromMs)
+    ends.push(stream[high]?.timeMs ?? period.toMs)
+    addSegments(stream.slice(Math.max(0, low), high + 1), segments, findings)
+  }
+  return { streams, segments, firstMs: Math.max(...begins), lastMs: Math.min(...ends), findings }
+}
+
+/** Sorts the records of a stream and drops repetitions. Reports each counter that stands twice. */
+function distinct(records: readonly Counted[], findings: SeriesFinding[]): Stream {
+  const stream: Counted[] = []
+  for (const it of records.toSorted(byCounter)) {
+    const before = stream.at(-1)
+    const { counter, timeMs, signed } = it
+    if (before?.key === it.key && before.counter === counter) {
+      const seals = before.signed.seals
+      if (signed.seals.every(({ bytes }, index) => equalBytes(bytes, seals[index]?.bytes ?? new Uint8Array()))) {
+        findings.push({ code: 'record-repeated', timeMs, counter })
+        continue
+      }
+      // Where the counter counts transactions, all records of one have the same.
+      const isProgress = signed.countsTransactions === true && leavesOpen(before.signed.readings) === true
+      if (!isProgress) findings.push({ code: 'counter-conflict', timeMs, counter })
+    }
+    stream.push(it)
+  }
+  return stream
+}
+
+/** Splits records into segments, and reports each seam. */
+function addSegments(records: Stream, segments: SeriesSegment[], findings: SeriesFinding[]): void {
+  for (const [index, it] of records.entries()) {
+    const { key, counter, timeMs, signed } = it
+    const before = records[index - 1]
+    const seam = before && seamBetween(before, it)
+    if (seam !== undefined) findings.push(seam)
+    const begun = before !== undefined && seam === undefined ? segments.pop() : undefined
+    const { firstCounter = counter, firstMs = timeMs } = begun ?? {}
+    segments.push({ stream: signed.stream, key, firstCounter, lastCounter: counter, firstMs, lastMs: timeMs })
+  }
+}
+
+function seamBetween(before: Counted, after: Counted): SeriesFinding | undefined {
+  const { key, counter, timeMs, signed } = after
+  if (follows(before, after)) return key === before.key ? undefined : { code: 'key-changed', timeMs, counter }
+  const count = (signed.firstCounter ?? counter) - before.counter - 1
+  if (count > 0 && timeMs >= before.timeMs) {
+    return { code: 'counter-gap', timeMs: before.timeMs, counter: before.counter + 1, count }
+  }
+  return { code: 'counter-restarted', timeMs, counter }
+}

@@ -1,0 +1,140 @@
+import { EtalonError } from '../../base/errors.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { withoutMark } from '../../base/file-text.js'
+import { newerFormat, refuseNewer } from '../../base/formats.js'
+import { integer, list, optional, record, type Shape, text } from '../../base/shape.js'
+import type { BareRecord } from '../../domain/pki/signed-record.js'
+import type { Digest, TimeMs } from '../../types/index.js'
+import { notProven } from '../batch-record.js'
+import { entryProblem } from '../fleet-batch.js'
+
+/** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */
+
+/**
+ * Length of a series. A year of readings, one every 15 minutes, has about half of it.
+ * @limit characters: `proof/too-large`
+ */
+export const SERIES_LENGTH_MAX = 33_554_432
+/**
+ * Entries of a series, shown or hidden.
+ * @limit entries: `proof/too-large`
+ */
+export const SERIES_ENTRIES_MAX = 131_072
+/**
+ * Closings in a series.
+ * @limit closings: `proof/too-large`
+ */
+export const SERIES_CLOSINGS_MAX = 8_192
+/** The last millisecond of the year 9999. */
+export const SERIES_TIME_MS_MAX = 253_402_300_799_999
+
+/**
+ * An entry of a chain in one of three forms: a record with its time and the number of its key, where a text stands for a
+ * record in OCMF; the time and the leaf of a record; or only the hash of both.
+ */
+export type SeriesEntry =
+  | readonly [timeMs: TimeMs, key: number, record: BareRecord | string]
+  | readonly [timeMs: TimeMs, leaf: Digest]
+  | Digest
+
+/** A closing, with what it added to the chain of the instrument. */
+export interface SeriesClosing {
+  readonly root: Digest
+  /** Time of its block. */
+  readonly timeMs: TimeMs
+  /** Leads from the end of the chain, or from its absence, to the root. */
+  readonly proof: {
+    readonly siblings: readonly (Digest | null)[]
+    readonly other?: { readonly keyHash: Digest; readonly valueHash: Digest } | undefined
+  }
+  readonly entries: readonly SeriesEntry[]
+}
+
+/** The records of one instrument in a period, with all proofs that an offline check needs. */
+export interface SeriesFile {
+  readonly format: 'etalon-series-1'
+  readonly instrument: string
+  /** The period for which the file was written. */
+  readonly fromMs: TimeMs
+  readonly toMs: TimeMs
+  /** Texts of the state files of the instrument and of the last closing. */
+  readonly states: { readonly instrument: string; readonly closing: string }
+  /** The digest before the first closing, and the link in that closing. Absent if the series begins with the empty archive. */
+  readonly start?: { readonly digest: Digest; readonly link: Digest } | undefined
+  readonly closings: readonly SeriesClosing[]
+}
+
+const RECORD_MEMBERS = ['format', 'message', 'signature', 'counter', 'timeMs', 'clock']
+
+const hash = text('^[0-9a-f]{64}$', 64)
+const time = integer({ minimum: 0, maximum: SERIES_TIME_MS_MAX })
+const anyText = text('', SERIES_LENGTH_MAX)
+
+export const bareRecordOf = (record: BareRecord | string): BareRecord =>
+  typeof record === 'string' ? { format: 'ocmf', message: record } : record
+
+const entry: Shape<SeriesEntry> = (value) => {
+  if (!Array.isArray(value)) return hash(value)
+  if (value.length === 2) return time(value[0]) ?? hash(value[1])
+  if (value.length !== 3) return ' must have two or three items'
+  const shown = bareRecordOf(value[2])
+  const problem = entryProblem({ instrument: '-', key: value[1], record: shown })
+  if (problem !== undefined) return `: ${problem}`
+  return Object.keys(shown).every((name) => RECORD_MEMBERS.includes(name)) ? time(value[0]) : ' has an unknown field'
+}
+
+const closing = record<SeriesClosing>({
+  root: hash,
+  timeMs: time,
+  proof: record({
+    siblings: list<Digest | null>((value) => (value === null ? undefined : hash(value)), 0, 256),
+    other: optional(record({ keyHash: hash, valueHash: hash })),
+  }),
+  entries: list(entry, 0, SERIES_ENTRIES_MAX),
+})
+
+const series = record<SeriesFile>({
+  format: () => undefined,
+  instrument: text('^[A-Za-z0-9][A-Za-z0-9._:-]*$', 96),
+  fromMs: time,
+  toMs: time,
+  states: record({ instrument: anyText, closing: anyText }),
+  start: optional(record({ digest: hash, link: hash })),
+  closings: list(closing, 1, SERIES_CLOSINGS_MAX),
+})
+
+/** @param excess such as `has more than 8192 closings` */
+export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/too-large', `the series ${excess}`)
+
+/**
+ * Reads a series, and checks only its form.
+ * @throws EtalonError `proof/too-large`, `proof/not-a-proof`, `proof/not-proven`, `release/newer`
+ */
+export function parseSeries(content: string): SeriesFile {
+  if (content.length > SERIES_LENGTH_MAX) throw tooLarge(`has more than ${SERIES_LENGTH_MAX} characters`)
+  const file = parsed(content)
+  refuseNewer(newerFormat(file, 'the series'))
+  if (file?.format !== 'etalon-series-1') throw notASeries('its format is not etalon-series-1')
+  const closings: readonly Partial<SeriesClosing | null>[] = Array.isArray(file.closings) ? file.closings : []
+  if (closings.length > SERIES_CLOSINGS_MAX) throw tooLarge(`has more than ${SERIES_CLOSINGS_MAX} closings`)
+  const entries = closings.reduce((sum, it) => sum + (Array.isArray(it?.entries) ? it.entries.length : 0), 0)
+  if (entries > SERIES_ENTRIES_MAX) throw tooLarge(`has more than ${SERIES_ENTRIES_MAX} entries`)
+  const problem = series(file)
+  if (problem !== undefined) throw notProven(`the series is damaged: ${problem.trim()}`)
+  const { fromMs, toMs } = file as SeriesFile
+  if (fromMs >= toMs) throw notProven('the period of the series ends before it begins')
+  return file as SeriesFile
+}
+
+function parsed(content: string): Partial<SeriesFile> | null {
+  try {
+    return parseExactJson(withoutMark(content)) as Partial<SeriesFile> | null
+  } catch {
+    throw notASeries('it is not valid JSON, or was cut off')
+  }
+}
+
+const notASeries = (cause: string): EtalonError =>
+  new EtalonError('proof/not-a-proof', `this is not a series: ${cause}`, {
+    remedy: 'Use the file as the operator handed it out, or ask for it again.',
+  })

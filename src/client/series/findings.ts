@@ -1,0 +1,70 @@
+import type { TimeMs } from '../../types/index.js'
+
+/** What a verifier can find in a series. */
+
+const ofRecords = {
+  'bad-signature': 'A record is unreadable, or its signature is not that of the instrument.',
+  'not-checked': 'This verifier cannot check the signature of a record.',
+  'not-entitled': 'A key was not entitled to sign a record.',
+} as const
+
+const ofCompleteness = {
+  'not-signed': 'The signature of a record does not cover its counter, its time or its time zone.',
+  'counter-conflict': 'The instrument signed different records with the same counter.',
+  'record-repeated': 'A record is in the archive more than once.',
+  'counter-gap': 'Records are missing between two counters.',
+  'counter-restarted': 'The counter began again, so records may be missing at that point.',
+  'begin-unproven': 'No record is at or before the begin of the period, so its first records may be missing.',
+  'end-unproven': 'No record is at or after the end of the period, so its last records may be missing.',
+  'record-hidden': 'Records of the period are erased, or hidden because they belong to other customers.',
+  'closings-missing': 'The series leaves out earlier closings, which may contain records of the period.',
+  'other-archive': "The archive was not the instrument's for the whole period.",
+  'proof-too-old': 'The state of the instrument is older than the last closing.',
+  'time-in-future': 'A record was closed more than an hour before its signed time.',
+} as const
+
+const ofQuality = {
+  'value-decreasing': 'A register that only counts up has decreased.',
+  'meter-error': 'The meter reported an error with a reading.',
+  'begin-missing': 'A transaction ends whose begin is not shown.',
+  'boundary-apart': 'The reading that counts for a boundary of the period is more than an hour away from it.',
+  'closed-late': 'Records were closed more than 48 hours after their signed time.',
+  'verification-expired': 'Records were signed after the period of verification of the instrument had ended.',
+  'key-changed': 'The instrument changed its key, and its counter went on.',
+  installed: 'The instrument replaced another one. The time before belongs to the series of that one.',
+  exchanged: 'The instrument was replaced. The time after belongs to the series of its successor.',
+} as const
+
+/** Every finding with its meaning. Later releases may add to them. */
+export const SERIES_FINDINGS = { ...ofRecords, ...ofCompleteness, ...ofQuality } as const
+/** Code of a finding on a series. */
+export type SeriesFindingCode = keyof typeof SERIES_FINDINGS
+
+/** Something that is wrong with a series, or that its reader should know. */
+export interface SeriesFinding {
+  readonly code: SeriesFindingCode
+  /** The time concerned; of several records, that of the first one. `null`: none, or not disclosed. */
+  readonly timeMs: TimeMs | null
+  /** The counter concerned. For a gap, the first missing one. */
+  readonly counter?: number
+  /** Number of records concerned. */
+  readonly count?: number
+  readonly register?: string
+  /** For `closed-late`, the longest delay, ms. */
+  readonly delayMs?: number
+  /** For `installed` and `exchanged`, the other instrument. */
+  readonly instrument?: string
+}
+
+export const makesInvalid = ({ code }: SeriesFinding): boolean => code in ofRecords
+
+/** Returns whether a finding keeps a series from being complete. The others concern its quality. */
+export const makesIncomplete = ({ code }: SeriesFinding): boolean => !(code in ofQuality)
+
+/** From `fromMs` until just before `toMs`. */
+export interface Period {
+  readonly fromMs: TimeMs
+  readonly toMs: TimeMs
+}
+
+export const HOUR_MS = 3_600_000

@@ -1,0 +1,85 @@
+import type { CryptoSuite } from '../../crypto/index.js'
+import { EMPTY_HASH, verifyStateProof } from '../../crypto/sparse-merkle.js'
+import { type ClosingRecord, closingDigest, NO_DIGEST } from '../../domain/pki/archive.js'
+import type { BareRecord } from '../../domain/pki/signed-record.js'
+import type { TimeMs } from '../../types/index.js'
+import { newestState, notProven, type ProvenKeys } from '../batch-record.js'
+import { fleetLeaf } from '../fleet-batch.js'
+import type { LightClient } from '../light-client.js'
+import { readStateFile } from '../state-file.js'
+import { chainValue, entryHash, hashBytes, nextLink } from './chain.js'
+import { bareRecordOf, type SeriesClosing, type SeriesFile } from './file.js'
+
+/** Proves that the entries of a series are all that its closings added to the chain of the instrument. */
+
+/** A record that a series shows. */
+export interface Shown {
+  /** Time of its entry. */
+  readonly timeMs: TimeMs
+  readonly key: number
+  readonly record: BareRecord
+  /** Time of its closing. */
+  readonly closedMs: TimeMs
+}
+
+export interface ProvenChain extends ProvenKeys {
+  readonly last: ClosingRecord
+  readonly firstClosing: number
+  /** Time of the closing up to which the entries are not listed. Absent if the series begins with the empty archive. */
+  readonly startMs: TimeMs | undefined
+  readonly shown: readonly Shown[]
+  /** Times of the other entries. `null`: not disclosed. */
+  readonly hidden: readonly (TimeMs | null)[]
+}
+
+/** @throws EtalonError `proof/not-proven`, and as `readStateFile` */
+export function proveChain(light: LightClient, suite: CryptoSuite, file: SeriesFile, otherState?: string): ProvenChain {
+  const { sha256 } = suite
+  const { instrument, states, start, closings } = file
+  light.learnLinks([states.closing, states.instrument, otherState])
+  const closing = readStateFile(light, sha256, states.closing)
+  const last = closing.value as ClosingRecord | undefined
+  if (last === undefined || !closing.key.startsWith('pki/closings/')) throw notProven('the series proves no closing')
+  const keys = newestState(light, suite, instrument, [states.instrument, otherState]) as ProvenKeys
+  const digest = closings.reduce(
+    (it, { root, timeMs }) => closingDigest(sha256, it, root, timeMs),
+    start?.digest ?? NO_DIGEST,
+  )
+  if (digest !== last.digest) throw notProven('the closings in the series are not those on the ledger')
+  const [first] = closings
+  if (start !== undefined && first?.entries.length !== 0) throw notProven('the first closing must list no entries')
+
+  const firstClosing = last.closing - closings.length + 1
+  const shown: Shown[] = []
+  const hidden: (TimeMs | null)[] = []
+  let link = start === undefined || start.link === NO_DIGEST ? undefined : hashBytes(start.link)
+  for (const [index, { root, timeMs: closedMs, proof, entries }] of closings.entries()) {
+    for (const entry of entries) {
+      let hash: Uint8Array
+      if (typeof entry === 'string') {
+        hidden.push(null)
+        hash = hashBytes(entry)
+      } else if (entry.length === 2) {
+        hidden.push(entry[0])
+        hash = entryHash(sha256, entry[0], hashBytes(entry[1]))
+      } else {
+        const [timeMs, key] = entry
+        const record = bareRecordOf(entry[2])
+        shown.push({ timeMs, key, record, closedMs })
+        hash = entryHash(sha256, timeMs, fleetLeaf(sha256, { instrument, key, record }))
+      }
+      link = nextLink(sha256, link ?? EMPTY_HASH, hash)
+    }
+    const number = firstClosing + index
+    if (!verifyStateProof(sha256, hashBytes(root), instrument, link && chainValue(number, link), proofOf(proof))) {
+      throw notProven(`the entries of closing ${number} are not those that the operator committed to`)
+    }
+  }
+  return { ...keys, last, firstClosing, startMs: start && first?.timeMs, shown, hidden }
+}
+
+function proofOf({ siblings, other }: SeriesClosing['proof']): Parameters<typeof verifyStateProof>[4] {
+  const path = { siblings: siblings.map((hash) => (hash === null ? undefined : hashBytes(hash))) }
+  if (other === undefined) return path
+  return { ...path, other: { keyHash: hashBytes(other.keyHash), valueHash: hashBytes(other.valueHash) } }
+}

@@ -1,0 +1,66 @@
+import { isBegin, isEnd } from '../../domain/pki/findings/transaction.js'
+import type { BareRecord, SignedRecord } from '../../domain/pki/signed-record.js'
+import { type Decimal, formatDecimal, parseDecimal } from '../../formats/frozen/decimal.js'
+import { isJsonNumber, isJsonObject, parseJsonText } from '../../formats/frozen/json-text.js'
+import { parseJws } from '../../formats/frozen/jws.js'
+import { formatObis, isAccumulating, parseObis } from '../../formats/frozen/obis.js'
+import { isProblem } from '../../formats/frozen/problem.js'
+import { type Reading, reportsError } from '../../formats/frozen/reading.js'
+import type { TimeMs } from '../../types/index.js'
+
+/** The values of energy in a signed record. */
+
+/** The state of a register of energy that only counts up. */
+export interface EnergyValue {
+  /** OBIS code with all groups. Empty if the meter does not name the register. */
+  readonly register: string
+  readonly timeMs: TimeMs
+  readonly kWh: Decimal
+  /** Whether it begins or ends a transaction. */
+  readonly marks: 'begin' | 'end' | undefined
+  readonly hasError: boolean
+}
+
+/** Places by which the point moves to the left for kWh. */
+const UNITS = new Map([
+  ['\\kilo\\watt\\hour', 0],
+  ['\\watt\\hour', 3],
+])
+
+/** Returns the values of a record in the order of their times. */
+export function energyValuesOf(record: BareRecord, signed: SignedRecord): readonly EnergyValue[] {
+  const values: EnergyValue[] = []
+  for (const reading of signed.readings.length > 0 ? signed.readings : statedReading(record, signed)) {
+    const { obis, accumulating, timeMs, unit = '', value = '' } = reading
+    const [decimal, places] = [parseDecimal(value), UNITS.get(unit)]
+    if (decimal === undefined || places === undefined || timeMs === undefined) continue
+    if (obis !== undefined && !accumulating) continue
+    const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
+    const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined
+    values.push({ register: obis ?? '', timeMs, kWh, marks, hasError: reportsError(reading) })
+  }
+  return values.sort((a, b) => a.timeMs - b.timeMs)
+}
+
+/** Reads a message of `etalon-2` or a JWS, such as `{"obis": "1-0:1.8.0", "value": 12, "unit": "\\watt\\hour"}`. */
+function statedReading(
+  { format, message }: BareRecord,
+  { timeMs, clock = 'unknown' }: SignedRecord,
+): readonly Reading[] {
+  const jws = format === 'jws' ? parseJws(message) : { payload: format === 'etalon-2' ? message : '' }
+  const read = isProblem(jws) || !jws.payload.startsWith('{') ? undefined : parseJsonText(jws.payload)
+  if (read === undefined || isProblem(read) || !isJsonObject(read.value)) return []
+  const members = read.value
+  const [code = '', value, unit] = ['obis', 'value', 'unit'].map((name) => {
+    const member = members.get(name)
+    return isJsonNumber(member) ? member.number : typeof member === 'string' ? member : undefined
+  })
+  const obis = parseObis(code)
+  if (isProblem(obis)) return []
+  const register = { obis: formatObis(obis), accumulating: isAccumulating(obis) }
+  return [{ timeMs, clock, reason: undefined, value, unit, meter: 'G', errors: '', ...register }]
+}
+
+/** Writes a number exactly, without zeros at the end of its fraction. */
+export const exactText = (value: Decimal): string =>
+  value.places === 0 ? formatDecimal(value) : formatDecimal(value).replace(/\.?0*$/, '')

@@ -1,0 +1,161 @@
+import { EtalonError } from '../../base/errors.js'
+import type { CryptoSuite } from '../../crypto/index.js'
+import type { InstrumentRecord } from '../../domain/pki/key-status.js'
+import { operatorsBetween } from '../../domain/pki/legal-life.js'
+import { type CryptographicVerdict, checkRecord } from '../../domain/pki/signed-record.js'
+import { formatObis, parseObis } from '../../formats/frozen/obis.js'
+import { isProblem } from '../../formats/frozen/problem.js'
+import type { Height, TimeMs } from '../../types/index.js'
+import type { LightClient } from '../light-client.js'
+import { type BillVerdict, compareBill, parseBilled } from './bill.js'
+import { type Counters, judgeCounters, type SeriesSegment } from './counters.js'
+import { energiesOf, type SeriesEnergy } from './energy.js'
+import { parseSeries } from './file.js'
+import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
+import { type ProvenChain, proveChain } from './proof.js'
+import { type Counted, judgeShown, readShown, type SignatureCheck } from './records.js'
+
+/** What to ask of a series. */
+export interface SeriesOptions {
+  /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the file. */
+  readonly fromMs?: TimeMs | undefined
+  readonly toMs?: TimeMs | undefined
+  /** OBIS code of the billed register, such as `1-0:1.8.1` or `1.8.1`. By default the only one, or the total of imported energy. */
+  readonly register?: string | undefined
+  /** The amount on the bill, such as `30 kWh`. */
+  readonly billed?: string | undefined
+  /** Text of a further state file of the instrument. The newest one counts. */
+  readonly proof?: string | undefined
+  /** Checks the signatures in place of the suite, so that a web page can use WebCrypto and show its progress. */
+  readonly checkSignatures?: (checks: readonly SignatureCheck[]) => Promise<readonly CryptographicVerdict[]>
+}
+
+/** The verdict on a series whose proofs hold. */
+export interface SeriesVerdict extends Period {
+  /** Every shown record has a good signature by a key that was entitled to make it. */
+  readonly valid: boolean
+  /** It is valid, and no record of the period is missing, hidden or contradicted. */
+  readonly complete: boolean
+  readonly instrument: string
+  readonly serial: string | null
+  /** The closings that the series covers. Later ones may have added records. */
+  readonly archive: {
+    readonly organization: string
+    readonly archive: number
+    readonly openedMs: TimeMs
+    readonly firstClosing: number
+    readonly lastClosing: number
+    /** Time of the last closing. */
+    readonly closedMs: TimeMs
+  }
+  /** Height at which the state of the instrument was read. */
+  readonly knownAtHeight: Height
+  /** Number of the records that the file shows. */
+  readonly records: number
+  readonly segments: readonly SeriesSegment[]
+  readonly findings: readonly SeriesFinding[]
+  /** The energy of the billed register. `null`: the series has no such register, or several that could be meant. */
+  readonly energy: SeriesEnergy | null
+  /** The energy of every register. */
+  readonly registers: readonly Pick<SeriesEnergy, 'register' | 'kWh'>[]
+  /** `null` without the option `billed`. */
+  readonly bill: BillVerdict | null
+}
+
+/**
+ * Verifies a series without a network: whether it is complete, and what energy its records add up to. It does not prove
+ * that the meter measured correctly, and does not exclude one consistent forgery by a holder of its key.
+ * @throws EtalonError `proof/not-a-proof`, `proof/not-proven`, `proof/other-network`, `proof/too-large`, `release/newer`,
+ * `verify/bad-option`
+ * @example
+ * const { complete, energy, bill } = await readSeries(light, nativeSuite, text, { billed: '30 kWh' })
+ */
+export async function readSeries(
+  light: LightClient,
+  suite: CryptoSuite,
+  text: string,
+  options: SeriesOptions = {},
+): Promise<SeriesVerdict> {
+  const billed = options.billed === undefined ? undefined : parseBilled(options.billed)
+  const file = parseSeries(text)
+  const asked = { fromMs: options.fromMs ?? file.fromMs, toMs: options.toMs ?? file.toMs }
+  if (!(asked.fromMs < asked.toMs)) throw new EtalonError('verify/bad-option', 'the period ends before it begins')
+  const chain = proveChain(light, suite, file, options.proof)
+  const read = readShown(chain)
+  const checks = read.filter((it) => it !== undefined)
+  const verdicts =
+    (await options.checkSignatures?.(checks)) ?? checks.map((it) => checkRecord(suite, it.key, it.signed))
+  const { counted, findings: ofRecords } = judgeShown(chain, read, verdicts)
+
+  const { keys, last, firstClosing } = chain
+  const { inPlace, seams } = placeOf(keys, asked)
+  const counters = judgeCounters(counted, inPlace)
+  const before = [...ofRecords, ...counters.findings, ...rangeFindings(chain, counted, counters, inPlace), ...seams]
+  const { energies, findings: ofValues } = energiesOf(counters.streams, { asked, inPlace, findings: before })
+  const findings = [...before, ...ofValues]
+  const energy = billedRegister(energies, options.register) ?? null
+  const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
+  return {
+    valid: !findings.some(makesInvalid),
+    complete: !findings.some(makesIncomplete),
+    instrument: file.instrument,
+    serial: keys.serial,
+    ...asked,
+    archive: { organization, archive, openedMs, firstClosing, lastClosing, closedMs },
+    knownAtHeight: chain.height,
+    records: chain.shown.length,
+    segments: counters.segments,
+    findings,
+    energy,
+    registers: energies.map(({ register, kWh }) => ({ register, kWh })),
+    bill: billed === undefined ? null : compareBill(billed, energy?.kWh ?? null),
+  }
+}
+
+/** Returns the part of a period that lies between the exchanges of an instrument, and a finding for each. */
+function placeOf(
+  { history }: InstrumentRecord,
+  asked: Period,
+): { readonly inPlace: Period; readonly seams: readonly SeriesFinding[] } {
+  let { fromMs, toMs } = asked
+  const seams: SeriesFinding[] = []
+  for (const { event, sinceMs, predecessor, successor } of history) {
+    if ((event !== 'installed' && event !== 'exchanged') || sinceMs <= fromMs || sinceMs >= toMs) continue
+    if (event === 'installed') fromMs = sinceMs
+    else toMs = sinceMs
+    seams.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
+  }
+  return { inPlace: { fromMs, toMs }, seams }
+}
+
+/** Checks that the series shows every entry of the only books that count for the period. */
+function rangeFindings(
+  { keys, height, last, startMs, hidden }: ProvenChain,
+  counted: readonly Counted[],
+  { firstMs, lastMs }: Counters,
+  { fromMs, toMs }: Period,
+): readonly SeriesFinding[] {
+  const findings: SeriesFinding[] = []
+  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
+  if (within.length > 0) findings.push({ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length })
+  const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
+  if (startMs !== undefined && startMs >= earliestMs) findings.push({ code: 'closings-missing', timeMs: startMs })
+  // The first archive of an organization has no rival for the time before it.
+  const isLater = last.archive > 1 && last.openedMs > fromMs
+  if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
+    findings.push({ code: 'other-archive', timeMs: null })
+  }
+  if (height < last.height) findings.push({ code: 'proof-too-old', timeMs: null })
+  return findings
+}
+
+const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
+
+function billedRegister(energies: readonly SeriesEnergy[], wanted: string | undefined): SeriesEnergy | undefined {
+  const code = parseObis(wanted ?? '')
+  const fitting = energies.filter(({ register }) => {
+    if (wanted === undefined) return energies.length === 1 || IMPORTED_TOTAL.test(register)
+    return isProblem(code) ? register.endsWith(`:${wanted}*255`) : register === formatObis(code)
+  })
+  return fitting.length === 1 ? fitting[0] : undefined
+}
