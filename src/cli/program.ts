@@ -42,7 +42,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/genesis.js')).genesis,
   },
   status: {
-    description: 'show the state of replicas',
+    description: 'show the state of replicas, and the archives of organizations',
     load: async () => (await import('./commands/status.js')).status,
   },
   why: {

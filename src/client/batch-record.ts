@@ -7,6 +7,7 @@ import type { CryptoSuite } from '../crypto/index.js'
 import { isBareRecord } from '../domain/pki/any-record.js'
 import { type BatchLegalVerdict, judgeInAllZones } from '../domain/pki/batch-verdict.js'
 import { assess, type RecordFinding } from '../domain/pki/findings/findings.js'
+import { withVerification } from '../domain/pki/findings/verification.js'
 import type { InstrumentRecord } from '../domain/pki/key-status.js'
 import { judgeRecord } from '../domain/pki/record-verdict.js'
 import type { BareRecord, CryptographicVerdict, SignedRecord } from '../domain/pki/signed-record.js'
@@ -192,7 +193,7 @@ export function judgeByStates(
     cryptographic: { verdict: cryptographic, ...(signed.unchecked && { problem: signed.unchecked }) },
     legal: knownAtHeight < anchored.height ? withOldState(legal) : legal,
     knownAtHeight,
-    quality: { findings },
+    quality: { findings: withVerification(findings, keys, signed, anchoredMs) },
   }
 }
 

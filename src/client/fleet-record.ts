@@ -1,6 +1,7 @@
 import { toBase64 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { type CryptoSuite, verifyInclusion } from '../crypto/index.js'
+import { operatesSince } from '../domain/pki/legal-life.js'
 import type { BareRecord } from '../domain/pki/signed-record.js'
 import {
   type BatchRecordVerdict,
@@ -91,7 +92,8 @@ export function readFleetRecord(
   const facts = { record, instrument, key, index, count, anchored }
   const verdicts = judgeByStates(light, suite, facts, [file.state, otherState], ({ counterSigned }, keys) => {
     // The rule of `anchor`. Anyone else could give an old record a counter of their choice.
-    if (counterSigned || organization === keys.organization || organization === keys.operator) return undefined
+    if (counterSigned || organization === keys.organization) return undefined
+    if (operatesSince(keys, organization, anchored.height)) return undefined
     return `the counter is not signed, and ${organization} neither registered nor operates ${instrument}`
   })
   return { ...facts, organization, ...verdicts, counter: COUNTER }

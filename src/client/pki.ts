@@ -11,6 +11,7 @@ import {
   keyOf,
   statusAt,
 } from '../domain/pki/key-status.js'
+import { isVerificationOver, verifiedUntilMs } from '../domain/pki/legal-life.js'
 import type { BareRecord } from '../domain/pki/signed-record.js'
 import { type BatchStatement, type LeafRecord, leafStatement } from '../domain/pki/statements.js'
 import { isProblem } from '../formats/frozen/problem.js'
@@ -45,6 +46,10 @@ export interface Entitlement {
   /** Whether the key was entitled to sign at that time, within its usages. */
   readonly entitled: boolean
   readonly invalidSinceMs: TimeMs | null
+  /** End of the period of verification at that time. `null`: no authority has set one. */
+  readonly verifiedUntilMs: TimeMs | null
+  /** Whether that period had ended. The key stays entitled, and its records get a finding. */
+  readonly verificationExpired: boolean
 }
 
 /**
@@ -75,6 +80,7 @@ export function entitlementOf(
   const chosen = number ?? (record === undefined ? 0 : defaultKey(record))
   const key = record && keyOf(record, chosen)
   const status = record === undefined ? 'unknown' : statusAt(record, chosen, timeMs, known)
+  const history = record?.history.filter(({ height }) => height <= known) ?? []
   return {
     instrument,
     key: chosen,
@@ -86,6 +92,8 @@ export function entitlementOf(
     status,
     entitled: status === 'active',
     invalidSinceMs: (record && invalidSinceMs(record, chosen, known)) ?? null,
+    verifiedUntilMs: verifiedUntilMs({ history }, timeMs) ?? null,
+    verificationExpired: isVerificationOver({ history }, timeMs),
   }
 }
 

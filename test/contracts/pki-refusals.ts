@@ -1,6 +1,7 @@
 import { utf8 } from '../../src/base/bytes.js'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import type { InstrumentRecord } from '../../src/domain/pki/key-status.js'
+import { LIFE_CASES } from './pki-life-chain.js'
 import { StationChain } from './pki-station.js'
 import { type MeterChain, newKey, testKey } from './pki-support.js'
 import type { Chain, Result } from './support.js'
@@ -308,6 +309,7 @@ const QUERIES: Readonly<Record<string, Case>> = {
 
 /** Methods that 2.0.0 lacks. They need a chain of their own. */
 const LATER: Readonly<Record<string, Case>> = {
+  ...LIFE_CASES,
   'pki.anchorRecords pki/already-anchored': () => {
     const chain = new StationChain('2.1.0')
     const call = { from: 'grid', args: { root: 'ab'.repeat(32), count: 1 } }

@@ -85,6 +85,10 @@ const TRANSLATIONS: Readonly<Record<RecordFinding, { readonly de: string; readon
     de: 'Die Unterschrift deckt die Ortszeit ab, aber nicht ihre Zeitzone.',
     pt: 'A assinatura abrange a hora local, mas não o seu fuso horário.',
   },
+  'verification-expired': {
+    de: 'Die Eichfrist des Messgeräts war zur Zeit des Datensatzes abgelaufen.',
+    pt: 'O prazo de verificação do instrumento tinha terminado à hora do registo.',
+  },
 }
 
 /** A later version of the contract may report a finding that this page knows only by its code. */

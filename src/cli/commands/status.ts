@@ -1,8 +1,9 @@
 import { setTimeout } from 'node:timers/promises'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
+import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
-import { contacting } from '../command.js'
+import { reading } from '../command.js'
 import { endpointsOf } from '../network.js'
 import { failUnless, printResult, readDuration, WaitText } from '../output.js'
 import { type Member, type ReplicaState, type Row, statusOf, twinsIn, unansweredMember } from '../replica-states.js'
@@ -11,8 +12,8 @@ import { MISSING_REMEDY, missingWarnings } from '../version-warnings.js'
 
 const POLL_MS = 500
 
-/** Shows the state of replicas. Succeeds if all of them answer, vote, and see a quorum that votes. */
-export const status = contacting('status')
+/** Shows the state of replicas and archives. Succeeds if all replicas answer, vote, and see a quorum that votes. */
+export const status = reading('status')
   .option('--wait <duration>', 'wait until all replicas vote, at most this long')
   .action(async (options) => {
     const urls = endpointsOf(options).map(({ url }) => url)
@@ -33,8 +34,9 @@ export const status = contacting('status')
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
     const missing = missingWarnings(rows.flatMap((row) => ('status' in row ? [row.status] : [])))
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
-    const text = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])].join('\n')
-    printResult(options.json, { healthy, replicas }, text)
+    const lines = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])]
+    const archives = await archivesOf(rows, options)
+    printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines(archives)].join('\n'))
     failUnless(healthy)
   })
 

@@ -1258,6 +1258,7 @@ export interface PkiMethods {
         | 'time-not-signed'
         | 'unit-unknown'
         | 'value-decreasing'
+        | 'verification-expired'
         | 'version-unknown'
         | 'weak-curve'
         | 'zone-not-signed'
@@ -1318,6 +1319,59 @@ export interface PkiMethods {
     readonly archive: number
     readonly closing: number
     readonly digest: Digest
+  }
+
+  /** Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before. */
+  setVerification(args: {
+    readonly instrument: string
+    readonly untilMs: number
+    readonly sinceMs?: number
+    readonly reason?: string
+  }): {
+    readonly instrument: string
+    readonly sinceMs: number
+    readonly untilMs: number
+  }
+
+  /** Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI. */
+  transfer(args: { readonly instrument: string; readonly operator: string; readonly reason?: string }): {
+    readonly sinceMs: number
+    readonly from: string
+    readonly to: string
+    readonly instrument: string
+  }
+
+  /** Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both. */
+  exchange(args: {
+    readonly instrument: string
+    readonly successor: string
+    readonly sinceMs: number
+    readonly reason?: string
+  }): {
+    readonly instrument: string
+    readonly successor: string
+    readonly sinceMs: number
+  }
+
+  /** Corrects the serial number of an instrument, for all its records. The history keeps the previous one. */
+  correctSerial(args: { readonly instrument: string; readonly serial: string; readonly reason: string }): {
+    readonly serial: string
+    readonly previousSerial: string | null
+    readonly instrument: string
+  }
+
+  /** Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts. */
+  correctEndorsement(args: {
+    readonly instrument: string
+    readonly sinceMs: number
+    readonly reason: string
+    readonly key?: number
+  }): {
+    readonly sinceMs: number
+    readonly previousSinceMs: number
+    readonly activeSinceMs: number | null
+    readonly instrument: string
+    readonly key: number
   }
 }
 
@@ -1495,6 +1549,7 @@ export interface PkiQueries {
         | 'time-not-signed'
         | 'unit-unknown'
         | 'value-decreasing'
+        | 'verification-expired'
         | 'version-unknown'
         | 'weak-curve'
         | 'zone-not-signed'
@@ -1527,6 +1582,16 @@ export interface PkiQueries {
 
   /** An archive of an organization by its number, also one that has ended, or null if there is none. */
   archive(args: { readonly organization: string; readonly archive: number }): ArchiveRecord | null
+
+  /** The instruments with exactly this serial number, as the query `instruments` lists them. */
+  bySerial(args: { readonly serial: string; readonly limit?: number; readonly after?: string }): readonly {
+    readonly instrument: string
+    readonly type: string
+    readonly organization: string
+    readonly operator: string
+    readonly keys: number
+    readonly status: KeyStatus
+  }[]
 }
 
 /** Methods of the contract `privacy`. */

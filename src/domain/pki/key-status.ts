@@ -32,6 +32,7 @@ export const PKI_EVENTS = [
   'transferred',
   'exchanged',
   'installed',
+  'corrected',
 ] as const
 /** Event in the life of an instrument or of one of its keys. */
 export type PkiEvent = (typeof PKI_EVENTS)[number]
@@ -45,7 +46,7 @@ export type HistoryEntry = {
   readonly by: string
   readonly height: Height
   readonly timeMs: TimeMs
-  /** Time at which it takes effect, at or before `timeMs`. */
+  /** Time at which it takes effect, at or before `timeMs`. Only the retirement by an exchange can be 1 ms later. */
   readonly sinceMs: TimeMs
   /** Reason for people. May be empty. */
   readonly reason: string
@@ -58,6 +59,13 @@ export type HistoryEntry = {
   readonly successor?: string
   /** `installed`: the instrument whose place this one took at `sinceMs`. */
   readonly predecessor?: string
+  /** `corrected`, without a key: the serial number after and before. */
+  readonly serial?: string
+  readonly previousSerial?: string | null
+  /** `corrected`, with a key: the time in the endorsement of `by` before. `sinceMs` is the new one. */
+  readonly previousSinceMs?: TimeMs
+  /** `corrected`, with a key that was active: since when it was, before the correction. */
+  readonly previousActiveMs?: TimeMs
 }
 
 /**
@@ -150,7 +158,11 @@ function judge(
   knownAtHeight: Height,
   validUntilMs: TimeMs | null,
 ): KeyStatus {
-  const holding = history.filter(({ height, sinceMs }) => height <= knownAtHeight && sinceMs <= timeMs)
+  // A correction can move the activation in the record, and keeps the time that was known before it.
+  const later = history.find((it) => it.height > knownAtHeight && it.key === number && 'previousActiveMs' in it)
+  const sinceOf = ({ event, sinceMs }: HistoryEntry) =>
+    event === 'activated' ? (later?.previousActiveMs ?? sinceMs) : sinceMs
+  const holding = history.filter((entry) => entry.height <= knownAtHeight && sinceOf(entry) <= timeMs)
   const has = (event: PkiEvent) => holding.some((entry) => entry.event === event && entry.key === number)
   // An authority can attest that a key was in use before its proposal.
   if (!has('proposed') && !has('activated')) return 'unknown'

@@ -2,8 +2,9 @@ import { timeText } from '../../../base/time-text.js'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
 import { collect, submitting, submittingAs } from '../../command.js'
-import { usage } from '../../output.js'
+import { say, usage } from '../../output.js'
 import { readTime } from '../../times.js'
+import type { EventMethod, LifeMethod } from './lists/action.js'
 import { LIST_OPTIONS, type ListOptions, withListOptions } from './lists/list-options.js'
 import { keyNumber } from './options.js'
 
@@ -11,6 +12,9 @@ import { keyNumber } from './options.js'
 
 const REGISTERING = ['type', 'operator', 'approval', 'usage', 'validUntil', 'format'] as const
 const ENDORSING = ['since', 'number'] as const
+
+const UNDATED =
+  'without --since, records from before this endorsement are not valid; `etalon meter correct-endorsement` can date it back'
 
 export const importList = withListOptions(
   submittingAs('import')
@@ -49,6 +53,8 @@ export const importList = withListOptions(
   if (attest !== undefined && attest !== 'instrument' && attest !== 'register') {
     throw usage(`--attest cannot be ${attest}`, 'Use instrument or register.')
   }
+  if (attest !== undefined && options.since === undefined && !options.column?.some((it) => it.startsWith('since=')))
+    say(UNDATED)
   if (isEndorsing) return await submitEvents('endorse', path, options)
   const [{ submitList }, { register }] = await Promise.all([
     import('./lists/submit-list.js'),
@@ -59,15 +65,20 @@ export const importList = withListOptions(
   await submitList(path, register, defaults, options)
 })
 
-type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
 type EventOptions = ListOptions &
-  Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve', string>>>
+  Partial<Readonly<Record<'list' | 'number' | 'reason' | 'since' | 'attest' | 'curve' | 'until' | 'to' | 'at', string>>>
 
-async function submitEvents(method: EventMethod, path: string, options: EventOptions): Promise<void> {
-  const { reason, attest, curve } = options
-  const [{ submitList }, actions] = await Promise.all([import('./lists/submit-list.js'), import('./lists/events.js')])
+async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
+  const { reason, attest, curve, to } = options
+  const [{ submitList }, events, life] = await Promise.all([
+    import('./lists/submit-list.js'),
+    import('./lists/events.js'),
+    import('./lists/legal-life.js'),
+  ])
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
-  await submitList(path, actions[method], { reason, attest, curve, since, 'key-number': number }, options)
+  const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
+  const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }
+  await submitList(path, { ...events, ...life }[method], defaults, options)
 }
 
 const isoTime = (option: string, text: string | undefined): string | undefined =>
@@ -83,7 +94,10 @@ export const forOneOrList = (name: string) =>
 
 /** Returns the action of such a command. @param one submits the call for one instrument */
 export const oneOrList =
-  <Options extends EventOptions>(method: EventMethod, one: (instrument: string, options: Options) => Promise<void>) =>
+  <Options extends EventOptions>(
+    method: EventMethod | LifeMethod,
+    one: (instrument: string, options: Options) => Promise<void>,
+  ) =>
   async (instrument: string | undefined, options: Options): Promise<void> => {
     const { list, out } = options
     if (list !== undefined) {
@@ -96,6 +110,8 @@ export const oneOrList =
     if (flags !== undefined) throw usage(`${flags.split(' ')[0]} needs --list`, 'Use --list FILE, or omit the option.')
     await one(instrument, options)
   }
+
+export const NEEDED = 'required, unless the list has it'
 
 /** Returns an option that only a list can do without. @throws EtalonError `cli/usage` */
 export function demanded(flag: string, value: string | undefined): string {

@@ -1,6 +1,7 @@
 import { group } from '../../command.js'
 import { anchorBatch, checkRecord, extract } from './batch.js'
 import { importList } from './import.js'
+import { correctEndorsement, correctSerial, exchange, setVerification, transfer } from './legal-life.js'
 import {
   addKey,
   approveType,
@@ -37,6 +38,11 @@ export const meter = group('meter')
   .addCommand(revoke)
   .addCommand(breakSeal)
   .addCommand(renewSeal)
+  .addCommand(setVerification)
+  .addCommand(transfer)
+  .addCommand(exchange)
+  .addCommand(correctSerial)
+  .addCommand(correctEndorsement)
   .addCommand(approveType)
   .addCommand(withdrawType)
   .addCommand(list)

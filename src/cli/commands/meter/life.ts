@@ -11,7 +11,7 @@ import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 import { optionalTime, readTime } from '../../times.js'
 import { explainingFormat, fieldRecords } from './field-records.js'
-import { demanded, forOneOrList, oneOrList } from './import.js'
+import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { defined, INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
 
 /** Commands for the life cycle of instruments and their keys. */
@@ -140,8 +140,6 @@ export const endorse = submitting('endorse')
   .option(...ATTEST)
   .option('--since <time>', 'time since when the instrument has used the key (default: time of the block)')
   .action((instrument, options) => submitEvent('endorse', instrument, options))
-
-const NEEDED = 'required, unless the list has it'
 
 export const suspend = forOneOrList('suspend')
   .description('suspend a key, or without --number the instrument')

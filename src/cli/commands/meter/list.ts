@@ -6,15 +6,24 @@ import { columns } from '../../table.js'
 /** Largest value of `--limit`: one page of the query. */
 const LIMIT_MAX = 100
 
+const UNLISTED =
+  'an instrument that was registered before pki 2.2.0 is found once an authority sets its period of verification'
+
 /** Lists the registered instruments. */
 export const list = reading('list')
   .description('list the registered instruments')
   .option('--limit <n>', 'maximum number of instruments', '100')
   .option('--after <instrument>', 'continue after this id')
+  .option('--serial <text>', 'only those with exactly this serial number')
   .action(async (options) => {
     const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
     const page = { limit, ...(options.after === undefined ? {} : { after: options.after }) }
-    const instruments = await readerOf(options).client.query('pki', 'instruments', page)
+    const { client } = readerOf(options)
+    const { serial } = options
+    const instruments = await (serial === undefined
+      ? client.query('pki', 'instruments', page)
+      : client.query('pki', 'bySerial', { serial, ...page }))
+    if (serial !== undefined && instruments.length === 0) say(UNLISTED)
     const rows = instruments.map(({ instrument, type, operator, status }) => [instrument, type, operator, status])
     const text = rows.length === 0 ? 'no instruments' : columns([['instrument', 'type', 'operator', 'status'], ...rows])
     printResult(options.json, { instruments }, text)

@@ -4,6 +4,7 @@ import type { BareRecord, RecordFormat, RecordInput } from '../../../domain/pki/
 import { recordStatement, timedRecordStatement } from '../../../domain/pki/statements.js'
 import { KEY_CURVES, type KeyCurve } from '../../../formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../formats/frozen/reading.js'
+import { namesUser } from '../../../formats/user.js'
 import { formatOf, isContainer } from '../../../verify/records.js'
 import { command, type OptionsOf, reading, submitting } from '../../command.js'
 import { readTextFile } from '../../files.js'
@@ -105,6 +106,7 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
       throw usage(`--out takes one receipt, and the file has ${records.length} records`, remedy)
     }
     const named = { instrument, ...defined({ key: keyNumber(options.number) }) }
+    warnOfUsers(records)
     let refused = 0
     for (const record of records) {
       // A refused record, such as one that was anchored before, does not hold back the others.
@@ -118,6 +120,19 @@ The unit is one of the D-SI. Any other text is anchored as well, but only as tex
     if (records.length > 1) say(`${records.length - refused} of ${records.length} records anchored`)
     failUnless(refused === 0)
   })
+
+/** The warning leaves out the id, because it may end up in a log. */
+function warnOfUsers(records: readonly Given[]): void {
+  const { length } = records.filter(namesUser)
+  if (length === 0) return
+  const which =
+    records.length === 1
+      ? 'the record has'
+      : `${length} of the ${records.length} records ${length === 1 ? 'has' : 'have'}`
+  say(
+    `warning: ${which} the id of a user. This personal data goes on the ledger of every organization, where it cannot be erased. A batch keeps it off the ledger: see \`etalon meter anchor-batch\` and \`etalon gateway\`.`,
+  )
+}
 
 /** Signs a record and prints it as one line of a file of records. */
 export const signRecord = withRecord(command('sign'))

@@ -8,7 +8,8 @@ import {
   readStateFile,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import { type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
+import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
+import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../domain/pki/legal-life.js'
 import { genesisHashOption } from '../../../node/genesis-block.js'
 import { checking, reading } from '../../command.js'
 import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
@@ -87,9 +88,16 @@ function tell(it: Entitlement, json: boolean | undefined): void {
     ['usages', it.usages.join(', ') || 'none'],
     ['key', `${it.curve ?? 'none'} ${it.publicKey ?? ''}`.trim()],
     ...(invalidSinceMs === null ? [] : ([['invalid since', timeText(invalidSinceMs)]] as const)),
+    ...verifiedRows(it.verifiedUntilMs ?? undefined, it.verificationExpired),
   ])
   printResult(json, it, text)
   failUnless(it.entitled)
+}
+
+function verifiedRows(untilMs: number | undefined, isOver: boolean): readonly (readonly [string, string])[] {
+  if (untilMs === undefined) return []
+  const note = isOver ? ': EXPIRED, so records get the finding verification-expired' : ''
+  return [['verified', `until ${timeText(untilMs)}${note}`]]
 }
 
 /** Shows the record of an instrument. */
@@ -120,18 +128,31 @@ function shownRecord(record: InstrumentRecord): string {
     standingOf(record, number),
     validUntilMs === null ? '' : `until ${timeText(validUntilMs)}`,
   ])
-  const history = record.history.map(({ event, key, by, height, sinceMs, reason }) => [
-    `height ${height}`,
-    event,
-    key === null ? 'instrument' : `key ${key}`,
-    by,
-    `since ${timeText(sinceMs)}`,
-    reason,
+  const history = record.history.map((it) => [
+    `height ${it.height}`,
+    it.event,
+    it.key === null ? 'instrument' : `key ${it.key}`,
+    it.by,
+    `since ${timeText(it.sinceMs)}`,
+    [detailOf(it), it.reason].filter((text) => text !== '').join('; '),
   ])
+  const [nowMs, move] = [Date.now(), lastMove(record)]
   const head = card(`${record.instrument}: ${record.type} of ${record.organization}, operated by ${record.operator}`, [
     ['approval', record.approval ?? 'none'],
     ['serial', record.serial ?? 'none'],
     ['seals', record.seals.join(', ') || 'none'],
+    ...verifiedRows(verifiedUntilMs(record, nowMs), isVerificationOver(record, nowMs)),
+    ...(move === undefined ? [] : ([[move.event, `at ${timeText(move.sinceMs)}, ${detailOf(move)}`]] as const)),
   ])
   return [head, indent(columns(keys)), indent(columns(history))].join('\n')
+}
+
+/** Returns what an event says besides its time. */
+function detailOf(it: HistoryEntry): string {
+  if (it.untilMs !== undefined) return `until ${timeText(it.untilMs)}`
+  if (it.to !== undefined) return `from ${it.from} to ${it.to}`
+  if (it.successor !== undefined) return `successor ${it.successor}`
+  if (it.predecessor !== undefined) return `predecessor ${it.predecessor}`
+  if (it.serial !== undefined) return `serial ${it.serial}, was ${it.previousSerial ?? 'none'}`
+  return it.previousSinceMs === undefined ? '' : `the endorsement was since ${timeText(it.previousSinceMs)}`
 }

@@ -1,6 +1,7 @@
 import { judgeInAllZones } from '../../../domain/pki/batch-verdict.js'
 import { assess, isNew } from '../../../domain/pki/findings/findings.js'
 import { ZONES } from '../../../domain/pki/findings/times.js'
+import type { MoreFindings } from '../../../domain/pki/findings/verification.js'
 import { judgedTime, judgeKey } from '../../../domain/pki/record-verdict.js'
 import type { SignedRecord } from '../../../domain/pki/signed-record.js'
 import { isProblem } from '../../../formats/frozen/problem.js'
@@ -16,7 +17,7 @@ import { examineAnyRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { RECORD } from './arguments.js'
 
-export const anchorIn = (openSeries: OpenSeries) =>
+export const anchorIn = (openSeries: OpenSeries, more: MoreFindings = (findings) => findings) =>
   defineMethod({
     summary:
       'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
@@ -59,7 +60,8 @@ export const anchorIn = (openSeries: OpenSeries) =>
         )
       }
       const latestMs = ctx.timeMs + ctx.parameters.clockDriftMsMax
-      const { findings, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
+      const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial: record.serial, last, latestMs })
+      const findings = more(own, record, signed, ctx.timeMs)
       const now = { height: ctx.height, timeMs: ctx.timeMs, ...state }
       const inInstrument = series.append(ctx, Object.assign({}, series.counters, { [stream]: now }))
       const { number } = key

@@ -11,7 +11,7 @@ import { withAnyRecord } from './arguments.js'
 import { directory } from './directory.js'
 import { lookUp } from './look-up.js'
 import { seriesInChain, seriesOfBatches } from './series.js'
-import { verify } from './verify.js'
+import { verifyWith } from './verify.js'
 
 /** @internal The types of calls are generated from this export. */
 export const changes = {
@@ -25,7 +25,7 @@ export const changes = {
     anchorBatch: anchorBatchIn(seriesOfBatches),
     anchorRecords,
   },
-  queries: { instrument: instrumentIn(seriesInChain), verify, anchoredRoot, lookUp, directory },
+  queries: { instrument: instrumentIn(seriesInChain), verify: verifyWith(), anchoredRoot, lookUp, directory },
   events: fleetEvents,
   refusals: fleetRefusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof fleetRefusals>

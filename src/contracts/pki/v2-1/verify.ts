@@ -1,6 +1,7 @@
 import { readAnyRecord } from '../../../domain/pki/any-record.js'
 import { judgeInAllZones } from '../../../domain/pki/batch-verdict.js'
 import { assess, findingsIn, isNew } from '../../../domain/pki/findings/findings.js'
+import type { MoreFindings } from '../../../domain/pki/findings/verification.js'
 import { NOW_KNOWN } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
 import type { RecordInput } from '../../../domain/pki/signed-record.js'
@@ -15,50 +16,52 @@ import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { Format, RECORD } from './arguments.js'
 import { seriesInChain } from './series.js'
 
-export const verify = defineQuery({
-  summary: 'Verifies a signed record. Returns separate cryptographic, legal and quality verdicts.',
-  args: object({
-    instrument: Instrument,
-    key: Type.Optional(KeyNumber),
-    ...RECORD,
-    format: Type.Optional(Format),
-    knownAtHeight: Type.Optional(HeightArgument),
-  }),
-  refusals: ['pki/unknown-instrument', 'pki/unknown-key', 'pki/counter-missing', 'pki/bad-record'],
-  handler(ctx, { key: number, knownAtHeight = NOW_KNOWN, format = 'fabpki', timeMs, ...given }) {
-    const record = instruments.need(ctx, given.instrument, 'pki/unknown-instrument')
-    if (format.startsWith('etalon') && given.counter === undefined) {
-      return ctx.refuse('pki/counter-missing', `the format ${format} signs the counter`)
-    }
-    // A time that the record does not sign is only the time for which the caller asks, not a part of the record.
-    const input: RecordInput = { ...given, format, ...(format === 'etalon-2' ? { timeMs } : {}) }
-    if (number !== undefined) pick(ctx, record, number)
-    const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, readAnyRecord)
-    if (isProblem(judged)) return ctx.refuse('pki/bad-record', judged.problem)
-    const { key, signed, cryptographic } = judged
-    const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
-    const isOld = !isNew(signed, last)
-    const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
-    // An old record has lower values and times than the last one, and its begin may be anchored.
-    const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
-    const findings = isOld
-      ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))
-      : own
-    const { possibleMs: _, undecided: __, ...legal } = judgeInAllZones(record, judged, undefined)
-    return {
-      instrument: record.instrument,
-      key: key.number,
-      cryptographic: { verdict: cryptographic },
-      legal,
-      quality: {
-        ...qualityOf(signed, findings),
-        time: signed.timeMs !== undefined ? 'signed' : timeMs === undefined ? 'not-stated' : 'stated-not-signed',
-        counter: counterQuality(signed.firstCounter ?? signed.counter, last?.counter),
-        counterSigned: signed.counterSigned,
-        lastCounter: last?.counter ?? null,
-      },
-      quantity: quantityOf(signed),
-      readings: readingsOf(signed),
-    }
-  },
-})
+export const verifyWith = (more: MoreFindings = (findings) => findings) =>
+  defineQuery({
+    summary: 'Verifies a signed record. Returns separate cryptographic, legal and quality verdicts.',
+    args: object({
+      instrument: Instrument,
+      key: Type.Optional(KeyNumber),
+      ...RECORD,
+      format: Type.Optional(Format),
+      knownAtHeight: Type.Optional(HeightArgument),
+    }),
+    refusals: ['pki/unknown-instrument', 'pki/unknown-key', 'pki/counter-missing', 'pki/bad-record'],
+    handler(ctx, { key: number, knownAtHeight = NOW_KNOWN, format = 'fabpki', timeMs, ...given }) {
+      const record = instruments.need(ctx, given.instrument, 'pki/unknown-instrument')
+      if (format.startsWith('etalon') && given.counter === undefined) {
+        return ctx.refuse('pki/counter-missing', `the format ${format} signs the counter`)
+      }
+      // A time that the record does not sign is only the time for which the caller asks, not a part of the record.
+      const input: RecordInput = { ...given, format, ...(format === 'etalon-2' ? { timeMs } : {}) }
+      if (number !== undefined) pick(ctx, record, number)
+      const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, readAnyRecord)
+      if (isProblem(judged)) return ctx.refuse('pki/bad-record', judged.problem)
+      const { key, signed, cryptographic } = judged
+      const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]
+      const isOld = !isNew(signed, last)
+      const context = { curve: key.curve, serial: record.serial, latestMs: undefined }
+      // An old record has lower values and times than the last one, and its begin may be anchored.
+      const own = assess(signed, { ...context, last: isOld ? undefined : last }).findings
+      const findings = isOld
+        ? findingsIn((it) => it === 'counter-not-new' || (it !== 'begin-missing' && own.includes(it)))
+        : own
+      const known = { ...record, history: record.history.filter(({ height }) => height <= knownAtHeight) }
+      const { possibleMs: _, undecided: __, ...legal } = judgeInAllZones(record, judged, undefined)
+      return {
+        instrument: record.instrument,
+        key: key.number,
+        cryptographic: { verdict: cryptographic },
+        legal,
+        quality: {
+          ...qualityOf(signed, more(findings, known, signed, timeMs)),
+          time: signed.timeMs !== undefined ? 'signed' : timeMs === undefined ? 'not-stated' : 'stated-not-signed',
+          counter: counterQuality(signed.firstCounter ?? signed.counter, last?.counter),
+          counterSigned: signed.counterSigned,
+          lastCounter: last?.counter ?? null,
+        },
+        quantity: quantityOf(signed),
+        readings: readingsOf(signed),
+      }
+    },
+  })

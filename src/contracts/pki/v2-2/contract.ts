@@ -1,19 +1,42 @@
+import { withVerification } from '../../../domain/pki/findings/verification.js'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { anchorBatchIn } from '../methods/anchor.js'
 import type { PkiRefusal } from '../refusals.js'
 import { anchorIn } from '../v2-1/anchor.js'
-import { pki21 } from '../v2-1/contract.js'
+import { changes as before, pki21 } from '../v2-1/contract.js'
+import { verifyWith } from '../v2-1/verify.js'
 import { archiveEvents, archiveQueries, archiveRefusals, closeArchive, openArchive } from './archives.js'
+import { correctEndorsement, correctSerial, setVerification } from './authority.js'
+import { keepingExpiry, ofAddedKey, ofReplacedKey } from './expiry.js'
+import { lifeEvents, lifeRefusals } from './life-events.js'
+import { exchange, transfer } from './operation.js'
+import { bySerial, listingSerial } from './serials.js'
 import { seriesInBoth } from './series.js'
+
+const refusals = { ...archiveRefusals, ...lifeRefusals }
 
 /** @internal The types of calls are generated from this export. */
 export const changes = {
   version: '2.2.0',
-  methods: { anchor: anchorIn(seriesInBoth), anchorBatch: anchorBatchIn(seriesInBoth), openArchive, closeArchive },
-  queries: archiveQueries,
-  events: archiveEvents,
-  refusals: archiveRefusals,
-} satisfies ContractChanges<PkiRefusal | keyof typeof archiveRefusals>
+  methods: {
+    propose: listingSerial(before.methods.propose),
+    addKey: keepingExpiry(before.methods.addKey, ofAddedKey),
+    rotate: keepingExpiry(before.methods.rotate, ofReplacedKey),
+    emergencyRotate: keepingExpiry(before.methods.emergencyRotate, ofReplacedKey),
+    anchor: anchorIn(seriesInBoth, withVerification),
+    anchorBatch: anchorBatchIn(seriesInBoth),
+    openArchive,
+    closeArchive,
+    setVerification,
+    transfer,
+    exchange,
+    correctSerial,
+    correctEndorsement,
+  },
+  queries: { verify: verifyWith(withVerification), bySerial, ...archiveQueries },
+  events: { ...archiveEvents, ...lifeEvents },
+  refusals,
+} satisfies ContractChanges<PkiRefusal | keyof typeof refusals>
 
-/** Adds archives, and keeps counters where the programs of every release read them. */
+/** Adds archives and the legal life of instruments, and keeps counters where the programs of every release read them. */
 export const pki22 = nextVersion(pki21, changes)

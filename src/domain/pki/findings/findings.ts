@@ -14,6 +14,7 @@ export const RECORD_FINDINGS = {
   'clock-changed': 'The clock was set while it measured a duration, so the times cannot be compared.',
   'end-missing': 'A transaction began whose end is not known.',
   'zone-not-signed': 'The signature covers the local time, but not its time zone.',
+  'verification-expired': 'The period of verification of the instrument had ended at the time of the record.',
 } as const
 export type RecordFinding = keyof typeof RECORD_FINDINGS
 
@@ -82,6 +83,8 @@ export function assess(
     'begin-missing': !before.isOpen && endsEarlier(readings),
     'end-missing': (interrupts && link === 'continues') || (record.countsTransactions === true && isOpen),
     'zone-not-signed': isLocal(readings),
+    // It needs the history of the instrument. verification.ts adds it.
+    'verification-expired': false,
   }
   const beginMs = begin === undefined ? before.beginMs : signedMs(begin)
   const { recordTimeMs, trustedTimeMs } = times

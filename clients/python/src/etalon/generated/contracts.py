@@ -426,6 +426,26 @@ class Pki(_Calls[Submitted, Answered]):
         """Adds the next closing to the current archive with this `id`. `previous` is the root of the closing before it, or zeros."""
         return self._submit("pki", "closeArchive", _given({"id": id, "closing": closing, "previous": previous, "root": root}))
 
+    def set_verification(self, *, instrument: str, since_ms: int | None = None, until_ms: int, reason: str | None = None) -> Submitted:
+        """Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before."""
+        return self._submit("pki", "setVerification", _given({"instrument": instrument, "sinceMs": since_ms, "untilMs": until_ms, "reason": reason}))
+
+    def transfer(self, *, instrument: str, operator: str, reason: str | None = None) -> Submitted:
+        """Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI."""
+        return self._submit("pki", "transfer", _given({"instrument": instrument, "operator": operator, "reason": reason}))
+
+    def exchange(self, *, instrument: str, successor: str, since_ms: int, reason: str | None = None) -> Submitted:
+        """Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both."""
+        return self._submit("pki", "exchange", _given({"instrument": instrument, "successor": successor, "sinceMs": since_ms, "reason": reason}))
+
+    def correct_serial(self, *, instrument: str, serial: str, reason: str) -> Submitted:
+        """Corrects the serial number of an instrument, for all its records. The history keeps the previous one."""
+        return self._submit("pki", "correctSerial", _given({"instrument": instrument, "serial": serial, "reason": reason}))
+
+    def correct_endorsement(self, *, instrument: str, key: int | None = None, since_ms: int, reason: str) -> Submitted:
+        """Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts."""
+        return self._submit("pki", "correctEndorsement", _given({"instrument": instrument, "key": key, "sinceMs": since_ms, "reason": reason}))
+
     def instrument(self, *, instrument: str, confirmed: bool = False) -> Answered:
         """An instrument with its history and its keys, their status and last counters."""
         return self._query("pki", "instrument", _given({"instrument": instrument}), confirmed)
@@ -461,6 +481,10 @@ class Pki(_Calls[Submitted, Answered]):
     def directory(self, *, after: str | None = None, confirmed: bool = False) -> Answered:
         """The records of the instruments after the id `after`, in ascending order, as many as fit into one answer. An empty list is the end."""
         return self._query("pki", "directory", _given({"after": after}), confirmed)
+
+    def by_serial(self, *, serial: str, limit: int | None = None, after: str | None = None, confirmed: bool = False) -> Answered:
+        """The instruments with exactly this serial number, as the query `instruments` lists them."""
+        return self._query("pki", "bySerial", _given({"serial": serial, "limit": limit, "after": after}), confirmed)
 
     def archives(self, *, after: str | None = None, limit: int | None = None, confirmed: bool = False) -> Answered:
         """The current archive of each organization after the name `after`, with its newest closing."""

@@ -5,7 +5,9 @@ import type { Field, Fields } from './list-file.js'
 
 /** What a command does with each row of its list. */
 
-export type ListMethod = 'propose' | 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
+export type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
+export type LifeMethod = 'setVerification' | 'transfer' | 'exchange' | 'correctSerial' | 'correctEndorsement'
+export type ListMethod = 'propose' | EventMethod | LifeMethod
 
 export interface Refusal {
   readonly code: string

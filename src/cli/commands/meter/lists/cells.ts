@@ -85,6 +85,12 @@ export class Cells {
     return key
   }
 
+  requiredTime(field: Field): number {
+    const time = this.time(field)
+    if (time === undefined) throw new BadRow(`${field} is empty`)
+    return time
+  }
+
   /** Returns a time in ms since 1970. A date without a time is the start of that day. */
   time(field: Field): number | undefined {
     const text = this.text(field)

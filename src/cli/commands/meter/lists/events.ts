@@ -10,19 +10,23 @@ import {
 } from '../../../../domain/pki/key-status.js'
 import { defined } from '../options.js'
 import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
-import { BadRow, type Cells } from './cells.js'
+import type { Cells } from './cells.js'
 
 /**
  * The events of instruments that a list can cause. Each plan names the key by its number, so that a transaction which is
  * signed again cannot affect another key.
  */
 
-interface EventArgs {
+export interface EventArgs {
   readonly key?: number
   readonly reason?: string
   readonly attested?: string
   readonly sinceMs?: number
   readonly invalidSinceMs?: number
+  readonly untilMs?: number
+  readonly operator?: string
+  readonly successor?: string
+  readonly serial?: string
 }
 
 /** A row with the record of its instrument. */
@@ -34,9 +38,9 @@ interface Target {
   readonly organization: string
 }
 
-const KEY_FIELDS = ['instrument', 'key-number', 'public-key', 'curve'] as const
+export const KEY_FIELDS = ['instrument', 'key-number', 'public-key', 'curve'] as const
 
-function event(
+export function event(
   definition: Omit<Action<EventArgs>, 'read' | 'plan'>,
   read: (cells: Cells) => { readonly [K in keyof EventArgs]: EventArgs[K] | undefined },
   plan: (target: Target) => Plan,
@@ -62,7 +66,7 @@ function event(
   }
 }
 
-const refusal = (code: string, reason: string): Refusal => ({ code, reason })
+export const refusal = (code: string, reason: string): Refusal => ({ code, reason })
 
 /** An endorsement is the statement of the authority, so the list of a manufacturer cannot attest or date it unasked. */
 export const endorse = event(
@@ -138,11 +142,7 @@ export const revoke = event(
     fields: { found: [...KEY_FIELDS, 'reason', 'since'] },
     needs: ['reason', 'since'],
   },
-  (cells) => {
-    const since = cells.time('since')
-    if (since === undefined) throw new BadRow('since is empty')
-    return { reason: cells.required('reason'), invalidSinceMs: since }
-  },
+  (cells) => ({ invalidSinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),
   ({ args, record, named }) => {
     const { reason, invalidSinceMs: since = 0 } = args
     // A second run must not revoke the key that has replaced the revoked one.

@@ -32,6 +32,10 @@ const TITLES = {
   reason: [],
   since: [],
   attest: [],
+  until: ['verified until'],
+  to: ['new operator'],
+  successor: ['new meter'],
+  at: ['exchanged at'],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES

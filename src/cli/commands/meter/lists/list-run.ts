@@ -17,7 +17,7 @@ const GROUPS_MAX = (1.5 * IN_FLIGHT_MAX) / GROUP_ROWS
 
 /** Refusals that concern the submitter, so every further row would get them too. */
 const OF_SUBMITTER =
-  /^(?:identity\/|api\/unauthorized$|runtime\/signature-required$|transaction\/(?:bad-signature|over-cost))/
+  /^(?:identity\/|api\/unauthorized$|runtime\/(?:signature-required|unknown-method)$|transaction\/(?:bad-signature|over-cost))/
 /** Refusals of a row that was done after its look-up: by another run, or by a transaction whose answer was lost. */
 const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
 

@@ -107,12 +107,15 @@ function differenceOf(
   if (record.organization !== organization) return `by ${record.organization}`
   if (first === undefined || first.key !== key?.key || first.curve !== key.curve) return 'with another key'
   const hasNewSeals = record.history.some(({ event }) => event === 'seal-renewed')
+  // The row may be older than a transfer or a correction.
+  const isFormer = (field: 'from' | 'previousSerial', stated: string | undefined) =>
+    stated !== undefined && record.history.some((entry) => entry[field] === stated)
   const set = (list: readonly string[] | undefined) => list && [...new Set(list)].sort().join(', ')
   const pairs = [
     ['type', args.type, record.type],
-    ['operator', args.operator, record.operator],
+    ['operator', isFormer('from', args.operator) ? undefined : args.operator, record.operator],
     ['approval', args.approval, record.approval],
-    ['serial', args.serial, record.serial],
+    ['serial', isFormer('previousSerial', args.serial) ? undefined : args.serial, record.serial],
     ['seals', hasNewSeals ? undefined : set(args.seals), set(record.seals)],
     ['usages', set(args.usages), set(first.usages)],
     ['valid-until', args.validUntilMs, first.validUntilMs],

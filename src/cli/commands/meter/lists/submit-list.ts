@@ -3,7 +3,7 @@ import { EtalonError } from '../../../../base/errors.js'
 import { EtalonClient } from '../../../../client/index.js'
 import { explain } from '../../../../contracts/engine/schema.js'
 import { pki } from '../../../../contracts/pki/contract.js'
-import { changes } from '../../../../contracts/pki/v2-1/contract.js'
+import { changes } from '../../../../contracts/pki/v2-2/contract.js'
 import { nativeSuite } from '../../../../crypto/native.js'
 import { refuseExisting } from '../../../files.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../../output.js'
@@ -93,7 +93,7 @@ function demandFields({ path, columns, titles }: ListFile, { needs }: Action, de
   throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
 }
 
-/** A registration cannot be corrected, so the user must see which columns count. */
+/** Most of a registration cannot be corrected, so the user must see which columns count. */
 function sayColumns({ columns, titles }: ListFile): void {
   const used = [...columns].map(([field, i]) =>
     titles[i] === field ? field : `${quoted(titles[i] ?? '')} as ${field}`,

@@ -1,0 +1,47 @@
+import { timeText } from '../base/time-text.js'
+import { hasArchives, type ListedArchive, listArchives } from '../client/archive-list.js'
+import type { NetworkOptions } from './command.js'
+import { errorDocument, say } from './output.js'
+import { askingAs } from './read-access.js'
+import type { Row } from './replica-states.js'
+import { columns } from './table.js'
+
+/** The part of `etalon status` on archives. It never fails, because the command is needed when replicas do. */
+
+/** Asks the replica with the highest final block. Returns `undefined` if the network has no archives, or does not say. */
+export async function archivesOf(
+  rows: readonly Row[],
+  options: NetworkOptions,
+): Promise<readonly ListedArchive[] | undefined> {
+  const [best] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
+  if (best === undefined || !hasArchives(best.status.contractVersions)) return undefined
+  try {
+    const ask = askingAs(options)
+    return await listArchives(async (name, args) => {
+      const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(args) }
+      return ((await ask(best.url, `/v1/query/pki/${name}`, init)) as { readonly value: unknown }).value
+    }, Date.now())
+  } catch (error) {
+    const { code } = errorDocument(error)
+    say(`archives are not shown: ${code === 'api/unauthorized' ? 'only members may read them; add --key FILE' : code}`)
+    return undefined
+  }
+}
+
+export function archiveLines(archives: readonly ListedArchive[] = []): readonly string[] {
+  if (archives.length === 0) return []
+  const rows = archives.map(({ organization, archive, opened, ended, last, stopped }) => [
+    `${organization} ${archive}`,
+    ended === null ? (stopped ? 'STOPPED' : 'current') : `ended ${timeText(ended.timeMs)}`,
+    timeText(opened.timeMs),
+    String(last?.closing ?? 0),
+    last === null ? '-' : timeText(last.timeMs),
+  ])
+  const warnings = archives
+    .filter(({ stopped }) => stopped)
+    .map(
+      ({ organization, archive, opened, last }) =>
+        `warning: archive ${archive} of ${organization} has had no closing since ${timeText((last ?? opened).timeMs)}; no series can prove its later records until its gateway closes again`,
+    )
+  return ['', columns([['archive', 'state', 'opened', 'closings', 'last closing'], ...rows]), ...warnings]
+}

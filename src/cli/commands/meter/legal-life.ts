@@ -1,0 +1,78 @@
+import { usage } from '../../output.js'
+import { submitCall } from '../../submit-call.js'
+import { optionalTime, readTime } from '../../times.js'
+import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
+import { defined, keyNumber, REASON } from './options.js'
+
+/** Commands for the legal life of instruments. They need pki 2.2.0. */
+
+const NEEDED_REASON = ['--reason <text>', `reason as text (${NEEDED})`] as const
+
+export const setVerification = forOneOrList('set-verification')
+  .description('set the period of verification, as an authority; later readings get a finding')
+  .option('--until <time>', `first moment after the period (${NEEDED})`)
+  .option('--since <time>', 'time of the verification (default: time of the block)')
+  .option(...REASON)
+  .action(
+    oneOrList('setVerification', (instrument, options) => {
+      const untilMs = readTime('--until', demanded('--until', options.until))
+      const given = defined({ sinceMs: optionalTime('--since', options.since), reason: options.reason })
+      return submitCall('pki', 'setVerification', { instrument, untilMs, ...given }, options)
+    }),
+  )
+
+export const transfer = forOneOrList('transfer')
+  .description('pass an instrument to another operator, as its operator or an NMI')
+  .option('--to <organization>', `the new operator (${NEEDED})`)
+  .option(...REASON)
+  .action(
+    oneOrList('transfer', (instrument, options) => {
+      const args = { instrument, operator: demanded('--to', options.to), ...defined({ reason: options.reason }) }
+      return submitCall('pki', 'transfer', args, options)
+    }),
+  )
+
+/** An option that no two rows of a list can share. */
+function refuseForList(flag: string, value: string | undefined, list: string | undefined): void {
+  if (value === undefined || list === undefined) return
+  throw usage(`--list excludes ${flag}`, `Give the list a column ${flag.slice(2)}.`)
+}
+
+export const exchange = forOneOrList('exchange')
+  .description('record that another instrument took the place of this one, and retire its keys for good')
+  .option('--successor <instrument>', `id of the new instrument (${NEEDED})`)
+  .option('--at <time>', `time of the exchange, at or after the final reading (${NEEDED})`)
+  .option(...REASON)
+  .action((id, options) => {
+    refuseForList('--successor', options.successor, options.list)
+    return oneOrList('exchange', (instrument) => {
+      const successor = demanded('--successor', options.successor)
+      const given = { sinceMs: readTime('--at', demanded('--at', options.at)), ...defined({ reason: options.reason }) }
+      return submitCall('pki', 'exchange', { instrument, successor, ...given }, options)
+    })(id, options)
+  })
+
+export const correctSerial = forOneOrList('correct-serial')
+  .description('correct the serial number of an instrument, as an authority')
+  .option('--serial <text>', `the right serial number (${NEEDED})`)
+  .option(...NEEDED_REASON)
+  .action((id, options) => {
+    refuseForList('--serial', options.serial, options.list)
+    return oneOrList('correctSerial', (instrument) => {
+      const given = { serial: demanded('--serial', options.serial), reason: demanded('--reason', options.reason) }
+      return submitCall('pki', 'correctSerial', { instrument, ...given }, options)
+    })(id, options)
+  })
+
+export const correctEndorsement = forOneOrList('correct-endorsement')
+  .description("correct the --since of your organization's endorsement")
+  .option('--since <time>', `time since when the instrument has used the key (${NEEDED})`)
+  .option('--number <n>', 'number of the key (default: the last one that your organization endorsed)')
+  .option(...NEEDED_REASON)
+  .action(
+    oneOrList('correctEndorsement', (instrument, options) => {
+      const sinceMs = readTime('--since', demanded('--since', options.since))
+      const given = defined({ key: keyNumber(options.number), reason: demanded('--reason', options.reason) })
+      return submitCall('pki', 'correctEndorsement', { instrument, sinceMs, ...given }, options)
+    }),
+  )

@@ -1,0 +1,97 @@
+import type { HistoryEntry, InstrumentRecord } from '../../../domain/pki/key-status.js'
+import { endorsementBy, hasPeriod } from '../../../domain/pki/legal-life.js'
+import { Time } from '../../engine/argument-types.js'
+import { defineMethod, type MethodContext } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Instrument, KeyNumber, Reason, Serial } from '../arguments.js'
+import { entryOf, loadInstrument, loadKey, pastTime } from '../instrument.js'
+import { causeOf, storeLife } from './life-events.js'
+import { unlistSerial } from './serials.js'
+
+/** What only authorities state about an instrument: its period of verification, and corrections. */
+
+const OF_AUTHORITY = { roles: ['nmi', 'notified-body'], signed: true } as const
+const REFUSALS = ['pki/unknown-instrument', 'pki/already-recorded', 'pki/history-full'] as const
+
+/** Loads an instrument that the caller has not registered. */
+function loadOthers(ctx: MethodContext<'pki/unknown-instrument' | 'pki/own-proposal'>, id: string): InstrumentRecord {
+  const record = loadInstrument(ctx, id)
+  if (record.organization !== ctx.caller.organization) return record
+  return ctx.refuse('pki/own-proposal', `${record.organization} registered ${id}`)
+}
+
+export const setVerification = defineMethod({
+  summary:
+    'Sets the period of verification of an instrument. From its begin on, it replaces all periods that were set before.',
+  args: object({ instrument: Instrument, sinceMs: Type.Optional(Time), untilMs: Time, reason: Type.Optional(Reason) }),
+  ...OF_AUTHORITY,
+  events: ['pki/verified', 'pki/serial-listed'],
+  refusals: [...REFUSALS, 'pki/own-proposal', 'pki/invalid-since-in-future', 'pki/bad-period'],
+  handler(ctx, { instrument, sinceMs: since, untilMs, reason = '' }) {
+    const record = loadOthers(ctx, instrument)
+    const sinceMs = pastTime(ctx, since)
+    if (untilMs <= sinceMs) return ctx.refuse('pki/bad-period', `the period begins at ${sinceMs}`)
+    if (hasPeriod(record, since, untilMs)) {
+      return ctx.refuse('pki/already-recorded', `the period of ${instrument} ends at ${untilMs}`)
+    }
+    ctx.emit('pki/verified', { ...causeOf(ctx, instrument, reason), sinceMs, untilMs })
+    storeLife(ctx, record, { ...entryOf(ctx, 'verified', null, { sinceMs, reason }), untilMs })
+    return { instrument, sinceMs, untilMs }
+  },
+})
+
+export const correctSerial = defineMethod({
+  summary: 'Corrects the serial number of an instrument, for all its records. The history keeps the previous one.',
+  args: object({ instrument: Instrument, serial: Serial, reason: Reason }),
+  ...OF_AUTHORITY,
+  events: ['pki/corrected', 'pki/serial-listed'],
+  refusals: [...REFUSALS, 'pki/own-proposal'],
+  handler(ctx, { instrument, serial, reason }) {
+    const record = loadOthers(ctx, instrument)
+    const change = { serial, previousSerial: record.serial }
+    if (serial === record.serial) return ctx.refuse('pki/already-recorded', `${instrument} has this serial number`)
+    unlistSerial(ctx, record)
+    ctx.emit('pki/corrected', { ...causeOf(ctx, instrument, reason), ...change })
+    storeLife(ctx, { ...record, serial }, { ...entryOf(ctx, 'corrected', null, { reason }), ...change })
+    return { instrument, ...change }
+  },
+})
+
+export const correctEndorsement = defineMethod({
+  summary:
+    "Corrects since when a key was in use, in the endorsement by the caller's organization. The latest time of all endorsements counts.",
+  args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), sinceMs: Time, reason: Reason }),
+  ...OF_AUTHORITY,
+  events: ['pki/corrected', 'pki/serial-listed'],
+  refusals: [...REFUSALS, 'pki/unknown-key', 'pki/not-endorser', 'pki/invalid-since-in-future'],
+  handler(ctx, { instrument, key: wanted, sinceMs, reason }) {
+    const { organization } = ctx.caller
+    const record = loadInstrument(ctx, instrument)
+    if (wanted !== undefined) loadKey(ctx, record, wanted)
+    const own = endorsementBy(record, organization, wanted)
+    if (own === undefined || own.key === null) {
+      const what = wanted === undefined ? 'any key' : `key ${wanted}`
+      return ctx.refuse('pki/not-endorser', `${organization} has not endorsed ${what} of ${instrument}`)
+    }
+    const { key, sinceMs: previousSinceMs } = own
+    if (pastTime(ctx, sinceMs) === previousSinceMs) {
+      return ctx.refuse('pki/already-recorded', `the endorsement of key ${key} has this time`)
+    }
+    const endorsed = record.history.map((it) => (it === own ? { ...it, sinceMs } : it))
+    const timesOf = (event: HistoryEntry['event']) =>
+      endorsed.filter((it) => it.event === event && it.key === key).map((it) => it.sinceMs)
+    const [activeMs, previousActiveMs] = [Math.max(...timesOf('endorsed')), Math.min(...timesOf('activated'))]
+    const isActive = Number.isFinite(previousActiveMs)
+    // Verifiers of all releases take the earliest activation. So an earlier one is added, and a later time moves them all.
+    const history = endorsed.map((it) =>
+      it.event === 'activated' && it.key === key && it.sinceMs < activeMs ? { ...it, sinceMs: activeMs } : it,
+    )
+    const added = isActive && activeMs < previousActiveMs ? [entryOf(ctx, 'activated', key, { sinceMs: activeMs })] : []
+    const before = { previousSinceMs, ...(isActive ? { previousActiveMs } : {}) }
+    const change = { sinceMs, previousSinceMs, activeSinceMs: isActive ? activeMs : null }
+    ctx.emit('pki/corrected', { ...causeOf(ctx, instrument, reason), number: key, ...change })
+    const corrected = { ...entryOf(ctx, 'corrected', key, { sinceMs, reason }), ...before }
+    storeLife(ctx, { ...record, history }, corrected, ...added)
+    return { instrument, key, ...change }
+  },
+})

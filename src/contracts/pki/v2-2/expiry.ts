@@ -1,0 +1,49 @@
+import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../domain/pki/key-status.js'
+import { verifiedUntilMs } from '../../../domain/pki/legal-life.js'
+import type { TimeMs } from '../../../types/index.js'
+import type { Json, Method } from '../../engine/contract.js'
+import { instruments } from '../records.js'
+
+/** A new key expires no later than the one that it succeeds. */
+
+interface NewKey {
+  readonly instrument: string
+  readonly key?: number
+  readonly usages?: readonly KeyUsage[]
+  readonly validUntilMs?: TimeMs
+}
+
+type UsagesOf = (args: NewKey, record: InstrumentRecord) => readonly KeyUsage[]
+
+export const ofAddedKey: UsagesOf = ({ usages = ['measure'] }) => usages
+export const ofReplacedKey: UsagesOf = ({ key }, record) => keyOf(record, key ?? defaultKey(record))?.usages ?? []
+
+/** Returns the latest expiry of a new key. Once the old one has passed, only an authority's period gives more time. */
+function latestExpiryMs(record: InstrumentRecord, usages: readonly KeyUsage[], nowMs: TimeMs): TimeMs {
+  const activated = record.keys.filter(({ number }) =>
+    record.history.some(({ event, key }) => event === 'activated' && key === number),
+  )
+  const expiries = usages.map((usage) => activated.findLast((key) => key.usages.includes(usage))?.validUntilMs)
+  const expiryMs = Math.min(...expiries.map((it) => it ?? Number.POSITIVE_INFINITY))
+  return expiryMs > nowMs ? expiryMs : Math.max(expiryMs, verifiedUntilMs(record, nowMs) ?? 0)
+}
+
+/** Returns a method whose new key inherits the expiry if the call states none, and cannot exceed it. */
+export const keepingExpiry = <A, J extends Json, R extends string>(
+  method: Method<A, J, R>,
+  usagesOf: UsagesOf,
+): Method<A, J, R | 'pki/expiry-extended'> => ({
+  ...method,
+  refusals: [...method.refusals, 'pki/expiry-extended'],
+  handler(ctx, args: NewKey) {
+    const record = instruments.get(ctx.state, args.instrument)
+    const latestMs = record && latestExpiryMs(record, usagesOf(args, record), ctx.timeMs)
+    if (latestMs === undefined || latestMs === Number.POSITIVE_INFINITY) return method.handler(ctx, args as never)
+    const inherited = latestMs > ctx.timeMs ? { validUntilMs: latestMs } : {}
+    const given = { ...inherited, ...args }
+    // The refusals of the method come first. A later one drops its changes.
+    const result = method.handler(ctx, given as never)
+    if (given.validUntilMs !== undefined && given.validUntilMs <= latestMs) return result
+    return ctx.refuse('pki/expiry-extended', `a new key of ${args.instrument} must expire at ${latestMs} or before`)
+  },
+})

@@ -1,0 +1,70 @@
+import { type InstrumentRecord, isOver, statusAt } from '../../../domain/pki/key-status.js'
+import { exchangeProblem, isExchanged } from '../../../domain/pki/legal-life.js'
+import { Name, Time } from '../../engine/argument-types.js'
+import { defineMethod, type MethodContext } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { organizations } from '../../identity/records.js'
+import { Instrument, Reason } from '../arguments.js'
+import { entryOf, loadInstrument, pastTime } from '../instrument.js'
+import { causeOf, storeLife } from './life-events.js'
+
+/** What operators do with their instruments: they pass them on, and exchange them. */
+
+const REFUSALS = ['pki/unknown-instrument', 'pki/other-operator', 'pki/already-recorded', 'pki/history-full'] as const
+
+function demandOperator(ctx: MethodContext<'pki/other-operator'>, { instrument, operator }: InstrumentRecord): void {
+  if (operator !== ctx.caller.organization) ctx.refuse('pki/other-operator', `${operator} operates ${instrument}`)
+}
+
+export const transfer = defineMethod({
+  summary: 'Passes an instrument to another operator, as of the block. The caller is its operator, or an NMI.',
+  args: object({ instrument: Instrument, operator: Name, reason: Type.Optional(Reason) }),
+  roles: 'any',
+  signed: true,
+  events: ['pki/transferred', 'pki/serial-listed'],
+  refusals: [...REFUSALS, 'pki/unknown-organization'],
+  handler(ctx, { instrument, operator, reason = '' }) {
+    const record = loadInstrument(ctx, instrument)
+    if (operator === record.operator) return ctx.refuse('pki/already-recorded', `${operator} operates ${instrument}`)
+    if (!ctx.caller.roles.includes('nmi')) demandOperator(ctx, record)
+    const next = organizations.get(ctx.other('identity'), operator)
+    if (next === undefined || next.ended !== undefined) {
+      return ctx.refuse('pki/unknown-organization', `${operator} is not an organization of the network`)
+    }
+    const change = { from: record.operator, to: operator }
+    ctx.emit('pki/transferred', { ...causeOf(ctx, instrument, reason), ...change })
+    storeLife(ctx, { ...record, operator }, { ...entryOf(ctx, 'transferred', null, { reason }), ...change })
+    return { instrument, ...change, sinceMs: ctx.timeMs }
+  },
+})
+
+export const exchange = defineMethod({
+  summary:
+    'Records that `successor` took the place of an instrument at a time, and retires the keys of the old one just after it. The caller operates both.',
+  args: object({ instrument: Instrument, successor: Instrument, sinceMs: Time, reason: Type.Optional(Reason) }),
+  roles: 'any',
+  signed: true,
+  events: ['pki/exchanged', 'pki/retired', 'pki/installed', 'pki/serial-listed'],
+  refusals: [...REFUSALS, 'pki/invalid-since-in-future', 'pki/bad-exchange'],
+  handler(ctx, { instrument, successor, sinceMs, reason = '' }) {
+    const [old, next] = [loadInstrument(ctx, instrument), loadInstrument(ctx, successor)]
+    demandOperator(ctx, old)
+    demandOperator(ctx, next)
+    if (isExchanged(old, successor, pastTime(ctx, sinceMs))) {
+      return ctx.refuse('pki/already-recorded', `${successor} took the place of ${instrument} at this time`)
+    }
+    const problem = exchangeProblem(old, next, sinceMs)
+    if (problem !== undefined) return ctx.refuse('pki/bad-exchange', problem)
+    const cause = causeOf(ctx, instrument, reason)
+    // A final reading at the time of the exchange still counts. Verifiers of earlier releases see only the retirement.
+    const after = { sinceMs: sinceMs + 1 }
+    const keys = old.keys.filter(({ number }) => !isOver(statusAt(old, number, after.sinceMs)))
+    ctx.emit('pki/exchanged', { ...cause, successor, sinceMs })
+    for (const { number } of keys) ctx.emit('pki/retired', { ...cause, number, ...after })
+    ctx.emit('pki/installed', { ...cause, instrument: successor, predecessor: instrument, sinceMs })
+    const retired = keys.map(({ number }) => entryOf(ctx, 'retired', number, after))
+    storeLife(ctx, old, { ...entryOf(ctx, 'exchanged', null, { sinceMs, reason }), successor }, ...retired)
+    storeLife(ctx, next, { ...entryOf(ctx, 'installed', null, { sinceMs, reason }), predecessor: instrument })
+    return { instrument, successor, sinceMs }
+  },
+})

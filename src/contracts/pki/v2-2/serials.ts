@@ -1,0 +1,54 @@
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
+import { Limit } from '../../engine/argument-types.js'
+import { defineQuery, type Json, type Method, type MethodContext } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { hashText } from '../../engine/text.js'
+import { object, Type } from '../../engine/type.js'
+import { Instrument, Serial } from '../arguments.js'
+import { instruments } from '../records.js'
+
+/** The index of instruments by serial number. Manufacturers choose their numbers, so several can have the same one. */
+
+/** A serial number may contain slashes, so the key has its SHA-256. */
+const serials = table<string, [serialHash: string, instrument: string]>('serials')
+
+type Listing = Pick<MethodContext<never, 'pki/serial-listed'>, 'state' | 'crypto' | 'emit'>
+
+/** Adds an instrument to the index unless it is there. One that an earlier version registered is not. */
+export function listSerial(ctx: Listing, { instrument, serial }: InstrumentRecord): void {
+  if (serial === null) return
+  const hash = hashText(ctx.crypto, serial)
+  if (serials.has(ctx.state, [hash, instrument])) return
+  serials.set(ctx.state, [hash, instrument], instrument)
+  ctx.emit('pki/serial-listed', { instrument, serial })
+}
+
+export function unlistSerial(ctx: Listing, { instrument, serial }: InstrumentRecord): void {
+  if (serial !== null) serials.delete(ctx.state, [hashText(ctx.crypto, serial), instrument])
+}
+
+/** Returns a method that also lists the instrument that it registers. */
+export const listingSerial = <A, J extends Json, R extends string>(method: Method<A, J, R>): Method<A, J, R> => ({
+  ...method,
+  events: [...method.events, 'pki/serial-listed'],
+  handler(ctx, args: { readonly instrument: string; readonly serial?: string }) {
+    const result = method.handler(ctx, args as never)
+    if (args.serial !== undefined) listSerial(ctx, instruments.expect(ctx.state, args.instrument))
+    return result
+  },
+})
+
+export const bySerial = defineQuery({
+  summary: 'The instruments with exactly this serial number, as the query `instruments` lists them.',
+  args: object({ serial: Serial, limit: Type.Optional(Limit), after: Type.Optional(Instrument) }),
+  refusals: [],
+  async handler(ctx, { serial, ...page }) {
+    const ids = await serials.list(ctx, { ...page, within: hashText(ctx.crypto, serial) })
+    return ids.map((id) => {
+      const record = instruments.expect(ctx.state, id)
+      const { instrument, type, organization, operator, keys } = record
+      const status = standingOf(record, defaultKey(record))
+      return { instrument, type, organization, operator, keys: keys.length, status }
+    })
+  },
+})
