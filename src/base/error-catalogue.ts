@@ -717,6 +717,10 @@ export const ERROR_GROUPS = {
         title: 'The instrument has several records with this counter',
         remedy: 'Request the proof by the id of the record, or add the parameter `key` or `stream`.',
       },
+      'gateway/no-answer': {
+        title: 'A command cannot reach the gateway, or something else answers',
+        remedy: 'Check that the gateway runs, and that --gateway has its address.',
+      },
       'gateway/unreadable': {
         title: 'Set aside: the content is no record, or is damaged',
         remedy: 'Correct the sender, deliver the record again, and discard the entry.',

@@ -86,7 +86,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/export.js')).exportBlocks,
   },
   verify: {
-    description: 'verify a file of evidence offline: receipt, proof, export, meter record or certificate',
+    description: 'verify a file of evidence offline: receipt, proof, export, series, meter record or certificate',
     load: async () => (await import('./commands/verify/index.js')).verify,
   },
   org: {

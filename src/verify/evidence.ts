@@ -9,7 +9,9 @@ import {
   type ProvenState,
   readBatchRecord,
   readFleetRecord,
+  readSeries,
   readStateFile,
+  type SeriesVerdict,
 } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import { parseKeyText } from '../formats/containers/key-text.js'
@@ -26,9 +28,9 @@ import type { GivenKey } from './records.js'
 
 /** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
 export interface EvidenceOptions {
-  /** Genesis of the network. Receipts, proofs, records of batches and exports need it. */
+  /** Genesis of the network. Receipts, proofs, records of batches, series and exports need it. */
   readonly genesis?: Genesis | undefined
-  /** Text of a newer file of `etalon meter proof`, for an anchored record. It shows later revocations of the key. */
+  /** Text of a newer file of `etalon meter proof`, for an anchored record or a series. It shows later revocations of the key. */
   readonly proof?: string | undefined
   /** Public key of the meter: PEM, hexadecimal or base64. Without it, the key that the file states is used. */
   readonly publicKey?: string | undefined
@@ -38,6 +40,13 @@ export interface EvidenceOptions {
   readonly trust?: readonly (Uint8Array | string)[] | undefined
   /** Certificate revocation lists, in PEM or DER. */
   readonly crl?: readonly (Uint8Array | string)[] | undefined
+  /** The amount on the bill, such as `30 kWh`, for a series or for signed records. See `bill` in the verdict. */
+  readonly billed?: string | undefined
+  /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the series. */
+  readonly fromMs?: number | undefined
+  readonly toMs?: number | undefined
+  /** OBIS code of the billed register of a series. By default the only one, or the total of imported energy. */
+  readonly register?: string | undefined
 }
 
 /** The kind of a file, whether it is valid, and what it contains. */
@@ -50,6 +59,7 @@ export type EvidenceVerdict =
   | ({ readonly kind: 'block-export' } & ExportSummary)
   | ({ readonly kind: 'records' } & RecordsVerdict)
   | ({ readonly kind: 'certificate' } & CertificateVerdict)
+  | ({ readonly kind: 'series' } & SeriesVerdict)
 
 /**
  * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
@@ -67,6 +77,9 @@ export type EvidenceVerdict =
  * @example
  * const verdict = await verifyEvidence(await readFile('session.xml'), { publicKey: await readFile('meter.pem', 'utf8') })
  * if (verdict.kind === 'records' && verdict.valid) console.log(verdict.records.flatMap(({ readings }) => readings))
+ * @example
+ * const verdict = await verifyEvidence(await readFile('march.json'), { genesis, billed: '30 kWh' })
+ * if (verdict.kind === 'series') console.log(verdict.complete, verdict.energy?.kWh, verdict.bill?.verdict)
  */
 export async function verifyEvidence(
   file: Uint8Array | string,
@@ -90,7 +103,7 @@ export async function verifyEvidence(
 async function verifyProven(
   kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
   text: string,
-  { genesis, proof }: EvidenceOptions,
+  { genesis, proof, billed, fromMs, toMs, register }: EvidenceOptions,
 ): Promise<EvidenceVerdict> {
   if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
   const light = new LightClient(genesis, nativeSuite)
@@ -110,6 +123,8 @@ async function verifyProven(
       const verdict = readFleetRecord(light, nativeSuite, text, proof)
       return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
     }
+    case 'series':
+      return { kind, ...(await readSeries(light, nativeSuite, text, { proof, billed, fromMs, toMs, register })) }
     case 'log-export':
       return { kind, valid: true, ...verifyLogExport(light, text) }
     case 'block-export':

@@ -1,6 +1,6 @@
 /**
- * Verifies files of evidence without a network: receipts, proofs, exports, signed meter records and calibration
- * certificates. It runs in Node, and takes the content of a file, so it opens no file either.
+ * Verifies files of evidence without a network: receipts, proofs, exports, signed meter records, their series, and
+ * calibration certificates. It runs in Node, and takes the content of a file, so it opens no file either.
  * @example
  * import { verifyEvidence } from 'etalon/verify'
  *
@@ -9,6 +9,7 @@
  */
 
 export { EtalonError } from '../base/errors.js'
+export type { BillVerdict, SeriesEnergy, SeriesFinding, SeriesVerdict } from '../client/index.js'
 export { parseGenesis } from '../codec/genesis.js'
 export type { Reading } from '../formats/frozen/reading.js'
 export type { ExportSummary } from './block-export.js'

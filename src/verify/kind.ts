@@ -15,8 +15,19 @@ export type EvidenceKind =
   | 'block-export'
   | 'records'
   | 'certificate'
+  | 'series'
 
-type OptionName = 'genesis' | 'proof' | 'publicKey' | 'curve' | 'trust' | 'crl'
+type OptionName =
+  | 'genesis'
+  | 'proof'
+  | 'publicKey'
+  | 'curve'
+  | 'trust'
+  | 'crl'
+  | 'billed'
+  | 'fromMs'
+  | 'toMs'
+  | 'register'
 
 /** Each kind in words, and the options that apply to it. */
 export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
@@ -25,6 +36,10 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     state: { name: 'a proof of the state', options: ['genesis'] },
     'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof'] },
     'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof'] },
+    series: {
+      name: 'a series of meter records',
+      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register'],
+    },
     'log-export': { name: 'an export of the logbook', options: ['genesis'] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve'] },
@@ -36,10 +51,11 @@ const BY_FORMAT = new Map<unknown, EvidenceKind>([
   ['etalon-state-1', 'state'],
   ['etalon-batch-record-1', 'batch-record'],
   ['etalon-fleet-record-1', 'fleet-record'],
+  ['etalon-series-1', 'series'],
   ['etalon-log-export-1', 'log-export'],
 ])
 
-/** Bytes at the start of a file that show an export of blocks, and most certificates. */
+/** Bytes at the start of a file that show an export of blocks, and most series and certificates. */
 export const HEAD_BYTES = 64 * 1024
 
 /**
@@ -69,14 +85,24 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
 }
 
 /** Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest. */
-export function kindOfHead(bytes: Uint8Array): 'block-export' | 'certificate' | undefined {
+export function kindOfHead(bytes: Uint8Array): 'block-export' | 'certificate' | 'series' | undefined {
   const head = bytes.subarray(0, HEAD_BYTES)
   if (SIGNED_DATA.test(toHex(head.subarray(0, 20)))) return 'certificate'
   // XML may be in UTF-16 without a byte order mark.
   const text = fileText(head).replaceAll('\0', '')
   if (PEM_CONTAINER.test(text) || rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
+  if (beginsSeries(text)) return 'series'
   return beginsExport(text) ? 'block-export' : undefined
 }
+
+/** A tool that sorts members puts the long list of closings before the format. */
+function beginsSeries(text: string): boolean {
+  if (!SERIES_MEMBER.test(text)) return false
+  return OWN_FORMAT.exec(text)?.[1]?.startsWith('etalon-series-') ?? CLOSINGS.test(text)
+}
+
+const SERIES_MEMBER = /^\s*\{\s*"(?:format|instrument|fromMs|toMs|states|start|closings)"/
+const CLOSINGS = /"closings"\s*:\s*\[\s*\{\s*"(?:root|timeMs|proof|entries)"/
 
 function beginsExport(text: string): boolean {
   const [line = ''] = text.trimStart().split(/[\r\n]/, 1)

@@ -21,6 +21,7 @@ import {
 import { list } from './list.js'
 import { readings } from './readings.js'
 import { anchor, signRecord, verifyRecord } from './records.js'
+import { series } from './series.js'
 import { check, proof, show, status } from './status.js'
 import { verifyFile } from './verify-offline.js'
 
@@ -54,6 +55,7 @@ export const meter = group('meter')
   .addCommand(anchor)
   .addCommand(verifyRecord)
   .addCommand(readings)
+  .addCommand(series)
   .addCommand(verifyFile)
   .addCommand(anchorBatch)
   .addCommand(extract)

@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
-import { fileText } from '../../../base/file-text.js'
+import { encodingOf, fileText } from '../../../base/file-text.js'
 import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../verify/kind.js'
 import { readCertificateBytes } from '../../certificate-files.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
@@ -13,7 +13,7 @@ export type Evidence =
 
 /**
  * Finds out what a path is. The first bytes of a file decide which limit applies before the rest is read.
- * @throws EtalonError `cli/unreadable`, `dcc/too-large`, and those of `kindOf`
+ * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `proof/too-large`, and those of `kindOf`
  */
 export async function openEvidence(path: string): Promise<Evidence> {
   if (existsSync(join(path, 'ledger', 'CURRENT'))) return { kind: 'ledger', data: path }
@@ -23,6 +23,11 @@ export async function openEvidence(path: string): Promise<Evidence> {
   const kind = head && kindOfHead(head)
   if (kind === 'block-export') return { kind }
   if (kind === 'certificate') return { kind, bytes: readCertificateBytes(path) }
+  if (head !== undefined && kind === 'series') {
+    const { SERIES_LENGTH_MAX, tooLarge } = await import('../../../client/series/file.js')
+    const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
+    return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
+  }
   // Only the JSON files of etalon may be larger than a file of records.
   const mayBeJson = head === undefined || /^\s*(?:\{|$)/.test(fileText(head))
   const bytes = readBinaryFile(path, mayBeJson ? FILE_BYTES_MAX.text : FILE_BYTES_MAX.record)

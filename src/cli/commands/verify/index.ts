@@ -1,5 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
+import { fileText } from '../../../base/file-text.js'
 import { KINDS } from '../../../verify/kind.js'
+import { genesisOf } from '../../network.js'
 import { CheckFailed, errorDocument, failUnless, printJson, say, sayError, usage } from '../../output.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
@@ -16,7 +18,9 @@ export const verify = declared.action(async (path, options) => {
     if (options.json !== true) say(`${path} was read as ${ALL_KINDS[evidence.kind].name}`)
     failUnless(failed === undefined)
   } catch (error) {
-    if (!(error instanceof EtalonError && error.code.startsWith('receipt/'))) throw error
+    if (!(error instanceof EtalonError)) throw error
+    if (error.code === 'verify/bad-option') throw usage(error.message, error.remedy)
+    if (!/^(?:receipt|proof)\//.test(error.code)) throw error
     sayError(error)
     if (options.json === true) printJson({ valid: false, error: errorDocument(error) })
     throw new CheckFailed()
@@ -26,7 +30,13 @@ export const verify = declared.action(async (path, options) => {
 const ALL_KINDS = { ...KINDS, ledger: { name: 'the data folder of a replica', options: ['genesis'] } } as const
 
 /** Options that only the command has, and the option of the library that has the same kinds of files. */
-const APPLIES_LIKE: Readonly<Record<string, string>> = { up: 'genesis', page: 'proof' }
+const APPLIES_LIKE: Readonly<Record<string, string>> = {
+  up: 'genesis',
+  page: 'proof',
+  from: 'fromMs',
+  to: 'toMs',
+  zone: 'fromMs',
+}
 
 /** Refuses an option that does not apply, because its user would believe in a check that was not made. */
 function refuseOthers(path: string, kind: Evidence['kind'], { json: _, ...options }: VerifyOptions): void {
@@ -47,6 +57,8 @@ async function print(evidence: Evidence, path: string, options: VerifyOptions): 
       return (await import('./certificate.js')).printCertificate(evidence.bytes, options)
     case 'records':
       return (await import('./records.js')).printRecords(evidence.bytes, options)
+    case 'series':
+      return await (await import('./series.js')).printSeries(genesisOf(options), fileText(evidence.bytes), options)
     case 'ledger': {
       const { printLedger } = await import('../ledger.js')
       return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))

@@ -1,12 +1,23 @@
 import { checking, collect, type OptionsOf } from '../../command.js'
 
 export const declared = checking('verify')
-  .argument('<file>', 'receipt, proof, export, signed meter records, calibration certificate, or data folder')
+  .argument('<file>', 'receipt, proof, export, series, signed meter records, calibration certificate, or data folder')
   .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
   .option(
     '--page <file>',
-    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given',
+    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given; for a series, a page that shows the verdict to a customer',
   )
+  .option(
+    '--billed <amount>',
+    "energy on the bill, such as '30 kWh', to compare with a series or with signed transactions",
+  )
+  .option('--from <time>', 'begin of the billed period, or its first day with --zone (default: that of the series)')
+  .option('--to <time>', 'end of the billed period; a date includes the whole day (default: that of the series)')
+  .option(
+    '--zone <zone>',
+    'time zone of dates and of the times shown, such as Europe/Berlin; dates need it (default: that of this machine)',
+  )
+  .option('--register <obis>', 'billed register of a series, such as 1.8.1 (default: the only one, or 1.8.0)')
   .option('--public-key <file>', 'public key of the meter, for signed records (default: the key that the file states)')
   .option('--curve <name>', 'curve of a public key that is only a point')
   .option(

@@ -19,7 +19,7 @@ import type { VerifyOptions } from './options.js'
 
 /** Verifies a file that a network has signed against its genesis, and prints the verdict. */
 export async function printProven(
-  { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' }>,
+  { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' | 'series' }>,
   path: string,
   options: VerifyOptions,
 ): Promise<void> {

@@ -100,6 +100,7 @@ REMEDIES: dict[str, str] = {
     "gateway/ambiguous": "Request the proof by the id of the record, or add the parameter `key` or `stream`.",
     "gateway/busy": "Repeat it later. A record that is delivered twice is anchored once.",
     "gateway/invalid-request": "Compare it with the routes in docs/how-to/run-a-gateway.md.",
+    "gateway/no-answer": "Check that the gateway runs, and that --gateway has its address.",
     "gateway/not-anchored": "Repeat the request later. After a recovery of the network, the gateway anchors lost records again. If this lasts, see `/v1/health`.",
     "gateway/not-entitled": "See `etalon meter show`. The gateway retries by itself when the instrument changes on the ledger.",
     "gateway/not-found": "A record may be unread yet, set aside or trimmed. See `/v1/health` and `/v1/aside`.",

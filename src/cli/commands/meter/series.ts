@@ -1,0 +1,55 @@
+import { EtalonError } from '../../../base/errors.js'
+import { timeText } from '../../../base/time-text.js'
+import { parseSeries } from '../../../client/series/file.js'
+import type { Genesis } from '../../../types/index.js'
+import { readBillPeriod } from '../../bill-period.js'
+import { checking, collect, type OptionsOf } from '../../command.js'
+import { refuseExisting, writeNewFile } from '../../files.js'
+import { callGateway, GATEWAY, GATEWAY_TOKEN } from '../../gateway-call.js'
+import { genesisOf } from '../../network.js'
+import { printResult, readInteger, say } from '../../output.js'
+import { printSeries } from '../verify/series.js'
+
+const declared = checking('series')
+  .description('save the records of a period from a gateway as one file, with which a customer checks a bill')
+  .argument('<instrument>', 'id of the instrument')
+  .requiredOption('--from <time>', 'begin of the period, such as 2026-03-01T00:00:00+01:00, or a date with --zone')
+  .requiredOption('--to <time>', 'end of the period; a date includes the whole day')
+  .option('--zone <zone>', 'time zone of dates and of times without an offset, such as Europe/Berlin or +01:00')
+  .requiredOption('--out <file>', 'file to write')
+  .option('--user <id>', 'show only the records with this id of a user, and hide all others')
+  .option('--counter <n>', 'show only the record with this counter, and hide all others; may be repeated', collect)
+  .option(...GATEWAY)
+  .option(...GATEWAY_TOKEN)
+
+/** Saves a series, and verifies it if a genesis is at hand. */
+export const series = declared.action(async (instrument, options) => {
+  const { out, user, counter, zone, json } = options
+  const { fromMs = 0, toMs = 0 } = readBillPeriod(options)
+  const counters = counter
+    ?.flatMap((it) => it.split(','))
+    .map((it) => readInteger('--counter', it, 0, Number.MAX_SAFE_INTEGER))
+  const genesis = genesisAtHand(options)
+  refuseExisting(out)
+  const query = { from: timeText(fromMs), to: timeText(toMs), user, counters: counters?.join(',') }
+  const text = await callGateway(options, `/v1/instruments/${encodeURIComponent(instrument)}/series`, { query })
+  const file = parseSeries(text)
+  if (file.instrument !== instrument || file.fromMs !== fromMs || file.toMs !== toMs) {
+    throw new EtalonError('gateway/no-answer', `${options.gateway} sent the series of another instrument or period`)
+  }
+  writeNewFile(out, text)
+  if (genesis === undefined) {
+    return printResult(json, { file: out }, `series written to ${out}; not verified, because no genesis file is given`)
+  }
+  say(`series written to ${out}`)
+  await printSeries(genesis, text, { zone, json }, { file: out })
+})
+
+function genesisAtHand(options: OptionsOf<typeof declared>): Genesis | undefined {
+  try {
+    return genesisOf(options)
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'cli/usage') return undefined
+    throw error
+  }
+}

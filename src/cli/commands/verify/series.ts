@@ -1,0 +1,65 @@
+import { LightClient } from '../../../client/light-client.js'
+import { readSeries, type SeriesVerdict } from '../../../client/series/verdict.js'
+import { nativeSuite } from '../../../crypto/native.js'
+import type { Genesis } from '../../../types/index.js'
+import { seriesPage } from '../../../verify/bill/page.js'
+import { type SeriesReport, seriesReport } from '../../../verify/bill/report.js'
+import { readBillPeriod, readZone } from '../../bill-period.js'
+import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
+import { failUnless, printJson, printResult, say } from '../../output.js'
+import { indent, wrap } from '../../table.js'
+import type { VerifyOptions } from './options.js'
+
+type SeriesFlags = {
+  readonly [Name in 'billed' | 'register' | 'from' | 'to' | 'zone' | 'proof' | 'page' | 'json']?:
+    | VerifyOptions[Name]
+    | undefined
+}
+
+/**
+ * Verifies a series, compares it with the bill, and prints the verdict.
+ * @param more further members of the result in JSON
+ */
+export async function printSeries(
+  genesis: Genesis,
+  text: string,
+  flags: SeriesFlags,
+  more: object = {},
+): Promise<void> {
+  const { billed, register, page, json } = flags
+  const period = readBillPeriod(flags)
+  refuseExisting(page)
+  const proof = flags.proof === undefined ? undefined : readTextFile(flags.proof)
+  const light = new LightClient(genesis, nativeSuite)
+  const verdict = await readSeries(light, nativeSuite, text, { ...period, billed, register, proof })
+  if (page !== undefined) {
+    writeNewFile(page, seriesPage(verdict, readZone(flags.zone), light, flags))
+    say(`page written to ${page}`)
+  }
+  const { valid, energy, bill } = verdict
+  // The zone of the machine takes long to find, and JSON does not need it.
+  if (json === true)
+    printJson({ kind: 'series', ...verdict, energy: energy && { ...energy, steps: undefined }, ...more })
+  else printResult(false, undefined, textOf(verdict, seriesReport(verdict, readZone(flags.zone))))
+  failUnless(valid && (bill === null || bill.verdict === 'matches'))
+}
+
+const BILL = { matches: 'the bill matches', differs: 'the bill DIFFERS', undecided: 'the bill is NOT DECIDED' } as const
+
+const LABEL_WIDTH = 16
+
+function textOf({ valid, complete, bill }: SeriesVerdict, report: SeriesReport): string {
+  const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
+  const rows: readonly (readonly [string, string])[] = [
+    ...report.summary,
+    ...report.details,
+    ...report.findings.map(([code, text]) => ['finding', code === null ? text : `${code}: ${text}`] as const),
+    ...report.notProven.map((text) => ['not proven', text] as const),
+  ]
+  const lines = rows.map(([label, text]) => {
+    const value = indent(wrap(text, 98 - LABEL_WIDTH), ' '.repeat(LABEL_WIDTH)).trimStart()
+    return `${label.toLowerCase().padEnd(LABEL_WIDTH)}${value}`
+  })
+  const title = bill === null ? state : `${state}; ${BILL[bill.verdict]}`
+  return `${title}\n${indent([wrap(report.sentence, 98), '', ...lines].join('\n'))}`
+}
