@@ -712,6 +712,28 @@ export const ERROR_GROUPS = {
         remedy:
           'Repeat the request later. After a recovery of the network, the gateway anchors lost records again. If this lasts, see `/v1/health`.',
       },
+      'gateway/not-closed': {
+        status: 409,
+        title: 'No final closing has these records',
+        remedy: 'Check the id of the instrument. Wait for the next closing, or ask for one with `POST /v1/closings`.',
+      },
+      'gateway/other-archive': {
+        status: 409,
+        title: 'Another gateway, or a lost data folder, has the current archive of the organization',
+        remedy:
+          'Close at that gateway. If its folder is lost for good, open a new archive with `POST /v1/archive?replace=NUMBER`.',
+      },
+      'gateway/archive-behind': {
+        status: 409,
+        title: 'The ledger has closings that the data folder of the gateway lacks',
+        remedy:
+          'Restore a backup that was made after the newest closing. If there is none, open a new archive with `POST /v1/archive?replace=NUMBER`.',
+      },
+      'gateway/held': {
+        status: 409,
+        title: 'The records are held, and cannot be erased',
+        remedy: 'List the holds with `GET /v1/holds`, and release this one when the dispute is over.',
+      },
       'gateway/ambiguous': {
         status: 409,
         title: 'The instrument has several records with this counter',

@@ -20,7 +20,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   'fleet-record': 1,
   founder: 1,
   'fuel-opening': 1,
-  gateway: 1,
+  gateway: 2,
   genesis: 1,
   keys: 1,
   'log-export': 1,

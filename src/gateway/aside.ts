@@ -47,7 +47,11 @@ export async function discardAside(
   return entries.length
 }
 
-function takeAside(store: Store, numbers: readonly number[], action: 'retry' | 'discard'): Promise<readonly Aside[]> {
+export function takeAside(
+  store: Store,
+  numbers: readonly number[],
+  action: 'retry' | 'discard',
+): Promise<readonly Aside[]> {
   return store.update((change) => {
     const entries = numbers.flatMap((number) => change.get(KEYS.aside(number)) ?? [])
     for (const { number, delivery, awaits } of entries) {

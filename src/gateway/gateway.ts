@@ -3,10 +3,12 @@ import { toHex } from '../base/bytes.js'
 import type { EtalonError } from '../base/errors.js'
 import { diskOf } from '../node/disk.js'
 import type { Logger } from '../ports.js'
-import type { AsideEvent } from './anchoring/anchored.js'
-import { Archive } from './archive.js'
+import { Keeper, type KeeperOptions } from './archive/keeper.js'
+import { eventsOf } from './events.js'
+import { archiveRoutes, closingDocument } from './http/archive.js'
 import { asideRoutes } from './http/aside.js'
 import { deliveryRoutes, type Tickets } from './http/deliveries.js'
+import { findingRoutes } from './http/findings.js'
 import { recordRoutes } from './http/records.js'
 import { createServer, type HttpOptions, listen } from './http/server.js'
 import { Inbox } from './inbox.js'
@@ -16,15 +18,17 @@ import type { Input } from './inputs/input.js'
 import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
 import { type Observed, registryOf, Totals } from './metrics.js'
 import type { Network } from './network.js'
-import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
+import { PASS_MS, Pipeline, type PipelineOptions } from './pipeline.js'
+import { Proofs } from './proofs.js'
 import { Recoveries } from './recovery/recoveries.js'
+import { LevelArchive } from './store/level-archive.js'
 import { openStore } from './store/open-store.js'
 import { Trouble } from './trouble.js'
 
 /** Time for which a stop waits for the broker, and then for the replicas, ms. The next start finds what they did. */
 const STOP_WAIT_MS = 3_000
 
-export interface GatewayOptions extends PipelineOptions {
+export interface GatewayOptions extends PipelineOptions, KeeperOptions {
   /** Folder of the store. */
   readonly data: string
   /** Waiting records from which the inputs take nothing. */
@@ -57,13 +61,19 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const observed = { store, inbox, trouble: new Trouble(logger), totals: new Totals(), logger }
   const tickets: Tickets = new Map()
   const recoveries = new Recoveries(network, options.passMs ?? PASS_MS)
-  const pipeline = new Pipeline(options, { ...observed, network, recoveries, events: eventsOf(observed, tickets) })
+  const stopping = new AbortController()
+  const archive = new LevelArchive(store, options.data)
+  const keeper = new Keeper(options, archive, { ...observed, network }, stopping.signal)
+  const events = eventsOf(observed, tickets)
+  const pipeline = new Pipeline(options, { ...observed, network, recoveries, archive, keeper, events })
   const inputs: Input[] = []
   let mqtt: MqttInput | undefined
 
   const registry = registryOf(observed)
   deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
-  recordRoutes(app, new Archive(store, network.client, recoveries))
+  recordRoutes(app, new Proofs(store, network.client, recoveries), archive)
+  archiveRoutes(app, { archive, keeper, pipeline, client: network.client })
+  findingRoutes(app, store)
   asideRoutes(app, observed)
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   app.get('/v1/health', async (_, reply) => {
@@ -71,8 +81,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
     return reply.code(health.healthy ? 200 : 503).send(health)
   })
 
-  const stopping = new AbortController()
-  let running: Promise<void> | undefined
+  let running: Promise<unknown> | undefined
   const briefly = (task: unknown): Promise<unknown> => Promise.race([task, sleep(STOP_WAIT_MS, 0, { ref: false })])
   const stop = async (): Promise<void> => {
     stopping.abort()
@@ -95,7 +104,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
       inputs.push(mqtt)
     }
     if (options.keepMs === 0) logger.warn({}, 'a time of 0 for --keep means for ever, so nothing is deleted')
-    running = pipeline.run(stopping.signal)
+    running = Promise.all([pipeline.run(stopping.signal), keeper.run(pipeline, options.passMs ?? PASS_MS)])
     return { url, failed: store.failed, stop }
   } catch (error) {
     await stop()
@@ -103,48 +112,24 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   }
 }
 
-function eventsOf({ totals, logger }: Observed, tickets: Tickets): PipelineModules['events'] {
-  /** Logs one line for each source and code, because a file can have thousands of records with the same fault. */
-  const setAside = (entries: readonly AsideEvent[]): void => {
-    const lines = new Map<string, { source: string; code: string; detail: string; entry: number; records: number }>()
-    for (const { source, code, detail, number } of entries) {
-      const line = lines.get(`${code} ${source}`) ?? { source, code, detail, entry: number, records: 0 }
-      line.records += 1
-      lines.set(`${code} ${source}`, line)
-      totals.addAside(code)
-    }
-    for (const line of lines.values()) logger.warn(line, 'set records aside')
-  }
-  return {
-    sorted(all) {
-      const entries: AsideEvent[] = []
-      for (const { delivery, outcomes } of all) {
-        for (const it of outcomes) {
-          if (it.outcome === 'set-aside') entries.push({ ...it, source: delivery.source })
-          else totals.records[it.outcome] += 1
-        }
-        if (delivery.ticket !== undefined) tickets.get(delivery.ticket)?.(outcomes)
-      }
-      setAside(entries)
-    },
-    anchored(records) {
-      totals.records.anchored += records
-      totals.transactions += 1
-    },
-    setAside,
-  }
-}
-
 /** @param isSubscribed absent without MQTT */
-async function healthOf({ store, inbox, trouble }: Observed, hasCaughtUp: boolean, isSubscribed: boolean | undefined) {
+async function healthOf(
+  { store, inbox, trouble, totals }: Observed,
+  hasCaughtUp: boolean,
+  isSubscribed: boolean | undefined,
+) {
   const full = await inbox.whyFull()
   const problems = {
     ...(hasCaughtUp ? {} : { network: 'the gateway is reading the instruments from the ledger' }),
     ...(isSubscribed === false ? { mqtt: 'the gateway is connecting to the broker' } : {}),
+    ...(store.counts.migrated === null
+      ? {}
+      : { migration: 'the gateway is converting the folder of an earlier release' }),
     ...Object.fromEntries(trouble.problems),
     ...(full === undefined ? {} : { full }),
   }
-  const { aside, instruments } = store.counts
-  const counts = { backlog: store.backlog, waitingFiles: inbox.pile?.files ?? 0, aside, instruments }
+  const { aside, instruments, findings } = store.counts
+  const closing = totals.closing === undefined ? null : closingDocument(totals.closing)
+  const counts = { backlog: store.backlog, waitingFiles: inbox.pile?.files ?? 0, aside, instruments, findings, closing }
   return { healthy: Object.keys(problems).length === 0, problems, warnings: trouble.warnings, ...counts }
 }

@@ -35,10 +35,11 @@ export const tooLarge = (source: string, bytes: number, bytesMax = DELIVERY_BYTE
   unreadable(source, `it has ${bytes} bytes, and the gateway reads at most ${bytesMax}`)
 
 /** Returns the delivery from which an accepted record can be judged again. */
-export const deliveryOf = ({ source, receivedMs, instrument, record }: Accepted): Delivery => ({
+export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }: Accepted): Delivery => ({
   source,
   receivedMs,
   instrument,
+  isClosed,
   text: JSON.stringify(record),
 })
 

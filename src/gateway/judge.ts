@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto'
 import { readCorrectedRecord } from '../client/corrected-record.js'
+import { chainTimeOf } from '../client/series/chain.js'
 import { nativeSuite } from '../crypto/native.js'
 import { judgeInAllZones } from '../domain/pki/batch-verdict.js'
 import type { InstrumentKey, InstrumentRecord } from '../domain/pki/key-status.js'
@@ -8,19 +9,22 @@ import { CONTRACT_FORMATS, checkRecord, type SignedRecord } from '../domain/pki/
 import { isProblem } from '../formats/frozen/problem.js'
 import type { TimeMs } from '../types/index.js'
 import { idName, idsOf, namesIn } from './directory/names.js'
-import { type Accepted, type Delivery, KEYS, type Reason } from './store/rows.js'
+import { isErased } from './store/erase.js'
+import { type Accepted, type Delivery, idPrefix, KEYS, type Reason } from './store/rows.js'
 import type { Rows } from './store/store.js'
 import type { ReadRecord } from './unpack.js'
+import type { Watch } from './watch.js'
 
 /** Finds the instrument of a record in the directory, and decides whether the record may be anchored. */
 
 export type Judgement =
-  | { readonly kind: 'accepted' | 'duplicate'; readonly accepted: Accepted; readonly signed: SignedRecord }
+  | { readonly kind: 'accepted' | 'duplicate' | 'erased'; readonly accepted: Accepted; readonly signed: SignedRecord }
   /** `awaits`: names in the directory whose change may change the judgement. */
   | { readonly kind: 'refused'; readonly reason: Reason; readonly awaits: readonly string[] }
 
 export interface Judging {
   readonly rows: Rows
+  readonly watch: Watch
   /** Organization that anchors. */
   readonly organization: string
   readonly nowMs: TimeMs
@@ -49,7 +53,8 @@ export function judge(judging: Judging, delivery: Delivery, read: ReadRecord): J
       if (signer === undefined) continue
       const accepted = acceptedOf(signer, delivery, read)
       const { signed } = signer
-      if (judging.rows.get(KEYS.record(accepted.id)) !== undefined) return { kind: 'duplicate', accepted, signed }
+      if (isErased(judging.rows, accepted)) return { kind: 'erased', accepted, signed }
+      if (isStored(judging, accepted)) return { kind: 'duplicate', accepted, signed }
       const against = objection(judging, signer)
       if (against === undefined) return { kind: 'accepted', accepted, signed }
       reason ??= against
@@ -57,6 +62,9 @@ export function judge(judging: Judging, delivery: Delivery, read: ReadRecord): J
   }
   return { kind: 'refused', reason: reason ?? unsigned([...names], found), awaits: [...names, ...found.map(idName)] }
 }
+
+const isStored = ({ rows, watch }: Judging, accepted: Accepted): boolean =>
+  rows.get(KEYS.record(accepted.id)) !== undefined || (accepted.isClosed !== true && watch.isClosed(accepted))
 
 function unsigned(names: readonly string[], found: readonly string[]): Reason {
   if (found.length > 0) return { code: 'records/bad-signature', detail: `no key of ${found.join(', ')} signed it` }
@@ -78,18 +86,26 @@ function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadR
   return undefined
 }
 
-/** Returns the part of their ids that the records of an instrument with one counter share. */
-export const idPrefix = (instrument: string, counter: number | null): string => `${instrument}~${counter ?? ''}~`
-
 /** The id covers what is signed, but not the signature: anyone can turn a signature of ECDSA into another good one. */
-function acceptedOf(signer: Signer, { source, receivedMs }: Delivery, { record }: ReadRecord): Accepted {
+function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, { record }: ReadRecord): Accepted {
   const { instrument } = signer.instrument
   const { seals, stream, counter = null } = signer.signed
   const key = signer.key.number
   const content = createHash('sha256').update(`${key} ${seals.map(({ bytes }) => bytes.length)} `)
   for (const { bytes } of seals) content.update(bytes)
   const id = idPrefix(instrument, counter) + content.digest('hex').slice(0, 32)
-  return { id, instrument, key, stream, counter, source, receivedMs, record }
+  return {
+    id,
+    instrument,
+    key,
+    stream,
+    counter,
+    timeMs: chainTimeOf(signer.signed),
+    source,
+    receivedMs,
+    record,
+    isClosed,
+  }
 }
 
 /** Applies the rules of `pki.anchor` on keys, which the proof of a record in a batch applies again. */

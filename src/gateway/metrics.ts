@@ -1,16 +1,21 @@
 import type { Registry } from 'prom-client'
 import { type MetricFamily, registryOfFamilies } from '../node/metric-families.js'
 import type { Logger } from '../ports.js'
+import type { Closing } from './archive/archive-store.js'
 import type { Inbox } from './inbox.js'
+import type { FindingCode } from './store/rows.js'
 import type { Store } from './store/store.js'
 import { PARTS, type Trouble, WARNINGS } from './trouble.js'
 
 /** Totals since the start. They are plain numbers, because a counter with labels is slow for every record. */
 export class Totals {
-  readonly records = { accepted: 0, duplicate: 0, anchored: 0 }
+  readonly records = { accepted: 0, duplicate: 0, anchored: 0, erased: 0 }
   /** By code. */
   readonly setAside: Record<string, number> = {}
-  readonly deleted = { record: 0, entry: 0 }
+  readonly deleted = { record: 0, entry: 0, erased: 0 }
+  readonly findings: Record<FindingCode, number> = { 'counter-conflict': 0, 'counter-gap': 0, 'value-decreasing': 0 }
+  /** The newest closing that is final. */
+  closing: Closing | undefined
   transactions = 0
   leftBehind = 0
 
@@ -38,7 +43,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   },
   {
     name: 'etalon_gateway_records_total',
-    help: 'Records that were accepted, recognized as a duplicate, or anchored.',
+    help: 'Records that were accepted, recognized as a duplicate, anchored, or dropped because their period is erased.',
     label: 'outcome',
     read: ({ totals }) => totals.records,
   },
@@ -60,9 +65,26 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   },
   {
     name: 'etalon_gateway_deleted_total',
-    help: 'Anchored records, and entries that were set aside, which the gateway deleted.',
+    help: 'What the gateway deleted: records by `--keep`, entries that were set aside, and records that were erased.',
     label: 'kind',
     read: ({ totals }) => totals.deleted,
+  },
+  {
+    name: 'etalon_gateway_findings_total',
+    help: 'Records that revealed a conflict, a gap or a decrease.',
+    label: 'code',
+    read: ({ totals }) => totals.findings,
+  },
+  {
+    name: 'etalon_gateway_findings',
+    help: 'Entries in the list of findings. A gap leaves it when its records arrive.',
+    label: 'code',
+    read: ({ store }) => store.counts.findings,
+  },
+  {
+    name: 'etalon_gateway_closed_timestamp_seconds',
+    help: 'Time of the newest final closing, or 0 if there is none.',
+    read: ({ totals }) => (totals.closing?.final?.timeMs ?? 0) / 1_000,
   },
   {
     name: 'etalon_gateway_waiting_files',

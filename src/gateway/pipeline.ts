@@ -1,9 +1,12 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import { EtalonError } from '../base/errors.js'
 import { NetworkClock } from '../client/network-clock.js'
 import type { TimeMs } from '../types/index.js'
 import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
 import { Singles } from './anchoring/singles.js'
+import type { ArchiveStore } from './archive/archive-store.js'
+import type { Intake, Keeper } from './archive/keeper.js'
 import { Follower } from './directory/follower.js'
 import type { Observed } from './metrics.js'
 import { type Network, witnessesOf } from './network.js'
@@ -11,6 +14,7 @@ import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
 import { type Sorted, Sorter, type SorterOptions } from './sorter.js'
 import { Steadiness } from './steadiness.js'
+import type { Counts } from './store/rows.js'
 import { Trimmer } from './trim.js'
 
 /** Shortest time from the start of one pass to the next, ms. It bounds the rate at which the directory is refreshed. */
@@ -21,6 +25,9 @@ const REFRESH_PASSES = 10
 const BACKOFF_PASSES = 8
 /** Difference between the clock of the machine and that of the network from which the gateway warns, ms. */
 const CLOCK_WARNING_MS = 60_000
+
+/** Time for which a request waits for deliveries that arrived before it, ms. */
+const READ_WAIT_MS = 10_000
 
 export interface PipelineOptions extends SorterOptions {
   /** Time for which a record waits for others: for a fuller batch, or for a single one with a lower counter, ms. */
@@ -34,6 +41,8 @@ export interface PipelineOptions extends SorterOptions {
 export interface PipelineModules extends Observed {
   readonly network: Network
   readonly recoveries: Recoveries
+  readonly archive: ArchiveStore
+  readonly keeper: Keeper
   readonly events: AnchoringEvents & { sorted(sorted: readonly Sorted[]): void }
 }
 
@@ -41,7 +50,7 @@ export interface PipelineModules extends Observed {
  * Moves records from the inbox to the ledger, in passes whose steps never overlap. The store holds all progress, so a
  * failed pass and a killed process need the same remedy: the next pass.
  */
-export class Pipeline {
+export class Pipeline implements Intake {
   readonly #options: PipelineOptions
   readonly #modules: PipelineModules
   readonly #passMs: number
@@ -54,6 +63,9 @@ export class Pipeline {
   readonly #networkClock: NetworkClock
   readonly #steadiness = new Steadiness()
   #refreshedMs = Number.NEGATIVE_INFINITY
+  /** The pages below this one do not wait for a fuller batch. */
+  #hurriedPages = 0
+  #hasEnded = false
 
   constructor(options: PipelineOptions, modules: PipelineModules) {
     const { store, network, events } = modules
@@ -61,13 +73,13 @@ export class Pipeline {
     this.#modules = modules
     this.#passMs = options.passMs ?? PASS_MS
     this.#follower = new Follower(store, network)
-    this.#repair = new Repair(modules, modules.recoveries, this.#follower)
-    this.#trimmer = new Trimmer(modules, network)
+    this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
-    this.#sorter = new Sorter(options, store, network)
+    this.#sorter = new Sorter(options, store, network, modules.trouble)
     // Both run in either mode, because an earlier start may have left records of the other one.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
+    this.#repair = new Repair(modules, modules.recoveries, this.#follower, this.#batches)
   }
 
   /** Whether the directory has been current since the start, and since the last recovery. */
@@ -75,9 +87,53 @@ export class Pipeline {
     return Number.isFinite(this.#refreshedMs)
   }
 
+  get isReady(): boolean {
+    return this.hasCaughtUp && !this.#repair.isDue && !this.#modules.trouble.problems.has('network')
+  }
+
+  get recoveries(): number {
+    return this.#modules.store.counts.recoveries.length
+  }
+
+  /** Waits a while until the deliveries that have arrived are read. @returns how many deliveries are unread otherwise */
+  async readInbox(waitMs = READ_WAIT_MS): Promise<number> {
+    const { store } = this.#modules
+    const { next } = store.counts.inbox
+    const isRead = ({ inbox, retries }: Counts): boolean => inbox.first >= next && retries.first === retries.next
+    return (await this.#until(isRead, waitMs)) ? 0 : store.counts.unread
+  }
+
+  /** Returns when the records that have arrived are anchored. @throws EtalonError `gateway/busy` */
+  async flush(): Promise<void> {
+    const { store, trouble } = this.#modules
+    const unread = await this.readInbox(Number.POSITIVE_INFINITY)
+    const { next } = store.counts.pages
+    this.#hurriedPages = next
+    const isAnchored = await this.#until(({ pages, paged }) => this.isReady && (pages.first >= next || paged === 0))
+    if (unread > 0 || !isAnchored) {
+      throw new EtalonError('gateway/busy', trouble.problems.get('network') ?? 'the gateway is stopping')
+    }
+    // Single records have no order among each other, and new ones may never stop.
+    await this.#until(({ singles }) => singles === 0, this.#options.waitMs + READ_WAIT_MS)
+  }
+
+  /** Waits for a state of the store, but not while the network fails. @returns whether it was reached */
+  async #until(isReached: (counts: Counts) => boolean, waitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const { store, trouble } = this.#modules
+    const endMs = performance.now() + waitMs
+    while (!isReached(store.counts)) {
+      if (this.#hasEnded || trouble.problems.has('network') || performance.now() > endMs) return false
+      await sleep(this.#passMs / 10)
+    }
+    return true
+  }
+
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
     const { trouble } = this.#modules
+    signal.addEventListener('abort', () => {
+      this.#hasEnded = true
+    })
     for (let passes = 1; !signal.aborted; ) {
       const startMs = performance.now()
       try {
@@ -94,22 +150,23 @@ export class Pipeline {
   }
 
   async #pass(signal: AbortSignal): Promise<void> {
-    const { store, events, trouble } = this.#modules
+    const { store, events, trouble, keeper } = this.#modules
     const { keepMs = 0 } = this.#options
+    if (store.counts.migrated !== null) await keeper.settle()
     const receivedByMs = await this.#singlesDueBy()
     // A record is judged by a directory that is newer than its arrival.
     const { inbox, unread } = store.counts
     await this.#refresh(signal, unread > 0 || trouble.problems.has('network') ? 0 : REFRESH_PASSES)
     while (!signal.aborted) {
-      const sorted = await this.#sorter.sort(inbox.next, await this.#networkTime())
+      const sorted = await this.#sorter.sort(inbox.next, await this.networkTime())
       if (sorted.length === 0) break
       events.sorted(sorted)
-      await this.#batches.anchor()
+      await this.#batches.anchor(this.#hurriedPages)
       await this.#refresh(signal, REFRESH_PASSES)
     }
     await this.#trimmer.dateAside()
-    if (keepMs > 0) await this.#repeat(signal, () => this.#trimmer.trim(keepMs))
-    await this.#repeat(signal, () => this.#batches.anchor())
+    if (keepMs > 0) await this.#repeat(signal, () => this.#trimmer.trim(keepMs, keeper))
+    await this.#repeat(signal, () => this.#batches.anchor(this.#hurriedPages))
     if (receivedByMs !== undefined) await this.#repeat(signal, () => this.#singles.anchor(receivedByMs))
   }
 
@@ -126,7 +183,7 @@ export class Pipeline {
   }
 
   /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
-  async #networkTime(): Promise<TimeMs> {
+  async networkTime(): Promise<TimeMs> {
     const { trouble } = this.#modules
     const nowMs = await this.#networkClock.nowMs()
     const { aheadMs } = this.#networkClock
@@ -138,7 +195,7 @@ export class Pipeline {
 
   /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
   async #refresh(signal: AbortSignal, passes: number): Promise<void> {
-    const { recoveries, network } = this.#modules
+    const { recoveries, network, keeper } = this.#modules
     const repair = this.#repair
     if (!repair.isDue && performance.now() - this.#refreshedMs < passes * this.#passMs) return
     await recoveries.learn()
@@ -148,7 +205,7 @@ export class Pipeline {
     if (!repair.isDue) await this.#follower.catchUp()
     while (repair.isDue) {
       this.#refreshedMs = Number.NEGATIVE_INFINITY
-      await repair.run(signal)
+      await keeper.exclusively(() => repair.run(signal))
     }
     this.#refreshedMs = performance.now()
   }

@@ -1,4 +1,5 @@
 import { isProblem } from '../formats/frozen/problem.js'
+import { namesUser } from '../formats/user.js'
 import type { TimeMs } from '../types/index.js'
 import { addPages } from './anchoring/batches.js'
 import { addSingle } from './anchoring/singles.js'
@@ -6,13 +7,21 @@ import { setAside } from './aside.js'
 import { GROUP_SIZE } from './inbox.js'
 import { type Judgement, type Judging, judge } from './judge.js'
 import type { Network } from './network.js'
-import { type Accepted, type Delivery, KEYS, type Mode, type Reason } from './store/rows.js'
+import { type Accepted, type Delivery, type FindingCode, KEYS, type Mode, type Reason } from './store/rows.js'
 import { type Change, need, type Store } from './store/store.js'
+import type { Trouble } from './trouble.js'
 import { type Unpacked, unpack } from './unpack.js'
+import { Watch } from './watch.js'
+
+const USER_ON_LEDGER =
+  'records with the id of a user go on the ledger, where every organization keeps them for ever; run without --single'
 
 /** What became of one record of a delivery. */
 export type Outcome =
-  | { readonly outcome: 'accepted' | 'duplicate'; readonly id: string }
+  /** `findings`: what the record reveals, if anything. */
+  | { readonly outcome: 'accepted'; readonly id: string; readonly findings?: readonly FindingCode[] }
+  /** `erased`: its period is erased, so it is dropped. */
+  | { readonly outcome: 'duplicate'; readonly id: string; readonly erased?: true }
   | ({ readonly outcome: 'set-aside'; readonly number: number } & Reason)
 
 export interface Sorted {
@@ -34,11 +43,13 @@ export class Sorter {
   readonly #options: SorterOptions
   readonly #store: Store
   readonly #network: Network
+  readonly #trouble: Trouble
 
-  constructor(options: SorterOptions, store: Store, network: Network) {
+  constructor(options: SorterOptions, store: Store, network: Network, trouble: Trouble) {
     this.#options = options
     this.#store = store
     this.#network = network
+    this.#trouble = trouble
   }
 
   /**
@@ -52,31 +63,45 @@ export class Sorter {
     if (retries.first === retries.next && inbox.first >= before) return []
     const { organization } = this.#network
     return await this.#store.update((change) => {
-      const judging = { rows: change, organization, nowMs }
+      const watch = new Watch(change)
+      const judging = { rows: change, watch, organization, nowMs }
       const sorted: Sorted[] = []
       const paged = new Map<string, Accepted>()
       for (let records = 0; records < GROUP_SIZE; ) {
         const deliveries = take(change, before)
         if (deliveries === undefined) break
         for (const delivery of deliveries) {
-          const outcomes = unpack(delivery).map((it) => this.#place(change, paged, it, judgeUnpacked(judging, it)))
+          const outcomes = unpack(delivery).map((it) =>
+            this.#place(change, watch, paged, it, judgeUnpacked(judging, it)),
+          )
           records += outcomes.length
           sorted.push({ delivery, outcomes })
         }
       }
       addPages(change, [...paged.values()], this.#options.batchSize)
+      watch.save()
       return sorted
     })
   }
 
   /** @param paged the records for batches by their id, which are written at the end of the change */
-  #place(change: Change, paged: Map<string, Accepted>, { delivery }: Unpacked, judged: Judgement): Outcome {
+  #place(
+    change: Change,
+    watch: Watch,
+    paged: Map<string, Accepted>,
+    { delivery }: Unpacked,
+    judged: Judgement,
+  ): Outcome {
     const aside = (reason: Reason, awaits?: readonly string[]): Outcome => {
       return { outcome: 'set-aside', number: setAside(change, delivery, reason, awaits), ...reason }
     }
     if (judged.kind === 'refused') return aside(judged.reason, judged.awaits)
     const { accepted, signed } = judged
     const { id, counter } = accepted
+    if (judged.kind === 'erased') {
+      Object.assign(change.counts, { isPurgeDue: true, purgesAsked: change.counts.purgesAsked + 1 })
+      return { outcome: 'duplicate', id, erased: true }
+    }
     if (judged.kind === 'duplicate' || paged.has(id)) return { outcome: 'duplicate', id }
     const { again } = delivery
     const floor = change.counts.isTrimmed && again === undefined ? change.get(KEYS.floor(accepted)) : undefined
@@ -87,10 +112,14 @@ export class Sorter {
       })
     }
     if ((again ?? this.#options.mode) === 'batch') paged.set(id, accepted)
-    else if (counter !== null)
+    else if (counter === null)
+      return aside({ code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' })
+    else {
       addSingle(change, again === undefined ? accepted : { ...accepted, isAgain: true }, signed.timeMs)
-    else return aside({ code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' })
-    return { outcome: 'accepted', id }
+      if (namesUser(accepted.record)) this.#trouble.warn('personal-data', USER_ON_LEDGER)
+    }
+    const findings = watch.note(accepted, signed)
+    return findings.length === 0 ? { outcome: 'accepted', id } : { outcome: 'accepted', id, findings }
   }
 }
 

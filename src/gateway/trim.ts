@@ -1,25 +1,30 @@
 import type { Height, TimeMs } from '../types/index.js'
+import { type ArchiveStore, type Kept, timeOf } from './archive/archive-store.js'
+import type { Keeper } from './archive/keeper.js'
+import { expireClosing } from './archive/retention.js'
 import { asidePages, discardAside } from './aside.js'
 import { isoTime } from './http/values.js'
 import type { Observed } from './metrics.js'
 import type { Network } from './network.js'
-import { type Accepted, type Anchored, type Batch, type Done, KEYS, RANGES, type Single } from './store/rows.js'
-import { type Change, need, type Rows } from './store/store.js'
+import { anchorsOf, forget, forgetBatch, recordsIn, singlesIn } from './store/anchored.js'
+import { type Done, KEYS, RANGES } from './store/rows.js'
 
 /**
  * Deletes what is older than `--keep`. An age is the time between two proven blocks, so the clock of this machine has no
- * say in it. Waiting records always stay.
+ * say in it. Waiting and held records always stay.
  */
 export class Trimmer {
   readonly #modules: Observed
   readonly #network: Network
+  readonly #archive: ArchiveStore
   #newest: { readonly height: Height; readonly timeMs: TimeMs } | undefined
   /** The entries below `before` were set aside before any block above `height` was known. */
   #undated: { readonly before: number; readonly height: Height } | undefined
 
-  constructor(modules: Observed, network: Network) {
+  constructor(modules: Observed, network: Network, archive: ArchiveStore) {
     this.#modules = modules
     this.#network = network
+    this.#archive = archive
   }
 
   /** Gives the entries that were set aside the time of a later block, from which their age counts. */
@@ -38,12 +43,18 @@ export class Trimmer {
     this.#undated = undefined
   }
 
-  /** Deletes the oldest records and entries, if they have reached an age. @returns whether more may be due */
-  async trim(keepMs: number): Promise<boolean> {
+  /**
+   * Deletes the oldest records and entries, if they have reached an age.
+   * @param keeper lends its turn for changes to the archive
+   * @returns whether more may be due
+   */
+  async trim(keepMs: number, keeper: Keeper): Promise<boolean> {
     const { height } = this.#modules.store.counts
     if (height === null || height === 0) return false
     const untilMs = (await this.#timeOf(height)) - keepMs
-    return [await this.#trimAnchored(untilMs), await this.#trimAside(untilMs)].includes(true)
+    const trimRecords = async (): Promise<boolean> =>
+      (await expireClosing(this.#archive, this.#modules, untilMs)) || (await this.#trimUnclosed(untilMs))
+    return [keeper.isIdle && (await keeper.exclusively(trimRecords)), await this.#trimAside(untilMs)].includes(true)
   }
 
   async #timeOf(height: Height): Promise<TimeMs> {
@@ -53,21 +64,25 @@ export class Trimmer {
     return this.#newest.timeMs
   }
 
-  async #trimAnchored(untilMs: TimeMs): Promise<boolean> {
-    const { store, logger, totals } = this.#modules
+  /** Finds work only if the gateway does not close, or keeps records for a shorter time than between two closings. */
+  async #trimUnclosed(untilMs: TimeMs): Promise<boolean> {
+    const { store, logger, totals, trouble } = this.#modules
     const key = KEYS.done(store.counts.done.first)
     const done = store.get(key)
-    if (done === undefined) return false
+    if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
     // A row has none after a recovery has taken all its records.
-    const newest = anchorsOf(store, done).sort((a, b) => b.height - a.height)[0]
+    const newest = anchorsOf(store, done).toSorted((a, b) => b.height - a.height)[0]
     if (newest !== undefined && newest.timeMs > untilMs) return false
+    if (await this.#isHeld(done)) {
+      trouble.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
+      return false
+    }
     await store.update((change) => {
       const { counts } = change
       if ('batch' in done) forgetBatch(change, done.batch)
-      else for (const id of done.ids) forget(change, need(change, KEYS.record(id)) as Single)
+      else for (const single of singlesIn(change, done.ids)) forget(change, single)
       change.delete(key)
       counts.done.first += 1
-      counts.isTrimmed = true
       counts.trimmedHeight = Math.max(counts.trimmedHeight, newest?.height ?? 0)
     })
     if (newest === undefined) return true
@@ -83,6 +98,18 @@ export class Trimmer {
     return true
   }
 
+  async #isHeld(done: Done): Promise<boolean> {
+    const holds = await this.#archive.holds()
+    if (holds.length === 0) return false
+    // The end of a period counts too, because its series needs that reading.
+    const isHeld = (it: Kept): boolean =>
+      holds.some(
+        ({ instrument, fromMs, toMs }) => instrument === it.instrument && timeOf(it) >= fromMs && timeOf(it) <= toMs,
+      )
+    for (const records of recordsIn(this.#modules.store, done)) if (records.some(isHeld)) return true
+    return false
+  }
+
   async #trimAside(untilMs: TimeMs): Promise<boolean> {
     const { store } = this.#modules
     const [[, date] = []] = await store.list(RANGES.asideDates, 1)
@@ -93,29 +120,4 @@ export class Trimmer {
     else await store.update((change) => change.delete(KEYS.asideDate(date.before)))
     return true
   }
-}
-
-function anchorsOf(rows: Rows, done: Done): Anchored[] {
-  if ('batch' in done) return [need(rows, KEYS.batch(done.batch.lastPage))]
-  return done.ids.map((id) => (need(rows, KEYS.record(id)) as Required<Single>).anchored)
-}
-
-function forgetBatch(change: Change, { firstPage, lastPage }: Batch): void {
-  for (let page = firstPage; page <= lastPage; page++) {
-    for (const accepted of need(change, KEYS.page(page))) forget(change, accepted)
-    change.delete(KEYS.page(page))
-    change.delete(KEYS.leaves(page))
-  }
-  change.delete(KEYS.batch(lastPage))
-}
-
-/** Keeps only what refuses the record if it arrives again: the highest counter, or else its id. */
-function forget(change: Change, accepted: Accepted): void {
-  const { id, counter } = accepted
-  if (counter === null) {
-    change.put(KEYS.record(id), 'trimmed')
-    return
-  }
-  change.delete(KEYS.record(id))
-  change.put(KEYS.floor(accepted), Math.max(counter, change.get(KEYS.floor(accepted)) ?? 0))
 }

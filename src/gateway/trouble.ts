@@ -1,7 +1,7 @@
 import type { Logger } from '../ports.js'
 
 /** The parts of a gateway that can fail for a while. */
-export const PARTS = ['network', 'folder', 'mqtt'] as const
+export const PARTS = ['network', 'folder', 'mqtt', 'archive'] as const
 export type Part = (typeof PARTS)[number]
 
 /** What an operator should know although the gateway works. docs/how-to/run-a-gateway.md explains each kind. */
@@ -14,6 +14,9 @@ export const WARNINGS = [
   'session-expires',
   'client-id',
   'old-topic',
+  'not-closing',
+  'personal-data',
+  'held',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 

@@ -2,7 +2,14 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
-import { type ClientOptions, EtalonClient, type VerifiedReceipt } from '../../src/client/index.js'
+import {
+  type ClientOptions,
+  EtalonClient,
+  LightClient,
+  readSeries,
+  type SeriesVerdict,
+  type VerifiedReceipt,
+} from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../src/gateway/gateway.js'
 import type { Outcome } from '../../src/gateway/sorter.js'
@@ -33,6 +40,26 @@ export function reading({ serial, key }: Meter, counter: number, timeMs = Date.U
   const RD = [{ TM, RV: counter, RI: '1-b:1.8.0', RU: 'kWh', ST: 'G' }]
   return ocmfOf(key, 'ECDSA-secp256r1-SHA256', { FV: '1.0', MS: serial, PG: `F${counter}`, RD })
 }
+
+export const HOUR_MS = 3_600_000
+/** The start of the readings of `hourly`. */
+export const START_MS = Date.UTC(2025, 0, 1)
+
+/** Readings with the counters from one to another, both included. Counter n is n hours after the start, and shows n kWh. */
+export const hourly = (meter: Meter, first: number, last = first): string =>
+  Array.from({ length: last - first + 1 }, (_, i) => reading(meter, first + i, START_MS + (first + i) * HOUR_MS)).join(
+    '\n',
+  )
+
+/** Path of a route of an instrument, for the period between two hours after the start. */
+export function during({ instrument }: Meter, route: string, from: number, to: number): string {
+  const [first, last] = [from, to].map((hours) => new Date(START_MS + hours * HOUR_MS).toISOString())
+  return `/v1/instruments/${instrument}/${route}?from=${first}&to=${last}`
+}
+
+/** The codes of the findings. All records of the tests are closed late. */
+export const codesOf = ({ findings }: SeriesVerdict): readonly string[] =>
+  findings.map(({ code }) => code).filter((code) => code !== 'closed-late')
 
 export const MODES = ['batch', 'single'] as const
 
@@ -124,6 +151,12 @@ export class Caller {
 
   async aside(query = ''): Promise<readonly { number: number; code: string; detail: string; source: string }[]> {
     return (await this.json<{ entries: [] }>(`/v1/aside${query}`)).entries
+  }
+
+  async close(): Promise<Record<string, unknown>> {
+    const closing = await this.json('/v1/closings', 'POST')
+    expect(closing).toMatchObject({ height: expect.any(Number) })
+    return closing
   }
 
   /** Waits until nothing is left to anchor. */
@@ -258,6 +291,23 @@ export class World {
       const anchored = events.filter(({ name }) => name.endsWith('anchored'))
       return anchored.reduce((sum, { data }) => sum + ((data as { count?: number }).count ?? 1), 0)
     }
+  }
+
+  /** Starts a gateway with an archive of its own, which ends the current one of the utility. */
+  async startArchive(options: Partial<GatewayOptions> = {}): Promise<Caller> {
+    const gateway = await this.start(options)
+    const { value } = await this.client().state('pki/archives/utility', { minHeight: await this.client().height() })
+    const { archive = 0 } = (value ?? {}) as { archive?: number }
+    expect(await gateway.json(`/v1/archive?replace=${archive}`, 'POST')).toEqual({ archive: archive + 1 })
+    return gateway
+  }
+
+  /** Fetches a series, and verifies it. */
+  async series(gateway: Caller, path: string): Promise<SeriesVerdict & { readonly text: string }> {
+    const answer = await fetch(gateway.url + path)
+    const text = await answer.text()
+    expect(answer.status, text).toBe(200)
+    return { ...(await readSeries(new LightClient(this.nodes.cluster.genesis, nativeSuite), nativeSuite, text)), text }
   }
 
   verify(proof: string): ReturnType<typeof verifyEvidence> {

@@ -26,6 +26,7 @@ const declared = submittingAs('gateway')
   .option('--wait <duration>', 'time for which a record waits for others (default: 10s; 2s with --single)')
   .option('--backlog <n>', 'waiting records from which the inputs take nothing', '1000000')
   .option('--keep <duration>', 'delete records and their proofs at this age, such as 400d (default, and 0d: never)')
+  .option('--close-every <duration>', 'time between closings, at most 1d; 0d: only on request', '1d')
   .option('--folder <dir>', 'take the files that appear in this folder')
   .optionsGroup('HTTP options:')
   .option('--host <address>', 'address to listen on; any but loopback needs --operator-token-file', '127.0.0.1')
@@ -87,15 +88,22 @@ function gatewayOptions(options: Options): GatewayOptions {
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
     backlogMax: readInteger('--backlog', options.backlog, 1, Number.MAX_SAFE_INTEGER),
     keepMs: keep === undefined ? undefined : readDuration(keep),
+    closeEveryMs: closingInterval(options.closeEvery),
     folder: folder === undefined ? undefined : { path: ownFolder(folder, data) },
     http: httpOptions(options),
     mqtt: mqttOptions(options),
   }
 }
 
+function closingInterval(text: string): number {
+  const ms = readDuration(text)
+  if (ms === 0 || (ms >= 1_000 && ms <= 86_400_000)) return ms
+  throw usage(`--close-every cannot be ${text}`, 'Use a time from 1s to 1d, or 0d to close only on request.')
+}
+
 /** The gateway moves the files of its folder, which must not happen to those of its store. */
 function ownFolder(folder: string, data: string): string {
-  if (![resolve(data), resolve(data, 'store')].includes(resolve(folder))) return folder
+  if (![resolve(data), resolve(data, 'store'), resolve(data, 'closing')].includes(resolve(folder))) return folder
   throw usage('--folder is the folder of the store', 'Use a folder that holds only incoming records.')
 }
 

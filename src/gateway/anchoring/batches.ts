@@ -70,10 +70,14 @@ export class Batches {
     this.#events = events
   }
 
-  /** Anchors the next batch, if one is due. @returns whether there was one */
-  async anchor(): Promise<boolean> {
+  /**
+   * Anchors the next batch, if one is due.
+   * @param hurriedPages the pages below this one do not wait for others
+   * @returns whether there was one
+   */
+  async anchor(hurriedPages: number): Promise<boolean> {
     const begun = this.#store.get(KEYS.sealed)
-    const batch = begun ?? (await this.#seal())
+    const batch = begun ?? (await this.#seal(hurriedPages))
     if (batch === undefined) return false
     const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
     await this.#store.update((change) => {
@@ -88,13 +92,22 @@ export class Batches {
     return true
   }
 
-  async #seal(): Promise<Batch | undefined> {
+  /** Anchors the root of a batch again, after a recovery has left it behind. */
+  async anchorAgain({ firstPage, lastPage, count, root }: Batch): Promise<void> {
+    const batch = { firstPage, lastPage, count, root, organization: this.#network.organization }
+    const anchored = anchoredBy(await this.#submit(batch))
+    await this.#store.update((change) => change.put(KEYS.batch(lastPage), { ...batch, ...anchored }))
+    this.#events.anchored(count)
+  }
+
+  async #seal(hurriedPages: number): Promise<Batch | undefined> {
     const store = this.#store
     const { batchSize, waitMs } = this.#options
     const { paged, pages } = store.counts
     if (paged === 0) return undefined
     const first = need(store, KEYS.leaves(pages.first))
-    if (paged < batchSize && Math.abs(Date.now() - first.writtenMs) < waitMs) return undefined
+    if (paged < batchSize && pages.first >= hurriedPages && Math.abs(Date.now() - first.writtenMs) < waitMs)
+      return undefined
     let lastPage = pages.first
     for (let { count } = first; lastPage + 1 < pages.next; lastPage++) {
       count += need(store, KEYS.leaves(lastPage + 1)).count

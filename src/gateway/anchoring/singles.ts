@@ -1,12 +1,14 @@
 import { EtalonError } from '../../base/errors.js'
 import { type EncodedTransaction, OutcomeUnknownError, type VerifiedReceipt } from '../../client/index.js'
 import type { TimeMs } from '../../types/index.js'
+import { timeOf } from '../archive/archive-store.js'
 import { setAside } from '../aside.js'
 import { idName } from '../directory/names.js'
 import { deliveryOf } from '../inbox.js'
 import type { Network } from '../network.js'
-import { afterTurnsOf, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
-import { type Change, need, type Store } from '../store/store.js'
+import { singlesIn } from '../store/anchored.js'
+import { afterTurnsOf, isSingle, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
+import type { Change, Store } from '../store/store.js'
 import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js'
 import { addPages } from './batches.js'
 
@@ -67,16 +69,18 @@ export class Singles {
     const [last] = turns[IN_FLIGHT_MAX - 1] ?? []
     this.#after = last === undefined ? RANGES.turns.gt : afterTurnsOf(last)
     const due = turns
-      .map(([turn, id]) => ({ turn, single: need(store, KEYS.record(id)) as Single }))
+      .flatMap(([turn, id]) => singlesIn(store, [id]).map((single) => ({ turn, single })))
       // A time in the future shows that the clock was set back.
       .filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
     if (due.length === 0) return last !== undefined || !isFromStart
-    const flights = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
-    await store.update((change) => {
-      for (const { single, transaction } of flights) {
+    const encoded = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
+    const flights = await store.update((change) => {
+      const kept = encoded.filter(({ single }) => !isGone(change, single))
+      for (const { single, transaction } of kept) {
         const sent = { ...transaction, bytes: Buffer.from(transaction.bytes).toString('base64') }
         if (single.sent === undefined) change.put(KEYS.record(single.id), { ...single, sent })
       }
+      return kept
     })
     const landed = await Promise.all(flights.map(async (flight) => ({ ...flight, result: await this.#send(flight) })))
     const refused = await store.update((change) => {
@@ -115,9 +119,12 @@ export class Singles {
   }
 }
 
+/** An erasure can take a record at any time. */
+const isGone = (change: Change, { id }: Single): boolean => !isSingle(change.get(KEYS.record(id)))
+
 /** @returns the entry, if the record is set aside */
 function settle(change: Change, { turn, single }: Flight, result: Result): AsideEvent | undefined {
-  if (result.kind === 'unknown') return undefined
+  if (result.kind === 'unknown' || isGone(change, single)) return undefined
   const { id, instrument, source, isAgain } = single
   const unsent = { ...single, sent: undefined }
   if (result.kind === 'void') {
@@ -138,6 +145,7 @@ function settle(change: Change, { turn, single }: Flight, result: Result): Aside
     return undefined
   }
   change.delete(KEYS.record(id))
+  change.put(KEYS.noted(id), timeOf(single))
   const delivery = { ...deliveryOf(single), again: isAgain === true ? ('single' as const) : undefined }
   const number = setAside(change, delivery, { code, detail }, isPassedOver ? [] : [idName(instrument)])
   return { source, number, code, detail }

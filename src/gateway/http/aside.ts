@@ -3,7 +3,7 @@ import { EtalonError } from '../../base/errors.js'
 import { asidePages, discardAside, retryAside } from '../aside.js'
 import type { Observed } from '../metrics.js'
 import { type Aside, KEYS } from '../store/rows.js'
-import { isoTime, wholeNumber } from './values.js'
+import { demandOnly, isoTime, wholeNumber } from './values.js'
 
 /**
  * Entries on one page of the list of what a gateway has set aside.
@@ -25,10 +25,7 @@ export function asideRoutes(app: FastifyInstance, observed: Observed): void {
     return entry
   }
   async function* selected({ code, after = '0', ...others }: Selection['Querystring']): AsyncGenerator<Aside[]> {
-    // A misspelled filter must not select everything.
-    const [unknown] = Object.keys(others)
-    if (unknown !== undefined)
-      throw new EtalonError('gateway/invalid-request', `unknown parameter ${unknown.slice(0, 64)}`)
+    demandOnly(others, [])
     for await (const page of asidePages(store, wholeNumber('after', after))) {
       yield page.filter((entry) => code === undefined || entry.code === code)
     }

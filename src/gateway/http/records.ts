@@ -1,7 +1,10 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { EtalonError } from '../../base/errors.js'
-import type { Archive, Found } from '../archive.js'
-import { isoTime, wholeNumber } from './values.js'
+import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
+import type { ArchiveStore, Kept } from '../archive/archive-store.js'
+import { listRecords } from '../archive/list.js'
+import type { Found, Proofs } from '../proofs.js'
+import { isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
 
 interface ByCounter {
   Params: { instrument: string; counter: string }
@@ -9,17 +12,17 @@ interface ByCounter {
 }
 
 /** The routes that show accepted records and their proofs. */
-export function recordRoutes(app: FastifyInstance, archive: Archive): void {
-  const byId = async (id: string): Promise<Found> => (await archive.byId(id)) ?? notFound(`with the id ${id}`)
+export function recordRoutes(app: FastifyInstance, proofs: Proofs, archive: ArchiveStore): void {
+  const byId = async (id: string): Promise<Found> => (await proofs.byId(id)) ?? notFound(`with the id ${id}`)
   const byCounter = async ({ instrument, counter }: ByCounter['Params'], { key, stream }: ByCounter['Querystring']) => {
-    const all = await archive.byCounter(instrument, wholeNumber('the counter', counter))
+    const all = await proofs.byCounter(instrument, wholeNumber('the counter', counter))
     const number = key === undefined ? undefined : wholeNumber('key', key)
     return all.filter(
       ({ accepted }) => (number ?? accepted.key) === accepted.key && (stream ?? accepted.stream) === accepted.stream,
     )
   }
   const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
-    const proof = await archive.proof(found)
+    const proof = await proofs.proof(found)
     return reply.type('application/json').send(proof)
   }
 
@@ -27,6 +30,14 @@ export function recordRoutes(app: FastifyInstance, archive: Archive): void {
   app.get<{ Params: { id: string } }>('/v1/records/:id/proof', async ({ params }, reply) =>
     sendProof(reply, await byId(params.id)),
   )
+  app.get<OfPeriod>('/v1/instruments/:instrument/records', async ({ params, query }) => {
+    const selection = selectionOf({ params, query: { from: '0', to: String(SERIES_TIME_MS_MAX), ...query } })
+    const { records, nextMs } = await listRecords(archive, selection)
+    return {
+      records: records.map(({ kept, isClosed }) => ({ ...factsOf(kept), closed: isClosed, record: kept.record })),
+      next: nextMs === undefined ? null : isoTime(nextMs),
+    }
+  })
   app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => ({
     records: (await byCounter(params, query)).map(documentOf),
   }))
@@ -45,23 +56,26 @@ function notFound(which: string): never {
   throw new EtalonError('gateway/not-found', `the gateway holds no record ${which}`)
 }
 
-function documentOf({ accepted, anchored, inBatch }: Found): object {
-  const { id, instrument, key, stream, counter, source, receivedMs, record } = accepted
-  const block = anchored && {
-    transaction: anchored.transaction,
-    height: anchored.height,
-    time: isoTime(anchored.timeMs),
-    index: inBatch?.index ?? null,
-  }
+function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: Kept): object {
+  // A record of 0.2.0 has no time until it is migrated.
   return {
     id,
     instrument,
     key,
     stream,
     counter,
+    time: timeMs ? isoTime(timeMs) : null,
     source,
     received: isoTime(receivedMs),
-    anchored: block ?? null,
-    record,
   }
+}
+
+function documentOf({ accepted, anchored, inBatch }: Found): object {
+  const block = anchored && {
+    transaction: anchored.transaction,
+    height: anchored.height,
+    time: isoTime(anchored.timeMs),
+    index: inBatch?.index ?? null,
+  }
+  return { ...factsOf(accepted), anchored: block ?? null, record: accepted.record }
 }

@@ -1,25 +1,30 @@
 import { isSameJson } from '../../codec/same-json.js'
+import type { Batches } from '../anchoring/batches.js'
+import { timeOf } from '../archive/archive-store.js'
 import type { Follower } from '../directory/follower.js'
 import { deliveryOf, enqueue } from '../inbox.js'
 import type { Observed } from '../metrics.js'
-import { type Accepted, type Batch, type Done, KEYS, type Mode, type Single } from '../store/rows.js'
+import { singlesIn } from '../store/anchored.js'
+import { type Accepted, type Batch, type Done, KEYS, type Mode } from '../store/rows.js'
 import { type Change, need } from '../store/store.js'
 import type { Recoveries } from './recoveries.js'
 
 /**
  * Brings the store in line with a network that has recovered. The records of lost blocks become deliveries again, so
- * they are judged by the instruments that the network has now. Each step can be repeated, and the store names the
+ * they are judged by the instruments that the network has now. A closed batch is anchored again as it is. Each step can be repeated, and the store names the
  * recoveries only at the end, so an interrupted repair simply begins again.
  */
 export class Repair {
   readonly #modules: Observed
   readonly #recoveries: Recoveries
   readonly #follower: Follower
+  readonly #batches: Batches
 
-  constructor(modules: Observed, recoveries: Recoveries, follower: Follower) {
+  constructor(modules: Observed, recoveries: Recoveries, follower: Follower, batches: Batches) {
     this.#modules = modules
     this.#recoveries = recoveries
     this.#follower = follower
+    this.#batches = batches
   }
 
   get isDue(): boolean {
@@ -65,20 +70,24 @@ export class Repair {
     // Requests are served between two rows.
     await new Promise(setImmediate)
     const done = need(store, key)
+    const isClosed = number < store.counts.closedDone
     const keeping = (ids: readonly string[]): Done => ({ doneMs: done.doneMs, ids })
     if ('batch' in done) {
       const batch = need(store, KEYS.batch(done.batch.lastPage))
       if (!this.#recoveries.isLeftBehind(batch)) return 0
-      await store.update((change) => {
-        returnBatch(change, batch)
-        change.put(key, keeping([]))
-      })
+      if (isClosed) await this.#batches.anchorAgain(batch)
+      else {
+        await store.update((change) => {
+          returnBatch(change, batch)
+          change.put(key, keeping([]))
+        })
+      }
       logger.warn({ records: batch.count, root: batch.root, height: batch.height }, 'found a batch in a lost block')
       return batch.count
     }
-    const lost = done.ids
-      .map((id) => need(store, KEYS.record(id)) as Required<Single>)
-      .filter(({ anchored }) => this.#recoveries.isLeftBehind(anchored))
+    const lost = singlesIn(store, done.ids)
+      .filter(({ anchored }) => anchored !== undefined && this.#recoveries.isLeftBehind(anchored))
+      .map((it) => (isClosed ? { ...it, isClosed } : it))
     const ids = lost.map(({ id }) => id)
     if (ids.length === 0) return 0
     await store.update((change) => {
@@ -91,14 +100,21 @@ export class Repair {
 }
 
 function returnRecords(change: Change, records: readonly Accepted[], again: Mode): void {
-  for (const { id } of records) change.delete(KEYS.record(id))
+  for (const it of records) {
+    change.delete(KEYS.record(it.id))
+    if (it.counter !== null) change.put(KEYS.noted(it.id), timeOf(it))
+  }
   const deliveries = records.map((accepted) => ({ ...deliveryOf(accepted), again }))
   enqueue(change, 'retries', deliveries)
 }
 
 function returnPage(change: Change, page: number): number {
   const records = need(change, KEYS.page(page))
-  returnRecords(change, records, 'batch')
+  returnRecords(
+    change,
+    records.filter((it) => it !== null),
+    'batch',
+  )
   change.delete(KEYS.page(page))
   change.delete(KEYS.leaves(page))
   return records.length

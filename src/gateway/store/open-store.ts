@@ -7,13 +7,15 @@ import { newerText, refuseNewer } from '../../base/formats.js'
 import { replaceFile } from '../../node/keystore.js'
 import { Store } from './store.js'
 
-const FORMAT = 'etalon-gateway-1'
+const FORMAT = 'etalon-gateway-2'
+/** migrate.ts converts its store. */
+const FIRST_FORMAT = 'etalon-gateway-1'
 /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
 const WRITE_BUFFER_BYTES = 16 * 1024 * 1024
 
 /** The file `gateway.json`, which says whose store the folder holds. */
 interface Marker {
-  readonly format: typeof FORMAT
+  readonly format: typeof FORMAT | typeof FIRST_FORMAT
   /** Network id, hexadecimal. */
   readonly network: string
   /** Name of this gateway at a broker. */
@@ -52,7 +54,12 @@ export async function openStore(folder: string, network: string): Promise<DataFo
     store: new Store(level),
     name: (id) => write({ ...marker, id, isNamed: true }),
   })
-  if (found !== undefined) return opened(found)
+  if (found !== undefined) {
+    const marker: Marker = { ...found, format: FORMAT }
+    // Before the first row is converted, so that an earlier release refuses the folder from then on.
+    if (found.format !== FORMAT) write(marker)
+    return opened(marker)
+  }
   // The marker is written before the first row.
   if ((await level.keys({ limit: 1 }).all()).length > 0) {
     await level.close()
@@ -75,7 +82,7 @@ function readMarker(path: string, network: string): Marker {
 function parseMarker(text: string): Marker | undefined {
   try {
     const marker = JSON.parse(text) as Marker
-    return marker.format === FORMAT && typeof marker.id === 'string' ? marker : undefined
+    return [FORMAT, FIRST_FORMAT].includes(marker.format) && typeof marker.id === 'string' ? marker : undefined
   } catch {
     return undefined
   }

@@ -1,9 +1,11 @@
-import type { EncodedTransaction, FleetEntry } from '../../client/index.js'
+import type { EncodedTransaction } from '../../client/index.js'
 import type { ProvenRecovery } from '../../client/light-client.js'
+import type { Period } from '../../client/series/findings.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
 import type { Height, TimeMs } from '../../types/index.js'
+import type { Books, Bucket, Closing, Cut, Kept, Selection } from '../archive/archive-store.js'
 
-/** Every row in the store of a gateway: its key and the type of its value, which is JSON. Format `etalon-gateway-1`. */
+/** Every row in the store of a gateway: its key and the type of its value, which is JSON or bytes. Format `etalon-gateway-2`. */
 
 /** The key of a row whose value has the type `T`. */
 export type Key<T> = string & { readonly value?: T }
@@ -27,16 +29,12 @@ export interface Delivery {
   readonly ticket?: string | undefined
   /** The mode in which the record was accepted before a recovery of the network. */
   readonly again?: Mode | undefined
+  /** Such a record is in a closing already. */
+  readonly isClosed?: boolean | undefined
 }
 
 /** A record whose signature is good. */
-export interface Accepted extends FleetEntry {
-  readonly id: string
-  readonly stream: string
-  readonly counter: number | null
-  readonly source: string
-  readonly receivedMs: TimeMs
-}
+export interface Accepted extends Omit<Kept, 'place'>, Pick<Delivery, 'isClosed'> {}
 
 /** A record that is anchored by a transaction of its own. */
 export interface Single extends Accepted {
@@ -57,6 +55,49 @@ export interface Anchored {
 
 /** Place of a record that is anchored in a batch. */
 export type Place = readonly [page: number, index: number]
+
+/** What the id of a record leads to. Of a closed one only the sequence of its closing remains, and only if it has no counter. */
+export type RecordRow = Single | Place | { readonly sequence: number } | 'trimmed'
+
+export const isSingle = (row: unknown): row is Single => typeof row === 'object' && row !== null && 'id' in row
+export const isPlace = (row: RecordRow | undefined): row is Place => Array.isArray(row)
+
+/** The runs of an instrument in some closings: their times, and their lowest and highest counter. */
+export type RunIndex = readonly (readonly [
+  sequence: number,
+  part: number,
+  firstMs: TimeMs,
+  lastMs: TimeMs,
+  low: number | null,
+  high: number | null,
+])[]
+
+/** Closings in one row of that index. */
+export const SUMMARY_CLOSINGS = 32
+
+/** Both included. */
+export type CounterRange = readonly [low: number, high: number]
+
+/** What has arrived of one key and stream. */
+export interface Seen {
+  readonly ranges: readonly CounterRange[]
+  /** Below it, the ranges include counters that never arrived. */
+  readonly exactFrom?: number
+  /** The last value of each register, kWh. */
+  readonly values: Readonly<Record<string, string>>
+  /** Time of the record with the highest counter. */
+  readonly timeMs: TimeMs
+}
+
+export const FINDING_CODES = ['counter-conflict', 'counter-gap', 'value-decreasing'] as const
+export type FindingCode = (typeof FINDING_CODES)[number]
+
+/** An irregularity, with the times of the record that revealed it. For a gap, `counter` is the first of `count` missing ones. */
+export interface Finding extends Pick<Kept, 'instrument' | 'key' | 'stream' | 'timeMs' | 'receivedMs'> {
+  readonly code: FindingCode
+  readonly counter: number
+  readonly count: number
+}
 
 /** What a batch needs to know about a page of records. */
 export interface PageLeaves {
@@ -141,6 +182,23 @@ export interface Counts {
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */
   recoveries: readonly Recovery[]
+  books: Books
+  /** The closing that is being built, with its rows of `done`. */
+  cut: (Cut & { readonly rows: Readonly<Span> }) | null
+  /** The rows of `done` below this one are closed. */
+  closedDone: number
+  /** Those below this one have no pages any more. */
+  pagedDone: number
+  /** Entries in the list of findings. */
+  findings: Record<FindingCode, number>
+  /** The erasure that is under way. */
+  erasing: Selection | null
+  hasErased: boolean
+  /** Second deliveries of erased records so far, and whether the files may still have one. */
+  purgesAsked: number
+  isPurgeDue: boolean
+  /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
+  migrated: string | null
 }
 
 export const noCounts = (): Counts => ({
@@ -160,6 +218,16 @@ export const noCounts = (): Counts => ({
   isTrimmed: false,
   trimmedHeight: 0,
   recoveries: [],
+  books: { id: null, replaces: 0, before: 0, closed: 0, expired: 0, dropped: 0, sinceMs: null },
+  cut: null,
+  closedDone: 0,
+  pagedDone: 0,
+  findings: { 'counter-conflict': 0, 'counter-gap': 0, 'value-decreasing': 0 },
+  erasing: null,
+  hasErased: false,
+  purgesAsked: 0,
+  isPurgeDue: false,
+  migrated: null,
 })
 
 /** Numbers in keys sort as texts. */
@@ -176,6 +244,13 @@ export interface Range<T> {
 
 const within = <T>(prefix: string): Range<T> => ({ gt: prefix, lt: prefix + END })
 
+/** Returns the part of their ids that the records of an instrument with one counter share. */
+export const idPrefix = (instrument: string, counter: number | null): string => `${instrument}~${counter ?? ''}~`
+
+/** Returns the rest of a range after a key. */
+export const rangeAfter = <T>(range: Range<T>, key: string): Range<T> =>
+  key > range.gt ? { ...range, gt: key } : range
+
 export const KEYS = {
   counts: 'counts' as Key<Counts>,
   /** The batch that is being anchored. */
@@ -184,11 +259,12 @@ export const KEYS = {
   inbox: (number: number): Key<readonly Delivery[]> => `inbox/${sorted(number)}`,
   retries: (number: number): Key<readonly Delivery[]> => `retries/${sorted(number)}`,
   /** `trimmed` remains of a record without a counter. */
-  record: (id: string): Key<Single | Place | 'trimmed'> => `record/${id}`,
+  record: (id: string): Key<RecordRow> => `record/${id}`,
   /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
   turn: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
     `turn/${instrument} ${sorted(key)} ${sorted(counter ?? 0)} ${sorted(Math.max(0, timeMs))} ${id}`,
-  page: (number: number): Key<readonly Accepted[]> => `page/${sorted(number)}`,
+  /** `null`: erased. */
+  page: (number: number): Key<readonly (Accepted | null)[]> => `page/${sorted(number)}`,
   leaves: (page: number): Key<PageLeaves> => `leaves/${sorted(page)}`,
   batch: (lastPage: number): Key<Batch & Anchored> => `batch/${sorted(lastPage)}`,
   done: (number: number): Key<Done> => `done/${sorted(number)}`,
@@ -202,10 +278,40 @@ export const KEYS = {
   instrument: (id: string): Key<InstrumentRecord> => `instrument/${id}`,
   /** Ids of the instruments with a serial number or a key. */
   name: (name: string): Key<readonly string[]> => `name/${name}`,
+  /** By key and stream. */
+  seen: (instrument: string): Key<Record<string, Seen>> => `seen/${instrument}`,
+  /** Time of a record whose counter is in `seen`, although the store does not have it now. */
+  noted: (id: string): Key<TimeMs> => `noted/${id}`,
+  finding: ({ instrument, key, stream }: Accepted, counter: number, code: FindingCode): Key<Finding> =>
+    `finding/${instrument} ${key} ${stream} ${sorted(counter)} ${code}`,
+  closing: (sequence: number): Key<Closing> => `closing/${sorted(sequence)}`,
+  /** The row of `done` after the last one of a closing. */
+  closedDone: (sequence: number): Key<number> => `closed-done/${sorted(sequence)}`,
+  /** Sorted by closing, so that new runs do not make LevelDB rewrite the old ones. */
+  run: (sequence: number, instrument: string, part: number): Key<Uint8Array> =>
+    `run/${sorted(sequence)} ${instrument} ${part}`,
+  runIndex: (instrument: string, sequence: number): Key<RunIndex> =>
+    `run-index/${sorted(Math.floor(sequence / SUMMARY_CLOSINGS))} ${instrument}`,
+  bucket: (sequence: number, part: keyof Bucket, prefix: number): Key<Uint8Array> =>
+    `tree/${sorted(sequence)} ${part} ${sorted(prefix)}`,
+  erasures: (instrument: string): Key<readonly Period[]> => `erased/${instrument}`,
+  /** Keeps out an erased record that has no signed time. */
+  erasedRecord: ({ instrument, key, stream, counter, id }: Accepted): Key<true> =>
+    `erased-record/${instrument} ${key} ${stream} ${counter ?? id}`,
+  holds: 'holds' as Key<readonly Selection[]>,
 } as const
 
 export const RANGES = {
   records: (idPrefix: string): Range<unknown> => within(KEYS.record(idPrefix)),
+  noted: (instrument: string): Range<TimeMs> => within(KEYS.noted(`${instrument}~`)),
+  findings: (instrument?: string): Range<Finding> =>
+    within(`finding/${instrument === undefined ? '' : `${instrument} `}`),
+  pages: within<unknown>('page/'),
+  runs: (sequence: number): Range<Uint8Array> => within(`run/${sorted(sequence)} `),
+  buckets: (sequence: number): Range<Uint8Array> => within(`tree/${sorted(sequence)} `),
+  erasures: within<readonly Period[]>(KEYS.erasures('')),
+  /** Where the text of a delivery can be. */
+  deliveries: ['inbox/', 'retries/', 'aside'].map((prefix) => within<unknown>(prefix)),
   turns: within<string>('turn/'),
   /** Batches that end with this page or a later one. */
   batchesFrom: (page: number): Range<Batch & Anchored> => ({ gt: KEYS.batch(page - 1), lt: `batch/${END}` }),
@@ -217,3 +323,8 @@ export const RANGES = {
 
 /** Returns a key that sorts after all turns of the same instrument, and before those of the next one. */
 export const afterTurnsOf = (turn: string): string => `${turn.slice(0, turn.indexOf(' '))}!`
+
+export function runOfKey(key: string): { readonly instrument: string; readonly part: number } {
+  const [, instrument = '', part] = key.split(' ')
+  return { instrument, part: Number(part) }
+}

@@ -5,9 +5,13 @@ import { type Counts, KEYS, type Key, noCounts, type Range } from './rows.js'
 
 const parsed = <T>(text: string | undefined): T | undefined => (text === undefined ? undefined : JSON.parse(text))
 
+const AS_BYTES = { valueEncoding: 'view' } as const
+
 /** Reads rows. */
 export interface Rows {
+  readonly counts: Readonly<Counts>
   get<T>(key: Key<T>): T | undefined
+  bytes(key: Key<Uint8Array>): Uint8Array | undefined
 }
 
 /** Returns a row that another one names. @throws EtalonError `gateway/store-failed` */
@@ -21,7 +25,7 @@ export function need<T>(rows: Rows, key: Key<T>): T {
 export class Change implements Rows {
   readonly counts: Counts
   /** `undefined`: deleted. */
-  readonly written = new Map<string, string | undefined>()
+  readonly written = new Map<string, string | Uint8Array | undefined>()
   readonly #before: Rows
 
   constructor(before: Rows, counts: Counts) {
@@ -30,7 +34,15 @@ export class Change implements Rows {
   }
 
   get<T>(key: Key<T>): T | undefined {
-    return this.written.has(key) ? parsed(this.written.get(key)) : this.#before.get(key)
+    return this.written.has(key) ? parsed(this.written.get(key) as string) : this.#before.get(key)
+  }
+
+  bytes(key: Key<Uint8Array>): Uint8Array | undefined {
+    return this.written.has(key) ? (this.written.get(key) as Uint8Array) : this.#before.bytes(key)
+  }
+
+  putBytes(key: Key<Uint8Array>, value: Uint8Array): void {
+    this.written.set(key, value)
   }
 
   put<T>(key: Key<T>, value: NoInfer<T>): void {
@@ -54,7 +66,9 @@ export class Store implements Rows {
 
   constructor(level: Level) {
     this.#level = level
-    this.#counts = { ...noCounts(), ...this.get(KEYS.counts) }
+    const stored = this.get(KEYS.counts)
+    // The counts of the first format lack the position of the migration.
+    this.#counts = stored === undefined ? noCounts() : { ...noCounts(), migrated: '', ...(stored as Partial<Counts>) }
     this.failed = new Promise((resolve) => {
       this.#fail = resolve
     })
@@ -72,6 +86,10 @@ export class Store implements Rows {
 
   get<T>(key: Key<T>): T | undefined {
     return parsed(this.#level.getSync(key))
+  }
+
+  bytes(key: Key<Uint8Array>): Uint8Array | undefined {
+    return this.#level.getSync<string, Uint8Array>(key, AS_BYTES)
   }
 
   /** Runs a task while nothing else writes. Resolves when its changes are synced to the disk. */
@@ -92,7 +110,8 @@ export class Store implements Rows {
       const batch = this.#level.batch()
       for (const [key, value] of written) {
         if (value === undefined) batch.del(key)
-        else batch.put(key, value)
+        else if (typeof value === 'string') batch.put(key, value)
+        else batch.put(key, value, AS_BYTES)
       }
       await batch.write({ sync: true })
     } catch (cause) {
@@ -107,6 +126,29 @@ export class Store implements Rows {
   async list<T>(range: Range<T>, limit: number): Promise<readonly (readonly [key: string, value: T])[]> {
     const rows = await this.#turns.read(this.#level.iterator({ ...range, limit }).all())
     return rows.map(([key, value]) => [key, JSON.parse(value)])
+  }
+
+  /** Yields the keys of a range in pages. Rows may be written between two pages. */
+  async *keys<T>(range: Range<T>, limit: number): AsyncGenerator<readonly Key<T>[]> {
+    for (let gt: string | undefined = range.gt; gt !== undefined; ) {
+      const keys: readonly string[] = await this.#turns.read(this.#level.keys({ gt, lt: range.lt, limit }).all())
+      if (keys.length > 0) yield keys
+      gt = keys[limit - 1]
+    }
+  }
+
+  /** Removes the deleted and replaced values of some ranges from the files. Writers go on meanwhile. */
+  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    const level = this.#level as Level & { compactRange(start: string, end: string): Promise<void> }
+    // Each call first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one overlaps
+    // it, and the very first one can get there with old values in it. Both have the counts.
+    await level.compactRange(KEYS.counts, KEYS.counts)
+    await this.update(() => undefined)
+    await level.compactRange(KEYS.counts, KEYS.counts)
+    for (const { gt, lt } of ranges) await level.compactRange(gt, lt)
+    // An open iterator keeps a replaced table on the disk until the next call.
+    await this.#turns.readsEnded()
+    await level.compactRange('', '')
   }
 
   /** Like `list`, but leaves rows out. @param skipTo returns the key at which to continue after a row */

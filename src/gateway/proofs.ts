@@ -1,9 +1,20 @@
 import { EtalonError } from '../base/errors.js'
 import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../client/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
-import { idPrefix } from './judge.js'
+import type { Kept } from './archive/archive-store.js'
 import type { Recoveries } from './recovery/recoveries.js'
-import { type Accepted, type Anchored, type Batch, KEYS, RANGES } from './store/rows.js'
+import {
+  type Accepted,
+  type Anchored,
+  type Batch,
+  idPrefix,
+  isPlace,
+  isSingle,
+  KEYS,
+  RANGES,
+  type Single,
+} from './store/rows.js'
+import { closedRecords } from './store/runs.js'
 import { need, type Store } from './store/store.js'
 
 /**
@@ -27,14 +38,14 @@ const notAnchored = ({ id }: Accepted): EtalonError =>
   new EtalonError('gateway/not-anchored', `${id} is not anchored yet`)
 
 /** Finds accepted records, and writes their proofs. */
-export class Archive {
+export class Proofs {
   readonly #store: Store
   readonly #client: EtalonClient
   readonly #recoveries: Recoveries
   /** By first page and root, oldest first. */
   readonly #trees = new Map<string, PagedTree>()
   /** The page that was read last. Programs tend to ask for records in the order in which they sent them. */
-  #page: readonly Accepted[] = []
+  #page: readonly (Accepted | null)[] = []
 
   constructor(store: Store, client: EtalonClient, recoveries: Recoveries) {
     this.#store = store
@@ -51,12 +62,10 @@ export class Archive {
 
   async #stored(id: string): Promise<Found | undefined> {
     const store = this.#store
-    const row = store.get(KEYS.record(id))
-    if (row === undefined || row === 'trimmed') return undefined
-    if ('id' in row) return { accepted: row, anchored: row.anchored }
-    const [page, index] = row
-    if (this.#page[index]?.id !== id) this.#page = need(store, KEYS.page(page))
-    const accepted = this.#page[index] as Accepted
+    const accepted = this.#find(id)
+    if (accepted === undefined) return undefined
+    if (accepted.place === undefined) return { accepted, anchored: accepted.anchored }
+    const [page, index] = accepted.place
     if (page >= store.counts.pages.first) return { accepted, anchored: undefined }
     const [[, batch] = []] = await store.list(RANGES.batchesFrom(page), 1)
     // The batch may have been trimmed meanwhile.
@@ -65,10 +74,30 @@ export class Archive {
     return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
   }
 
+  #find(id: string): (Kept & Pick<Single, 'anchored'>) | undefined {
+    const store = this.#store
+    const row = store.get(KEYS.record(id))
+    if (row === 'trimmed') return undefined
+    if (isSingle(row)) return row
+    if (isPlace(row)) {
+      const [page, index] = row
+      if (this.#page[index]?.id !== id) this.#page = need(store, KEYS.page(page))
+      return { ...(this.#page[index] as Accepted), place: row }
+    }
+    const [instrument = '', counter = ''] = id.split('~')
+    for (const it of closedRecords(store, instrument, counter === '' ? null : Number(counter), row?.sequence)) {
+      if (it.id === id) return it
+    }
+    return undefined
+  }
+
   /** Several records share a counter if they have different keys or streams, or if the instrument has repeated it. */
   async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
     const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
-    const found = await Promise.all(rows.map(([key]) => this.byId(key.slice(KEYS.record('').length))))
+    const ids = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
+    for (const { id } of closedRecords(this.#store, instrument, counter))
+      if (ids.add(id).size >= SAME_COUNTER_MAX) break
+    const found = await Promise.all([...ids].sort().map((id) => this.byId(id)))
     return found.filter((it) => it !== undefined)
   }
 

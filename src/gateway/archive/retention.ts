@@ -1,0 +1,34 @@
+import type { TimeMs } from '../../types/index.js'
+import type { Observed } from '../metrics.js'
+import type { ArchiveStore } from './archive-store.js'
+import { planSeries } from './series.js'
+
+/**
+ * Deletes the records of the next closing if all were anchored by a time. A hold keeps what its series needs: the runs of its
+ * instrument, and the hashes of all closings from its first one on.
+ * @returns whether it deleted a closing
+ */
+export async function expireClosing(
+  store: ArchiveStore,
+  { logger, totals }: Pick<Observed, 'logger' | 'totals'>,
+  untilMs: TimeMs,
+): Promise<boolean> {
+  const { expired, dropped } = await store.books()
+  const next = await store.closing(expired + 1)
+  if (next === undefined || next.anchoredMs > untilMs) return false
+  const { sequence, closing } = next
+  const held = new Set<string>()
+  let needed = sequence
+  for (const hold of await store.holds()) {
+    const plan = await planSeries(store, hold)
+    if (plan === undefined) continue
+    if (sequence > plan.base && sequence <= plan.last.sequence) held.add(hold.instrument)
+    needed = Math.min(needed, plan.base)
+  }
+  const records = await store.expire(sequence, held)
+  for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
+  await store.saveBooks({ expired: sequence, dropped: Math.max(dropped, needed) })
+  totals.deleted.record += records
+  if (records > 0) logger.info({ records, closing, held: held.size }, 'deleted the records of a closing')
+  return true
+}

@@ -1,0 +1,44 @@
+import type { AsideEvent } from './anchoring/anchored.js'
+import type { Tickets } from './http/deliveries.js'
+import type { Observed } from './metrics.js'
+import type { PipelineModules } from './pipeline.js'
+import { FINDING_CODES } from './store/rows.js'
+
+/** Passes what the pipeline did on to the log, the metrics, and the requests that wait for it. */
+export function eventsOf({ totals, logger }: Observed, tickets: Tickets): PipelineModules['events'] {
+  /** Logs one line for each source and code, because a file can have thousands of records with the same fault. */
+  const setAside = (entries: readonly AsideEvent[]): void => {
+    const lines = new Map<string, { source: string; code: string; detail: string; entry: number; records: number }>()
+    for (const { source, code, detail, number } of entries) {
+      const line = lines.get(`${code} ${source}`) ?? { source, code, detail, entry: number, records: 0 }
+      line.records += 1
+      lines.set(`${code} ${source}`, line)
+      totals.addAside(code)
+    }
+    for (const line of lines.values()) logger.warn(line, 'set records aside')
+  }
+  return {
+    sorted(all) {
+      const entries: AsideEvent[] = []
+      const before = { ...totals.findings }
+      for (const { delivery, outcomes } of all) {
+        for (const it of outcomes) {
+          if (it.outcome === 'set-aside') entries.push({ ...it, source: delivery.source })
+          else totals.records[it.outcome === 'duplicate' && it.erased ? 'erased' : it.outcome] += 1
+          if (it.outcome === 'accepted') for (const code of it.findings ?? []) totals.findings[code] += 1
+        }
+        if (delivery.ticket !== undefined) tickets.get(delivery.ticket)?.(outcomes)
+      }
+      setAside(entries)
+      for (const code of FINDING_CODES) {
+        const records = totals.findings[code] - before[code]
+        if (records > 0) logger.warn({ code, records }, 'added to the list of findings')
+      }
+    },
+    anchored(records) {
+      totals.records.anchored += records
+      totals.transactions += 1
+    },
+    setAside,
+  }
+}

@@ -1,0 +1,71 @@
+import type { Kept } from '../archive/archive-store.js'
+import {
+  type Accepted,
+  type Anchored,
+  type Batch,
+  type Done,
+  isPlace,
+  isSingle,
+  KEYS,
+  RANGES,
+  type Single,
+} from './rows.js'
+import { type Change, need, type Rows, type Store } from './store.js'
+
+/** Finds and deletes the records that are in pages, or in rows of their own. An erased one is simply absent. */
+
+/** Rows of the index that are read at once. A single record has its receipt. */
+const INDEX_ROWS = 256
+
+export const singlesIn = (rows: Rows, ids: readonly string[]): readonly Single[] =>
+  ids.map((id) => rows.get(KEYS.record(id))).filter(isSingle)
+
+export function anchorsOf(rows: Rows, done: Done): readonly Anchored[] {
+  if ('batch' in done) return [need(rows, KEYS.batch(done.batch.lastPage))]
+  return singlesIn(rows, done.ids).flatMap(({ anchored }) => anchored ?? [])
+}
+
+/** Yields the records of a row that is not closed, page by page. */
+export function* recordsIn(rows: Rows, done: Done): Generator<readonly (Accepted & Kept)[]> {
+  if (!('batch' in done)) return yield singlesIn(rows, done.ids)
+  for (let page = done.batch.firstPage; page <= done.batch.lastPage; page++) {
+    const records = need(rows, KEYS.page(page))
+    yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
+  }
+}
+
+/** Yields the records of an instrument that have a page or a row of their own. */
+export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & Kept> {
+  let page: { readonly number: number; readonly records: readonly (Accepted | null)[] | undefined } | undefined
+  for await (const keys of store.keys(RANGES.records(`${instrument}~`), INDEX_ROWS)) {
+    for (const key of keys) {
+      const row = store.get(KEYS.record(key.slice(KEYS.record('').length)))
+      if (isSingle(row)) yield row
+      if (!isPlace(row)) continue
+      if (page?.number !== row[0]) page = { number: row[0], records: store.get(KEYS.page(row[0])) }
+      const accepted = page.records?.[row[1]]
+      if (accepted) yield { ...accepted, place: row }
+    }
+  }
+}
+
+export function forgetBatch(change: Change, { firstPage, lastPage }: Batch): void {
+  for (let page = firstPage; page <= lastPage; page++) {
+    for (const accepted of change.get(KEYS.page(page)) ?? []) if (accepted !== null) forget(change, accepted)
+    change.delete(KEYS.page(page))
+    change.delete(KEYS.leaves(page))
+  }
+  change.delete(KEYS.batch(lastPage))
+}
+
+/** Keeps only what refuses the record if it arrives again: the highest counter, or else its id. */
+export function forget(change: Change, accepted: Accepted): void {
+  const { id, counter } = accepted
+  change.counts.isTrimmed = true
+  if (counter === null) {
+    change.put(KEYS.record(id), 'trimmed')
+    return
+  }
+  change.delete(KEYS.record(id))
+  change.put(KEYS.floor(accepted), Math.max(counter, change.get(KEYS.floor(accepted)) ?? 0))
+}

@@ -1,0 +1,115 @@
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { BareRecord } from '../../domain/pki/signed-record.js'
+import { type Erased, isKept, type Kept, type Run, type RunSummary, timeOf } from '../archive/archive-store.js'
+import { idPrefix, KEYS, type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
+import type { Change, Rows } from './store.js'
+
+/** The closed records of an instrument in LevelDB: one compressed row per run, and an index of the runs. */
+
+/** Below this length, starting the compressor costs more than it saves. */
+const COMPRESSED_LENGTH_MIN = 2_048
+const COMPRESSED = 0
+
+type KeptRow = readonly [
+  timeMs: number,
+  key: number,
+  stream: string,
+  counter: number | null,
+  idHash: string,
+  source: string,
+  receivedMs: number,
+  place: Kept['place'] | null,
+  record: BareRecord,
+]
+type EntryRow = KeptRow | readonly [timeMs: number, leaf: string]
+
+export function rowOf(it: Kept | Erased): EntryRow {
+  if (!isKept(it)) return [it.timeMs, it.leaf]
+  const { id, timeMs, key, stream, counter, source, receivedMs, place = null, record } = it
+  return [timeMs, key, stream, counter, id.slice(id.lastIndexOf('~') + 1), source, receivedMs, place, record]
+}
+
+export function entryOf(instrument: string, row: EntryRow): Kept | Erased {
+  if (row.length === 2) return { timeMs: row[0], leaf: row[1] }
+  const [timeMs, key, stream, counter, idHash, source, receivedMs, place, record] = row
+  const id = idPrefix(instrument, counter) + idHash
+  return { id, instrument, key, stream, counter, timeMs, source, receivedMs, record, place: place ?? undefined }
+}
+
+export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Kept | Erased)[] {
+  const text = (bytes[0] === COMPRESSED ? inflateRawSync(bytes.subarray(1)) : Buffer.from(bytes)).toString()
+  return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
+}
+
+export function readRun(rows: Rows, instrument: string, { sequence, part }: RunSummary): Run | undefined {
+  const bytes = rows.bytes(KEYS.run(sequence, instrument, part))
+  return bytes && { instrument, sequence, part, entries: decodeRun(instrument, bytes) }
+}
+
+/** Writes the entries of a run, and leaves the index as it is. */
+export function putEntries(change: Change, { instrument, sequence, part, entries }: Run): void {
+  const text = JSON.stringify(entries.map(rowOf))
+  const isSmall = text.length < COMPRESSED_LENGTH_MIN
+  const bytes = isSmall
+    ? Buffer.from(text)
+    : Buffer.concat([Uint8Array.of(COMPRESSED), deflateRawSync(text, { level: 1 })])
+  change.putBytes(KEYS.run(sequence, instrument, part), bytes)
+}
+
+/** Adds a new run, or the same one again. */
+export function putRun(change: Change, run: Run): void {
+  const { instrument, sequence, part } = run
+  const kept = run.entries.filter(isKept)
+  const times = kept.map(timeOf)
+  const counters = kept.flatMap(({ counter }) => counter ?? [])
+  const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
+  const key = KEYS.runIndex(instrument, sequence)
+  const index = change.get(key) ?? []
+  if (!index.some((it) => it[0] === sequence && it[1] === part)) {
+    change.put(key, [...index, [sequence, part, Math.min(...times), Math.max(...times), low, high]])
+  }
+  putEntries(change, run)
+}
+
+export function deleteRun(change: Change, instrument: string, sequence: number, part: number): void {
+  const key = KEYS.runIndex(instrument, sequence)
+  const rest = (change.get(key) ?? []).filter((it) => it[0] !== sequence || it[1] !== part)
+  if (rest.length === 0) change.delete(key)
+  else change.put(key, rest)
+  change.delete(KEYS.run(sequence, instrument, part))
+}
+
+/** Yields the index of an instrument, newest run first. */
+function* indexOf(rows: Rows, instrument: string): Generator<RunIndex[number]> {
+  const { closed, dropped } = rows.counts.books
+  for (let page = Math.floor((closed + 1) / SUMMARY_CLOSINGS); page >= Math.floor(dropped / SUMMARY_CLOSINGS); page--) {
+    yield* (rows.get(KEYS.runIndex(instrument, page * SUMMARY_CLOSINGS)) ?? []).toReversed()
+  }
+}
+
+const summaryOf = ([sequence, part, firstMs, lastMs]: RunIndex[number]): RunSummary => ({
+  sequence,
+  part,
+  firstMs,
+  lastMs,
+})
+
+export const summariesOf = (rows: Rows, instrument: string): readonly RunSummary[] =>
+  [...indexOf(rows, instrument)].reverse().map(summaryOf)
+
+/** Yields the closed records with a counter, newest first. Those without one are found by the sequence of their closing. */
+export function* closedRecords(
+  rows: Rows,
+  instrument: string,
+  counter: number | null,
+  sequence?: number,
+): Generator<Kept> {
+  for (const it of indexOf(rows, instrument)) {
+    const [own, , , , low, high] = it
+    if (counter === null ? own !== sequence : low === null || high === null || !(counter >= low && counter <= high))
+      continue
+    for (const entry of readRun(rows, instrument, summaryOf(it))?.entries ?? []) {
+      if (isKept(entry) && entry.counter === counter) yield entry
+    }
+  }
+}
