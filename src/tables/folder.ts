@@ -18,7 +18,7 @@ import { lock } from './lock.js'
 import { cannotContinue, emptyManifest, type FileFormat, type Manifest, readManifest } from './manifest.js'
 import { parquetFile } from './parquet.js'
 import { type Row, rowsOf } from './rows.js'
-import { TABLE_NAMES, TABLES, type TableName } from './schema.js'
+import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from './schema.js'
 import { duckdbViews } from './views.js'
 
 const MANIFEST = 'tables.json'
@@ -72,7 +72,7 @@ export class TableFolder {
     try {
       this.#manifest = continued(path, options) ?? emptyManifest(options.network, options.fileFormat, options.from)
       this.#hash = this.#manifest.hash
-      this.#commit(this.#manifest)
+      this.#commit(withNewTables(path, this.#manifest))
       for (const name of TABLE_NAMES) this.#tidy(name)
       writeWhole(join(path, 'duckdb.sql'), duckdbViews(options.fileFormat))
     } catch (error) {
@@ -106,12 +106,11 @@ export class TableFolder {
     if (blocks.length === 0) return
     const { to, fileFormat } = this.#manifest
     const tables = { ...this.#manifest.tables }
-    const file = `${String(to + 1).padStart(HEIGHT_DIGITS, '0')}.${fileFormat}`
     for (const name of TABLE_NAMES) {
       const rows = blocks.flatMap((block) => block[name])
       // Readers need one file to learn the columns of an empty table.
       if (rows.length === 0 && tables[name].files > 0) continue
-      writeWhole(join(this.#path, name, file), (fileFormat === 'csv' ? csvFile : parquetFile)(TABLES[name], rows))
+      writePart(this.#path, name, to + 1, fileFormat, rows)
       tables[name] = { rows: tables[name].rows + rows.length, files: tables[name].files + 1 }
     }
     this.#commit({ ...this.#manifest, to: to + blocks.length, hash: this.#hash, tables })
@@ -158,6 +157,22 @@ function continued(folder: string, { network, fileFormat }: FolderOptions): Mani
   if (manifest.fileFormat !== fileFormat)
     throw cannotContinue(`${folder} holds ${manifest.fileFormat}, not ${fileFormat}`)
   return manifest
+}
+
+/** Gives the folder of an earlier release the tables that it lacks, each with an empty part. A crash only repeats this. */
+function withNewTables(folder: string, manifest: Manifest): Manifest {
+  const tables = { ...manifest.tables }
+  for (const name of tablesAfter(manifest.schemaVersion)) {
+    mkdirSync(join(folder, name), { recursive: true })
+    writePart(folder, name, manifest.from, manifest.fileFormat, [])
+    tables[name] = { rows: 0, files: 1 }
+  }
+  return { ...manifest, schemaVersion: SCHEMA_VERSION, tables }
+}
+
+function writePart(folder: string, table: TableName, from: Height, format: FileFormat, rows: readonly Row[]): void {
+  const path = join(folder, table, `${String(from).padStart(HEIGHT_DIGITS, '0')}.${format}`)
+  writeWhole(path, (format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
 }
 
 const bytesOf = (row: Row): number =>

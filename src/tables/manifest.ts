@@ -3,7 +3,7 @@ import { EtalonError } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { newerRelease, newerText, refuseNewer } from '../base/formats.js'
 import type { Height } from '../types/index.js'
-import { SCHEMA_VERSION, TABLE_NAMES, type TableName } from './schema.js'
+import { SCHEMA_VERSION, TABLE_NAMES, type TableName, tablesAfter } from './schema.js'
 
 export type FileFormat = 'parquet' | 'csv'
 
@@ -30,15 +30,18 @@ export function emptyManifest(network: string, fileFormat: FileFormat, from: Hei
 
 export const cannotContinue = (message: string): EtalonError => new EtalonError('export/cannot-continue', message)
 
-/** @throws EtalonError `export/cannot-continue`, `release/newer` */
+/**
+ * Reads a manifest. One of an earlier schema version lacks the later tables.
+ * @throws EtalonError `export/cannot-continue`, `release/newer`
+ */
 export function readManifest(path: string): Manifest {
   const text = fileText(readFileSync(path))
   refuseNewer(newerText(text, path))
   const manifest = parsed(text)
   const { schemaVersion = 0 } = manifest ?? {}
   if (schemaVersion > SCHEMA_VERSION) throw newerRelease(`the schema of ${path}`, schemaVersion, SCHEMA_VERSION)
-  if (manifest?.format !== FORMAT || schemaVersion !== SCHEMA_VERSION || !isWhole(manifest)) {
-    throw cannotContinue(`${path} is not a manifest of tables with schema version ${SCHEMA_VERSION}`)
+  if (manifest?.format !== FORMAT || !(schemaVersion >= 1) || !isWhole(manifest, tablesAfter(schemaVersion))) {
+    throw cannotContinue(`${path} is not a manifest of tables with a schema version up to ${SCHEMA_VERSION}`)
   }
   return manifest
 }
@@ -51,9 +54,12 @@ function parsed(text: string): Partial<Manifest> | undefined {
   }
 }
 
-function isWhole(manifest: Partial<Manifest>): manifest is Manifest {
+function isWhole(manifest: Partial<Manifest>, lacking: readonly TableName[]): manifest is Manifest {
   const { network, fileFormat, hash, from, to, tables } = manifest
-  const counts = TABLE_NAMES.flatMap((name) => [tables?.[name]?.rows, tables?.[name]?.files])
+  const counts = TABLE_NAMES.filter((name) => !lacking.includes(name)).flatMap((name) => [
+    tables?.[name]?.rows,
+    tables?.[name]?.files,
+  ])
   return (
     [network, fileFormat, hash].every((text) => typeof text === 'string') &&
     [from, to, ...counts].every(Number.isSafeInteger)

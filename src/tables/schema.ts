@@ -19,7 +19,7 @@ export type { Column, Table } from './columns.js'
 /** The tables of the ledger. docs/reference/tables.md is generated from this file. */
 
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
-export const SCHEMA_VERSION: number = 1
+export const SCHEMA_VERSION: number = 2
 
 const INSTRUMENT = text('instrument', 'data.instrument', 'id of the instrument')
 const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
@@ -80,7 +80,7 @@ const PKI = {
       INSTRUMENT,
       text('instrument_type', 'data.type', 'type of the instrument'),
       text('manufacturer', 'data.organization', 'organization that registered it'),
-      text('operator', 'data.operator', 'organization that operates it'),
+      text('operator', 'data.operator', 'organization that operated it at first; `instrument_life` has transfers'),
     ],
   }),
   instrument_history: eventTable({
@@ -105,7 +105,7 @@ const PKI = {
       time(
         'effective_time',
         ['data.invalidSinceMs', 'data.sinceMs', 'header.timeMs'],
-        'time from which the change holds. A revocation, suspension or broken seal can precede its block',
+        'time from which the change holds. A revocation, suspension, broken seal or the retirement by an exchange can precede its block',
       ),
       ORGANIZATION,
       text('member', 'data.by', 'member who called'),
@@ -282,10 +282,47 @@ const LOGBOOK = {
   }),
 }
 
-const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK }
+const LEGAL_LIFE = {
+  instrument_life: eventTable({
+    about: 'One row per period of verification, transfer and correction, and two per exchange. They need pki 2.2.0.',
+    added: 2,
+    events: ['pki/verified', 'pki/transferred', 'pki/exchanged', 'pki/installed', 'pki/corrected'],
+    columns: [
+      INSTRUMENT,
+      text('change', 'shortName', 'name of the event without `pki/`'),
+      time('effective_time', ['data.sinceMs', 'header.timeMs'], 'time from which the change holds'),
+      ORGANIZATION,
+      text('member', 'data.by', 'member who called'),
+      text('reason', 'data.reason', 'reason that the caller gave'),
+      time('verified_until', 'data.untilMs', 'first moment after a period of verification'),
+      text('operator', 'data.to', 'operator after a transfer'),
+      text('previous_operator', 'data.from', 'operator before it'),
+      text('successor', 'data.successor', 'instrument that took the place of an exchanged one'),
+      text('predecessor', 'data.predecessor', 'instrument whose place an installed one took'),
+      text('serial', 'data.serial', 'serial number after a correction'),
+      text('previous_serial', 'data.previousSerial', 'serial number before it'),
+      integer('key_number', 'data.number', 'number of the key whose endorsement was corrected'),
+      time('previous_time', 'data.previousSinceMs', 'time that the endorsement stated before'),
+      time('active_since', 'data.activeSinceMs', 'time since which the key now counts as active, if it is'),
+    ],
+  }),
+  instrument_serials: eventTable({
+    about:
+      'One row per serial number. The newest row of an instrument counts. An instrument that was registered before pki 2.2.0 gets its row with its first one in `instrument_life`.',
+    added: 2,
+    events: ['pki/serial-listed'],
+    columns: [INSTRUMENT, text('serial', 'data.serial', 'serial number')],
+  }),
+}
+
+const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE }
 
 export type TableName = keyof typeof ALL
 
 export const TABLES: Readonly<Record<TableName, Table>> = ALL
 
 export const TABLE_NAMES = Object.keys(ALL) as readonly TableName[]
+
+/** Returns the tables that a folder or a database of this schema version lacks. */
+export const tablesAfter = (version: number): readonly TableName[] =>
+  TABLE_NAMES.filter((name) => (TABLES[name].added ?? 1) > version)

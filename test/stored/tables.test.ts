@@ -1,7 +1,8 @@
+import { writeFileSync } from 'node:fs'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { releasesSince } from '../../scripts/releases.mjs'
-import { TABLE_NAMES, TABLES } from '../../src/tables/schema.js'
+import { SCHEMA_VERSION, TABLE_NAMES, TABLES } from '../../src/tables/schema.js'
 import { spawned } from '../cli/support.js'
 import { openExport } from '../tables/support.js'
 import { resume } from './resume.js'
@@ -34,6 +35,18 @@ describe.each(releasesSince('33160e8'))('the tables of %s', (release) => {
       json: { from: 1, to: blocks, added: Number(blocks) - Number(to), rows: { blocks, transactions } },
     })
     expect(await tablesIn(at(`tables/${format}`))).toEqual(await freshTables(at))
+  })
+
+  it('gain the later tables without a new block, also after a crash before their manifest', async () => {
+    const at = copy(release)
+    const manifest = textOf(at('tables/parquet/tables.json'))
+    const { to } = JSON.parse(manifest)
+    for (let run = 0; run < 2; run++) {
+      writeFileSync(at('tables/parquet/tables.json'), manifest)
+      const outcome = await etalon(at, `export --format parquet --out /tables/parquet --to ${to} ${ARCHIVE}`)
+      expect(outcome).toMatchObject({ exit: 0, json: { added: 0, schemaVersion: SCHEMA_VERSION } })
+    }
+    expect(await tablesIn(at('tables/parquet'))).toEqual(await freshTables(at, ` --to ${to}`))
   })
 
   it.skipIf(!hasPostgres)('continue in PostgreSQL, and then equal a new export', async () => {

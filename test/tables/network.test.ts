@@ -64,9 +64,14 @@ describe('the tables of a network', () => {
       const batch = ['gaps', 1, 6, null, null, null, ID, saying('a verdict of its own'), null, TIME, 3]
       const ofBothMeters = stolen.toSpliced(answers[1]?.findIndex(([it]) => it === 'gaps') ?? 0, 0, batch)
       expect(answers).toEqual([
-        [['opened', 'utility', TIME, true]],
+        [
+          ['opened', 'utility', TIME, true],
+          ['lapsed', 'nmi', 1_000, false],
+        ],
         [
           ...ofBothMeters,
+          ['exchanged', 1, 1, '1', KWH, true, ID, saying('not yet active'), TIME, TIME, 1],
+          ['exchanged', 1, 3, '3', KWH, true, ID, saying('already retired'), TIME, TIME, 1],
           [null, null, null, null, null, null, null, saying('fleet batches are not judged'), null, null, 500],
         ],
         [
@@ -84,7 +89,16 @@ describe('the tables of a network', () => {
       'max(block_time) FROM blocks',
       "max(block_time) + INTERVAL '9 years' FROM blocks",
     )
-    expect((await parquet.query(later ?? '')).map(([instrument]) => instrument).sort()).toEqual(['gaps', 'opened'])
+    expect((await parquet.query(later ?? '')).map(([instrument]) => instrument).sort()).toEqual([
+      'gaps',
+      'lapsed',
+      'opened',
+    ])
+  })
+
+  it('find a meter by its current serial number', async () => {
+    const [sql = ''] = questions('Find a meter')
+    for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
   })
 
   it('keep a number that does not fit as text', async () => {

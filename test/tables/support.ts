@@ -26,10 +26,10 @@ import type { Row } from '../../src/tables/rows.js'
 import { TABLE_NAMES, TABLES, type TableName } from '../../src/tables/schema.js'
 import { eventually } from '../support/processes.js'
 
-/** Returns the five queries of the how-to, in its order. */
-export function questions(): readonly string[] {
+/** Returns the five queries of the how-to in its order, or those under another heading. */
+export function questions(heading = 'Five questions'): readonly string[] {
   const page = readFileSync('docs/how-to/query-with-sql.md', 'utf8')
-  const section = page.split(/^## /m).find((part) => part.startsWith('Five questions')) ?? ''
+  const section = page.split(/^## /m).find((part) => part.startsWith(heading)) ?? ''
   return [...section.matchAll(/^```sql\n(.*?)^```/gms)].map(([, sql = '']) => sql)
 }
 
@@ -143,8 +143,26 @@ async function meters(submit: Submit): Promise<void> {
     await submit('utility', 'pki', 'rotate', { instrument, pem, possession, coSignature })
     await submit('utility', 'pki', 'breakSeal', { instrument, reason: 'repair' })
   }
+  const lapsed = async (): Promise<void> => {
+    const [old, next] = [await enroll('exchanged'), await enroll('lapsed')]
+    await submit('nmi', 'pki', 'correctSerial', { instrument: old.id, serial: '0042', reason: 'read off' })
+    await submit('nmi', 'pki', 'correctSerial', { instrument: old.id, serial: '0041', reason: 'misread' })
+    await submit('nmi', 'pki', 'correctSerial', { instrument: next.id, serial: '0042', reason: 'read off' })
+    await submit('nmi', 'pki', 'setVerification', { instrument: next.id, sinceMs: 1_000, untilMs: 2_000 })
+    const times: number[] = []
+    for (const counter of [1, 2, 3]) {
+      times.push(await anchor(old, counter, `${counter}`))
+      await eventually(() => Date.now() > Math.max(...times), 'a later time')
+    }
+    // Only the second reading stays valid.
+    const [, sinceMs = 0] = times
+    await submit('notified', 'pki', 'correctEndorsement', { instrument: old.id, sinceMs, reason: 'mounted later' })
+    await submit('utility', 'pki', 'exchange', { instrument: old.id, successor: next.id, sinceMs })
+    await submit('utility', 'pki', 'transfer', { instrument: next.id, operator: 'nmi' })
+  }
   const fleet = submit('utility', 'pki', 'anchorRecords', { root: hashOf('fleet'), count: 500 })
   await Promise.all([stolen(), gaps(), opened(), fleet])
+  await lapsed()
 }
 
 /** A verdict needs the vehicles of three organizations. */

@@ -4,7 +4,7 @@ import { from as copyFrom } from 'pg-copy-streams'
 import { EtalonError } from '../../base/errors.js'
 import type { Height } from '../../types/index.js'
 import { SQL_TYPES } from '../cells.js'
-import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName } from '../schema.js'
+import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from '../schema.js'
 import type { Position, Run } from './copy-text.js'
 
 /**
@@ -59,7 +59,7 @@ export class Database {
   }
 
   /**
-   * Connects, and creates the tables if there are none.
+   * Connects, and creates the tables that are missing: all, or those that an earlier release lacked.
    * @throws EtalonError `feed/other-network`, `feed/other-tables`, `feed/refused`; any other error may pass
    */
   async open(): Promise<Position> {
@@ -78,7 +78,12 @@ export class Database {
         await this.#client.query(move, [from, from - 1, network])
       }
       const [cursor] = (await this.#client.query<Cursor>(`SELECT * FROM ${this.#named('etalon_feed')}`)).rows
-      return this.#checked(cursor)
+      const position = this.#checked(cursor)
+      const lacking = tablesAfter(cursor?.schema_version ?? SCHEMA_VERSION)
+      if (lacking.length === 0) return position
+      await this.#createTables(lacking)
+      await this.#client.query(`UPDATE ${this.#named('etalon_feed')} SET schema_version = $1`, [SCHEMA_VERSION])
+      return position
     })
   }
 
@@ -95,14 +100,18 @@ export class Database {
     const { schema, network } = this.#target
     // IF NOT EXISTS would need the right to create a schema even if it exists.
     if (!(await this.#has('to_regnamespace', quoted([schema])))) await client.query(`CREATE SCHEMA ${quoted([schema])}`)
-    for (const name of TABLE_NAMES) {
-      const { columns, key } = TABLES[name]
-      const typed = columns.map((it) => `${quoted([it.name])} ${SQL_TYPES[it.type]}`)
-      await client.query(`CREATE TABLE ${this.#named(name)} (${typed.join(', ')}, PRIMARY KEY (${quoted(key)}))`)
-    }
+    await this.#createTables(TABLE_NAMES)
     await client.query(`CREATE TABLE ${this.#named('etalon_feed')} (network text PRIMARY KEY, schema_version integer NOT NULL,
       first_height bigint NOT NULL, height bigint NOT NULL, hash text, block_time timestamptz)`)
     await client.query(`INSERT INTO ${this.#named('etalon_feed')} VALUES ($1, $2, 1, 0)`, [network, SCHEMA_VERSION])
+  }
+
+  async #createTables(names: readonly TableName[]): Promise<void> {
+    for (const name of names) {
+      const { columns, key } = TABLES[name]
+      const typed = columns.map((it) => `${quoted([it.name])} ${SQL_TYPES[it.type]}`)
+      await this.#client.query(`CREATE TABLE ${this.#named(name)} (${typed.join(', ')}, PRIMARY KEY (${quoted(key)}))`)
+    }
   }
 
   #checked(cursor: Cursor | undefined): Position {
@@ -114,7 +123,7 @@ export class Database {
         `the tables are of network ${cursor.network}, the genesis of ${network}`,
       )
     }
-    if (cursor.schema_version !== SCHEMA_VERSION) {
+    if (cursor.schema_version > SCHEMA_VERSION) {
       throw new EtalonError(
         'feed/other-tables',
         `the tables have version ${cursor.schema_version}, not ${SCHEMA_VERSION}`,
