@@ -29,6 +29,7 @@ export interface Status {
   readonly network: string
   readonly release: string
   readonly reads: 'open' | 'members'
+  readonly contractVersions: readonly { readonly name: string; readonly version: string; readonly inForce: boolean }[]
   readonly missingVersions: readonly MissingVersion[]
   readonly regency: number
   readonly leader: number

@@ -1,5 +1,5 @@
 import { timeText } from '../base/time-text.js'
-import { hasArchives, type ListedArchive, listArchives } from '../client/archive-list.js'
+import { type ListedArchive, listArchives, runsPki22 } from '../client/archive-list.js'
 import type { NetworkOptions } from './command.js'
 import { errorDocument, say } from './output.js'
 import { askingAs } from './read-access.js'
@@ -14,7 +14,7 @@ export async function archivesOf(
   options: NetworkOptions,
 ): Promise<readonly ListedArchive[] | undefined> {
   const [best] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
-  if (best === undefined || !hasArchives(best.status.contractVersions)) return undefined
+  if (best === undefined || !runsPki22(best.status.contractVersions)) return undefined
   try {
     const ask = askingAs(options)
     return await listArchives(async (name, args) => {

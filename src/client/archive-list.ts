@@ -47,6 +47,6 @@ export async function listArchives(query: Query, nowMs: TimeMs): Promise<readonl
   return all
 }
 
-/** Returns whether a replica with these versions of contracts runs a pki that has archives. */
-export const hasArchives = (versions: readonly { name: string; version: string; inForce: boolean }[] = []): boolean =>
+/** Returns whether a replica with these versions of contracts runs pki 2.2.0 or later. */
+export const runsPki22 = (versions: readonly { name: string; version: string; inForce: boolean }[] = []): boolean =>
   versions.some(({ name, version, inForce }) => inForce && name === 'pki' && !['2.0.0', '2.1.0'].includes(version))

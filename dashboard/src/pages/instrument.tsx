@@ -1,12 +1,15 @@
 import { useState } from 'preact/hooks'
 import { entitlementOf, instrumentStateKey } from '../../../src/client/pki.js'
-import { type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/domain/pki/key-status.js'
+import { type HistoryEntry, type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/domain/pki/key-status.js'
+import { lastMove } from '../../../src/domain/pki/legal-life.js'
+import { formatTime } from '../format.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Time } from '../parts/cells.js'
 import { Fields } from '../parts/fields.js'
 import { Loaded } from '../parts/loaded.js'
 import { Readings } from '../parts/readings.js'
+import { InstrumentLink, WithSerial } from '../parts/serial-search.js'
 import { type Column, Table } from '../parts/table.js'
 import { Timeline } from '../parts/timeline.js'
 import { verifyingClient } from '../proofs.js'
@@ -29,9 +32,14 @@ export function InstrumentPage({ id }: { readonly id: string }) {
     <Loaded of={instrument}>
       {({ height, record }) =>
         record === undefined ? (
-          <div class="headline bad" role="status">
-            <h1>{t('unknownInstrument', { id, height })}</h1>
-          </div>
+          <>
+            <div class="headline bad" role="status">
+              <h1>{t('unknownInstrument', { id, height })}</h1>
+            </div>
+            <Card title={t('withSerial')}>
+              <WithSerial serial={id} />
+            </Card>
+          </>
         ) : (
           <Content record={record} height={height} />
         )
@@ -43,11 +51,13 @@ export function InstrumentPage({ id }: { readonly id: string }) {
 function Content({ record, height }: { readonly record: InstrumentRecord; readonly height: number }) {
   const nowMs = Date.now()
   const state = { key: instrumentStateKey(record.instrument), value: record, height }
-  const { entitled, status } = entitlementOf(state, { timeMs: nowMs })
+  const { entitled, status, verifiedUntilMs, verificationExpired } = entitlementOf(state, { timeMs: nowMs })
+  const move = lastMove(record)
   return (
     <>
-      <div class={`headline ${entitled ? 'good' : 'bad'}`} role="status">
+      <div class={`headline ${entitled && !verificationExpired ? 'good' : 'bad'}`} role="status">
         <h1>{t(entitled ? 'mayMeasure' : 'mayNotMeasure', { id: record.instrument, status })}</h1>
+        {verificationExpired ? <p>{t('verificationOver', { time: formatTime(verifiedUntilMs ?? 0) })}</p> : null}
         <p>{t('provenState', { height })}</p>
       </div>
       <Card title={t('instrument')}>
@@ -59,6 +69,17 @@ function Content({ record, height }: { readonly record: InstrumentRecord; readon
             [t('approval'), record.approval ?? '–'],
             [t('serial'), record.serial ?? '–'],
             [t('seals'), record.seals.join(', ') || '–'],
+            [t('verifiedUntil'), verifiedUntilMs === null ? '–' : <Time key="until" ms={verifiedUntilMs} />],
+            ...(move === undefined
+              ? []
+              : ([
+                  [
+                    t('lastExchange'),
+                    <>
+                      <Time ms={move.sinceMs} />, {detailOf(move)}
+                    </>,
+                  ],
+                ] as const)),
           ]}
         />
       </Card>
@@ -113,13 +134,30 @@ const Keys = ({ record }: { readonly record: InstrumentRecord }) => (
   </Card>
 )
 
-const HISTORY: readonly Column<InstrumentRecord['history'][number]>[] = [
+/** Returns what an event says besides its time. */
+function detailOf(it: HistoryEntry) {
+  const other = it.successor ?? it.predecessor
+  if (other !== undefined) {
+    return (
+      <span>
+        {t(it.event === 'exchanged' ? 'successor' : 'predecessor')} <InstrumentLink id={other} />
+      </span>
+    )
+  }
+  if (it.untilMs !== undefined) return t('untilTime', { time: formatTime(it.untilMs) })
+  if (it.to !== undefined) return `${it.from} → ${it.to}`
+  if (it.serial !== undefined) return `${t('serial')} ${it.previousSerial ?? '–'} → ${it.serial}`
+  return it.previousSinceMs === undefined ? '' : t('endorsedBefore', { time: formatTime(it.previousSinceMs) })
+}
+
+const HISTORY: readonly Column<HistoryEntry>[] = [
   { title: t('eventName'), cell: ({ event }) => event },
   { title: t('key'), cell: ({ key }) => key ?? t('all') },
   { title: t('by'), cell: ({ by }) => by },
   { title: t('since'), cell: ({ sinceMs }) => <Time ms={sinceMs} /> },
   { title: t('height'), cell: ({ height }) => <a href={`#/block/${height}`}>{height}</a> },
   { title: t('reason'), cell: ({ reason }) => reason },
+  { title: t('eventDetail'), cell: detailOf },
 ]
 
 const History = ({ record }: { readonly record: InstrumentRecord }) => (
@@ -127,7 +165,7 @@ const History = ({ record }: { readonly record: InstrumentRecord }) => (
     <Table
       label={t('history')}
       rows={record.history.toReversed()}
-      keyOf={({ height, event, key }) => `${height} ${event} ${key}`}
+      keyOf={(entry) => record.history.indexOf(entry)}
       columns={HISTORY}
     />
   </Card>

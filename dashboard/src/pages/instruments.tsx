@@ -1,39 +1,43 @@
+import type { JSX } from 'preact'
+import { setFilters, useAddress } from '../address.js'
 import { Card } from '../parts/card.js'
 import { Pages } from '../parts/pages.js'
-import { type Column, Table } from '../parts/table.js'
+import { INSTRUMENT_COLUMNS, type InstrumentRow, WithSerial } from '../parts/serial-search.js'
+import { Table } from '../parts/table.js'
 import { t } from '../texts.js'
 
-interface InstrumentRow {
-  readonly instrument: string
-  readonly type: string
-  readonly operator: string
-  readonly status: string
-  readonly keys: number
+/** A search can take many requests, so it waits for the whole number. */
+function search(event: JSX.TargetedSubmitEvent<HTMLFormElement>): void {
+  event.preventDefault()
+  setFilters({ serial: String(new FormData(event.currentTarget).get('serial')).trim() })
 }
 
-const COLUMNS: readonly Column<InstrumentRow>[] = [
-  {
-    title: t('instrument'),
-    cell: ({ instrument }) => <a href={`#/instrument/${encodeURIComponent(instrument)}`}>{instrument}</a>,
-  },
-  { title: t('type'), cell: ({ type }) => type },
-  { title: t('operator'), cell: ({ operator }) => operator },
-  { title: t('status'), cell: ({ status }) => status },
-  { title: t('keys'), cell: ({ keys }) => keys },
-]
+export function InstrumentsPage() {
+  const { serial = '' } = useAddress().filters
+  return (
+    <Card title={t('instruments')}>
+      <form class="filters" onSubmit={search}>
+        <label>
+          {t('serial')}
+          <input key={serial} name="serial" type="search" defaultValue={serial} />
+        </label>
+        <button type="submit">{t('findSerial')}</button>
+      </form>
+      {serial === '' ? <AllInstruments /> : <WithSerial serial={serial} />}
+    </Card>
+  )
+}
 
-export const InstrumentsPage = () => (
-  <Card title={t('instruments')}>
-    <Pages<InstrumentRow> contract="pki" name="instruments" cursorOf={({ instrument }) => instrument}>
-      {(rows, all) => (
-        <Table
-          label={t('instruments')}
-          rows={rows}
-          keyOf={({ instrument }) => instrument}
-          columns={COLUMNS}
-          all={all}
-        />
-      )}
-    </Pages>
-  </Card>
+const AllInstruments = () => (
+  <Pages<InstrumentRow> contract="pki" name="instruments" cursorOf={({ instrument }) => instrument}>
+    {(rows, all) => (
+      <Table
+        label={t('instruments')}
+        rows={rows}
+        keyOf={({ instrument }) => instrument}
+        columns={INSTRUMENT_COLUMNS}
+        all={all}
+      />
+    )}
+  </Pages>
 )

@@ -1,6 +1,7 @@
 import { isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { type Live, useData } from '../live.js'
+import { ArchiveTable, StoppedArchives, useArchives } from '../parts/archives.js'
 import { Card } from '../parts/card.js'
 import { Count } from '../parts/cells.js'
 import { Chart } from '../parts/chart.js'
@@ -20,12 +21,14 @@ const IDLE_MS = 30_000
 
 export function OverviewPage({ live }: { readonly live: Live }) {
   const { status, blocks, isReachable } = live
+  const archives = useArchives(status)
   if (status === undefined) return <p class="note">{t(isReachable ? 'loading' : 'unreachable')}</p>
   const members = membersOf(status)
   return (
     <>
       {isReachable ? <Headline live={live} status={status} members={members.length} /> : null}
       <MissingVersions status={status} />
+      <StoppedArchives of={archives} />
       <Figures status={status} blocks={blocks} members={members} />
       <Card title={t('rate')}>
         <Throughput blocks={blocks} />
@@ -41,6 +44,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
       <Card title={t('signatures')} note={t('signaturesNote', { needed: status.votesNeeded })}>
         <Signatures members={members} blocks={blocks} />
       </Card>
+      <ArchiveTable of={archives} />
       <LeaderChanges changes={status.leaderChanges} members={members} />
       <Evidence />
     </>

@@ -1,0 +1,55 @@
+import { type ListedArchive, listArchives, runsPki22 } from '../../../src/client/archive-list.js'
+import { formatTime } from '../format.js'
+import { useCurrent } from '../live.js'
+import { query, type Status } from '../replica.js'
+import { t } from '../texts.js'
+import { Card } from './card.js'
+import { Count, Time } from './cells.js'
+import { Mark } from './mark.js'
+import { type Column, Table } from './table.js'
+
+/** Returns the archives of all organizations, and none while they load or if the network has none. */
+export function useArchives(status: Status | undefined): readonly ListedArchive[] {
+  const isOffered = runsPki22(status?.contractVersions)
+  const load = () => listArchives(async (name, args) => (await query('pki', name, args)).value, Date.now())
+  return useCurrent(async () => (isOffered ? await load() : []), isOffered).data ?? []
+}
+
+type Archives = { readonly of: readonly ListedArchive[] }
+
+export function StoppedArchives({ of }: Archives) {
+  const stopped = of.filter((it) => it.stopped)
+  if (stopped.length === 0) return null
+  return (
+    <div class="headline bad" role="alert">
+      {stopped.map(({ organization, archive, opened, last }) => (
+        <p key={organization}>
+          {t('archiveStopped', { organization, archive, time: formatTime((last ?? opened).timeMs) })}
+        </p>
+      ))}
+    </div>
+  )
+}
+
+const COLUMNS: readonly Column<ListedArchive>[] = [
+  { title: t('organization'), cell: ({ organization }) => <strong>{organization}</strong> },
+  { title: t('number'), cell: ({ archive }) => archive },
+  {
+    title: t('state'),
+    cell: ({ ended, stopped }) => (
+      <Mark isGood={ended === null ? !stopped : undefined}>
+        {t(ended === null ? (stopped ? 'archiveNotClosing' : 'archiveCurrent') : 'archiveEnded')}
+      </Mark>
+    ),
+  },
+  { title: t('archiveOpened'), cell: ({ opened }) => <Time ms={opened.timeMs} /> },
+  { title: t('closings'), cell: ({ last }) => <Count of={last?.closing ?? 0} /> },
+  { title: t('lastClosing'), cell: ({ last }) => (last === null ? '–' : <Time ms={last.timeMs} />) },
+]
+
+export const ArchiveTable = ({ of }: Archives) =>
+  of.length === 0 ? null : (
+    <Card title={t('archives')} note={t('archivesNote')}>
+      <Table label={t('archives')} rows={of} keyOf={(it) => `${it.organization} ${it.archive}`} columns={COLUMNS} />
+    </Card>
+  )

@@ -1,0 +1,76 @@
+import { runsPki22 } from '../../../src/client/archive-list.js'
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/domain/pki/key-status.js'
+import { useData } from '../live.js'
+import { get, query, type Status } from '../replica.js'
+import { t } from '../texts.js'
+import { Loaded } from './loaded.js'
+import { type Column, Table } from './table.js'
+
+export interface InstrumentRow {
+  readonly instrument: string
+  readonly type: string
+  readonly operator: string
+  readonly status: string
+  readonly keys: number
+}
+
+export const InstrumentLink = ({ id }: { readonly id: string }) => (
+  <a href={`#/instrument/${encodeURIComponent(id)}`}>{id}</a>
+)
+
+export const INSTRUMENT_COLUMNS: readonly Column<InstrumentRow>[] = [
+  { title: t('instrument'), cell: ({ instrument }) => <InstrumentLink id={instrument} /> },
+  { title: t('type'), cell: ({ type }) => type },
+  { title: t('operator'), cell: ({ operator }) => operator },
+  { title: t('status'), cell: ({ status }) => status },
+  { title: t('keys'), cell: ({ keys }) => keys },
+]
+
+/** Pages of the directory that a search reads, for instruments that were registered before the index of pki 2.2.0. */
+const DIRECTORY_PAGES = 20
+/** What the contract takes as a serial number, but for characters that nobody types. */
+const SERIAL = /^[^"\\\p{Cc}]{1,64}$/u
+
+interface Found {
+  readonly rows: readonly InstrumentRow[]
+  /** Whether an instrument that the index lacks may have the number. */
+  readonly isPartial: boolean
+}
+
+async function search(serial: string): Promise<Found> {
+  if (!SERIAL.test(serial)) return { rows: [], isPartial: false }
+  const { contractVersions } = await get<Status>('status')
+  const rows = runsPki22(contractVersions) ? (await query<InstrumentRow[]>('pki', 'bySerial', { serial })).value : []
+  if (rows.length > 0) return { rows, isPartial: false }
+  const hasDirectory = contractVersions.some((it) => it.inForce && it.name === 'pki' && it.version !== '2.0.0')
+  for (let pages = 0, from = {}; hasDirectory && pages < DIRECTORY_PAGES; pages++) {
+    const { value: page } = await query<readonly InstrumentRecord[]>('pki', 'directory', from)
+    if (page.length === 0) return { rows, isPartial: false }
+    for (const record of page.filter((it) => it.serial === serial)) {
+      rows.push({ ...record, status: standingOf(record, defaultKey(record)), keys: record.keys.length })
+    }
+    from = { after: page.at(-1)?.instrument }
+  }
+  return { rows, isPartial: true }
+}
+
+/** The instruments with exactly this serial number. */
+export function WithSerial({ serial }: { readonly serial: string }) {
+  const found = useData(() => search(serial), serial)
+  return (
+    <Loaded of={found}>
+      {({ rows, isPartial }) => (
+        <>
+          <Table
+            label={t('instruments')}
+            rows={rows}
+            keyOf={({ instrument }) => instrument}
+            columns={INSTRUMENT_COLUMNS}
+            isFiltered
+          />
+          {isPartial ? <p class="note">{t('serialPartial')}</p> : null}
+        </>
+      )}
+    </Loaded>
+  )
+}
