@@ -16,7 +16,7 @@ export function InstrumentsPage() {
   const { serial = '' } = useAddress().filters
   return (
     <Card title={t('instruments')}>
-      <form class="filters" onSubmit={search}>
+      <form class="query" onSubmit={search}>
         <label>
           {t('serial')}
           <input key={serial} name="serial" type="search" defaultValue={serial} />

@@ -15,7 +15,7 @@ export function Timeline(properties: {
   readonly nowMs: number
 }) {
   const { record, knownAtHeight, nowMs } = properties
-  const startMs = Math.min(...record.history.map(({ sinceMs }) => sinceMs))
+  const startMs = Math.min(...timesOf(record))
   const spanMs = Math.max(1, nowMs - startMs)
   return (
     <div class="timeline">
@@ -47,6 +47,10 @@ export function Timeline(properties: {
   )
 }
 
+/** A correction can have moved an activation, which an earlier height still knows at its old time. */
+const timesOf = ({ history }: InstrumentRecord): readonly number[] =>
+  history.flatMap(({ sinceMs, previousActiveMs = sinceMs }) => [sinceMs, previousActiveMs])
+
 /** Splits the time at every event and expiry, and joins neighbours of the same status. */
 function periodsOf(
   record: InstrumentRecord,
@@ -57,11 +61,7 @@ function periodsOf(
     knownAtHeight,
   }: { readonly startMs: number; readonly nowMs: number; readonly knownAtHeight: number },
 ): readonly Period[] {
-  const changes = [
-    startMs,
-    ...record.history.map(({ sinceMs }) => sinceMs),
-    ...record.keys.map((it) => it.validUntilMs),
-  ]
+  const changes = [startMs, ...timesOf(record), ...record.keys.map((it) => it.validUntilMs)]
   const times = [...new Set(changes)].filter((ms): ms is number => ms !== null && ms < nowMs).sort((a, b) => a - b)
   const periods: Period[] = []
   for (const [at, fromMs] of times.entries()) {

@@ -53,8 +53,7 @@ export const importList = withListOptions(
   if (attest !== undefined && attest !== 'instrument' && attest !== 'register') {
     throw usage(`--attest cannot be ${attest}`, 'Use instrument or register.')
   }
-  if (attest !== undefined && options.since === undefined && !options.column?.some((it) => it.startsWith('since=')))
-    say(UNDATED)
+  if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await submitEvents('endorse', path, options)
   const [{ submitList }, { register }] = await Promise.all([
     import('./lists/submit-list.js'),

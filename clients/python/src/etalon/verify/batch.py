@@ -4,6 +4,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .faults import Fault, require
+from .key_status import operators_since
 from .lists import path_proves
 from .reading import Reading, Record
 from .receipts import Receipt
@@ -27,8 +28,9 @@ class Anchored:
         """Checks what the network could not, because it has not seen the record."""
         if self.fleet:
             sender = as_text(self.event.get("organization"), "the organization of the batch")
+            parties = (instrument.get("organization"), *operators_since(instrument, self.receipt.height))
             require(
-                reading.counter_signed or sender in (instrument.get("organization"), instrument.get("operator")),
+                reading.counter_signed or sender in parties,
                 f"the counter is not signed, and {sender} is neither the organization nor the operator of the "
                 "instrument",
             )

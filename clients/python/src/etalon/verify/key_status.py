@@ -1,4 +1,4 @@
-"""The status of the key of an instrument at a time."""
+"""What the history of an instrument says about a time: the status of a key, the verification and the operators."""
 
 from typing import Any
 
@@ -6,8 +6,7 @@ from .shape import as_integer, as_list, as_object
 
 
 def key_status(instrument: dict[str, Any], number: int, key: dict[str, Any], time_ms: int) -> str:
-    history = [as_object(entry, "an entry of the history") for entry in as_list(instrument.get("history"), "history")]
-    past = [entry for entry in history if as_integer(entry.get("sinceMs"), "sinceMs") <= time_ms]
+    past = _past(instrument, time_ms)
     of_key = [entry.get("event") for entry in past if entry.get("key") == number]
     of_instrument = [entry.get("event") for entry in past if entry.get("key") is None]
     if "proposed" not in of_key and "activated" not in of_key:
@@ -25,6 +24,27 @@ def key_status(instrument: dict[str, Any], number: int, key: dict[str, Any], tim
     if measures(key) and _still(of_instrument, "seal-broken", "seal-renewed"):
         return "seal-broken"
     return "active"
+
+
+def is_verification_over(instrument: dict[str, Any], time_ms: int) -> bool:
+    """Returns whether the period of verification had ended. Of those that had begun, the last one recorded counts."""
+    periods = [entry for entry in _past(instrument, time_ms) if entry.get("event") == "verified"]
+    return bool(periods) and as_integer(periods[-1].get("untilMs"), "untilMs") <= time_ms
+
+
+def operators_since(instrument: dict[str, Any], height: int) -> list[object]:
+    """Returns the organizations that operated the instrument in the block at a height, or later."""
+    transfers = [entry for entry in _history(instrument) if entry.get("event") == "transferred"]
+    later = [entry for entry in transfers if as_integer(entry.get("height"), "height") >= height]
+    return [*(entry.get("from") for entry in later), instrument.get("operator")]
+
+
+def _history(instrument: dict[str, Any]) -> list[dict[str, Any]]:
+    return [as_object(entry, "an entry of the history") for entry in as_list(instrument.get("history"), "history")]
+
+
+def _past(instrument: dict[str, Any], time_ms: int) -> list[dict[str, Any]]:
+    return [entry for entry in _history(instrument) if as_integer(entry.get("sinceMs"), "sinceMs") <= time_ms]
 
 
 def measures(key: dict[str, Any]) -> bool:

@@ -7,7 +7,7 @@ from .batch import Anchored, prove_anchored
 from .certificate import Chain
 from .document import open_file
 from .faults import Fault, OtherKind, require
-from .key_status import key_status, measures
+from .key_status import is_verification_over, key_status, measures
 from .reading import Record
 from .receipts import Receipt, prove_receipt
 from .record_formats import READ_FORMATS, read_record
@@ -40,6 +40,8 @@ class RecordVerdict:
     """The time that the record claims, unless its clock is unknown."""
     detail: str = ""
     """Why the record is unreadable or was not checked."""
+    verification_expired: bool = False
+    """The finding `verification-expired`: the record is from after the period of verification. Tell the reader."""
 
 
 def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) -> tuple[RecordVerdict, Chain]:
@@ -102,6 +104,7 @@ def _judge(anchored: Anchored, state: State | None) -> RecordVerdict:
     status = key_status(instrument, number, key, receipt.time_ms)
     if status != "revoked" and reading.time_ms is not None:
         status = key_status(instrument, number, key, reading.time_ms)
+    judged_ms = receipt.time_ms if reading.time_ms is None else reading.time_ms
     entitled = status == "active" and measures(key)
     outcome: Outcome = "valid" if entitled else "invalid"
     if signature != "good" or status == "revoked":
@@ -117,4 +120,5 @@ def _judge(anchored: Anchored, state: State | None) -> RecordVerdict:
         counter=reading.counter,
         counter_signed=reading.counter_signed,
         time_ms=reading.time_ms,
+        verification_expired=is_verification_over(instrument, judged_ms),
     )

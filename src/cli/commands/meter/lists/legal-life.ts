@@ -18,7 +18,11 @@ export const setVerification = event(
   ({ args, record, organization }) => {
     const { sinceMs, untilMs = 0 } = args
     if (hasPeriod(record, sinceMs, untilMs)) return 'already'
-    if (untilMs <= (sinceMs ?? Date.now())) return refusal('pki/bad-period', 'until is not after since, or now')
+    if (untilMs <= (sinceMs ?? Date.now()))
+      return refusal(
+        'pki/bad-period',
+        sinceMs === undefined ? 'until has passed, so the row needs since' : 'until is not after since',
+      )
     return ownProposal(record, organization) ?? { send: args }
   },
 )
