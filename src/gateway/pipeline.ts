@@ -28,6 +28,8 @@ const CLOCK_WARNING_MS = 60_000
 
 /** Time for which a request waits for deliveries that arrived before it, ms. */
 const READ_WAIT_MS = 10_000
+/** Time for which a closing on request waits for a network that fails, ms. */
+const OUTAGE_WAIT_MS = 30_000
 
 export interface PipelineOptions extends SorterOptions {
   /** Time for which a record waits for others: for a fuller batch, or for a single one with a lower counter, ms. */
@@ -117,13 +119,14 @@ export class Pipeline implements Intake {
     await this.#until(({ singles }) => singles === 0, this.#options.waitMs + READ_WAIT_MS)
   }
 
-  /** Waits for a state of the store, but not while the network fails. @returns whether it was reached */
+  /** Waits for a state of the store, unless the network keeps failing. @returns whether it was reached */
   async #until(isReached: (counts: Counts) => boolean, waitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { store, trouble } = this.#modules
-    const endMs = performance.now() + waitMs
-    while (!isReached(store.counts)) {
-      if (this.#hasEnded || trouble.problems.has('network') || performance.now() > endMs) return false
-      await sleep(this.#passMs / 10)
+    const startMs = performance.now()
+    for (let workedMs = startMs; !isReached(store.counts); await sleep(this.#passMs / 10)) {
+      const nowMs = performance.now()
+      if (!trouble.problems.has('network')) workedMs = nowMs
+      if (this.#hasEnded || nowMs - workedMs > OUTAGE_WAIT_MS || nowMs - startMs > waitMs) return false
     }
     return true
   }

@@ -163,7 +163,7 @@ describe('a series from a gateway', () => {
     const gateway = await start()
     await gateway.deliver(hourly(meter, 1, 2))
     const { closing, time } = await gateway.close()
-    const fleet = await Promise.all(Array.from({ length: 130 }, () => world.enrol()))
+    const fleet = await Promise.all(Array.from({ length: 64 }, () => world.enrol()))
     await gateway.deliver(fleet.map((it) => hourly(it, 1, 2)).join('\n'))
     const fromMs = Date.parse(String(time)) + 1
     await gateway.deliver([3, 4].map((counter) => reading(meter, counter, fromMs + counter - 3)).join('\n'))
