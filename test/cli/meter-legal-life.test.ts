@@ -91,7 +91,10 @@ it('reports a reading after the period of verification, anchored alone or in a b
   const verify = await inFleet('utility', 2, { format: 'ocmf', message: reading(2, 100) })
   expect((await verify()).stdout).toContain('no findings')
   const periods = file('meter,since,until', `m-1,${iso(0)},${iso(100)}`, `m-2,${iso(0)},${iso(100)}`, 'm-3,,')
-  await twice('notified', 3, 'set-verification', '--list', periods, '--until', '2099-01-01T00:00:00Z')
+  const set = ['set-verification', '--list', periods]
+  expect((await by('notified', 'meter', ...set)).stderr).toContain('until is your own statement')
+  const columns = ['--column', 'since=since', '--column', 'until=until']
+  await twice('notified', 3, ...set, ...columns, '--until', '2099-01-01T00:00:00Z')
   const finding = { exit: 0, stdout: expect.stringContaining('verification-expired: The period') }
   expect([await anchor(reading(1, 100)), await verify()]).toMatchObject([finding, finding])
   const status = async (seconds: number) =>

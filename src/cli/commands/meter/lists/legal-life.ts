@@ -12,8 +12,14 @@ const ownProposal = (record: InstrumentRecord, organization: string): Refusal | 
     ? refusal('pki/own-proposal', `${organization} registered ${record.instrument}`)
     : undefined
 
+/** The times are the statement of the authority, so the list of a manufacturer cannot set them unasked. */
 export const setVerification = event(
-  { method: 'setVerification', done: 'verified', fields: { found: [...FIELDS, 'since', 'until'] }, needs: ['until'] },
+  {
+    method: 'setVerification',
+    done: 'verified',
+    fields: { found: FIELDS, named: ['since', 'until'] },
+    needs: ['until'],
+  },
   (cells) => ({ sinceMs: cells.time('since'), untilMs: cells.requiredTime('until'), reason: cells.text('reason') }),
   ({ args, record, organization }) => {
     const { sinceMs, untilMs = 0 } = args
@@ -64,7 +70,7 @@ export const correctEndorsement = event(
   {
     method: 'correctEndorsement',
     done: 'corrected',
-    fields: { found: [...KEY_FIELDS, 'reason', 'since'] },
+    fields: { found: [...KEY_FIELDS, 'reason'], named: ['since'] },
     needs: ['since', 'reason'],
   },
   (cells) => ({ sinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),

@@ -32,7 +32,7 @@ const TITLES = {
   reason: [],
   since: [],
   attest: [],
-  until: ['verified until'],
+  until: [],
   to: ['new operator'],
   successor: ['new meter'],
   at: ['exchanged at'],

@@ -85,11 +85,13 @@ function zoneOf(name: string | undefined): Zone | undefined {
   throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
 }
 
-function demandFields({ path, columns, titles }: ListFile, { needs }: Action, defaults: Defaults): void {
+function demandFields({ path, columns, titles }: ListFile, { needs, fields }: Action, defaults: Defaults): void {
   const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
   if (field === undefined) return
   const option = field in defaults ? `, or give all rows one value with --${field}` : ''
   const remedy = `Name its column with --column ${field}=TITLE${option}.`
+  if (fields.named?.includes(field))
+    throw usage(`${field} is your own statement, so no column gives it unasked`, remedy)
   throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
 }
 
