@@ -47,8 +47,7 @@ export class Fleet {
   readonly #ecdh: ECDH
   readonly #groupOrder: bigint
   readonly #firstKey: bigint
-  readonly #r: bigint
-  readonly #nonceInverse: bigint
+  readonly #nonces = new Map<number, { readonly r: bigint; readonly inverse: bigint }>()
   /** Number of readings so far. */
   #sent: number
 
@@ -69,9 +68,6 @@ export class Fleet {
     this.#ecdh = createECDH(FLEET_CURVES[curve][0])
     this.#groupOrder = numberOf(toHex(CURVES[curve].order))
     this.#firstKey = this.#groupOrder / 3n
-    const nonce = this.#groupOrder / 7n
-    this.#r = numberOf(this.#point(nonce).slice(2, 2 + 2 * CURVES[curve].bytes)) % this.#groupOrder
-    this.#nonceInverse = CURVES[curve].noble().Point.Fn.inv(nonce)
     // If this run is killed, the next one must not repeat its counters.
     if (!this.isNew) this.save(this.#sent + meters * 1_000_000)
   }
@@ -96,7 +92,7 @@ export class Fleet {
 
   /** Returns the arguments of `pki.anchor` for the meter whose turn it is. */
   nextReading(): AnchorArguments {
-    const meter = ((this.#sent % this.size) * STRIDE) % this.size
+    const meter = this.meterAt(this.#sent)
     const counter = Math.floor(this.#sent / this.size) + 1
     this.#sent += 1
     const { format, curve } = this.#order
@@ -117,6 +113,37 @@ export class Fleet {
     return { instrument, format, message }
   }
 
+  /** Returns the meter that sends a reading, by its position among all. */
+  meterAt(index: number): number {
+    return ((index % this.size) * STRIDE) % this.size
+  }
+
+  /**
+   * Returns a household's reading with all usual fields of OCMF. Each counter has a nonce of its own, so the readings of one
+   * meter compress no better than real ones.
+   */
+  householdReading(meter: number, counter: number, timeMs: number): AnchorArguments {
+    const usual = 50 + (meter % 400)
+    const wattHours = ((meter * 7_919) % 9_000_000) + counter * usual + ((counter * counter * 7_919 + meter) % usual)
+    const time = `${new Date(timeMs).toISOString().slice(0, 23).replace('.', ',')}+0000 S`
+    const reading = `{"TM":"${time}","RV":${(wattHours / 1_000).toFixed(3)},"RI":"1-b:1.8.0","RU":"kWh","RT":"AC","EF":"","ST":"G"}`
+    const payload = `{"FV":"1.0","GV":"1.4","PG":"F${counter}","MV":"EMH","MM":"eHZ","MS":"${serialOf(meter)}","RD":[${reading}]}`
+    const signature = this.#sign(meter, payload, 'sha256', counter).toString('hex')
+    const seal = `{"SA":"ECDSA-${FLEET_CURVES[this.#order.curve][1]}-SHA256","SD":"${signature}"}`
+    return { instrument: idOf(meter), message: ['OCMF', payload, seal].join('|') }
+  }
+
+  #nonce(number: number): { readonly r: bigint; readonly inverse: bigint } {
+    const { bytes, noble } = CURVES[this.#order.curve]
+    const known = this.#nonces.get(number)
+    if (known !== undefined) return known
+    const nonce = this.#groupOrder / 7n + BigInt(number)
+    const r = numberOf(this.#point(nonce).slice(2, 2 + 2 * bytes)) % this.#groupOrder
+    const made = { r, inverse: noble().Point.Fn.inv(nonce) }
+    this.#nonces.set(number, made)
+    return made
+  }
+
   /** Returns the uncompressed public key in hexadecimal. */
   #point(secret: bigint): string {
     this.#ecdh.setPrivateKey(bytesOf(secret))
@@ -124,10 +151,16 @@ export class Fleet {
   }
 
   /** Returns an ECDSA signature in DER. */
-  #sign(meter: number, text: string, algorithm = this.#order.curve === 'p384' ? 'sha384' : 'sha256'): Buffer {
+  #sign(
+    meter: number,
+    text: string,
+    algorithm = this.#order.curve === 'p384' ? 'sha384' : 'sha256',
+    nonce = 0,
+  ): Buffer {
+    const { r, inverse } = this.#nonce(nonce)
     const digest = numberOf(hash(algorithm, text).slice(0, 2 * CURVES[this.#order.curve].bytes))
-    const s = (this.#nonceInverse * (digest + this.#r * (this.#firstKey + BigInt(meter)))) % this.#groupOrder
-    return derOf(0x30, Buffer.concat([integerOf(this.#r), integerOf(s)]))
+    const s = (inverse * (digest + r * (this.#firstKey + BigInt(meter)))) % this.#groupOrder
+    return derOf(0x30, Buffer.concat([integerOf(r), integerOf(s)]))
   }
 }
 

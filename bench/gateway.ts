@@ -5,10 +5,11 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonClient } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
+import { closeNow, diskBytes, enrol } from './gateway/archive.js'
 import { type Audit, audit, pathOf } from './gateway/audit.js'
-import { type Delivered, deliveredOf, type Reading } from './gateway/meters.js'
+import { Households, type Reading } from './gateway/meters.js'
 import { hasMosquitto, Mosquitto } from './gateway/mosquitto.js'
-import { etalon, GatewayProcess, until } from './gateway/processes.js'
+import { argumentsAs, etalon, GatewayProcess, until } from './gateway/processes.js'
 import { Publisher } from './gateway/publisher.js'
 import { processUsage } from './process-usage.js'
 import { BenchError } from './report/bench-error.js'
@@ -53,9 +54,10 @@ export async function benchGateway(options: GatewayBenchOptions, say: (text: str
   }
 }
 
-/** Returns whether every reading is anchored once, nothing else is, and the proofs hold. */
-export const isExact = (it: Audit & { readonly readings: number; readonly setAside: number }): boolean =>
-  it.anchoredOnce === it.readings &&
+/** Returns whether every reading is anchored and closed once, nothing else is, and the proofs hold. */
+export const isExact = (it: Audit & Readonly<Record<'readings' | 'setAside' | 'closedRecords', number>>): boolean =>
+  (it.anchoredOnce ?? it.readings) === it.readings &&
+  it.closedRecords === it.readings &&
   it.anchoredInAll === it.readings &&
   it.proofsValid === it.proofsChecked &&
   it.setAside === 0
@@ -68,7 +70,8 @@ class Run {
   readonly #cluster: LocalCluster
   readonly #broker: Mosquitto
   readonly #say: (text: string) => void
-  readonly #fleet: Delivered
+  readonly #households: Households
+  readonly #readings: readonly Reading[]
   readonly #gateway: GatewayProcess
   readonly #publisher: Publisher
   /** CPU time of the replica that was killed, µs. */
@@ -87,39 +90,38 @@ class Run {
     this.#broker = broker
     this.#say = say
     say(`generating ${options.meters} meters and their readings`)
-    this.#fleet = deliveredOf(options.meters, options.readings)
+    this.#households = new Households(options.meters, options.readings)
+    this.#readings = Array.from({ length: options.meters * options.readings }, (_, i) => this.#households.readingAt(i))
     const args = [
-      ...this.#as('utility'),
-      ...['--data', join(folder, 'gateway'), '--mqtt', broker.url, '--topic', 'meters/#'],
+      ...argumentsAs(cluster, 'utility'),
+      ...['--data', join(folder, 'gateway'), '--mqtt', broker.url, '--topic', 'meters/#', '--close-every', '0d'],
       ...(options.single === true ? ['--single'] : []),
       ...(options.wait === undefined ? [] : ['--wait', options.wait]),
     ]
     this.#gateway = new GatewayProcess(args, openSync(join(folder, 'gateway.log'), 'a'))
-    this.#publisher = new Publisher(broker, this.#fleet.readings)
-  }
-
-  #as(organization: string): readonly string[] {
-    return ['--up', this.#cluster.folder, '--key', this.#cluster.adminKeyFile(organization)]
+    this.#publisher = new Publisher(broker, this.#readings)
   }
 
   async all() {
     const gateway = this.#gateway
-    const { readings } = this.#fleet
+    const readings = this.#readings
     const { meters, single = false, kill = false } = this.#options
     const urls = this.#cluster.running().map(({ url }) => url)
     const client = new EtalonClient({ genesis: this.#cluster.genesis, urls, suite: nativeSuite })
-    const importSeconds = await seconds(() => this.#enrol())
+    const importSeconds = await seconds(() => enrol(this.#cluster, this.#households, this.#say))
     const height = await client.height()
     const startSeconds = await seconds(() => this.#startGateway())
     const startMicros = gateway.cpuMicros()
     const replicasBefore = this.#replicaMicros()
     const probe = new VerifyProbe()
     let republished = 0
+    let closed = { records: 0, seconds: 0, cpuMicros: 0 }
     this.#say(`publishing ${readings.length} readings`)
     const runSeconds = await seconds(async () => {
       if (kill) republished = await this.#killInTurn()
       await this.#publishUpTo(readings.length)
       await this.#anchored(readings.length)
+      closed = await closeNow(gateway)
     }).finally(() => probe.stop())
     const inV = (micros: number): number => rounded(micros / readings.length / probe.microsPerVerify)
     const gatewayVPerRecord = inV(gateway.cpuMicros() - startMicros)
@@ -131,6 +133,7 @@ class Run {
     const proof = join(this.#folder, 'proof.json')
     writeFileSync(proof, await (await fetch(`${gateway.url}${pathOf(readings.at(-1) as Reading)}/proof`)).text())
     const gatewayExit = await gateway.stop('SIGTERM')
+    const diskBytesPerRecord = Math.round(diskBytes(join(this.#folder, 'gateway')) / readings.length)
     const idleShare = await this.#idleShare(Math.min(runSeconds, readings.length / 2_000, IDLE_SECONDS))
     await this.#cluster.stop('SIGKILL')
     const verdict = await etalon('verify', proof, '--genesis', join(this.#cluster.folder, 'genesis.json'), '--json')
@@ -139,20 +142,16 @@ class Run {
       ...audited,
       ...{ setAside, verifiedOffline: (JSON.parse(verdict) as { valid: boolean }).valid, gatewayExit },
       ...{ gatewayVPerRecord, replicaVPerRecord, verifyMicros: rounded(probe.microsPerVerify), gatewayRssMiB },
+      ...{
+        closedRecords: closed.records,
+        closingSeconds: rounded(closed.seconds),
+        closingVPerRecord: inV(closed.cpuMicros),
+      },
+      ...{ recordBytes: readings.at(-1)?.message.length, diskBytesPerRecord },
       replicaIdleVPerRecord: inV(idleShare * runSeconds * 1e6),
       recordsPerSecond: Math.round(readings.length / runSeconds),
       ...{ importSeconds, startSeconds, startCpuSeconds: rounded(startMicros / 1e6), runSeconds },
     }
-  }
-
-  async #enrol(): Promise<void> {
-    const list = join(this.#folder, 'meters.csv')
-    writeFileSync(list, this.#fleet.list)
-    this.#say('registering the meters')
-    await etalon('meter', 'import', list, '--type', 'electricity meter', '--operator', 'utility', ...this.#as('maker'))
-    this.#say('attesting their keys')
-    const since = new Date(this.#fleet.sinceMs).toISOString()
-    await etalon('meter', 'import', list, '--attest', 'register', '--since', since, ...this.#as('notified'))
   }
 
   async #startGateway(): Promise<void> {
@@ -166,8 +165,7 @@ class Run {
   /** Each kill follows a part of the readings at once, while they are on their way. @returns readings published again */
   async #killInTurn(): Promise<number> {
     const broker = this.#broker
-    const fifths = (count: number): Promise<void> =>
-      this.#publishUpTo(Math.ceil((this.#fleet.readings.length * count) / 5))
+    const fifths = (count: number): Promise<void> => this.#publishUpTo(Math.ceil((this.#readings.length * count) / 5))
     const subscribedMs = Date.now()
     await fifths(1)
     await this.#known(this.#publisher.count / 2)
@@ -181,7 +179,7 @@ class Run {
     const republished = await this.#publisher.rewind()
     await broker.run()
     await fifths(3)
-    await this.#known(this.#publisher.count - this.#fleet.readings.length / 10)
+    await this.#known(this.#publisher.count - this.#readings.length / 10)
     this.#say('killing a replica')
     this.#killedMicros = processUsage(this.#cluster.running()[UTILITY]?.pid ?? 0).cpuMicros
     await this.#cluster.stopReplica(UTILITY, 'SIGKILL')
@@ -201,7 +199,7 @@ class Run {
 
   /** Waits until the gateway has read so many readings. The broker delivers them in their order. */
   async #known(count: number): Promise<void> {
-    const last = this.#fleet.readings[Math.ceil(count) - 1]
+    const last = this.#readings[Math.ceil(count) - 1]
     if (last === undefined) return
     await until(`the gateway holds ${pathOf(last)}`, async () => {
       const { records } = await this.#gateway.get<{ readonly records: readonly unknown[] }>(pathOf(last))

@@ -146,12 +146,25 @@ program
   .option('--single', 'anchor each reading by a transaction of its own')
   .option('--wait <duration>', 'that option of the gateway')
   .option('--kill', 'kill -9 of the gateway, the broker and a replica in turn')
+  .addOption(
+    new Option('--month', 'instead: write and verify series from an archive with a month of these meters').conflicts(
+      'closing',
+    ),
+  )
+  .option('--closing', 'instead: one closing with a new record of each meter, while further records arrive')
   .option('--json', 'the result as one line of JSON')
-  .action(async (flags: GatewayBenchOptions & { readonly json?: boolean }) => {
+  .action(async (flags: GatewayBenchOptions & Partial<Record<'json' | 'month' | 'closing', boolean>>) => {
+    const print = (result: object): void => {
+      if (flags.json === true) printJson(result)
+      else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+    }
+    if (flags.month === true || flags.closing === true) {
+      const { benchMonth, benchClosing } = await import('./gateway/archive.js')
+      return print(await (flags.month === true ? benchMonth : benchClosing)(flags.meters, say))
+    }
     const { benchGateway, isExact } = await import('./gateway.js')
     const result = await benchGateway(flags, say)
-    if (flags.json === true) printJson(result)
-    else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+    print(result)
     if (!isExact(result)) process.exitCode = 1
   })
 

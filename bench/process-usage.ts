@@ -18,10 +18,14 @@ export interface ProcessUsage {
 
 let ticksPerSecond: number | undefined
 
+function ticksOfSecond(): number {
+  ticksPerSecond ??= Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
+  return ticksPerSecond
+}
+
 /** Resource usage of a process and its threads as reported by Linux (`/proc`). */
 export function processUsage(pid: number): ProcessUsage {
-  ticksPerSecond ??= Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
-  const micros = 1_000_000 / ticksPerSecond
+  const micros = 1_000_000 / ticksOfSecond()
   const status = readFileSync(`/proc/${pid}/status`, 'utf8')
   const memory = (name: string): number =>
     Number(new RegExp(`^${name}:\\s+([0-9]+) kB$`, 'm').exec(status)?.[1] ?? 0) / 1_024
@@ -35,6 +39,11 @@ export function processUsage(pid: number): ProcessUsage {
   }
 }
 
+/** Returns the CPU time of the children of this process that have ended, in µs. */
+export function endedChildrenMicros(): number {
+  return (ticksOf('/proc/self/stat', 13) * 1_000_000) / ticksOfSecond()
+}
+
 /** Restricts all threads of a process to the first cores of the machine. Needs `taskset` of util-linux. */
 export function restrictToCores(pid: number, cores: number): void {
   execFileSync('taskset', ['--all-tasks', '--pid', '--cpu-list', `0-${cores - 1}`, `${pid}`])
@@ -43,9 +52,9 @@ export function restrictToCores(pid: number, cores: number): void {
 const writtenBytesOf = (path: string): number =>
   existsSync(path) ? Number(/^write_bytes: ([0-9]+)$/m.exec(readFileSync(path, 'utf8'))?.[1]) : Number.NaN
 
-function ticksOf(path: string): number {
+function ticksOf(path: string, field = 11): number {
   const stat = readFileSync(path, 'utf8')
   // The name in brackets can contain any characters. The numbers follow it.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
-  return Number(fields[11]) + Number(fields[12])
+  return Number(fields[field]) + Number(fields[field + 1])
 }

@@ -10,9 +10,12 @@ const AT_ONCE = 16
 /** Readings whose whole proof is verified. */
 const PROOFS = 100
 
+/** Readings up to which the place of each one is requested. */
+const PLACES_MAX = 500_000
+
 export interface Audit {
-  /** Readings that the ledger has anchored exactly once. */
-  readonly anchoredOnce: number
+  /** Readings that the ledger has anchored exactly once. `null`: there were too many to ask for each. */
+  readonly anchoredOnce: number | null
   /** All records that the ledger has anchored, whatever they are. */
   readonly anchoredInAll: number
   readonly transactions: number
@@ -79,7 +82,8 @@ async function inBatches(
   roots: readonly Anchoring[],
   gateway: GatewayProcess,
   readings: readonly Reading[],
-): Promise<number> {
+): Promise<number | null> {
+  if (readings.length > PLACES_MAX) return null
   const { sha256 } = nativeSuite
   const leavesOf = new Map(roots.map(({ transaction }) => [transaction, [] as Uint8Array[]]))
   await inGroups(readings, async (reading) => {

@@ -7,23 +7,35 @@ export interface Reading {
   readonly message: string
 }
 
-/** What a utility gets for its meters. */
-export interface Delivered {
-  /** The list of the manufacturer, as CSV. */
-  readonly list: string
-  /** The first reading of every meter, then the second one, and so on. */
-  readonly readings: readonly Reading[]
+export const QUARTER_MS = 900_000
+
+/** Meters that have each sent a reading every 15 minutes until now. */
+export class Households {
+  readonly #fleet: Fleet
   /** Time before the first reading. */
   readonly sinceMs: number
-}
 
-export function deliveredOf(meters: number, readingsEach: number): Delivered {
-  const sinceMs = Date.now() - 1_000
-  const fleet = new Fleet({ meters, curve: 'p256', format: 'ocmf' })
-  const rows = Array.from({ length: meters }, (_, meter) => Object.values(fleet.listed(meter)).join(','))
-  const readings = Array.from({ length: meters * readingsEach }, (_, index) => {
-    const { instrument, message } = fleet.nextReading()
-    return { instrument, message, counter: Math.floor(index / meters) + 1 }
-  })
-  return { list: `instrument,serial,public-key,curve\n${rows.join('\n')}\n`, readings, sinceMs }
+  constructor(meters: number, readingsEach: number) {
+    this.#fleet = new Fleet({ meters, curve: 'p256', format: 'ocmf' })
+    this.sinceMs = (Math.floor(Date.now() / QUARTER_MS) - readingsEach) * QUARTER_MS
+  }
+
+  timeOf(counter: number): number {
+    return this.sinceMs + counter * QUARTER_MS
+  }
+
+  /** Returns the list of the manufacturer as CSV, up to a number of meters. */
+  list(length = this.#fleet.size): string {
+    const rows = Array.from({ length }, (_, meter) => Object.values(this.#fleet.listed(meter)).join(','))
+    return `instrument,serial,public-key,curve\n${rows.join('\n')}\n`
+  }
+
+  reading(meter: number, counter: number): Reading {
+    return { ...this.#fleet.householdReading(meter, counter, this.timeOf(counter)), counter }
+  }
+
+  /** The first reading of every meter comes first, then the second one, and so on. */
+  readingAt(index: number): Reading {
+    return this.reading(this.#fleet.meterAt(index), Math.floor(index / this.#fleet.size) + 1)
+  }
 }

@@ -4,6 +4,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import type { LocalCluster } from '../../src/node/local-cluster.js'
 import { processUsage } from '../process-usage.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */
@@ -37,6 +38,14 @@ export async function end(child: ChildProcess | undefined, signal: 'SIGTERM' | '
 export async function etalon(...args: readonly string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, [ETALON, ...args], { maxBuffer: 2 ** 28 })).stdout
 }
+
+/** Returns the options with which a command acts for an organization of a cluster. */
+export const argumentsAs = (cluster: LocalCluster, organization: string): readonly string[] => [
+  '--up',
+  cluster.folder,
+  '--key',
+  cluster.adminKeyFile(organization),
+]
 
 export interface Health {
   readonly healthy: boolean

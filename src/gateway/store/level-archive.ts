@@ -176,6 +176,7 @@ export class LevelArchive implements ArchiveStore {
   /** Deletes the pages whose records are in runs now. Their leaves stay, for the proofs of batches. */
   async #deletePages(): Promise<void> {
     const store = this.#store
+    let lastPage: number | undefined
     while (Math.max(store.counts.pagedDone, store.counts.done.first) < store.counts.closedDone) {
       await store.update((change) => {
         const { counts } = change
@@ -184,6 +185,7 @@ export class LevelArchive implements ArchiveStore {
         for (let number = first; number < counts.pagedDone; number++) {
           const done = need(change, KEYS.done(number))
           if (!('batch' in done)) continue
+          lastPage = done.batch.lastPage
           for (let page = done.batch.firstPage; page <= done.batch.lastPage; page++) {
             // A record that was closed before a recovery moved it into a batch has a page of its own, and no other place.
             const isOwn = change.counts.recoveries.length > 0 && change.get(KEYS.page(page))?.some((it) => it?.isClosed)
@@ -192,6 +194,7 @@ export class LevelArchive implements ArchiveStore {
         }
       })
     }
+    if (lastPage !== undefined) await store.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
   }
 
   async holds(): Promise<readonly Selection[]> {

@@ -137,18 +137,23 @@ export class Store implements Rows {
     }
   }
 
-  /** Removes the deleted and replaced values of some ranges from the files. Writers go on meanwhile. */
-  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+  /** Frees the space of deleted rows, over which an iterator would have to step. Writers go on meanwhile. */
+  async compact(ranges: readonly Range<unknown>[]): Promise<void> {
     const level = this.#level as Level & { compactRange(start: string, end: string): Promise<void> }
-    // Each call first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one overlaps
-    // it, and the very first one can get there with old values in it. Both have the counts.
-    await level.compactRange(KEYS.counts, KEYS.counts)
-    await this.update(() => undefined)
-    await level.compactRange(KEYS.counts, KEYS.counts)
     for (const { gt, lt } of ranges) await level.compactRange(gt, lt)
-    // An open iterator keeps a replaced table on the disk until the next call.
+  }
+
+  /** Like `compact`, and makes sure that no file keeps a deleted or replaced value of these ranges. */
+  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    const counts = { gt: KEYS.counts, lt: KEYS.counts }
+    // Each compaction first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one
+    // overlaps it, and the very first one can get there with old values in it. Both have the counts.
+    await this.compact([counts])
+    await this.update(() => undefined)
+    await this.compact([counts, ...ranges])
+    // An open iterator keeps a replaced table on the disk until the next compaction.
     await this.#turns.readsEnded()
-    await level.compactRange('', '')
+    await this.compact([{ gt: '', lt: '' }])
   }
 
   /** Like `list`, but leaves rows out. @param skipTo returns the key at which to continue after a row */

@@ -1,0 +1,224 @@
+import { hash } from 'node:crypto'
+import { mkdtempSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { type IncomingMessage, request } from 'node:http'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { json } from 'node:stream/consumers'
+import { toHex } from '../../src/base/bytes.js'
+import { LightClient } from '../../src/client/index.js'
+import { addPages } from '../../src/gateway/anchoring/batches.js'
+import { buildClosing } from '../../src/gateway/archive/close.js'
+import { LevelArchive } from '../../src/gateway/store/level-archive.js'
+import { openStore } from '../../src/gateway/store/open-store.js'
+import { type Accepted, idPrefix, KEYS } from '../../src/gateway/store/rows.js'
+import { LocalCluster } from '../../src/node/local-cluster.js'
+import { endedChildrenMicros } from '../process-usage.js'
+import { BenchError } from '../report/bench-error.js'
+import { VerifyProbe } from '../verify-probe.js'
+import { Households } from './meters.js'
+import { argumentsAs, etalon, GatewayProcess, until } from './processes.js'
+
+/** Measures large archives. They are filled with the gateway's own code, but without checking and anchoring each record. */
+
+type Say = (text: string) => void
+
+const DAY_READINGS = 96
+const MONTH_DAYS = 31
+const BATCH_SIZE = 10_000
+/** Meters whose series are written, and meters that keep sending during a closing. */
+const SAMPLE = 20
+const VERIFICATIONS = 5
+
+const rounded = (value: number): number => Number(value.toPrecision(3))
+
+/** Registers and attests the meters with the commands of the how-to. */
+export async function enrol(cluster: LocalCluster, households: Households, say: Say, meters?: number): Promise<void> {
+  const list = join(cluster.folder, 'meters.csv')
+  writeFileSync(list, households.list(meters))
+  say('registering the meters')
+  await etalon(
+    'meter',
+    'import',
+    list,
+    '--type',
+    'electricity meter',
+    '--operator',
+    'utility',
+    ...argumentsAs(cluster, 'maker'),
+  )
+  say('attesting their keys')
+  const since = new Date(households.sinceMs).toISOString()
+  await etalon('meter', 'import', list, '--attest', 'register', '--since', since, ...argumentsAs(cluster, 'notified'))
+}
+
+export async function closeNow(
+  gateway: GatewayProcess,
+): Promise<{ records: number; seconds: number; cpuMicros: number }> {
+  const [startMs, startMicros] = [performance.now(), gateway.cpuMicros()]
+  // `fetch` gives up after five minutes.
+  const answer = await new Promise<IncomingMessage>((resolve, reject) => {
+    request(`${gateway.url}/v1/closings`, { method: 'POST' }, resolve).on('error', reject).end()
+  })
+  const { records, detail } = (await json(answer)) as { readonly records?: number; readonly detail?: string }
+  if (records === undefined) throw new BenchError(`the closing failed: ${detail}`)
+  return { records, seconds: (performance.now() - startMs) / 1_000, cpuMicros: gateway.cpuMicros() - startMicros }
+}
+
+/** Returns the size of all files in a folder. */
+export const diskBytes = (folder: string): number =>
+  readdirSync(folder, { recursive: true, encoding: 'utf8' }).reduce(
+    (sum, name) => sum + statSync(join(folder, name)).size,
+    0,
+  )
+
+/** Adds rounds of readings as anchored batches. @param closings rounds after which to close */
+async function fill(
+  data: string,
+  cluster: LocalCluster,
+  households: Households,
+  meters: number,
+  rounds: number,
+  closings: (round: number) => boolean,
+): Promise<void> {
+  const { store } = await openStore(data, toHex(new LightClient(cluster.genesis).networkId))
+  const archive = new LevelArchive(store, data)
+  for (let round = 1; round <= rounds; round++) {
+    for (let first = (round - 1) * meters; first < round * meters; first += BATCH_SIZE) {
+      const records = Array.from({ length: Math.min(BATCH_SIZE, round * meters - first) }, (_, i): Accepted => {
+        const { instrument, counter, message } = households.readingAt(first + i)
+        const id = idPrefix(instrument, counter) + hash('sha256', message).slice(0, 32)
+        const times = { timeMs: households.timeOf(counter), receivedMs: Date.now() }
+        return {
+          id,
+          instrument,
+          key: 1,
+          stream: 'ocmf-F',
+          counter,
+          ...times,
+          source: 'bench',
+          record: { format: 'ocmf', message },
+        }
+      })
+      await store.update((change) => {
+        const { counts } = change
+        const firstPage = counts.pages.next
+        addPages(change, records, BATCH_SIZE)
+        const batch = { firstPage, lastPage: counts.pages.next - 1, count: records.length, root: '', organization: '' }
+        change.put(KEYS.batch(batch.lastPage), {
+          ...batch,
+          transaction: '',
+          height: 1,
+          timeMs: Date.now(),
+          receipt: '',
+        })
+        change.put(KEYS.done(counts.done.next++), { doneMs: 0, batch })
+        Object.assign(counts, { instruments: meters, paged: 0, pages: { ...counts.pages, first: counts.pages.next } })
+      })
+    }
+    if (!closings(round)) continue
+    await buildClosing(archive, await archive.cut(Date.now()), new AbortController().signal)
+    await archive.settle()
+  }
+  await store.close()
+}
+
+/** Runs a task with a gateway on a filled folder, of whose meters the first few are enrolled. */
+async function withGateway<T>(
+  households: Households,
+  prepare: (data: string, cluster: LocalCluster) => Promise<void>,
+  task: (gateway: GatewayProcess, cluster: LocalCluster) => Promise<T>,
+  say: Say,
+): Promise<T> {
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-archive-'))
+  const logTo = openSync(join(folder, 'log'), 'a')
+  const cluster = await LocalCluster.prepare({ folder: join(folder, 'network'), replicas: 4, logTo })
+  const data = join(folder, 'gateway')
+  const gateway = new GatewayProcess([...argumentsAs(cluster, 'utility'), '--data', data, '--close-every', '0d'], logTo)
+  try {
+    say('filling the archive')
+    await prepare(data, cluster)
+    await cluster.start()
+    await enrol(cluster, households, say, SAMPLE)
+    await gateway.start()
+    await until('the gateway is healthy', async () => (await gateway.health()).healthy)
+    return await task(gateway, cluster)
+  } finally {
+    await Promise.all([gateway.stop('SIGKILL'), cluster.stop('SIGKILL')])
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Writes the series of a month, and verifies one with the command. */
+export function benchMonth(meters: number, say: Say): Promise<object> {
+  const readings = MONTH_DAYS * DAY_READINGS
+  const households = new Households(Math.max(meters, SAMPLE), readings + 1)
+  const prepare = (data: string, cluster: LocalCluster): Promise<void> =>
+    fill(data, cluster, households, Math.max(meters, SAMPLE), readings + 1, (round) => round % DAY_READINGS === 0)
+  const measure = async (gateway: GatewayProcess, cluster: LocalCluster): Promise<object> => {
+    await closeNow(gateway)
+    say('writing and verifying series')
+    const probe = new VerifyProbe()
+    const period = `from=${households.timeOf(1)}&to=${households.timeOf(readings + 1)}`
+    const before = gateway.cpuMicros()
+    let text = ''
+    for (let meter = 0; meter < SAMPLE; meter++) {
+      const { instrument } = households.reading(meter, 1)
+      text = await (await fetch(`${gateway.url}/v1/instruments/${instrument}/series?${period}`)).text()
+    }
+    const writeMicros = (gateway.cpuMicros() - before) / SAMPLE
+    const file = join(cluster.folder, 'series.json')
+    writeFileSync(file, text)
+    const ended = endedChildrenMicros()
+    for (let run = 0; run < VERIFICATIONS; run++) {
+      const verdict = await etalon('verify', file, '--genesis', join(cluster.folder, 'genesis.json'), '--json')
+      if (JSON.parse(verdict).complete !== true) throw new BenchError('the series is not complete')
+    }
+    const verifyMicros = (endedChildrenMicros() - ended) / VERIFICATIONS
+    probe.stop()
+    const v = probe.microsPerVerify
+    return {
+      ...{
+        archiveRecords: Math.max(meters, SAMPLE) * (readings + 1),
+        seriesRecords: readings + 1,
+        seriesBytes: text.length,
+      },
+      ...{
+        writeV: Math.round(writeMicros / v),
+        verifyVPerRecord: rounded(verifyMicros / v / readings),
+        verifyMicros: rounded(v),
+      },
+    }
+  }
+  return withGateway(households, prepare, measure, say)
+}
+
+/** Closes an archive in which each meter has a chain and one new record, while some meters keep sending. */
+export function benchClosing(meters: number, say: Say): Promise<object> {
+  const households = new Households(Math.max(meters, SAMPLE), 10_000)
+  const prepare = (data: string, cluster: LocalCluster): Promise<void> =>
+    fill(data, cluster, households, Math.max(meters, SAMPLE), 2, (round) => round === 1)
+  const measure = async (gateway: GatewayProcess): Promise<object> => {
+    say('closing')
+    let isClosed = false
+    const closing = closeNow(gateway).finally(() => {
+      isClosed = true
+    })
+    const waits: number[] = []
+    for (let counter = 3; !isClosed; counter++) {
+      const body = Array.from({ length: SAMPLE }, (_, meter) => households.reading(meter, counter).message).join('\n')
+      const startMs = performance.now()
+      const answer = await fetch(`${gateway.url}/v1/records?wait=false`, { method: 'POST', body })
+      if (answer.status !== 202) throw new BenchError(`a delivery got ${await answer.text()}`)
+      await answer.arrayBuffer()
+      waits.push(performance.now() - startMs)
+    }
+    const { records, seconds, cpuMicros } = await closing
+    waits.sort((a, b) => a - b)
+    return {
+      ...{ closedRecords: records, closingSeconds: rounded(seconds), closingCpuSeconds: rounded(cpuMicros / 1e6) },
+      ...{ gatewayRssMiB: Math.round(gateway.rssPeakMiB), deliveredMeanwhile: waits.length * SAMPLE },
+      ...{ acknowledgedP50Ms: rounded(waits[waits.length >> 1] ?? 0), acknowledgedMaxMs: rounded(waits.at(-1) ?? 0) },
+    }
+  }
+  return withGateway(households, prepare, measure, say)
+}
