@@ -24,7 +24,7 @@ export interface Counters {
   /** In the order of their names. */
   readonly streams: readonly Stream[]
   readonly segments: readonly SeriesSegment[]
-  /** The times, both included, within which no entry may be hidden. */
+  /** The times, both included, from the latest record that opens a stream to the earliest one that closes one. */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
   readonly findings: readonly SeriesFinding[]
@@ -69,7 +69,7 @@ export function judgeCounters(counted: readonly Counted[], period: Period): Coun
     if (high >= stream.length) findings.push({ code: 'end-unproven', timeMs: period.toMs })
     begins.push(stream[low]?.timeMs ?? period.fromMs)
     ends.push(stream[high]?.timeMs ?? period.toMs)
-    addSegments(stream.slice(Math.max(0, low), high + 1), segments, findings)
+    addSegments(stream.slice(Math.max(0, low), high + 1), period, segments, findings)
   }
   return { streams, segments, firstMs: Math.max(...begins), lastMs: Math.min(...ends), findings }
 }
@@ -96,11 +96,11 @@ function distinct(records: readonly Counted[], findings: SeriesFinding[]): Strea
 }
 
 /** Splits records into segments, and reports each seam. */
-function addSegments(records: Stream, segments: SeriesSegment[], findings: SeriesFinding[]): void {
+function addSegments(records: Stream, period: Period, segments: SeriesSegment[], findings: SeriesFinding[]): void {
   for (const [index, it] of records.entries()) {
     const { key, counter, timeMs, signed } = it
     const before = records[index - 1]
-    const seam = before && seamBetween(before, it)
+    const seam = before && seamBetween(before, it, period)
     if (seam !== undefined) findings.push(seam)
     const begun = before !== undefined && seam === undefined ? segments.pop() : undefined
     const { firstCounter = counter, firstMs = timeMs } = begun ?? {}
@@ -108,8 +108,10 @@ function addSegments(records: Stream, segments: SeriesSegment[], findings: Serie
   }
 }
 
-function seamBetween(before: Counted, after: Counted): SeriesFinding | undefined {
+function seamBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
   const { key, counter, timeMs, signed } = after
+  // A record beyond the end may be hidden, so another series could have another one in its place.
+  if (before.timeMs > toMs && timeMs <= toMs) return { code: 'counter-restarted', timeMs, counter }
   if (follows(before, after)) return key === before.key ? undefined : { code: 'key-changed', timeMs, counter }
   const count = (signed.firstCounter ?? counter) - before.counter - 1
   if (count > 0 && timeMs >= before.timeMs) {

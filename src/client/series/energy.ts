@@ -1,6 +1,12 @@
-import { addDecimals, type Decimal, decimalOf, subtractDecimals } from '../../formats/frozen/decimal.js'
+import {
+  addDecimals,
+  compareDecimals,
+  type Decimal,
+  decimalOf,
+  subtractDecimals,
+} from '../../formats/frozen/decimal.js'
 import type { TimeMs } from '../../types/index.js'
-import { follows, type Stream } from './counters.js'
+import { enclosing, follows, type Stream } from './counters.js'
 import { HOUR_MS, makesInvalid, type Period, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import type { Counted } from './records.js'
 import { type EnergyValue, energyValuesOf, exactText } from './values.js'
@@ -28,8 +34,6 @@ export interface EnergyQuestion {
   readonly asked: Period
   /** The part of that period in which the instrument was in place. */
   readonly inPlace: Period
-  /** The findings on records and counters. */
-  readonly findings: readonly SeriesFinding[]
 }
 
 interface Value extends EnergyValue {
@@ -45,38 +49,57 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = ['not-signed', 'counter-confli
 /** A transaction that is not shown only lowers the sum, but a reading that is not shown may be that of a boundary. */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
 
-/** Returns the energies in the order of their registers, and the findings on their values. */
-export function energiesOf(
-  streams: readonly Stream[],
-  question: EnergyQuestion,
-): { readonly energies: readonly SeriesEnergy[]; readonly findings: readonly SeriesFinding[] } {
-  const findings: SeriesFinding[] = []
-  const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
-    question.findings.find((it) => makesInvalid(it) || codes.includes(it.code))?.code
-  const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
-  const energies = [...valuesByRegister(streams)]
+/** What the values of one register say, before the findings on the series are considered. */
+export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
+  readonly steps: readonly Step[]
+  /** Why a boundary has no value. */
+  readonly lack: SeriesFindingCode | undefined
+  readonly findings: readonly SeriesFinding[]
+}
+
+/** Returns the registers in the order of their names. */
+export function registersOf(streams: readonly Stream[], question: EnergyQuestion): readonly Register[] {
+  return [...valuesByRegister(streams, question.inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([register, values]): SeriesEnergy => {
-      const own: SeriesFinding[] = []
-      const find: Find = (code, { timeMs, counted }) => own.push({ code, timeMs, counter: counted.counter, register })
-      const basis = hasTransactions(values) ? 'transactions' : 'register'
-      const found = basis === 'register' ? increase(values, question, find) : transactions(values, question, find)
-      const steps = typeof found === 'string' ? [] : found
+    .map(([register, { values, hasTransactions }]) => {
+      const findings: SeriesFinding[] = []
+      const find: Find = (code, { timeMs, counted }) =>
+        findings.push({ code, timeMs, counter: counted.counter, register })
+      const found = (hasTransactions ? transactions : increase)(values, question, find)
+      const [steps, lack] = typeof found === 'string' ? [[], found] : [found, undefined]
       const faulty = steps.flat().find(({ hasError }) => hasError)
       if (faulty !== undefined) find('meter-error', faulty)
-      const parts = steps.map(([from, to]) => ({ to, kWh: subtractDecimals(to.kWh, from.kWh) }))
-      for (const { to, kWh } of parts) if (kWh.unscaled < 0n) find('value-decreasing', to)
-      for (const it of own) findings.push(it)
-      const fault = own.find(({ code }) => code !== 'boundary-apart')?.code
-      const undecided = against[basis] ?? (typeof found === 'string' ? found : fault)
-      if (undecided !== undefined) return { register, basis, kWh: null, undecided, first: null, last: null, steps: [] }
-      return {
-        ...{ register, basis, kWh: exactText(sum(parts)), undecided: null },
-        ...{ first: shown(steps[0]?.[0]), last: shown(steps.at(-1)?.[1]) },
-        steps: parts.map(({ to, kWh }) => [to.timeMs, exactText(kWh)]),
-      }
+      for (const [from, to] of steps) if (compareDecimals(to.kWh, from.kWh) < 0) find('value-decreasing', to)
+      return { register, basis: hasTransactions ? 'transactions' : 'register', steps, lack, findings }
     })
-  return { energies, findings }
+}
+
+/** Returns the records on which the energies rest: in each stream, from the first one in a step to the last. */
+export function recordsUsed(streams: readonly Stream[], registers: readonly Register[]): readonly Counted[] {
+  const used = new Set<Counted>()
+  for (const { steps } of registers) for (const [from, to] of steps) used.add(from.counted).add(to.counted)
+  const isUsed = (it: Counted): boolean => used.has(it)
+  return streams.flatMap((stream) => stream.slice(stream.findIndex(isUsed), stream.findLastIndex(isUsed) + 1))
+}
+
+/** @param findings those on the records, the counters and the range */
+export function energiesOf(
+  registers: readonly Register[],
+  findings: readonly SeriesFinding[],
+): readonly SeriesEnergy[] {
+  const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
+    findings.find((it) => makesInvalid(it) || codes.includes(it.code))?.code
+  const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
+  return registers.map(({ register, basis, steps, lack, findings: own }) => {
+    const undecided = against[basis] ?? lack ?? own.find(({ code }) => code !== 'boundary-apart')?.code
+    if (undecided !== undefined) return { register, basis, kWh: null, undecided, first: null, last: null, steps: [] }
+    const parts = steps.map(([from, to]) => ({ to, kWh: subtractDecimals(to.kWh, from.kWh) }))
+    return {
+      ...{ register, basis, kWh: exactText(sum(parts)), undecided: null },
+      ...{ first: shown(steps[0]?.[0]), last: shown(steps.at(-1)?.[1]) },
+      steps: parts.map(({ to, kWh }) => [to.timeMs, exactText(kWh)]),
+    }
+  })
 }
 
 type Find = (code: SeriesFindingCode, value: Value) => void
@@ -87,25 +110,45 @@ const sum = (parts: readonly { readonly kWh: Decimal }[]): Decimal =>
 const shown = (value: Value | undefined): SeriesEnergy['first'] =>
   value === undefined ? null : { timeMs: value.timeMs, kWh: exactText(value.kWh) }
 
-const hasTransactions = (values: readonly Value[]): boolean => values.some(({ marks }) => marks !== undefined)
+/** The values of a register in one stream. */
+interface Source {
+  readonly values: readonly Value[]
+  readonly hasTransactions: boolean
+  /** Of the streams that have the register, the first one with the highest rank counts. */
+  readonly rank: number
+}
 
-/** A register that is in several streams counts in the first one with transactions, or else in the first one. */
-function valuesByRegister(streams: readonly Stream[]): ReadonlyMap<string, readonly Value[]> {
-  const chosen = new Map<string, readonly Value[]>()
+/** A complete series may hide any record outside its period, so those within it choose the stream and the basis. */
+function sourceOf(values: readonly Value[], period: Period): Source {
+  const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
+  const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
+  return { values, hasTransactions, rank: (within.length > 0 ? 2 : 0) + (hasTransactions ? 1 : 0) }
+}
+
+const isWithin = (timeMs: TimeMs, { fromMs, toMs }: Period): boolean => timeMs >= fromMs && timeMs <= toMs
+
+function valuesByRegister(streams: readonly Stream[], period: Period): ReadonlyMap<string, Source> {
+  const chosen = new Map<string, Source>()
   for (const stream of streams) {
     const own = new Map<string, Value[]>()
+    const [low, high] = enclosing(
+      stream.map(({ timeMs }) => timeMs),
+      period,
+    )
     let run = 0
     for (const [index, counted] of stream.entries()) {
       if (!follows(stream[index - 1] ?? counted, counted)) run += 1
+      const mayBeHidden = (index < low || index > high) && !isWithin(counted.timeMs, period)
       for (const value of energyValuesOf(counted.record, counted.signed)) {
+        if (mayBeHidden && isWithin(value.timeMs, period)) continue
         const values = own.get(value.register) ?? []
         values.push({ ...value, counted, run })
         own.set(value.register, values)
       }
     }
     for (const [register, values] of own) {
-      const earlier = chosen.get(register)
-      if (earlier === undefined || (!hasTransactions(earlier) && hasTransactions(values))) chosen.set(register, values)
+      const source = sourceOf(values, period)
+      if (source.rank > (chosen.get(register)?.rank ?? -1)) chosen.set(register, source)
     }
   }
   return chosen
@@ -134,6 +177,8 @@ function increase(
   const high = at(inPlace.toMs, inPlace.toMs !== asked.toMs && 'end-unproven')
   if (typeof low === 'string') return low
   if (typeof high === 'string') return high
+  // A clock that jumped beyond the end and came back would cut off the rest of the period.
+  if (values.slice(high + 1).some(({ timeMs }) => isWithin(timeMs, inPlace))) return 'counter-restarted'
   const [first, last] = [values[low], values[high]] as [Value, Value]
   if (Math.abs(first.timeMs - inPlace.fromMs) > HOUR_MS) find('boundary-apart', first)
   if (Math.abs(last.timeMs - inPlace.toMs) > HOUR_MS) find('boundary-apart', last)
@@ -141,7 +186,9 @@ function increase(
 }
 
 /** A transaction counts once, in the period in which it ends. */
-function transactions(values: readonly Value[], { asked }: EnergyQuestion, find: Find): readonly Step[] {
+function transactions(values: readonly Value[], { asked, inPlace }: EnergyQuestion, find: Find): readonly Step[] {
+  // No later period of the instrument takes a transaction that ends with its exchange.
+  const isDue = (timeMs: TimeMs): boolean => isWithin(timeMs, inPlace) && timeMs < asked.toMs
   const steps: Step[] = []
   let begin: Value | undefined
   let ended: Value | undefined
@@ -149,8 +196,8 @@ function transactions(values: readonly Value[], { asked }: EnergyQuestion, find:
     if (value.marks === 'begin') begin = value
     if (value.marks !== 'end') continue
     // A record may repeat the end, or the whole transaction.
-    const isRepeated = ended?.timeMs === value.timeMs && subtractDecimals(ended.kWh, value.kWh).unscaled === 0n
-    if (!isRepeated && value.timeMs >= asked.fromMs && value.timeMs < asked.toMs) {
+    const isRepeated = ended?.timeMs === value.timeMs && compareDecimals(ended.kWh, value.kWh) === 0
+    if (!isRepeated && isDue(value.timeMs)) {
       if (begin?.run === value.run) steps.push([begin, value])
       else find('begin-missing', value)
     }

@@ -13,7 +13,7 @@ const ofCompleteness = {
   'counter-conflict': 'The instrument signed different records with the same counter.',
   'record-repeated': 'A record is in the archive more than once.',
   'counter-gap': 'Records are missing between two counters.',
-  'counter-restarted': 'The counter began again, so records may be missing at that point.',
+  'counter-restarted': 'The counter began again or the clock went back, so records may be missing at that point.',
   'begin-unproven': 'No record is at or before the begin of the period, so its first records may be missing.',
   'end-unproven': 'No record is at or after the end of the period, so its last records may be missing.',
   'record-hidden': 'Records of the period are erased, or hidden because they belong to other customers.',

@@ -9,8 +9,8 @@ import type { Height, TimeMs } from '../../types/index.js'
 import type { LightClient } from '../light-client.js'
 import { type BillVerdict, compareBill, parseBilled } from './bill.js'
 import { type Counters, judgeCounters, type SeriesSegment } from './counters.js'
-import { energiesOf, type SeriesEnergy } from './energy.js'
-import { parseSeries } from './file.js'
+import { energiesOf, recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
+import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
 import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
 import { type ProvenChain, proveChain } from './proof.js'
 import { type Counted, judgeShown, readShown, type SignatureCheck } from './records.js'
@@ -79,7 +79,10 @@ export async function readSeries(
   const billed = options.billed === undefined ? undefined : parseBilled(options.billed)
   const file = parseSeries(text)
   const asked = { fromMs: options.fromMs ?? file.fromMs, toMs: options.toMs ?? file.toMs }
-  if (!(asked.fromMs < asked.toMs)) throw new EtalonError('verify/bad-option', 'the period ends before it begins')
+  if (!Object.values(asked).every((it) => Number.isInteger(it) && it >= 0 && it <= SERIES_TIME_MS_MAX)) {
+    throw new EtalonError('verify/bad-option', 'the period must be in whole milliseconds, from 1970 to the year 9999')
+  }
+  if (asked.fromMs >= asked.toMs) throw new EtalonError('verify/bad-option', 'the period ends before it begins')
   const chain = proveChain(light, suite, file, options.proof)
   const read = readShown(chain)
   const checks = read.filter((it) => it !== undefined)
@@ -90,9 +93,11 @@ export async function readSeries(
   const { keys, last, firstClosing } = chain
   const { inPlace, seams } = placeOf(keys, asked)
   const counters = judgeCounters(counted, inPlace)
-  const before = [...ofRecords, ...counters.findings, ...rangeFindings(chain, counted, counters, inPlace), ...seams]
-  const { energies, findings: ofValues } = energiesOf(counters.streams, { asked, inPlace, findings: before })
-  const findings = [...before, ...ofValues]
+  const registers = registersOf(counters.streams, { asked, inPlace })
+  const hidden = hiddenFindings(chain, counters, recordsUsed(counters.streams, registers))
+  const before = [...ofRecords, ...counters.findings, ...hidden, ...rangeFindings(chain, counted, inPlace), ...seams]
+  const energies = energiesOf(registers, before)
+  const findings = [...before, ...registers.flatMap((it) => it.findings)]
   const energy = billedRegister(energies, options.register) ?? null
   const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
   return {
@@ -128,16 +133,25 @@ function placeOf(
   return { inPlace: { fromMs, toMs }, seams }
 }
 
-/** Checks that the series shows every entry of the only books that count for the period. */
+/** Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests. */
+function hiddenFindings(
+  { hidden }: ProvenChain,
+  counters: Counters,
+  used: readonly Counted[],
+): readonly SeriesFinding[] {
+  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), counters.firstMs)
+  const lastMs = used.reduce((it, { timeMs }) => Math.max(it, timeMs), counters.lastMs)
+  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
+  return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
+}
+
+/** Checks that the series begins early enough, in the only books that count for the period. */
 function rangeFindings(
-  { keys, height, last, startMs, hidden }: ProvenChain,
+  { keys, height, last, startMs }: ProvenChain,
   counted: readonly Counted[],
-  { firstMs, lastMs }: Counters,
   { fromMs, toMs }: Period,
 ): readonly SeriesFinding[] {
   const findings: SeriesFinding[] = []
-  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
-  if (within.length > 0) findings.push({ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length })
   const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
   if (startMs !== undefined && startMs >= earliestMs) findings.push({ code: 'closings-missing', timeMs: startMs })
   // The first archive of an organization has no rival for the time before it.
