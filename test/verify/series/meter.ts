@@ -56,6 +56,19 @@ export function ocmfRecord(page: string, readings: readonly Reading[], key = 1, 
   return ocmf(JSON.stringify({ FV: '1.0', PG: page, MS: 'M-1', ...identity, RD }), readings.at(-1)?.timeMs ?? 0, key)
 }
 
+/** Signs a message in the format `etalon-2`. */
+export function timedRecord(counter: number, timeMs: number, message: string, key = 1): Signed {
+  const signature = signatureOf(key, `etalon pki record 2\nmeter-7\n${counter}\n${timeMs}\nsynchronized\n${message}`)
+  return { timeMs, key, record: { format: 'etalon-2', message, counter, timeMs, clock: 'synchronized', signature } }
+}
+
+/** Signs claims as a JWS. */
+export function jwsRecord(claims: string, timeMs: number, key = 1): Signed {
+  const text = ['{"alg":"ES256"}', claims].map((it) => Buffer.from(it).toString('base64url')).join('.')
+  const signature = Buffer.from(meterKey(key).signRaw(Buffer.from(text))).toString('base64url')
+  return { timeMs, key, record: { format: 'jws', message: `${text}.${signature}` } }
+}
+
 export class Meter {
   /** The register. It is the truth against which tests compare an energy. */
   wh = 4_711_000

@@ -16,6 +16,8 @@ export { DAY_MS, HOUR_MS, Meter, START_MS } from './meter.js'
 export interface Closing {
   timeMs: number
   records: Signed[]
+  /** The chain begins anew with this closing, as if the earlier ones had added nothing. */
+  isRewritten?: boolean
 }
 
 export type Entry = [number, number, string | Signed['record']] | [number, string] | string
@@ -75,15 +77,16 @@ export function entryOf(instrument: string, it: Signed, form: Form): Entry {
   return hash('etalon/chain-entry/1\0', u64(it.timeMs), leaf).toString('hex')
 }
 
-/** Returns the records in the period, and of each stream the nearest one at or beyond each boundary. */
+/** Returns all records from the nearest ones of the streams at or before the begin to those at or after the end. */
 function needed(records: readonly Signed[], fromMs: number, toMs: number): Set<Signed> {
-  const streamOf = ({ record }: Signed) => /"PG":"([TF])/.exec(record.message)?.[1]
   const sorted = records.toSorted((a, b) => a.timeMs - b.timeMs)
   const nearest = ['T', 'F', undefined].flatMap((name) => {
-    const stream = sorted.filter((it) => streamOf(it) === name)
-    return [stream.findLast(({ timeMs }) => timeMs <= fromMs) ?? [], stream.find(({ timeMs }) => timeMs >= toMs) ?? []]
+    const stream = sorted.filter(({ record }) => /"PG":"([TF])/.exec(record.message)?.[1] === name)
+    const opening = stream.findLast(({ timeMs }) => timeMs <= fromMs)
+    return [opening?.timeMs ?? fromMs, stream.find(({ timeMs }) => timeMs >= toMs)?.timeMs ?? toMs]
   })
-  return new Set([...records.filter(({ timeMs }) => timeMs >= fromMs && timeMs <= toMs), ...nearest.flat()])
+  const [firstMs, lastMs] = [Math.min(...nearest), Math.max(...nearest)]
+  return new Set(records.filter(({ timeMs }) => timeMs >= firstMs && timeMs <= lastMs))
 }
 
 export function seriesOf(meter: Meter, fromMs: number, toMs: number, plan: SeriesPlan = {}): SeriesDocument {
@@ -94,11 +97,12 @@ export function seriesOf(meter: Meter, fromMs: number, toMs: number, plan: Serie
     toMs,
   )
   const earliestMs = [...shown].reduce((least, { timeMs }) => Math.min(least, timeMs), fromMs)
-  const start = plan.start ?? closings.findLastIndex(({ timeMs }) => timeMs < earliestMs)
+  const start = plan.start ?? closings.findLastIndex(({ timeMs }) => timeMs + HOUR_MS < earliestMs)
   const first = start === 'empty' ? -1 : start
   let [digest, link] = [ZEROS, ZEROS]
   let head: Pick<SeriesDocument, 'start'> = {}
-  const all = closings.map(({ timeMs, records }, at) => {
+  const all = closings.map(({ timeMs, records, isRewritten }, at) => {
+    if (isRewritten) link = ZEROS
     for (const it of records)
       link = hash('etalon/chain-link/1\0', link, Buffer.from(entryOf(meter.id, it, 'hidden') as string, 'hex'))
     if (at === first) head = { start: { digest: digest.toString('hex'), link: link.toString('hex') } }
