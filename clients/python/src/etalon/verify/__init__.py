@@ -5,13 +5,22 @@ from .genesis import Genesis
 from .reading import Record
 from .receipts import Block, BlockTransaction, Event, Receipt
 from .records import RecordVerdict
+from .series.bill import BillVerdict
+from .series.counters import Segment
+from .series.energy import Energy
+from .series.findings import SeriesFinding
+from .series.proof import Archive
+from .series.verdict import SeriesVerdict
 from .state import State
 from .verifier import Verifier
 from .views import Recovery, Replica
 
 __all__ = [
+    "Archive",
+    "BillVerdict",
     "Block",
     "BlockTransaction",
+    "Energy",
     "Event",
     "Genesis",
     "Receipt",
@@ -19,6 +28,9 @@ __all__ = [
     "RecordVerdict",
     "Recovery",
     "Replica",
+    "Segment",
+    "SeriesFinding",
+    "SeriesVerdict",
     "State",
     "UnknownView",
     "Verifier",

@@ -51,14 +51,21 @@ def prove_anchored(document: dict[str, Any], receipt: Receipt, fleet: bool) -> A
     event = as_object(data, name)
     source = document if fleet else event
     instrument, key = as_text(source.get("instrument"), "instrument"), as_count(source.get("key"), "key")
-    if fleet:
-        require(key >= 1, "the key number is 0")
-        for line in (instrument, record.signature):
-            require(line is None or (line and "\n" not in line), "instrument or signature is empty or has a line feed")
-    head = ("etalon pki fleet leaf 1", instrument, key) if fleet else ("etalon pki leaf 1",)
-    lines = (*head, record.format, record.counter, record.time_ms, record.clock, record.signature, record.message)
-    leaf = utf8("\n".join("" if line is None else str(line) for line in lines))
+    leaf = fleet_leaf(instrument, key, record) if fleet else _leaf(record, "etalon pki leaf 1")
     path = [as_base64(entry, "an entry of the path") for entry in as_list(document["path"], "path")]
     index, size = as_count(document["index"], "index"), as_count(event.get("count"), "count")
     require(path_proves(leaf, index, size, path, as_hash(event.get("root"), "root")), "the record is not in the batch")
     return Anchored(record, instrument, key, fleet, receipt, event)
+
+
+def fleet_leaf(instrument: str, key: int, record: Record) -> bytes:
+    """Returns the data of the leaf of a record in a fleet batch."""
+    require(key >= 1, "the key number is 0")
+    for line in (instrument, record.signature):
+        require(line is None or (line and "\n" not in line), "instrument or signature is empty or has a line feed")
+    return _leaf(record, "etalon pki fleet leaf 1", instrument, key)
+
+
+def _leaf(record: Record, *head: str | int) -> bytes:
+    lines = (*head, record.format, record.counter, record.time_ms, record.clock, record.signature, record.message)
+    return utf8("\n".join("" if line is None else str(line) for line in lines))

@@ -30,6 +30,10 @@ class NewerFormat(Fault):
     """The document has a higher format number than this release knows."""
 
 
+class TooLarge(Fault):
+    """The document is beyond its bounds."""
+
+
 def require(condition: object, message: str) -> None:
     if not condition:
         raise Fault(message)

@@ -34,7 +34,7 @@ def read_jws(message: str, instrument: str) -> Reading:
     signed = f"{parts[0]}.{parts[1]}".encode()
     signature = InstrumentSignature(signed, _bytes(parts[2]), "compact", _CURVES[algorithm])
     counter = _count(claims.get("counter"), 1, whole=True)
-    return Reading(signature, counter, counter is not None, _count(claims.get("iat"), 1000, whole=False))
+    return Reading(signature, counter, counter is not None, _count(claims.get("iat"), 1000, whole=False), claims)
 
 
 def _bytes(part: str) -> bytes:

@@ -34,7 +34,7 @@ def read_ocmf(message: str) -> Reading:
     payload, bar, seal = rest.rpartition("|")
     require(head == "OCMF" and bar, "the message is not OCMF|payload|seal")
     members = message_object(payload) or {}
-    return Reading(_signature(payload, seal), _counter(members.get("PG")), True, _time_ms(members.get("RD")))
+    return Reading(_signature(payload, seal), _counter(members.get("PG")), True, _time_ms(members.get("RD")), members)
 
 
 def _signature(payload: str, text: str) -> InstrumentSignature:
@@ -56,7 +56,7 @@ def _counter(page: object) -> int | None:
 
 def _time_ms(readings: object) -> int | None:
     """Returns the time of the last reading, if the clock is known in all of them."""
-    stamp, time = None, None
+    stamp, text = None, ""
     for reading in readings[:READINGS_MAX] if isinstance(readings, list) else []:
         if isinstance(reading, dict):
             stamp = reading.get("TM", stamp)
@@ -64,7 +64,13 @@ def _time_ms(readings: object) -> int | None:
             match = _TIME_WITH_CLOCK.fullmatch(str(stamp)) if fits else None
             if match is None:
                 return None
-            time = _TIME.fullmatch(match[1])
+            text = match[1]
+    return time_of(text)
+
+
+def time_of(text: str) -> int | None:
+    """Reads the part of `TM` before its space."""
+    time = _TIME.fullmatch(text)
     if time is None:
         return None
     year, month, day, hour, minute, second, ms = map(int, time.groups()[:7])

@@ -1,6 +1,7 @@
 """A record as a batch holds it, and what its format says about it."""
 
-from dataclasses import dataclass
+from dataclasses import dataclass, field
+from typing import Any
 
 from .instrument_signatures import InstrumentSignature
 
@@ -22,3 +23,5 @@ class Reading:
     counter_signed: bool
     time_ms: int | None = None
     """None also if the clock is unknown."""
+    content: dict[str, Any] = field(default_factory=dict)
+    """The members of the payload of OCMF or JWS."""

@@ -61,11 +61,11 @@ def prove_record(chain: Chain, document: dict[str, Any], newer_state: object) ->
 def _prove_parts(
     chain: Chain, document: dict[str, Any], files: list[object], fleet: bool
 ) -> tuple[Anchored, list[State], Chain]:
-    receipt, chain = prove_receipt(chain, *_open_part(as_text(document["receipt"], "receipt"), "receipt"))
+    receipt, chain = prove_receipt(chain, *open_part(as_text(document["receipt"], "receipt"), "receipt"))
     anchored = prove_anchored(document, receipt, fleet)
     states = []
     for file in files:
-        state, chain = prove_state_file(chain, *_open_part(file, "state"))
+        state, chain = prove_state_file(chain, *open_part(file, "state"))
         states.append(state)
         require(
             state.exists and state.key == f"pki/instruments/{anchored.instrument}",
@@ -74,11 +74,11 @@ def _prove_parts(
     return anchored, states, chain
 
 
-def _open_part(file: object, kind: str) -> tuple[str, dict[str, Any]]:
+def open_part(file: object, kind: str) -> tuple[str, dict[str, Any]]:
     try:
         return open_file(file, kind)
     except OtherKind as fault:
-        raise Fault(f"the {kind} of the record: {fault}") from None
+        raise Fault(f"the {kind} file: {fault}") from None
 
 
 def _judge(anchored: Anchored, state: State | None) -> RecordVerdict:

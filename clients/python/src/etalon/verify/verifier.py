@@ -5,11 +5,15 @@ from typing import Any
 
 from .certificate import Chain
 from .document import kind_of, open_file
-from .faults import Fault, NewerFormat, OtherKind, OtherNetwork, reported_as
+from .faults import Fault, NewerFormat, OtherKind, OtherNetwork, TooLarge, reported_as, require
 from .genesis import Genesis
 from .links import follow, with_view
 from .receipts import Block, Receipt, prove_block, prove_receipt
 from .records import RecordVerdict, prove_record
+from .series.bill import parse_billed
+from .series.findings import Period
+from .series.proof import as_time, check_size, prove_series
+from .series.verdict import SeriesVerdict, judge_series
 from .state import State, prove_state_answer, prove_state_file
 from .views import Recovery, Replica, View
 
@@ -22,9 +26,10 @@ _PROOF_CODES: dict[type[Fault], str] = {
     OtherKind: "proof/not-a-proof",
     OtherNetwork: "proof/other-network",
     NewerFormat: "release/newer",
+    TooLarge: "proof/too-large",
 }
 _RECORD_KINDS = ("batch-record", "fleet-record")
-_KINDS = ("receipt", "state", "block", *_RECORD_KINDS)
+_KINDS = ("receipt", "state", "block", "series", *_RECORD_KINDS)
 
 
 class Verifier:
@@ -89,7 +94,26 @@ class Verifier:
         with reported_as("proof/not-proven", _PROOF_CODES):
             return self._record(open_file(text, *_RECORD_KINDS)[1], newer_state)
 
-    def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
+    def series(
+        self,
+        text: str | bytes,
+        newer_state: str | bytes | None = None,
+        *,
+        from_ms: int | None = None,
+        to_ms: int | None = None,
+        register: str | None = None,
+        billed: str | None = None,
+    ) -> SeriesVerdict:
+        """Judges the series of an instrument. `newer_state` is another state file of that instrument.
+
+        The period is that of the file, unless `from_ms` or `to_ms` replace its begin or end. `register` is the OBIS
+        code of the billed register, and `billed` the amount on the bill, such as `30.25 kWh`.
+        """
+        with reported_as("proof/not-proven", _PROOF_CODES):
+            check_size(text)
+            return self._series(open_file(text, "series")[1], newer_state, from_ms, to_ms, register, billed)
+
+    def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict | SeriesVerdict:
         """Verifies a file of any of these kinds, by its `format`."""
         with reported_as("proof/not-proven", _PROOF_CODES):
             content, document = open_file(text, *_KINDS)
@@ -98,6 +122,9 @@ class Verifier:
                 return self._state(content, document)
             if kind == "block":
                 return prove_block(self._chain, document)
+            if kind == "series":
+                check_size(content)
+                return self._series(document)
             if kind in _RECORD_KINDS:
                 return self._record(document, None)
         with reported_as("receipt/not-proven", _RECEIPT_CODES):
@@ -115,6 +142,26 @@ class Verifier:
 
     def _record(self, document: dict[str, Any], newer_state: object) -> RecordVerdict:
         verdict, chain = prove_record(self._chain, document, newer_state)
+        self._keep(chain)
+        return verdict
+
+    def _series(
+        self,
+        document: dict[str, Any],
+        newer_state: object = None,
+        from_ms: int | None = None,
+        to_ms: int | None = None,
+        register: str | None = None,
+        billed: str | None = None,
+    ) -> SeriesVerdict:
+        series, chain = prove_series(self._chain, document, newer_state)
+        with reported_as("verify/bad-option"):
+            begin = as_time(series.from_ms if from_ms is None else from_ms, "from_ms")
+            end = as_time(series.to_ms if to_ms is None else to_ms, "to_ms")
+            require(begin < end, "the period does not begin before its end")
+            require(register is None or isinstance(register, str), "register is not a text")
+            amount = None if billed is None else parse_billed(billed)
+        verdict = judge_series(series, Period(begin, end), register, amount)
         self._keep(chain)
         return verdict
 

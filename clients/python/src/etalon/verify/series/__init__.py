@@ -1,0 +1,1 @@
+"""The series of an instrument: its proof, its findings and its energy."""

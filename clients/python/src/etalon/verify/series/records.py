@@ -1,0 +1,94 @@
+"""Step 1: which of the shown records count."""
+
+from dataclasses import dataclass, replace
+from typing import Any
+
+from ..faults import Fault, require
+from ..key_status import is_verification_over, key_status, measures
+from ..reading import Reading
+from ..record_formats import READ_FORMATS, read_record
+from ..shape import as_hex, as_list, as_object, as_text
+from .findings import HOUR_MS, SeriesFinding
+from .proof import ProvenSeries, Shown
+from .values import Value, values_of
+
+DELAY_MS_MAX = 48 * HOUR_MS
+
+
+@dataclass(frozen=True, eq=False)
+class Counted:
+    stream: str
+    key: int
+    counter: int
+    time_ms: int
+    signed: bytes
+    values: list[Value]
+
+
+class Instrument:
+    """The state of an instrument."""
+
+    def __init__(self, value: object) -> None:
+        self.members = as_object(value, "the state of the instrument")
+        self.keys = [as_object(key, "a key") for key in as_list(self.members.get("keys"), "keys")]
+        self.history = [as_object(it, "an event") for it in as_list(self.members.get("history"), "history")]
+
+    def events(self, *names: str) -> list[dict[str, Any]]:
+        return [it for it in self.history if it.get("event") in names]
+
+    def is_entitled(self, number: int, time_ms: int, closed_ms: int) -> bool:
+        key = self.keys[number - 1]
+        if key_status(self.members, number, key, closed_ms) == "revoked":
+            return False
+        return key_status(self.members, number, key, time_ms or closed_ms) == "active" and measures(key)
+
+
+def judge_records(series: ProvenSeries, instrument: Instrument) -> tuple[list[Counted], list[SeriesFinding]]:
+    counted: list[Counted] = []
+    findings: dict[str, SeriesFinding] = {}
+
+    def report(code: str, shown: Shown) -> None:
+        known = findings.get(code) or SeriesFinding(code, shown.time_ms or None, count=0)
+        delay_ms = max(known.delay_ms or 0, shown.closed_ms - shown.time_ms) if code == "closed-late" else None
+        findings[code] = replace(known, count=(known.count or 0) + 1, delay_ms=delay_ms)
+
+    for shown in series.shown:
+        judged = _judge(shown, series.instrument, instrument)
+        if isinstance(judged, str):
+            report(judged, shown)
+            continue
+        counted.append(judged)
+        if shown.time_ms > shown.closed_ms + HOUR_MS:
+            report("time-in-future", shown)
+        if shown.closed_ms > shown.time_ms + DELAY_MS_MAX:
+            report("closed-late", shown)
+        if is_verification_over(instrument.members, shown.time_ms):
+            report("verification-expired", shown)
+    return counted, list(findings.values())
+
+
+def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
+    """Returns the record, or the code of the finding that excludes it."""
+    if shown.record.format not in READ_FORMATS:
+        return "not-checked"
+    reading = _read(shown, name) if shown.key <= len(instrument.keys) else None
+    if reading is None:
+        return "bad-signature"
+    require(shown.time_ms in (0, reading.time_ms), "a record does not have the time of its entry")
+    key = instrument.keys[shown.key - 1]
+    if reading.signature.judge(as_text(key.get("curve"), "curve"), as_hex(key.get("key"), "a key")) != "good":
+        return "bad-signature"
+    if not instrument.is_entitled(shown.key, shown.time_ms, shown.closed_ms):
+        return "not-entitled"
+    if shown.time_ms == 0 or reading.counter is None or not reading.counter_signed:
+        return "not-signed"
+    stream = f"ocmf-{reading.content['PG'][0]}" if shown.record.format == "ocmf" else "record"
+    values = values_of(shown.record, reading)
+    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, values)
+
+
+def _read(shown: Shown, name: str) -> Reading | None:
+    try:
+        return read_record(shown.record, name)
+    except Fault:
+        return None
