@@ -69,7 +69,7 @@ type EventOptions = ListOptions &
 
 async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
   const { reason, attest, curve, to } = options
-  const [{ submitList }, events, life] = await Promise.all([
+  const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }] = await Promise.all([
     import('./lists/submit-list.js'),
     import('./lists/events.js'),
     import('./lists/legal-life.js'),
@@ -77,7 +77,7 @@ async function submitEvents(method: EventMethod | LifeMethod, path: string, opti
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]
   const defaults = { reason, attest, curve, since, until, to, at, 'key-number': number }
-  await submitList(path, { ...events, ...life }[method], defaults, options)
+  await submitList(path, { ...KEY_ACTIONS, ...LIFE_ACTIONS }[method], defaults, options)
 }
 
 const isoTime = (option: string, text: string | undefined): string | undefined =>

@@ -69,7 +69,7 @@ export function event(
 export const refusal = (code: string, reason: string): Refusal => ({ code, reason })
 
 /** An endorsement is the statement of the authority, so the list of a manufacturer cannot attest or date it unasked. */
-export const endorse = event(
+const endorse = event(
   { method: 'endorse', done: 'endorsed', fields: { found: KEY_FIELDS, named: ['attest', 'since'] }, needs: [] },
   (cells) => ({ attested: cells.text('attest'), sinceMs: cells.time('since') }),
   ({ args, record, named, organization }) => {
@@ -90,7 +90,7 @@ export const endorse = event(
 )
 
 /** A public key only confirms the instrument here. Without the number of a key, the whole instrument is suspended. */
-export const suspend = event(
+const suspend = event(
   { method: 'suspend', done: 'suspended', fields: { found: [...KEY_FIELDS, 'reason', 'since'] }, needs: ['reason'] },
   (cells) => ({ reason: cells.required('reason'), sinceMs: cells.time('since') }),
   ({ args, record }) => {
@@ -108,7 +108,7 @@ export const suspend = event(
   },
 )
 
-export const resume = event(
+const resume = event(
   { method: 'resume', done: 'resumed', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
   (cells) => ({ reason: cells.text('reason') }),
   ({ args, record: { history, instrument, keys } }) => {
@@ -122,7 +122,7 @@ export const resume = event(
   },
 )
 
-export const retire = event(
+const retire = event(
   { method: 'retire', done: 'retired', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
   (cells) => ({ reason: cells.text('reason') }),
   ({ args, record, named: key = defaultKey(record), organization }) => {
@@ -135,7 +135,7 @@ export const retire = event(
   },
 )
 
-export const revoke = event(
+const revoke = event(
   {
     method: 'revoke',
     done: 'revoked',
@@ -156,3 +156,5 @@ export const revoke = event(
     return known !== undefined && known <= since ? 'already' : { send: { ...args, key } }
   },
 )
+
+export const KEY_ACTIONS = { endorse, suspend, resume, retire, revoke }

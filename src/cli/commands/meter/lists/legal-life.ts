@@ -13,7 +13,7 @@ const ownProposal = (record: InstrumentRecord, organization: string): Refusal | 
     : undefined
 
 /** The times are the statement of the authority, so the list of a manufacturer cannot set them unasked. */
-export const setVerification = event(
+const setVerification = event(
   {
     method: 'setVerification',
     done: 'verified',
@@ -34,13 +34,13 @@ export const setVerification = event(
 )
 
 /** The column is not `operator`, which has the present one in a list of meters. */
-export const transfer = event(
+const transfer = event(
   { method: 'transfer', done: 'transferred', fields: { found: [...FIELDS, 'to'] }, needs: ['to'] },
   (cells) => ({ operator: cells.required('to'), reason: cells.text('reason') }),
   ({ args, record }) => (record.operator === args.operator ? 'already' : { send: args }),
 )
 
-export const exchange = event(
+const exchange = event(
   {
     method: 'exchange',
     done: 'exchanged',
@@ -59,14 +59,14 @@ export const exchange = event(
   },
 )
 
-export const correctSerial = event(
+const correctSerial = event(
   { method: 'correctSerial', done: 'corrected', fields: { found: [...FIELDS, 'serial'] }, needs: ['serial', 'reason'] },
   (cells) => ({ serial: cells.required('serial'), reason: cells.required('reason') }),
   ({ args, record, organization }) =>
     record.serial === args.serial ? 'already' : (ownProposal(record, organization) ?? { send: args }),
 )
 
-export const correctEndorsement = event(
+const correctEndorsement = event(
   {
     method: 'correctEndorsement',
     done: 'corrected',
@@ -80,3 +80,5 @@ export const correctEndorsement = event(
     return own.sinceMs === args.sinceMs ? 'already' : { send: { ...args, key: own.key } }
   },
 )
+
+export const LIFE_ACTIONS = { setVerification, transfer, exchange, correctSerial, correctEndorsement }
