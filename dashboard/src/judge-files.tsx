@@ -10,6 +10,7 @@ import { readStateFile } from '../../src/client/state-file.js'
 import { verifiedReceipt } from '../../src/client/verified-receipt.js'
 import { parseGenesis } from '../../src/codec/genesis.js'
 import { nobleSuite } from '../../src/crypto/index.js'
+import { type SeriesJudge, seriesJudge } from './judge-series.js'
 import { originOf } from './origin.js'
 import { BatchRecord, recordSentence } from './parts/batch-record.js'
 import { Card } from './parts/card.js'
@@ -29,7 +30,7 @@ export interface NamedFile {
 
 export interface Files {
   readonly genesis: readonly NamedFile[]
-  /** Receipts, and records of batches. */
+  /** Receipts, records of batches, and series. */
   readonly evidence: readonly NamedFile[]
   readonly state: readonly NamedFile[]
 }
@@ -38,6 +39,8 @@ export interface Judged {
   readonly name: string
   readonly sentence: Sentence
   readonly details?: ComponentChildren
+  /** Present for a series, whose verdict takes longer. */
+  readonly series?: SeriesJudge
 }
 
 interface Network {
@@ -46,7 +49,7 @@ interface Network {
 }
 
 /** Returns the format that a file names, without its number. */
-export const formatOf = (text: string): string | undefined => /"format":\s*"([a-z-]+)-[0-9]+"/.exec(text)?.[1]
+export const formatOf = (text: string): string | undefined => /"format"\s*:\s*"(etalon-[a-z-]+)-[0-9]+"/.exec(text)?.[1]
 
 const failure = (key: 'notVerified' | 'proofNotUsed' | 'recordNotProven' | 'genesisNotUsed', error: unknown) => ({
   sentence: { isGood: false, text: t(key, { problem: String((error as Error).message) }) },
@@ -80,7 +83,12 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
           .sort((a, b) => b.height - a.height)[0]
       // A reader who gives one state for one file expects it to count, so a state that does not fit is an error.
       const stateOf = (instrument: string | undefined) => (onlyState ?? newest(instrument))?.text
-      return { name, ...(formatOf(text)?.endsWith('-record') ? judgeRecord : judgeReceipt)(network, text, stateOf) }
+      const format = formatOf(text)
+      if (format === 'etalon-series') {
+        const series = seriesJudge(network.light, text, stateOf(/"instrument"\s*:\s*"([^"]+)"/.exec(text)?.[1]))
+        return { name, sentence: { text: t('readingFiles') }, series }
+      }
+      return { name, ...(format?.endsWith('-record') ? judgeRecord : judgeReceipt)(network, text, stateOf) }
     })
     if (evidence.length > 0) return onlyState === undefined ? [...judged, ...states] : judged
     return states.length === 1 ? states.map((it) => ({ ...it, sentence: it.alone })) : states

@@ -385,9 +385,9 @@ const TEXTS = {
   signedText: ['Signed text', 'Unterschriebener Text', 'Texto assinado'],
   notProvenTitle: ['What this does not prove', 'Was das nicht beweist', 'O que isto não prova'],
   otherFile: [
-    '{name} is no receipt, no record of a batch, no proof of an instrument and no genesis document.',
-    '{name} ist weder ein Beleg noch ein Datensatz eines Stapels, weder ein Beweis zu einem Messgerät noch ein Genesis-Dokument.',
-    '{name} não é um recibo, nem um registo de um lote, nem uma prova de um instrumento, nem um documento génese.',
+    '{name} is no receipt, no record of a batch, no series of readings, no proof of an instrument and no genesis document.',
+    '{name} ist weder ein Beleg noch ein Datensatz eines Stapels noch eine Reihe von Messwerten, weder ein Beweis zu einem Messgerät noch ein Genesis-Dokument.',
+    '{name} não é um recibo, nem um registo de um lote, nem uma série de leituras, nem uma prova de um instrumento, nem um documento génese.',
   ],
   revokedSince: ['revoked as of {time}', 'widerrufen seit {time}', 'revogada desde {time}'],
   notVerified: [
@@ -516,9 +516,9 @@ const TEXTS = {
   scannedCode: ['Scanned code', 'Gescannter Code', 'Código lido'],
   inThisPage: ['File in this page', 'Datei in dieser Seite', 'Ficheiro nesta página'],
   chooseFilesNote: [
-    'Choose or drop receipts or records of batches, the genesis document of their network, and newer proofs of the instruments if you have any. Each file gets its own verdict. The files stay in your browser.',
-    'Wählen Sie Belege oder Datensätze von Stapeln, das Genesis-Dokument ihres Netzes und, falls vorhanden, neuere Beweise zu den Messgeräten, oder ziehen Sie sie hierher. Jede Datei erhält ihr eigenes Urteil. Die Dateien bleiben in Ihrem Browser.',
-    'Escolha ou largue aqui recibos ou registos de lotes, o documento génese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada ficheiro recebe o seu veredicto. Os ficheiros ficam no navegador.',
+    'Choose or drop receipts, records of batches or the series of readings for a bill, the genesis document of their network, and newer proofs of the instruments if you have any. Each file gets its own verdict. The files stay in your browser.',
+    'Wählen Sie Belege, Datensätze von Stapeln oder die Reihe der Messwerte zu einer Rechnung, das Genesis-Dokument ihres Netzes und, falls vorhanden, neuere Beweise zu den Messgeräten, oder ziehen Sie sie hierher. Jede Datei erhält ihr eigenes Urteil. Die Dateien bleiben in Ihrem Browser.',
+    'Escolha ou largue aqui recibos, registos de lotes ou a série de leituras de uma fatura, o documento génese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada ficheiro recebe o seu veredicto. Os ficheiros ficam no navegador.',
   ],
   addressCode: [
     'Address: scan it with any phone.',
@@ -570,6 +570,25 @@ const TEXTS = {
     'Die Kamera funktioniert nicht: {problem}. Wählen Sie stattdessen ein Foto des Codes.',
     'A câmara não funciona: {problem}. Escolha antes uma fotografia do código.',
   ],
+  checkingSignatures: [
+    'Checking the signatures: {done} of {all} …',
+    'Die Signaturen werden geprüft: {done} von {all} …',
+    'A verificar as assinaturas: {done} de {all} …',
+  ],
+  fileTooLarge: [
+    '{name} is larger than {limit} MiB, and was not read.',
+    '{name} ist größer als {limit} MiB und wurde nicht gelesen.',
+    '{name} tem mais de {limit} MiB e não foi lido.',
+  ],
+  seriesNotProven: [
+    'The series is not proven: {problem}',
+    'Die Reihe ist nicht bewiesen: {problem}',
+    'A série não está provada: {problem}',
+  ],
+  signedEnergy: ['Energy and readings', 'Energie und Messwerte', 'Energia e leituras'],
+  billedEnergy: ['Energy on the bill, kWh', 'Energie laut Rechnung, kWh', 'Energia na fatura, kWh'],
+  billedRegister: ['Register (optional)', 'Register (optional)', 'Registo (opcional)'],
+  compareBill: ['Compare', 'Vergleichen', 'Comparar'],
   readingFiles: ['Reading the files …', 'Die Dateien werden gelesen …', 'A ler os ficheiros …'],
   noCode: [
     '{name} shows no readable QR code. Take a sharp photo of the large code from straight above.',

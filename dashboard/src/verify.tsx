@@ -1,15 +1,18 @@
 import { render } from 'preact'
-import { useMemo, useState } from 'preact/hooks'
+import { useEffect, useMemo, useState } from 'preact/hooks'
+import { fileText } from '../../src/base/file-text.js'
+import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { type Files, formatOf, type Judged, judgeFiles, type NamedFile } from './judge-files.js'
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
-import { Verdict } from './parts/verdict.js'
+import { BillForm, type BillQuestion } from './parts/series.js'
+import { type Sentence, Verdict } from './parts/verdict.js'
 import { type Scanned, scanPicture } from './scan.js'
 import './style.css'
 import { currentLanguage, t } from './texts.js'
 
 /**
- * The verification page: one file that checks receipts without a network. `etalon verify --page` and `etalon meter
+ * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon meter
  * check-record --page` write a copy that contains the genesis document and the proof.
  */
 
@@ -25,14 +28,18 @@ const KINDS = new Map<string | undefined, keyof Files>([
   ['etalon-receipt', 'evidence'],
   ['etalon-batch-record', 'evidence'],
   ['etalon-fleet-record', 'evidence'],
+  ['etalon-series', 'evidence'],
   ['etalon-state', 'state'],
 ])
 
 async function readFile(file: File): Promise<ReadFile> {
   const { name } = file
   if (file.type.startsWith('image/')) return readPicture(file)
+  if (file.size > SERIES_LENGTH_MAX) {
+    return { name, kind: 'problem', text: t('fileTooLarge', { name, limit: SERIES_LENGTH_MAX / 2 ** 20 }) }
+  }
   // A folder can be dropped, but not read.
-  const text = await file.text().catch(() => '')
+  const text = fileText(new Uint8Array(await file.arrayBuffer().catch(() => new ArrayBuffer(0))))
   const kind = KINDS.get(formatOf(text))
   return kind === undefined ? { name, kind: 'problem', text: t('otherFile', { name }) } : { name, kind, text }
 }
@@ -100,25 +107,67 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
 }
 
 function Result({ files }: { readonly files: Chosen }) {
-  const judged = useMemo(() => verdictsOn(files), [files])
-  const [first] = judged
-  if (first === undefined) return <Verdict text={t('noReceipt')} />
-  if (judged.length === 1) {
-    return (
-      <>
-        <Verdict {...first.sentence} />
-        {first.details}
-      </>
-    )
-  }
+  const begun = useMemo(() => verdictsOn(files), [files])
+  const [question, setQuestion] = useState<BillQuestion>({})
+  // One amount cannot be that of several series.
+  const hasBill = begun.filter(({ series }) => series !== undefined).length === 1
+  const { judged, done, all } = useFinished(begun, question)
+  const [first] = judged ?? []
+  const progress = all === undefined ? t('readingFiles') : t('checkingSignatures', { done, all })
+  const sentence = judged === undefined ? { text: progress } : summaryOf(judged)
+  return (
+    <>
+      <Verdict {...sentence} />
+      {judged === undefined && <progress aria-label={progress} value={done} max={all} />}
+      {hasBill && <BillForm onAsk={setQuestion} />}
+      {judged !== undefined && judged.length > 1 ? <EachFile judged={judged} /> : first?.details}
+    </>
+  )
+}
+
+interface Progress {
+  /** Absent until every series has its verdict. */
+  readonly judged?: readonly Judged[]
+  /** Signatures of the series that is being checked. */
+  readonly done?: number
+  readonly all?: number
+}
+
+function useFinished(begun: readonly Judged[], question: BillQuestion): Progress {
+  const task = useMemo(() => ({ begun, question }), [begun, question])
+  const [state, setState] = useState<Progress & { readonly task?: object }>({})
+  const hasSeries = begun.some(({ series }) => series !== undefined)
+  useEffect(() => {
+    const replaced = new AbortController()
+    const show = (progress: Progress): void => {
+      replaced.signal.throwIfAborted()
+      setState({ task, ...progress })
+    }
+    const finish = async (): Promise<void> => {
+      const judged: Judged[] = []
+      for (const it of task.begun) {
+        judged.push({ ...it, ...(await it.series?.(task.question, (done, all) => show({ done, all }))) })
+      }
+      if (!replaced.signal.aborted) show({ judged })
+    }
+    if (hasSeries) void finish()
+    return () => replaced.abort()
+  }, [task, hasSeries])
+  if (!hasSeries) return { judged: begun }
+  return state.task === task ? state : {}
+}
+
+function summaryOf(judged: readonly Judged[]): Sentence {
+  if (judged.length <= 1) return judged[0]?.sentence ?? { text: t('noReceipt') }
   const count = (isGood: boolean | undefined) => judged.filter(({ sentence }) => sentence.isGood === isGood).length
   const [good, bad, open] = [count(true), count(false), count(undefined)]
   const mixed = { text: t('notAllValid'), note: t('fileCounts', { good, bad, open }) }
-  const summary =
-    bad > 0 ? { ...mixed, isGood: false } : open > 0 ? mixed : { text: t('allValid', { good }), isGood: true }
+  return bad > 0 ? { ...mixed, isGood: false } : open > 0 ? mixed : { text: t('allValid', { good }), isGood: true }
+}
+
+function EachFile({ judged }: { readonly judged: readonly Judged[] }) {
   return (
     <>
-      <Verdict {...summary} />
       {judged.map(({ name, sentence, details }, index) => (
         <section key={`${index} ${name}`} class="card file" aria-label={name}>
           <h2>{name}</h2>

@@ -63,7 +63,8 @@ export type EvidenceVerdict =
 
 /**
  * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
- * cannot be read, or whose proof fails, has no content to report, and causes an error.
+ * cannot be read, or whose proof fails, has no content to report, and causes an error. `valid` says nothing about a bill:
+ * see `complete`, `bill` and `chargeDetails`.
  * @param file content of the file. Pass the bytes of a certificate, because its hash covers its encoding.
  * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `verify/bad-option`, `release/newer`,
  * `keys/invalid`, `log/not-proven`, and the codes of `receipt/`, `proof/` and `dcc/`
@@ -91,7 +92,7 @@ export async function verifyEvidence(
   const [other] =
     Object.entries(options).find(([key, it]) => it !== undefined && !allowed.some((own) => own === key)) ?? []
   if (other !== undefined) throw badOption(`the option ${other} does not apply to ${name}`)
-  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options)) }
+  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options.billed) }
   if (kind !== 'certificate') return await verifyProven(kind, fileText(bytes), options)
   // Only certificates need the parsers of XML and ASN.1, which are large.
   const { trustStoreOf, verifyCertificate } = await import('./dcc/verdict.js')

@@ -42,7 +42,7 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     },
     'log-export': { name: 'an export of the logbook', options: ['genesis'] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },
-    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve'] },
+    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', 'billed'] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
   }
 

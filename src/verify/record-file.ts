@@ -1,13 +1,24 @@
+import { parseBilled } from '../client/series/bill.js'
 import { readContainer } from '../formats/containers/container.js'
 import { recordFileText } from '../formats/containers/file-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
-import { formatOf, type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from './records.js'
+import {
+  type ChargeDetailVerdict,
+  compareChargeDetails,
+  compareRecords,
+  type RecordsBill,
+} from './bill/records-bill.js'
+import { checkAll, formatOf, type GivenKey, type OfflineVerdict, withQuality } from './records.js'
 
 /** The verdict on a file with one signed record, or a container of them. */
 export interface RecordsVerdict {
-  /** There is a record, and every signature is good. Findings on quality do not count. */
+  /** There is a record, and every signature is good. Findings on quality and the bill do not count. */
   readonly valid: boolean
   readonly records: readonly OfflineVerdict[]
+  /** Present with the option `billed`. */
+  readonly bill?: RecordsBill
+  /** Present if the file has charge detail records of OCPI. Each is compared with its signed values. */
+  readonly chargeDetails?: readonly ChargeDetailVerdict[]
 }
 
 /** Returns why a file is not one of signed records. */
@@ -19,12 +30,15 @@ export function recordsProblem(bytes: Uint8Array): string | undefined {
   return contained?.problem ?? 'no reader recognizes its content'
 }
 
-/** Verifies the records of a file with the given key, or else with the keys that the file states. */
-export function verifyRecords(bytes: Uint8Array, given: GivenKey | undefined): RecordsVerdict {
-  const message = recordFileText(bytes)
-  const format = formatOf(message)
-  const records =
-    verifyContainer(message, given) ?? (format === undefined ? [] : [verifyOffline({ format, message }, given)])
+/**
+ * Verifies the records of a file with the given key, or else with the keys that the file states.
+ * @param billed amount to compare with their transactions, such as `30 kWh`
+ */
+export function verifyRecords(bytes: Uint8Array, given: GivenKey | undefined, billed?: string): RecordsVerdict {
+  const checked = checkAll(recordFileText(bytes), given)
+  const records = withQuality(checked)
   const valid = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
-  return { valid, records }
+  const bill = billed === undefined ? {} : { bill: compareRecords(parseBilled(billed), checked) }
+  const chargeDetails = compareChargeDetails(checked)
+  return { valid, records, ...bill, ...(chargeDetails.length === 0 ? {} : { chargeDetails }) }
 }

@@ -7,6 +7,7 @@ import {
   checkRecord,
   type SignedRecord,
 } from '../domain/pki/signed-record.js'
+import type { ChargeDetail } from '../formats/containers/charge-detail.js'
 import { type ContainedRecord, readContainer } from '../formats/containers/container.js'
 import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
@@ -58,10 +59,21 @@ export const isContainer = (text: string): boolean => readContainer(text) !== un
 
 /** Verifies all records of a container. Returns `undefined` if the text is none. */
 export function verifyContainer(text: string, given: GivenKey | undefined): readonly OfflineVerdict[] | undefined {
+  const checked = checkContainer(text, given)
+  return checked && withQuality(checked)
+}
+
+function checkContainer(text: string, given: GivenKey | undefined): readonly Checked[] | undefined {
   const records = readContainer(text)
   if (records === undefined) return undefined
-  if (isProblem(records)) return [unread('container', 'malformed', records.problem).verdict]
-  return withQuality(records.map((record) => checkContained(record, given)))
+  if (isProblem(records)) return [unread('container', 'malformed', records.problem)]
+  return records.map((record) => ({ ...checkContained(record, given), chargeDetail: record.chargeDetail }))
+}
+
+/** Checks the signatures in a container, or that of a single record. */
+export function checkAll(message: string, given: GivenKey | undefined): readonly Checked[] {
+  const format = formatOf(message)
+  return checkContainer(message, given) ?? (format === undefined ? [] : [check({ format, message }, given, undefined)])
 }
 
 /** Verifies a record with the given key, or else with the one that the record states. */
@@ -69,12 +81,13 @@ export const verifyOffline = (record: BareRecord, given: GivenKey | undefined): 
   withQuality([check(record, given, undefined)])[0] as OfflineVerdict
 
 /** A verdict that still lacks its findings, and the record if it can be read. */
-interface Checked {
+export interface Checked {
   readonly verdict: OfflineVerdict
   readonly record?: CheckedRecord
+  readonly chargeDetail?: ChargeDetail | undefined
 }
 
-function withQuality(checked: readonly Checked[]): readonly OfflineVerdict[] {
+export function withQuality(checked: readonly Checked[]): readonly OfflineVerdict[] {
   const records = checked.flatMap(({ record }) => record ?? [])
   const qualities = qualitiesOf(records, Date.now())
   return checked.map(({ verdict, record }) => {

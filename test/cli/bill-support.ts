@@ -15,6 +15,15 @@ export function withGap(): string {
   return firstDays(meter, 3)
 }
 
+/** Three days, in which the operator has changed one record before it was closed. */
+export function withForgery(): string {
+  const meter = household(3)
+  for (const it of meter.records.slice(40, 41)) {
+    meter.records[40] = { ...it, record: { ...it.record, message: it.record.message.replace('M-1', 'M-2') } }
+  }
+  return firstDays(meter, 3)
+}
+
 /** Three days of a station for the driver `MINE`, who has charged 11.75 and 8 kWh. */
 export function ofDriver(): string {
   const meter = new Meter()

@@ -7,7 +7,7 @@ import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { parseGenesis, verifyEvidence } from '../../src/verify/index.js'
 import { kindOfHead } from '../../src/verify/kind.js'
 import { DAY_MS, GENESIS, HOUR_MS, START_MS } from '../verify/series/operator.js'
-import { firstDays, household, ofDriver, withGap } from './bill-support.js'
+import { firstDays, household, ofDriver, withForgery, withGap } from './bill-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** A customer checks a bill with a series. */
@@ -30,7 +30,7 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('period 1 Mar 2026, 01:00 until 4 Mar 2026, 01:00 (time zone Europe/Berlin)')
     expect(text).toContain('signed energy 28.8 kWh bill 29 kWh, as signed after rounding')
     expect(text).toContain('last reading 4749.8 kWh on 4 Mar 2026, 01:00')
-    expect(text).toMatch(/not proven That the meter measured correctly.* forged .* after 5 Mar 2026, 01:30/)
+    expect(text).toMatch(/not proven That the meter measured correctly.* forge .* after 5 Mar 2026, 01:30/)
   })
 
   it('gives the verdict of the library in JSON, without the steps', async () => {
@@ -56,12 +56,7 @@ describe('etalon verify SERIES', () => {
   })
 
   it('fails for a forged record, with or without a bill', async () => {
-    const meter = household(3)
-    meter.records.forEach((it, index, all) => {
-      if (index === 40)
-        all[index] = { ...it, record: { ...it.record, message: it.record.message.replace('M-1', 'M-2') } }
-    })
-    const { exit, title, text } = await verify(firstDays(meter, 3), '--zone', 'UTC')
+    const { exit, title, text } = await verify(withForgery(), '--zone', 'UTC')
     expect([exit, title]).toEqual([1, 'NOT VALID'])
     expect(text).toContain('wrong or unreadable on 1 record (1 Mar 2026, 16:00)')
   })
@@ -122,6 +117,46 @@ describe('etalon verify SERIES', () => {
     truncateSync(at('large'), SERIES_LENGTH_MAX + 1)
     const { exit, stderr } = await inProcess('verify', at('large'), ...NETWORK)
     expect([exit, stderr]).toEqual([1, expect.stringMatching(/proof\/too-large: .* more than 33554432 bytes/)])
+  })
+})
+
+describe('the page of a series', () => {
+  let pages = 0
+  async function pageOf(file: string, ...more: readonly string[]): Promise<string> {
+    await verify(file, '--page', at(`page-${++pages}`), ...more)
+    return readFileSync(at(`page-${pages}`), 'utf8')
+  }
+  const barsOf = (page: string) =>
+    [...page.matchAll(/<dt>([^<]* 20\d\d)<\/dt><dd>([\d.]+) kWh/g)].map((it) => it.slice(1))
+
+  it('has the verdict, no script, and no address', async () => {
+    const page = await pageOf(GOOD, '--billed', '30 kWh')
+    expect(page.replaceAll(/<\/?span>/g, '')).toContain(
+      '<h1>The bill differs: it states 30 kWh, but the signed readings add up to 28.8 kWh.</h1>',
+    )
+    expect(page).not.toMatch(/<script|https?:|src=|href=|url\(/)
+    expect((await verify(GOOD, '--page', at(`page-${pages}`))).exit).toBe(2)
+  })
+
+  it('counts days in its zone, where one may have 23 hours', async () => {
+    const days = ['--from', '2026-03-28', '--to', '2026-03-30', '--zone', 'Europe/Berlin']
+    expect(barsOf(await pageOf(firstDays(household(31), 31), ...days))).toEqual([
+      ['28 Mar 2026', '9.6'],
+      ['29 Mar 2026', '9.2'],
+      ['30 Mar 2026', '9.6'],
+    ])
+  })
+
+  it('shows a long period by month', async () => {
+    const bars = barsOf(await pageOf(firstDays(household(122, DAY_MS), 122), '--zone', 'UTC'))
+    expect(bars.join(' ')).toBe('Mar 2026,297.6 Apr 2026,288 May 2026,297.6 Jun 2026,288')
+  })
+
+  it('keeps the text of a file as text, and names an exchange in its verdict', async () => {
+    const meter = household(3).event('exchanged', START_MS + DAY_MS, { successor: '<b>\u202e' })
+    const page = await pageOf(firstDays(meter, 3))
+    expect(page).toContain('replaced by &#60;b&#62;\ufffd on')
+    expect(page).toContain('9.6 kWh</span> for the part of the period in which this meter was in place')
   })
 })
 

@@ -22,13 +22,18 @@ const pad = (hex: string, bytes: number): string => hex.padEnd(2 * bytes, '0')
 export const LOCAL_2026 = Date.UTC(2026, 2, 1, 10) / 1_000
 
 interface AlfenValues {
+  /** Number of records before this one, each a minute apart. */
+  readonly later?: number
   readonly value?: number
   readonly status?: number
   readonly version?: string
 }
 
 /** A record of an Alfen station, signed with secp192r1. */
-export function alfenRecord(key: TestKey, { value = 123_456, status = 0, version = '3' }: AlfenValues = {}): string {
+export function alfenRecord(
+  key: TestKey,
+  { value = 123_456, status = 0, version = '3', later = 0 }: AlfenValues = {},
+): string {
   const data = bytesOf(
     [
       '0a01545354000000a001', // adapter
@@ -37,14 +42,14 @@ export function alfenRecord(key: TestKey, { value = 123_456, status = 0, version
       '0a01545354000000b002', // meter
       little(status, 4),
       little(1_000, 4),
-      little(LOCAL_2026, 4),
+      little(LOCAL_2026 + 60 * later, 4),
       '0100010800ff',
       '1e',
       'ff',
       little(value, 8),
       pad(toHex(utf8('CARD-1')), 20),
       little(7, 4),
-      little(42, 4),
+      little(42 + later, 4),
     ].join(''),
   )
   const point = base32nopad.encode(bytesOf(key.compressed))

@@ -49,7 +49,7 @@ export function readContainer(container: string): readonly ContainedRecord[] | P
   if (isProblem(records)) return records
   if (records.length === 0) return withoutRecords(text)
   if (isWhole(text, records)) return undefined
-  return records.map(({ format, text: content, publicKey }) => ({ format, text: content, publicKey }))
+  return records.map(({ doubt: _, ...record }) => record)
 }
 
 /** Tells an empty container and a broken one from a text that is none. */
@@ -99,7 +99,9 @@ function open(content: Content, depth: number): Contents {
   const inner = recordsIn(text, depth)
   if (isProblem(inner)) return content.doubt === undefined && inner !== TOO_MANY ? [content] : inner
   if (inner.length === 0 || isWhole(text, inner)) return itself(content)
+  const { chargeDetail } = content
   return inner.map((it) => ({
+    ...(chargeDetail && { chargeDetail }),
     ...it,
     format: it.format || content.format,
     publicKey: it.publicKey ?? content.publicKey,

@@ -1,4 +1,5 @@
 import type { Problem } from '../frozen/problem.js'
+import type { ChargeDetail } from './charge-detail.js'
 
 export interface ContainedRecord {
   /** Name of the format in the container. The content decides. */
@@ -6,6 +7,8 @@ export interface ContainedRecord {
   readonly text: string
   /** Key that the container states, in a form that `parseKeyText` reads. Anyone can have written it. */
   readonly publicKey: string | undefined
+  /** The charge detail record of OCPI that contains it. */
+  readonly chargeDetail?: ChargeDetail
 }
 
 /** A text that a container has, and that may be encoded or a container itself. */

@@ -1,4 +1,5 @@
 import { fromBase64, fromUtf8 } from '../../base/bytes.js'
+import { chargeDetailOf } from './charge-detail.js'
 import { chargeItRecord } from './charge-it.js'
 import { type Content, type Found, guess, unnamed } from './found.js'
 
@@ -25,8 +26,14 @@ function* recordsIn(value: unknown, depth: number, outerKey: string | undefined)
   if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
   const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
   const records = recordsOf(value as Members, key)
-  if (records !== undefined) yield* records
-  else for (const member of Object.values(value)) yield* recordsIn(member, depth + 1, key)
+  const chargeDetail = chargeDetailOf(value as Members)
+  for (const found of records ?? recordsInEach(Object.values(value), depth + 1, key)) {
+    yield chargeDetail === undefined ? found : { chargeDetail, ...found }
+  }
+}
+
+function* recordsInEach(values: readonly unknown[], depth: number, key: string | undefined): Found {
+  for (const value of values) yield* recordsIn(value, depth, key)
 }
 
 /** Returns the records of an object that names them as such, or `undefined`. */

@@ -1,5 +1,6 @@
 import { isProblem, type Problem } from '../frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../frozen/records/record.js'
+import { withExactTotals } from './charge-detail.js'
 import { CONTENT_LENGTH_MIN, type Found, guess, likely, unnamed } from './found.js'
 import { jsonSpan, parseJson } from './json-span.js'
 import { messageRecords } from './messages.js'
@@ -111,7 +112,7 @@ function jsonAt(text: string, start: number): Piece {
   }
   // Logs have many brackets with little in them, and a failed parse is slow.
   if (json.length < CONTENT_LENGTH_MIN && !SIGNED.test(json)) return { end, found: [] }
-  const message = isClosed ? parseJson(json) : undefined
+  const message = isClosed ? parseJson(withExactTotals(json)) : undefined
   if (message !== undefined) return { end, found: messageRecords(message) }
   if (!SIGNED.test(json)) return { end, found: [] }
   if (start === 0 && !text.includes('\n')) return { end, found: [{ problem: 'the message is not JSON' }] }

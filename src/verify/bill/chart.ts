@@ -83,7 +83,7 @@ const [WIDTH, HEIGHT, TOP, BOTTOM] = [320, 170, 24, 148]
 function svgOf(title: string, bars: readonly Bar[]): string {
   const most = Math.max(...bars.map(({ kWh }) => kWh)) || 1
   const power = 10 ** Math.floor(Math.log10(most))
-  const top = ([1, 2, 3, 4, 6, 8].find((it) => it * power >= most) ?? 10) * power
+  const top = ([1, 1.5, 2, 3, 4, 6, 8].find((it) => it * power >= most) ?? 10) * power
   const ticks = [0, top / 2, top].map((kWh) => ({ kWh, label: `${Number(kWh.toPrecision(2))}` }))
   const left = 8 + 7 * Math.max(...ticks.map(({ label }) => label.length))
   const step = (WIDTH - left) / bars.length

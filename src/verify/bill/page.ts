@@ -32,7 +32,8 @@ svg,summary{color:var(--accent)}
 summary{padding:.4rem 0}
 details dl{display:grid;grid-template-columns:1fr auto}
 details dd{margin:0;text-align:right}
-code{font-size:.85rem}`
+code{font-size:.85rem}
+span{display:inline-block}`
 
 /** Text from a file stays text, and cannot change the direction of what follows it. */
 const html = (text: string): string =>
@@ -52,16 +53,19 @@ export function seriesPage(
   { genesis, networkId }: LightClient,
   asked: { readonly billed?: string | undefined; readonly register?: string | undefined },
 ): string {
-  const { tone, sentence, summary, details, findings, notProven } = seriesReport(verdict, zone)
+  const { tone, sentence, note, summary, details, findings, notProven } = seriesReport(verdict, zone)
   const chart = energyChart(verdict, zone)
   const command = [
-    `etalon verify FILE --genesis genesis.json --from ${timeText(verdict.fromMs)} --to ${timeText(verdict.toMs)}`,
+    'etalon verify FILE',
+    '--genesis genesis.json',
+    `--from ${timeText(verdict.fromMs)}`,
+    `--to ${timeText(verdict.toMs)}`,
     ...(['billed', 'register'] as const).flatMap((name) =>
       asked[name] === undefined ? [] : `--${name} "${asked[name]}"`,
     ),
   ]
   const sections = [
-    `<section class="${tone}"><h1>${html(sentence)}</h1>${findings.length === 0 ? '' : '<p>Please read the findings below.</p>'}</section>`,
+    `<section class="${tone}"><h1>${html(sentence).replaceAll(/\S+ kWh/g, '<span>$&</span>')}</h1>${note === undefined ? '' : `<p>${note}</p>`}</section>`,
     `<section${verdict.energy?.kWh ? ' class="energy"' : ''}>${fields(summary)}</section>`,
     findings.length === 0 ? '' : section('Findings', list(findings.map(([, text]) => text))),
     chart === undefined
@@ -76,7 +80,7 @@ export function seriesPage(
       'Check it yourself',
       `<p>This page is no proof: anyone can write such a page. The proof is the file of signed readings that belongs to your bill.</p>
 <p>Get the page <code>verify.html</code> and the genesis file of the network from somebody you trust, such as the verification authority. Open that page, and choose both files. Or run:</p>
-<p><code>${html(command.join(' '))}</code></p>
+<p><code>${command.map((it) => `<span>${html(it)}</span>`).join(' ')}</code></p>
 ${fields([['Network', `${genesis.network}, id ${toHex(networkId)}`]])}`,
     ),
   ]

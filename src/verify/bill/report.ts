@@ -14,6 +14,8 @@ export interface SeriesReport {
   readonly tone: 'good' | 'bad' | 'open'
   /** The verdict in one sentence. */
   readonly sentence: string
+  /** What the findings mean for the energy, if there are any. */
+  readonly note: string | undefined
   /** The period, the energy and the bill. */
   readonly summary: readonly Row[]
   /** The meter, and the readings that count. */
@@ -29,6 +31,7 @@ export function seriesReport(verdict: SeriesVerdict, zone: LocalZone): SeriesRep
   return {
     tone: toneOf(verdict),
     sentence: sentenceOf(verdict),
+    note: noteOf(verdict),
     summary: [
       ['Period', `${at(fromMs)} until ${at(toMs)} (time zone ${zone.name})`],
       ['Signed energy', energyText(verdict, zone)],
@@ -43,7 +46,7 @@ export function seriesReport(verdict: SeriesVerdict, zone: LocalZone): SeriesRep
     findings: findingRows(findings, zone),
     notProven: [
       'That the meter measured correctly. A signature shows only what the meter reported.',
-      `That nobody who has the meter's secret key forged all readings so that they fit together.${energy?.last ? " Compare the last reading with the meter's display, which must not show less." : ''}`,
+      `That the meter itself signed. Somebody with its secret key could forge readings that all fit together.${energy?.last ? " Compare the last reading with the meter's display, which must not show less." : ''}`,
       `That the operator added no records for this period after ${at(verdict.archive.closedMs)}, the last closing of its books in this file. A newer file would show them, and a later withdrawal of the meter's key.`,
       ...(energy?.basis === 'transactions'
         ? ['That the transactions are yours. Compare their days with your own.']
@@ -92,6 +95,15 @@ function sentenceOf({ valid, complete, energy, bill, findings }: SeriesVerdict):
   }
   const found = bill === null ? `The ${shown} add up to ${signed}` : `The bill matches the ${shown} of ${signed}`
   return `${found}, ${complete ? 'and no record is missing' : `but ${lack}`}.`
+}
+
+function noteOf({ complete, energy, findings }: SeriesVerdict): string | undefined {
+  if (findings.length === 0) return undefined
+  const read = 'Please read the findings below.'
+  if (complete || typeof energy?.kWh !== 'string') return read
+  if (energy.basis === 'register') return `The first and the last reading still fix the energy. ${read}`
+  const isHiding = findings.some(({ code }) => code === 'record-hidden')
+  return `${isHiding ? 'That is usual at a station that others use too. ' : ''}Only the transactions shown are counted. ${read}`
 }
 
 function energyText({ energy, registers, findings }: SeriesVerdict, zone: LocalZone): string {

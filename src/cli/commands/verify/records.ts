@@ -5,13 +5,21 @@ import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
 import type { VerifyOptions } from './options.js'
+import { billCard, chargeDetailCard } from './records-bill.js'
 
 /** Verifies a signed record or a container of them, and prints the verdicts. */
 export function printRecords(bytes: Uint8Array, options: VerifyOptions): void {
-  const verdict = verifyRecords(bytes, givenKey(options))
-  const text = verdict.records.map((record) => textOf(record, options.publicKey)).join('\n')
-  printResult(options.json, { kind: 'records', ...verdict }, text || 'the container has no records')
-  failUnless(verdict.valid)
+  const verdict = verifyRecords(bytes, givenKey(options), options.billed)
+  const { valid, records, bill, chargeDetails = [] } = verdict
+  const bills = [...(bill === undefined ? [] : [billCard(bill)]), ...chargeDetails.map(chargeDetailCard)]
+  const text = records.map((record) => textOf(record, options.publicKey)).join('\n')
+  printResult(
+    options.json,
+    { kind: 'records', ...verdict },
+    [...bills, text || 'the container has no records'].join('\n'),
+  )
+  const isAsBilled = bill === undefined || bill.verdict === 'matches'
+  failUnless(valid && isAsBilled && chargeDetails.every((it) => it.verdict !== 'differs'))
 }
 
 function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {

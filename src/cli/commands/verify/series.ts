@@ -61,5 +61,5 @@ function textOf({ valid, complete, bill }: SeriesVerdict, report: SeriesReport):
     return `${label.toLowerCase().padEnd(LABEL_WIDTH)}${value}`
   })
   const title = bill === null ? state : `${state}; ${BILL[bill.verdict]}`
-  return `${title}\n${indent([wrap(report.sentence, 98), '', ...lines].join('\n'))}`
+  return `${title}\n${indent([wrap(`${report.sentence} ${report.note ?? ''}`.trim(), 98), '', ...lines].join('\n'))}`
 }

@@ -1,0 +1,60 @@
+import { fromHex } from '../../src/base/bytes.js'
+import type { SignatureCheck } from '../../src/client/series/records.js'
+import { compactSignature, curvePoint } from '../../src/crypto/ecdsa.js'
+import { nobleSuite } from '../../src/crypto/index.js'
+import { type CryptographicVerdict, checkRecord } from '../../src/domain/pki/signed-record.js'
+
+/** Checks the signatures of a series. WebCrypto does that for P-256 many times faster than JavaScript. */
+
+/** Time between two reports of progress, ms. */
+const REPORT_MS = 100
+/** Signatures that WebCrypto checks at the same time. */
+const PARALLEL = 64
+const HASHES = { sha256: 'SHA-256', sha384: 'SHA-384', sha512: 'SHA-512' } as const
+
+/** @param onProgress ends the work by throwing */
+export async function checkSignatures(
+  checks: readonly SignatureCheck[],
+  onProgress: (done: number, all: number) => void,
+): Promise<readonly CryptographicVerdict[]> {
+  const distinct = [...new Set(checks.map(({ key }) => key))].filter(({ curve }) => curve === 'p256')
+  const keys = new Map(await Promise.all(distinct.map(async (it) => [it, await imported(it.key)] as const)))
+  const verdicts: CryptographicVerdict[] = []
+  let reportedMs = Number.NEGATIVE_INFINITY
+  while (verdicts.length < checks.length) {
+    const part = checks.slice(verdicts.length, verdicts.length + PARALLEL)
+    const good = await Promise.all(part.map((it) => isGood(keys.get(it.key), it)))
+    for (const [index, { key, signed }] of part.entries()) {
+      // WebCrypto only confirms good signatures. Every other verdict is that of `checkRecord`.
+      verdicts.push(good[index] ? 'good' : checkRecord(nobleSuite, key, signed))
+      if (performance.now() - reportedMs < REPORT_MS) continue
+      onProgress(verdicts.length, checks.length)
+      // The browser draws the page only between two tasks.
+      await new Promise((resume) => setTimeout(resume))
+      reportedMs = performance.now()
+    }
+  }
+  return verdicts
+}
+
+/** Returns nothing on a page without WebCrypto, such as one from a plain HTTP address. */
+async function imported(key: string): Promise<CryptoKey | undefined> {
+  // Not every browser imports a compressed point.
+  const point = fromHex(curvePoint('p256', fromHex(key) ?? new Uint8Array())?.uncompressed ?? '') ?? []
+  const algorithm = { name: 'ECDSA', namedCurve: 'P-256' }
+  return await crypto.subtle
+    ?.importKey('raw', new Uint8Array(point), algorithm, false, ['verify'])
+    .catch(() => undefined)
+}
+
+async function isGood(key: CryptoKey | undefined, { signed: { seals } }: SignatureCheck): Promise<boolean> {
+  if (key === undefined || seals.length === 0) return false
+  for (const { scheme, bytes, signature } of seals) {
+    if (scheme?.curve !== 'p256' || signature === undefined) return false
+    const compact = compactSignature(scheme, signature)
+    if (compact === undefined) return false
+    const algorithm = { name: 'ECDSA', hash: HASHES[scheme.hash] }
+    if (!(await crypto.subtle.verify(algorithm, key, new Uint8Array(compact), new Uint8Array(bytes)))) return false
+  }
+  return true
+}

@@ -1,0 +1,48 @@
+import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../verify/bill/records-bill.js'
+import { billText } from '../../../verify/bill/report.js'
+import { card } from '../../table.js'
+
+/** The comparison of a bill with a file of signed records, in words. */
+
+type Row = readonly [string, string]
+
+export const billCard = (bill: RecordsBill): string =>
+  card(titleOf('the bill', bill), [
+    ...energyRows(bill),
+    ['not proven', 'that the file has all transactions of the bill, and that they are yours'],
+  ])
+
+export function chargeDetailCard({ id, energy, times, wholeTransactions }: ChargeDetailVerdict): string {
+  const name = `the charge detail record${id === null ? '' : ` ${id}`}`
+  const other = times.filter(({ verdict }) => verdict === 'differs').map(({ member }) => member)
+  const title =
+    energy.verdict !== 'differs' && other.length > 0
+      ? `${name} DIFFERS from its signed values in ${other.join(', ')}`
+      : titleOf(name, energy)
+  const isAssumed = !wholeTransactions && energy.signedKWh !== null
+  return card(title, [
+    ...energyRows(energy),
+    ...times.map((it): Row => [it.member, timeRow(it)]),
+    ...(isAssumed
+      ? [['not proven', 'that the signed values are the begin and the end of one transaction'] as const]
+      : []),
+  ])
+}
+
+function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): string {
+  if (verdict === 'undecided') return `${name} is NOT DECIDED: its energy cannot be compared with the signed values`
+  if (verdict === 'matches') return `${name} matches the signed energy of ${signedKWh} kWh`
+  return `${name} DIFFERS: it states ${billedKWh} kWh, but the meter signed ${signedKWh} kWh`
+}
+
+const energyRows = (bill: RecordsBill): readonly Row[] => [
+  ['billed', billText(bill)],
+  ...(bill.problem === null ? [] : [['cause', bill.problem] as const]),
+]
+
+function timeRow({ member, stated, signed, verdict }: StatedTime): string {
+  const unit = member === 'total_time' ? ' h' : ''
+  if (signed === null) return `${stated}${unit}, not compared: there is no reliable signed time for it`
+  const result = { matches: 'agrees with', differs: 'DIFFERS from', undecided: 'cannot be compared with' }[verdict]
+  return `${stated}${unit}, which ${result} the signed ${signed}${unit}`
+}

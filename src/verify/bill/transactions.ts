@@ -1,0 +1,70 @@
+import { judgeCounters, type Stream } from '../../client/series/counters.js'
+import { energiesOf, type SeriesEnergy } from '../../client/series/energy.js'
+import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
+import { SERIES_FINDINGS, type SeriesFinding } from '../../client/series/findings.js'
+import type { Counted } from '../../client/series/records.js'
+import type { SignedRecord } from '../../domain/pki/signed-record.js'
+import type { Problem } from '../../formats/frozen/problem.js'
+
+/** The energy in the records of one meter that a file has, by the rules of a series. */
+
+export interface GoodRecord {
+  readonly format: string
+  readonly signed: SignedRecord
+}
+
+const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
+/** The totals of imported energy: that of any meter, and the four that OCMF reserves for charging. */
+const IMPORTED = /^1-\w+:(?:1|17[6-9])\.8\.[0e]\*255$/
+
+/**
+ * Returns the energy of each register that a bill may mean, or why there is none.
+ * @param isOneSession takes the records as one charging session, also if counters are missing between them or if the
+ * format does not sign which one is its begin
+ */
+export function billableEnergies(
+  records: readonly GoodRecord[],
+  isOneSession: boolean,
+): readonly SeriesEnergy[] | Problem {
+  const { streams, findings } = judgeCounters(countedOf(records), ALWAYS)
+  const energies = isOneSession
+    ? ofSession(streams, findings)
+    : energiesOf(streams, { asked: ALWAYS, inPlace: ALWAYS, findings }).energies.filter(isOfTransactions)
+  const meant = energies.length === 1 ? energies : energies.filter(({ register }) => IMPORTED.test(register))
+  const decided = meant.filter(({ steps }) => steps.length > 0)
+  if (decided.length > 0) return decided
+  if (energies.length > 0 && meant.length === 0) return { problem: 'No register is the total of imported energy.' }
+  const cause = meant.find(isOfTransactions)?.undecided
+  return { problem: cause ? SERIES_FINDINGS[cause] : 'The records have no transaction with its begin and its end.' }
+}
+
+const isOfTransactions = ({ basis }: SeriesEnergy): boolean => basis === 'transactions'
+
+function ofSession(streams: readonly Stream[], findings: readonly SeriesFinding[]): readonly SeriesEnergy[] {
+  const joined = streams.map((stream) =>
+    stream.map((it, counter) => ({ ...it, counter, signed: { ...it.signed, firstCounter: counter } })),
+  )
+  const times = joined.flat().flatMap(({ signed }) => signed.readings.flatMap(({ timeMs }) => timeMs ?? []))
+  const [fromMs = 0, ...later] = times.sort((a, b) => a - b)
+  return energiesOf(joined, { asked: ALWAYS, inPlace: { fromMs, toMs: later.at(-1) ?? fromMs }, findings }).energies
+}
+
+function countedOf(records: readonly GoodRecord[]): readonly Counted[] {
+  return records
+    .toSorted((a, b) => (a.signed.timeMs ?? 0) - (b.signed.timeMs ?? 0))
+    .map(({ format, signed }, index) => ({
+      // Only the readings count here, so the text of the record is not needed.
+      ...{ key: 1, timeMs: signed.timeMs ?? 0, closedMs: 0, record: { format: 'ocmf', message: '' } },
+      // Records without a counter do not follow each other.
+      counter: signed.counter ?? 2 * index,
+      signed: format === 'pcdf' ? fromZero(signed) : signed,
+    }))
+}
+
+/** PCDF signs the energy of the transaction, and no value at its begin. */
+function fromZero(signed: SignedRecord): SignedRecord {
+  const [begin, end] = signed.readings
+  if (begin === undefined || end === undefined) return signed
+  const last = { ...end, accumulating: true }
+  return { ...signed, readings: [{ ...last, timeMs: begin.timeMs, reason: 'B', value: '0' }, last] }
+}

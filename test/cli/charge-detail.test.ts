@@ -1,0 +1,143 @@
+import { writeFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { verifyEvidence } from '../../src/verify/index.js'
+import { testKey } from '../contracts/pki-support.js'
+import { alfenRecord, mennekesXml, pcdfRecord } from '../support/meter-records.js'
+import { HOUR_MS, meterKey, ocmfRecord, ocmfTime, START_MS } from '../verify/series/meter.js'
+import { inProcess, lastJson, temporaryFolder } from './support.js'
+
+/** A bill, or a charge detail record of OCPI, against the signed records in a file. */
+
+const at = temporaryFolder()
+const publicKey = meterKey(1).key
+writeFileSync(at('key'), publicKey)
+
+const record = (page: number, TX: string, hour: number, wh: number, more: object = {}): string =>
+  ocmfRecord(`T${page}`, [{ timeMs: START_MS + hour * HOUR_MS, wh, more: { TX, ...more } }]).record.message
+/** 11.75 kWh from 10:00 to 11:00 UTC. */
+const [BEGIN, END] = [record(1, 'B', 10, 100_000), record(2, 'E', 11, 111_750)]
+
+function cdr(energy: string, values: readonly string[] = [BEGIN, END], more: object = {}): string {
+  const times = { start_date_time: '2026-03-01T09:59:30Z', end_date_time: '2026-03-01T11:00:20.5', total_time: 1.01 }
+  const signed = { encoding_method: 'OCMF', signed_values: values.map((it) => ({ signed_data: it })) }
+  return JSON.stringify({ id: 'C-1', ...times, total_energy: '?', signed_data: signed, ...more }).replace('"?"', energy)
+}
+
+async function verify(file: string, ...more: readonly string[]) {
+  writeFileSync(at('file'), file)
+  const outcome = await inProcess('verify', at('file'), '--public-key', at('key'), ...more)
+  return { ...outcome, title: outcome.stdout.split('\n')[0] }
+}
+
+async function verdictOf(file: string, options: object = { publicKey }) {
+  const verdict = await verifyEvidence(file, options)
+  if (verdict.kind !== 'records') throw new Error(verdict.kind)
+  return verdict
+}
+
+describe('a charge detail record', () => {
+  it('fails if it bills more than its meter signed, although its signatures are valid', async () => {
+    const { exit, title } = await verify(cdr('31.75'))
+    expect([exit, title]).toEqual([
+      1,
+      'the charge detail record C-1 DIFFERS: it states 31.75 kWh, but the meter signed 11.75 kWh',
+    ])
+    const verdict = await verdictOf(cdr('31.75'))
+    expect(verdict).toMatchObject({
+      valid: true,
+      chargeDetails: [{ verdict: 'differs', energy: { differenceKWh: '20' } }],
+    })
+    expect(lastJson(await verify(cdr('31.75'), '--json')).chargeDetails).toEqual(verdict.chargeDetails)
+  })
+
+  it.each([
+    ['11.75', 0],
+    ['11.8', 0],
+    ['"11.750"', 0],
+    ['11.80', 1],
+    ['11.7', 1],
+    ['-11.75', 1],
+  ])('is rounded to the places that it states: %s', async (energy, exit) => {
+    expect((await verify(cdr(energy))).exit).toBe(exit)
+  })
+
+  it.each([
+    ['start_date_time', '2026-03-01T09:54:00Z'],
+    ['end_date_time', '2026-03-01T12:00:00'],
+    ['total_time', 2],
+  ])('fails for another %s, unless the clock of the meter was not set', async (member, value) => {
+    const { exit, title } = await verify(cdr('11.75', undefined, { [member]: value }))
+    expect([exit, title]).toEqual([1, `the charge detail record C-1 DIFFERS from its signed values in ${member}`])
+    const unset = record(1, 'B', 10, 100_000, { TM: ocmfTime(START_MS, 'U') })
+    const outcome = await verify(cdr('11.75', [unset, END], { [member]: value }))
+    expect([outcome.exit, outcome.stdout]).toEqual([0, expect.stringContaining('not compared')])
+  })
+
+  it('is compared with its own values, also in a list, in a log, and in base64', async () => {
+    const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))
+    const list = `{"data":[${cdr('11.75')},${cdr('11.75', other)}]}`
+    for (const file of [list, `10:00 received ${list}\n`, btoa(list)]) {
+      expect((await verdictOf(file)).chargeDetails?.map(({ verdict }) => verdict)).toEqual(['matches', 'differs'])
+    }
+  })
+
+  it('is compared without the records between its begin and its end, and says what that leaves open', async () => {
+    const { exit, stdout } = await verify(cdr('31.75', [BEGIN, record(5, 'E', 11, 111_750)]))
+    expect([exit, stdout]).toEqual([1, expect.stringMatching(/DIFFERS.*not proven +that the signed values are/s)])
+  })
+
+  it.each([
+    [/begin is not shown/, cdr('31.75', [END])],
+    [/different records with the same counter/, cdr('31.75', [BEGIN, END, record(2, 'E', 11, 131_750)])],
+    [/total_energy is not a number/, cdr('"31,75"')],
+  ])('says why it is not decided: %s', async (cause, file) => {
+    const { exit, title, stdout } = await verify(file)
+    expect([exit, title, stdout]).toEqual([0, expect.stringContaining('NOT DECIDED'), expect.stringMatching(cause)])
+  })
+
+  const weak = testKey('secp192r1', 3_790)
+  it.each([
+    ['alfen', [alfenRecord(weak, { value: 100_000 }), alfenRecord(weak, { later: 30 })], '2.3456', false],
+    ['pcdf', [pcdfRecord(meterKey(1))], '12.345', true],
+    ['mennekes', [mennekesXml(weak)], '0.25', true],
+  ])('may have records of %s', async (_, values, signedKWh, wholeTransactions) => {
+    const { chargeDetails } = await verdictOf(cdr('31.75', values), {})
+    expect(chargeDetails).toMatchObject([{ energy: { verdict: 'differs', signedKWh }, wholeTransactions }])
+  })
+
+  it('does not count a record whose signature is bad', async () => {
+    const verdict = await verdictOf(cdr('31.75', [BEGIN, END.replace('111.75', '131.75')]))
+    expect(verdict).toMatchObject({ valid: false, chargeDetails: [{ verdict: 'undecided' }] })
+  })
+})
+
+describe('--billed with signed records', () => {
+  const second = [record(9, 'B', 14, 300_000), record(10, 'E', 15, 308_000)]
+
+  it('adds up whole transactions, in any order, and counts copies once', async () => {
+    const file = [END, ...second, BEGIN, END].join('\n')
+    const [right, wrong] = [await verify(file, '--billed', '19750 Wh'), await verify(file, '--billed', '31.5 kWh')]
+    expect([right.exit, right.title]).toEqual([0, 'the bill matches the signed energy of 19.75 kWh'])
+    expect([wrong.exit, wrong.stdout]).toEqual([1, expect.stringContaining('11.75 kWh more than signed')])
+  })
+
+  it('fails for the begin of one transaction and the end of another', async () => {
+    const { exit, title } = await verify([BEGIN, second[1]].join('\n'), '--billed', '208 kWh')
+    expect([exit, title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
+  })
+
+  it('takes the imported energy of several registers', async () => {
+    const readings = (RI: string, wh: number) =>
+      ['B', 'E'].map((TX, i) => ({ timeMs: START_MS + i * HOUR_MS, wh: i * wh, more: { TX, RI } }))
+    const all = [
+      ...readings('1-0:2.8.0', 500),
+      ...readings('01-00:B2.08.00*FF', 7_100),
+      ...readings('01-00:B3.08.00*FF', 7_000),
+    ]
+    const exits: unknown[] = []
+    for (const billed of ['7.0 kWh', '7.1 kWh', '0.5 kWh']) {
+      exits.push((await verify(ocmfRecord('T1', all).record.message, '--billed', billed)).exit)
+    }
+    expect(exits).toEqual([0, 0, 1])
+  })
+})

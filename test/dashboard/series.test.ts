@@ -1,0 +1,113 @@
+import { truncateSync, writeFileSync } from 'node:fs'
+import { pathToFileURL } from 'node:url'
+import type { Browser, Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
+import { firstDays, household, withForgery, withGap } from '../cli/bill-support.js'
+import { inProcess, temporaryFolder } from '../cli/support.js'
+import { isInstalled, launchBrowser, violations } from '../support/browser.js'
+import { GENESIS, stateFile } from '../verify/series/operator.js'
+
+/** A customer checks a bill on a phone. */
+
+const WAIT = { timeout: 120_000 }
+const ALONE = new URL('../../dist/dashboard/verify.html', import.meta.url).href
+const at = temporaryFolder()
+const GOOD = firstDays(household(3), 3)
+let browser: Browser
+let page: Page
+
+/** @param script runs before the page does */
+async function open(series: string, script = ''): Promise<void> {
+  await page?.close()
+  page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'Europe/Berlin' })
+  page.setDefaultTimeout(WAIT.timeout)
+  await page.addInitScript(script)
+  await page.goto(ALONE)
+  writeFileSync(at('series.json'), series)
+  await choose('genesis.json', 'series.json')
+}
+
+const choose = (...names: readonly string[]) => page.getByLabel('Choose files').setInputFiles(names.map((it) => at(it)))
+const says = (text: RegExp) => expect.poll(() => page.getByRole('heading').first().textContent(), WAIT).toMatch(text)
+const verify = (...more: readonly string[]) =>
+  inProcess('verify', at('series.json'), '--genesis', at('genesis.json'), '--zone', 'Europe/Berlin', ...more)
+
+async function compare(billed: string, register = ''): Promise<void> {
+  await page.getByLabel('Energy on the bill').fill(billed)
+  await page.getByLabel('Register').fill(register)
+  await page.getByRole('button', { name: 'Compare' }).click()
+}
+
+const isTooWide = () => page.evaluate('document.documentElement.scrollWidth > innerWidth')
+
+describe.skipIf(!isInstalled)('a series in the browser', () => {
+  beforeAll(async () => {
+    writeFileSync(at('genesis.json'), GENESIS)
+    browser = await launchBrowser()
+  })
+  afterAll(() => browser?.close())
+
+  it('is compared with the bill, and has its signatures checked once, by WebCrypto', async () => {
+    await open(
+      GOOD,
+      `window.checks = 0
+      const verify = crypto.subtle.verify.bind(crypto.subtle)
+      crypto.subtle.verify = async (...given) => { const isGood = await verify(...given); window.checks += isGood; return isGood }
+      window.titles = []
+      new MutationObserver(() => titles.push(document.querySelector('h1')?.textContent))
+        .observe(document, { subtree: true, childList: true, characterData: true })`,
+    )
+    await says(/^The signed readings add up to 28.8 kWh, and no record is missing/)
+    expect(await page.evaluate('titles')).toContain('Checking the signatures: 1 of 73 …')
+    await compare('30')
+    await says(/^The bill differs: it states 30 kWh/)
+    await compare('28,8', '2.8.0')
+    await says(/the billed 28.8 kWh cannot be checked/)
+    await compare('28,8', '1.8.0')
+    await says(/^The bill matches/)
+    await compare('1,234')
+    await says(/^The signed readings add up/)
+    expect(await page.getByRole('alert').textContent()).toMatch(/^Not compared: .* comma/)
+    expect([await page.evaluate('checks'), await isTooWide(), await violations(page)]).toEqual([73, false, []])
+  })
+
+  it.each([
+    ['an incomplete series', withGap, ''],
+    ['a forged record', withForgery, ''],
+    ['a forged record, without WebCrypto', withForgery, 'delete Crypto.prototype.subtle'],
+  ])('has the sentences of the command for %s', async (_, series, script) => {
+    await open(series(), script)
+    await says(/^The (signed|file)/)
+    const printed = (await verify()).stdout.replaceAll(/\s+/g, ' ')
+    const shown = await page.locator('h1, [lang=en] > dl dd, ul[lang=en] li').allTextContents()
+    expect(shown.length).toBeGreaterThan(9)
+    for (const text of shown) expect(printed).toContain(text)
+  })
+
+  it('is judged by a newer proof of its meter', async () => {
+    await open(GOOD)
+    const meter = household(0).event('revoked', 0, { key: 1 })
+    writeFileSync(at('state.json'), stateFile(`pki/instruments/${meter.id}`, meter.state, 2_000, Date.UTC(2026, 5)))
+    await choose('state.json')
+    await says(/^The file is not valid/)
+    expect((await verify('--proof', at('state.json'))).stdout).toMatch(/^NOT VALID.*not-entitled/s)
+  })
+
+  it('is refused if it was changed, or is too large', async () => {
+    await open(GOOD.replace('4730.6', '4730.5'))
+    await says(/^The series is not proven: .*not those that the operator committed to/)
+    writeFileSync(at('large.json'), GOOD)
+    truncateSync(at('large.json'), SERIES_LENGTH_MAX + 1)
+    await choose('large.json')
+    await says(/^large.json is larger than 32 MiB/)
+  })
+
+  it('fits a phone on the page that the command writes', async () => {
+    await open(withGap())
+    await verify('--billed', '30 kWh', '--page', at('page.html'))
+    await page.goto(pathToFileURL(at('page.html')).href)
+    await says(/^The bill differs.*incomplete/)
+    expect([await page.locator('svg rect').count(), await isTooWide(), await violations(page)]).toEqual([4, false, []])
+  })
+})
