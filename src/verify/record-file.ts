@@ -35,10 +35,11 @@ export function recordsProblem(bytes: Uint8Array): string | undefined {
  * @param billed amount to compare with their transactions, such as `30 kWh`
  */
 export function verifyRecords(bytes: Uint8Array, given: GivenKey | undefined, billed?: string): RecordsVerdict {
-  const checked = checkAll(recordFileText(bytes), given)
+  const text = recordFileText(bytes)
+  const checked = checkAll(text, given)
   const records = withQuality(checked)
   const valid = records.length > 0 && records.every(({ cryptographic }) => cryptographic.verdict === 'good')
   const bill = billed === undefined ? {} : { bill: compareRecords(parseBilled(billed), checked) }
-  const chargeDetails = compareChargeDetails(checked)
+  const chargeDetails = compareChargeDetails(checked, text)
   return { valid, records, ...bill, ...(chargeDetails.length === 0 ? {} : { chargeDetails }) }
 }

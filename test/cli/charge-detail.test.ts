@@ -62,7 +62,7 @@ describe('a charge detail record', () => {
   })
 
   it.each([
-    ['start_date_time', '2026-03-01T09:54:00Z'],
+    ['start_date_time', '2026-03-01 10:54:00+0100'],
     ['end_date_time', '2026-03-01T12:00:00'],
     ['total_time', 2],
   ])('fails for another %s, unless the clock of the meter was not set', async (member, value) => {
@@ -89,6 +89,7 @@ describe('a charge detail record', () => {
   it.each([
     [/begin is not shown/, cdr('31.75', [END])],
     [/different records with the same counter/, cdr('31.75', [BEGIN, END, record(2, 'E', 11, 131_750)])],
+    [/not valid JSON/, `received ${cdr('NaN')}`],
     [/total_energy is not a number/, cdr('"31,75"')],
   ])('says why it is not decided: %s', async (cause, file) => {
     const { exit, title, stdout } = await verify(file)

@@ -59,8 +59,10 @@ export function compareRecords(billed: Decimal, checked: readonly Checked[]): Re
 }
 
 /** Compares each charge detail record in a file with the records that it contains. */
-export function compareChargeDetails(checked: readonly Checked[]): readonly ChargeDetailVerdict[] {
+export function compareChargeDetails(checked: readonly Checked[], text: string): readonly ChargeDetailVerdict[] {
   const details = new Set(checked.flatMap(({ chargeDetail }) => chargeDetail ?? []))
+  // Records are also found in a message that is not JSON, but what it states is not.
+  if (details.size === 0 && text.includes('"total_energy"') && text.includes('"signed_data"')) return [UNREAD]
   return [...details].map((detail) =>
     compareChargeDetail(
       detail,
@@ -92,6 +94,14 @@ const NO_NUMBER = {
   signedKWh: null,
   problem: 'The member total_energy is not a number.',
 } as const
+
+const UNREAD: ChargeDetailVerdict = {
+  id: null,
+  verdict: 'undecided',
+  energy: { ...NO_NUMBER, billedKWh: '', problem: 'It is not valid JSON, or has no signed values.' },
+  times: [],
+  wholeTransactions: false,
+}
 
 /** Returns the records of each key. */
 function metersOf(checked: readonly Checked[]): readonly (readonly GoodRecord[])[] | Problem {
@@ -160,6 +170,9 @@ function compared(
 
 /** In OCPI, a time without a zone is in UTC. */
 function ocpiTime(text = ''): number | undefined {
-  const short = text.replace(/\.\d+/, '')
+  const short = text
+    .replace(' ', 'T')
+    .replace(/\.\d+/, '')
+    .replace(/([+-]\d\d)(\d\d)$/, '$1:$2')
   return parseTime(short) ?? parseTime(`${short}Z`)
 }

@@ -36,7 +36,7 @@ function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): 
 }
 
 const energyRows = (bill: RecordsBill): readonly Row[] => [
-  ['billed', billText(bill)],
+  ...(bill.billedKWh === '' ? [] : [['billed', billText(bill)] as const]),
   ...(bill.problem === null ? [] : [['cause', bill.problem] as const]),
 ]
 
