@@ -80,7 +80,7 @@ describe('etalon verify SERIES', () => {
     expect(lastJson(day)).toMatchObject({ fromMs, toMs: fromMs + DAY_MS, energy: { kWh: '9.6' } })
   })
 
-  it.each([
+  it.each<[RegExp, ...string[]]>([
     [/2026-03-02 has no time zone.*--zone/s, '--from', '2026-03-02'],
     [/--to cannot be 20260302/, '--to', '20260302'],
     [/--to cannot be 2026-02-30/, '--to', '2026-02-30', '--zone', 'UTC'],
