@@ -31,7 +31,7 @@ describe('an honest operator', () => {
       for (const plan of [
         { closings },
         { closings: reversed },
-        { closings, start: 'empty', form: () => 'shown' },
+        { closings, start: 'empty', form: () => 'shown' as const },
       ] as const) {
         const verdict = await verdictOn(seriesOf(meter, fromMs, toMs, plan), { billed: `${trueWh} Wh` })
         expect(verdict, `world ${seed}`).toMatchObject({ complete: true, bill: { differenceKWh: '0' } })

@@ -1,7 +1,7 @@
 import { hash, stateFile, type TreeProof, treeOf, u64, ZEROS } from './ledger.js'
 import { DAY_MS, HOUR_MS, type Meter, OPERATOR, type Signed } from './meter.js'
 
-export { GENESIS, newLight } from './ledger.js'
+export { GENESIS, newLight, stateFile } from './ledger.js'
 export { DAY_MS, HOUR_MS, Meter, START_MS } from './meter.js'
 
 /**
