@@ -302,11 +302,12 @@ export const ERROR_GROUPS = {
       },
       'backup/damaged': {
         title: 'The folder is not a complete backup, or a file in it was changed',
-        remedy: 'Use another copy of the backup. Without one, start the replica with an empty data folder.',
+        remedy:
+          'Use another copy of the backup. Without one, start the replica or the gateway with an empty data folder.',
       },
       'backup/too-busy': {
-        title: 'The replica replaces the files of its ledger faster than the backup copies them',
-        remedy: 'Write the backup to a faster disk, repeat it under less load, or stop the replica for it.',
+        title: 'The replica or the gateway replaces its files faster than the backup copies them',
+        remedy: 'Write the backup to a faster disk, repeat it under less load, or stop the process for it.',
       },
       'backup/other-replica': {
         title: 'The backup belongs to another replica or network',

@@ -21,6 +21,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   founder: 1,
   'fuel-opening': 1,
   gateway: 2,
+  'gateway-backup': 1,
   genesis: 1,
   keys: 1,
   'log-export': 1,

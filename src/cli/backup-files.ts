@@ -55,6 +55,18 @@ export function describeFiles(folder: string): readonly BackupFile[] {
     })
 }
 
+/** Compares the files of a backup with its manifest. @throws EtalonError `backup/damaged` */
+export function checkFiles(folder: string, files: readonly BackupFile[], required: readonly string[]): void {
+  const expected = new Map(files.map((file) => [file?.path, file]))
+  const found = new Map(describeFiles(folder).map((file) => [file.path, file]))
+  const wrong = [...required, ...found.keys(), ...expected.keys()].find((path) => {
+    const [a, b] = [expected.get(path), found.get(path)]
+    return a === undefined || b === undefined || a.sha256 !== b.sha256 || a.bytes !== b.bytes
+  })
+  if (wrong === undefined) return
+  throw new EtalonError('backup/damaged', `${join(folder, String(wrong))} differs from the manifest`)
+}
+
 /** Copies a folder file by file. Only the owner can read the copies, and they are synced. */
 export function copyFolder(from: string, to: string): void {
   mkdirSync(to, { recursive: true, mode: 0o700 })

@@ -98,8 +98,8 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/meter/index.js')).meter,
   },
   gateway: {
-    description: 'take signed records from a folder, HTTP or MQTT, anchor them, and hand out their proofs',
-    load: async () => (await import('./commands/gateway.js')).gateway,
+    description: 'take signed records from a folder, HTTP or MQTT, anchor and archive them, and hand out their proofs',
+    load: async () => (await import('./commands/gateway/index.js')).gateway,
   },
   feed: {
     description: 'follow the network into the tables of a PostgreSQL database',

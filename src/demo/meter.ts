@@ -11,7 +11,7 @@ export interface Meter {
   readonly point: string
 }
 
-const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey
+export const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey
 
 export function makeMeter(id: string, privateKey = newKey()): Meter {
   const publicKey = createPublicKey(privateKey)

@@ -10,6 +10,7 @@ import { createSigner } from '../node/signer.js'
 import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
 import { fuelScene } from './fuel.js'
 import { governanceScene } from './governance.js'
+import { deliver, households, saveSeries } from './households.js'
 import { Journal } from './journal.js'
 import { logbookScene } from './logbook.js'
 import { measuringScene } from './measuring.js'
@@ -24,7 +25,8 @@ const SCENES: readonly Scene[] = [governanceScene, fuelScene, measuringScene, lo
 
 /**
  * Submits demo transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations take
- * turns to anchor signed readings. Meanwhile, the scenes show the other contracts. Every receipt is verified before it
+ * turns to anchor signed readings. Meanwhile, households send to a gateway, and the scenes show the other
+ * contracts. Every receipt is verified before it
  * is counted. A later run in the same folder continues where this one stops.
  */
 export class DemoWorld {
@@ -33,7 +35,7 @@ export class DemoWorld {
   readonly #journal: Journal
   readonly #clients = new Map<string, EtalonClient>()
   #running = true
-  #done: Promise<void> = Promise.resolve()
+  #done: Promise<unknown> = Promise.resolve()
   /** Transactions that this run executed. */
   transactions = 0
   /** Receipt of the newest reading. */
@@ -45,8 +47,27 @@ export class DemoWorld {
     this.#journal = new Journal(join(cluster.folder, JOURNAL_FILE))
   }
 
-  start(): void {
-    this.#done = this.#measure().catch((error) => this.#report(error))
+  /** @param gateway address of the gateway to which households send their readings */
+  start(gateway?: string): void {
+    const tasks = [this.#measure(), ...(gateway === undefined ? [] : [this.#supply(gateway)])]
+    this.#done = Promise.all(tasks.map((task) => task.catch((error) => this.#report(error))))
+  }
+
+  /** Part of the ids of the meters, which differs between networks. */
+  get #series(): string {
+    return createHash('sha256').update(this.#cluster.genesis.network).digest('hex').slice(0, 6)
+  }
+
+  async #supply(gateway: string): Promise<void> {
+    const all = await households(this.#stage('households'), this.#series)
+    await deliver(gateway, all)
+    if (!(await saveSeries(gateway, all, this.#cluster.folder)) && this.#running) {
+      this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
+    }
+    while (this.#running) {
+      await deliver(gateway, all)
+      await setTimeout(PAUSE_MS)
+    }
   }
 
   async stop(): Promise<void> {
@@ -55,9 +76,9 @@ export class DemoWorld {
   }
 
   async #measure(): Promise<void> {
-    const { network, organizations } = this.#cluster.genesis
+    const { organizations } = this.#cluster.genesis
     const stage = this.#stage('meters')
-    const meters = await energyMeters(stage, createHash('sha256').update(network).digest('hex').slice(0, 6))
+    const meters = await energyMeters(stage, this.#series)
     const scenes = this.#playScenes()
     for (let turn = 0; this.#running; turn++) {
       const meter = meters[turn % meters.length] as EnergyMeter

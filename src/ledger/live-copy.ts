@@ -64,8 +64,28 @@ export function copyLiveLedger(from: string, to: string): void {
       contents.release()
     }
   }
-  throw new EtalonError('backup/too-busy', `the files in ${from} change faster than they can be copied`)
+  throw tooBusy(from)
 }
+
+/** Copies one LevelDB database in the same way. */
+export function copyLiveDatabase(from: string, to: string): void {
+  const copy = new DatabaseCopy(from, to)
+  for (let round = 0; round < COPY_ROUNDS_MAX; round++) {
+    try {
+      copy.copyTables()
+      const moment = copy.hold()
+      if (moment === undefined) continue
+      copy.finish(moment)
+      return
+    } finally {
+      copy.release()
+    }
+  }
+  throw tooBusy(from)
+}
+
+const tooBusy = (from: string): EtalonError =>
+  new EtalonError('backup/too-busy', `the files in ${from} change faster than they can be copied`)
 
 class DatabaseCopy {
   readonly #from: string

@@ -66,6 +66,13 @@ for (const name of TABLE_NAMES) {
     TABLES_OF_EVENT.set(event, [...(TABLES_OF_EVENT.get(event) ?? []), name])
 }
 
+/** Returns the rows that a table would get from an event that is not on the ledger. @param event has members of `Source` */
+export function rowsOfEvent(table: TableName, event: object): readonly Row[] {
+  const rows: Row[] = []
+  PROJECTIONS[table](event as Source, rows)
+  return rows
+}
+
 /**
  * Returns the rows of a verified block, in the order of their keys. They depend only on its header and receipts, so all
  * replicas give the same rows. A value of an unexpected type gives null.

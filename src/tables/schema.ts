@@ -118,7 +118,7 @@ const PKI = {
   }),
   readings: eventTable({
     about:
-      'One row per record that was anchored alone. Of a record with several readings, such as OCMF, the receipt has the first and the last. Records in batches are not on the ledger.',
+      'One row per record that was anchored alone. Of a record with several readings, such as OCMF, the receipt has the first and the last. Records in batches are not on the ledger, but [a gateway can add its own](../how-to/query-with-sql.md#add-the-records-of-a-gateway).',
     events: ['pki/anchored'],
     columns: [
       INSTRUMENT,

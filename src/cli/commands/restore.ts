@@ -9,7 +9,7 @@ import { replaceFile } from '../../node/keystore.js'
 import { noteContracts } from '../../node/missing-contracts.js'
 import { markerOf } from '../../node/starts.js'
 import { keyFileOf } from '../../node/writable-keys.js'
-import { BACKUP, copyFolder, describeFiles, type Manifest, refuseData, tipOfStopped } from '../backup-files.js'
+import { BACKUP, checkFiles, copyFolder, type Manifest, refuseData, tipOfStopped } from '../backup-files.js'
 import { command } from '../command.js'
 import { FILE_BYTES_MAX, readTextFile } from '../files.js'
 import { printResult, say } from '../output.js'
@@ -31,7 +31,7 @@ more than 2 × \`window\` further blocks are final. Never run it while another p
     const manifest = readManifest(folder)
     checkOwner(manifest, config)
     await refuseData(config)
-    checkFiles(folder, manifest)
+    checkFiles(folder, manifest.files, [BACKUP.keys, BACKUP.marker, join(BACKUP.ledger, 'CURRENT')])
     const kept = await withCopiedLedger(folder, manifest, config, () => restoreKeys(folder, config))
     const { replica, height, hash } = manifest
     const rows = [
@@ -63,19 +63,6 @@ function checkOwner({ network, replica }: Manifest, config: NodeConfig): void {
     'backup/other-replica',
     `the backup is of replica ${replica} of network ${network}, the config of replica ${config.replica} of ${expected}`,
   )
-}
-
-/** @throws EtalonError `backup/damaged` */
-function checkFiles(folder: string, { files }: Manifest): void {
-  const expected = new Map(files.map((file) => [file.path, file]))
-  const found = new Map(describeFiles(folder).map((file) => [file.path, file]))
-  const required = [BACKUP.keys, BACKUP.marker, join(BACKUP.ledger, 'CURRENT')]
-  const wrong = [...required, ...expected.keys(), ...found.keys()].find((path) => {
-    const [a, b] = [expected.get(path), found.get(path)]
-    return a === undefined || b === undefined || a.sha256 !== b.sha256 || a.bytes !== b.bytes
-  })
-  if (wrong === undefined) return
-  throw new EtalonError('backup/damaged', `${join(folder, wrong)} differs from the manifest`)
 }
 
 /** Returns whether a key file existed and was kept. The marker comes first: a key without it could vote at once. */

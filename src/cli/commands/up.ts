@@ -1,10 +1,12 @@
 import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { refuseFormat2 } from '../../codec/format-2.js'
+import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../demo/households.js'
 import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
+import { startDemoGateway } from '../demo-gateway.js'
 import { readGenesisFile } from '../files.js'
 import { failUnless, printJson, readDuration, readInteger, say } from '../output.js'
 
@@ -24,7 +26,7 @@ const declared = command('up')
   .option('--port <port>', 'first port of the APIs (default: 8001 if free, otherwise random ports)')
   .option('--for <duration>', 'stop after this time, e.g. 20s')
   .option('--fresh', 'remove the data of earlier runs and start over')
-  .option('--no-demo', 'do not submit demo transactions')
+  .option('--no-demo', 'run no gateway, and submit no demo transactions')
 
 type UpOptions = OptionsOf<typeof declared>
 
@@ -65,9 +67,12 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   say(`starting ${cluster.genesis.replicas.length} replicas of network ${cluster.genesis.network}`)
   const started = await cluster.start()
   const restarted = Math.max(...started.map(({ finalizedAtStart }) => finalizedAtStart))
-  welcome(cluster, started, options, restarted)
+  const gateway = options.demo
+    ? await startDemoGateway(cluster, started[0]?.url.endsWith(`:${PORT_DEFAULT}`) === true)
+    : undefined
+  welcome(cluster, started, options, restarted, gateway?.url)
   const demo = options.demo ? new DemoWorld(cluster, say) : undefined
-  demo?.start()
+  demo?.start(gateway?.url)
   const receiptPath = join(options.data, 'last-receipt.json')
   const report = setInterval(() => {
     writeReceipt(receiptPath, demo)
@@ -75,7 +80,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   }, REPORT_MS)
   await ended
   clearInterval(report)
-  await demo?.stop()
+  await Promise.all([demo?.stop(), gateway?.stop()])
   const running = cluster.running().map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
   const { finalizedHeight, divergent } = await compare(running)
   writeReceipt(receiptPath, demo)
@@ -86,6 +91,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
     divergent,
     restarted,
     dashboard: started[0]?.url ?? null,
+    gateway: gateway?.url ?? null,
   }
   say(
     `final height ${finalizedHeight}, ${result.transactions} transactions in this run, ${divergent} divergent replicas`,
@@ -106,6 +112,7 @@ function welcome(
   started: readonly ClusterReplica[],
   options: UpOptions,
   restarted: number,
+  gateway: string | undefined,
 ): void {
   const names = new Map(cluster.genesis.organizations.map(({ id, name }) => [id, name]))
   for (const { id, organization, url } of started) {
@@ -116,6 +123,10 @@ function welcome(
   say(`  keys       ${join(options.data, '<organization>')}/*.json, tokens in client.token`)
   say(`  logs       ${join(options.data, 'replicas.log')}`)
   if (options.demo) say(`  receipt    ${join(options.data, 'last-receipt.json')}, updated every few seconds`)
+  if (gateway !== undefined) {
+    say(`  gateway    ${gateway}, of ${HOUSEHOLD_OPERATOR}, with three households`)
+    say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week, in a few seconds`)
+  }
   if (restarted > 0) say(`resumed at height ${restarted}`)
 }
 

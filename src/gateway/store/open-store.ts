@@ -4,12 +4,15 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { EtalonError } from '../../base/errors.js'
 import { newerText, refuseNewer } from '../../base/formats.js'
+import { copyLiveDatabase } from '../../ledger/live-copy.js'
 import { replaceFile } from '../../node/keystore.js'
 import { Store } from './store.js'
 
 const FORMAT = 'etalon-gateway-2'
 /** migrate.ts converts its store. */
 const FIRST_FORMAT = 'etalon-gateway-1'
+export const MARKER_FILE = 'gateway.json'
+export const STORE_FOLDER = 'store'
 /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
 const WRITE_BUFFER_BYTES = 16 * 1024 * 1024
 
@@ -36,12 +39,12 @@ export interface DataFolder extends Pick<Marker, 'id' | 'isNamed'> {
  * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
  */
 export async function openStore(folder: string, network: string): Promise<DataFolder> {
-  const path = join(folder, 'gateway.json')
+  const path = join(folder, MARKER_FILE)
   const found = existsSync(path) ? readMarker(path, network) : undefined
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   // A store that has lost its files must not pass for a new one, which would anchor records again.
   const createIfMissing = found === undefined
-  const level = new Level(join(folder, 'store'), { createIfMissing, writeBufferSize: WRITE_BUFFER_BYTES })
+  const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, writeBufferSize: WRITE_BUFFER_BYTES })
   await level.open().catch((error: Error) => {
     const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException
     if (code !== 'LEVEL_LOCKED') throw failed(`cannot open the store in ${folder}: ${message}`)
@@ -70,12 +73,30 @@ export async function openStore(folder: string, network: string): Promise<DataFo
   return opened(marker)
 }
 
-function readMarker(path: string, network: string): Marker {
+/**
+ * Copies a data folder that a gateway may be writing. The copy is what a crash at one moment would have left.
+ * @returns the id of its network
+ * @throws EtalonError `gateway/store-failed`, `release/newer`, and as `copyLiveDatabase`
+ */
+export function copyDataFolder(from: string, to: string): string {
+  const path = join(from, MARKER_FILE)
+  if (!existsSync(path) || !existsSync(join(from, STORE_FOLDER, 'CURRENT'))) {
+    throw new EtalonError('gateway/store-failed', `${from} is not the data folder of a gateway`, {
+      remedy: 'Name the folder that `etalon gateway --data` uses.',
+    })
+  }
+  const marker = readMarker(path)
+  copyLiveDatabase(join(from, STORE_FOLDER), join(to, STORE_FOLDER))
+  replaceFile(join(to, MARKER_FILE), `${JSON.stringify(marker)}\n`)
+  return marker.network
+}
+
+function readMarker(path: string, network?: string): Marker {
   const text = readFileSync(path, 'utf8')
   refuseNewer(newerText(text, path))
   const marker = parseMarker(text)
   if (marker === undefined) throw failed(`${path} is damaged`)
-  if (marker.network === network) return marker
+  if (marker.network === (network ?? marker.network)) return marker
   throw new EtalonError('gateway/other-network', `${path} names network ${marker.network}, the genesis ${network}`)
 }
 

@@ -317,6 +317,7 @@ export const RANGES = {
   batchesFrom: (page: number): Range<Batch & Anchored> => ({ gt: KEYS.batch(page - 1), lt: `batch/${END}` }),
   aside: (after: number, before: number): Range<Aside> => ({ gt: KEYS.aside(after), lt: KEYS.aside(before) }),
   asideDates: within<AsideDate>('aside-date/'),
+  instruments: within<InstrumentRecord>(KEYS.instrument('')),
   directory: [within<unknown>(KEYS.instrument('')), { gt: KEYS.name(''), lt: 'name0' }],
   awaiting: (name: string): Range<number> => within(`awaiting/${JSON.stringify(name)}`),
 } as const

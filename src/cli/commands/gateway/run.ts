@@ -1,26 +1,27 @@
-import '../../base/polyfill.js'
+import '../../../base/polyfill.js'
 import { resolve } from 'node:path'
-import { BATCH_RECORDS_MAX } from '../../contracts/pki/methods/anchor.js'
-import { type GatewayOptions, startGateway } from '../../gateway/gateway.js'
-import { Topics } from '../../gateway/inputs/topics.js'
-import { readSecretText } from '../../node/keystore.js'
-import { createLogger } from '../../node/logger.js'
-import { isLoopback } from '../../node/open-reads.js'
-import { guardStandardStreams } from '../../node/standard-streams.js'
-import { collect, type OptionsOf, submittingAs } from '../command.js'
-import { readTextFile } from '../files.js'
-import { EXIT, printJson, readDuration, readInteger, say, sayError, usage } from '../output.js'
-import { handleSignals } from '../signals.js'
-import { submittingClient } from '../submit-call.js'
-import { readToken } from '../submitter.js'
-import { defined } from './meter/options.js'
+import { BATCH_RECORDS_MAX } from '../../../contracts/pki/methods/anchor.js'
+import { type GatewayOptions, startGateway } from '../../../gateway/gateway.js'
+import { Topics } from '../../../gateway/inputs/topics.js'
+import { readSecretText } from '../../../node/keystore.js'
+import { createLogger } from '../../../node/logger.js'
+import { isLoopback } from '../../../node/open-reads.js'
+import { guardStandardStreams } from '../../../node/standard-streams.js'
+import { collect, type OptionsOf, submittingAs } from '../../command.js'
+import { readTextFile } from '../../files.js'
+import { EXIT, printJson, readDuration, readInteger, say, sayError, usage } from '../../output.js'
+import { handleSignals } from '../../signals.js'
+import { submittingClient } from '../../submit-call.js'
+import { readToken } from '../../submitter.js'
+import { defined } from '../meter/options.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
 const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
 
 const declared = submittingAs('gateway')
-  .requiredOption('--data <dir>', 'folder of the store, which holds the records and their proofs')
+  // A required option would be required of the subcommands too.
+  .option('--data <dir>', 'folder of the store, which holds the records and their proofs (required)')
   .option('--single', 'anchor each record by a transaction of its own, instead of in batches')
   .option('--batch-size <n>', 'most records in a batch', '10000')
   .option('--wait <duration>', 'time for which a record waits for others (default: 10s; 2s with --single)')
@@ -53,7 +54,7 @@ const declared = submittingAs('gateway')
 type Options = OptionsOf<typeof declared>
 
 /** Runs a gateway until it is stopped. */
-export const gateway = declared
+export const run = declared
   .addHelpText('after', '\ndocs/how-to/run-a-gateway.md describes the inputs, the routes and the guarantees.')
   .action(async (options) => {
     const own = gatewayOptions(options)
@@ -80,6 +81,8 @@ export const gateway = declared
 
 function gatewayOptions(options: Options): GatewayOptions {
   const { data, folder, keep } = options
+  if (data === undefined)
+    throw usage("required option '--data <dir>' not specified", 'Name the data folder of the gateway.')
   const mode = options.single === true ? 'single' : 'batch'
   return {
     data,
