@@ -61,7 +61,7 @@ export class DemoWorld {
   async #supply(gateway: string): Promise<void> {
     const all = await households(this.#stage('households'), this.#series)
     await deliver(gateway, all)
-    if (!(await saveSeries(gateway, all, this.#cluster.folder)) && this.#running) {
+    if (this.#running && !(await saveSeries(gateway, all, this.#cluster.folder))) {
       this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
     }
     while (this.#running) {

@@ -94,6 +94,7 @@ export interface Health {
   readonly waitingFiles: number
   readonly aside: number
   readonly instruments: number
+  readonly closing: object | null
 }
 
 /** Calls the routes of a running gateway. */

@@ -1,10 +1,10 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { LightClient, parseGenesis } from '../../src/client/index.js'
+import { LightClient, parseGenesis, readSeries } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 
 const MAIN = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
@@ -97,7 +97,7 @@ test('the example of the README runs next to `etalon up` as written', async () =
   let example: ReturnType<typeof spawnSync> | undefined
   await up('200s', (text, pid) => {
     if (example !== undefined || !/finalized heights [1-9]/.test(text)) return
-    const urls = [...text.matchAll(/http:\/\/127\.0\.0\.1:\d+/g)].map(([url]) => url)
+    const urls = [...text.matchAll(/replica \d.* (http:\S+)/g)].map(([, url]) => url)
     const program = readFileSync(join(root, 'examples/submit.mjs'), 'utf8')
       .replaceAll('.etalon/up', folder)
       .replace(/urls: \[.*\]/, `urls: ${JSON.stringify(urls)}`)
@@ -105,6 +105,24 @@ test('the example of the README runs next to `etalon up` as written', async () =
     process.kill(-pid, 'SIGINT')
   })
   expect(example).toMatchObject({ status: 0, stdout: expect.stringMatching(/^final at height \d+: done\n$/) })
+})
+
+test("`etalon up` runs a gateway, and saves a household's week, which is complete also after a restart", async () => {
+  const path = join(folder, 'series.json')
+  for (let run = 1; run <= 2; run++) {
+    let isSent = false
+    rmSync(path, { force: true })
+    const { code } = await up('200s', (text, pid) => {
+      expect(text).not.toContain('demo:')
+      if (isSent || !existsSync(path)) return
+      isSent = true
+      process.kill(-pid, 'SIGINT')
+    })
+    const light = new LightClient(parseGenesis(readFileSync(join(folder, 'genesis.json'), 'utf8')), nativeSuite)
+    const verdict = await readSeries(light, nativeSuite, readFileSync(path, 'utf8'))
+    expect([code, verdict.complete, verdict.findings.map(({ code }) => code)]).toEqual([0, true, ['closed-late']])
+    expect(Number(verdict.energy?.kWh)).toBeGreaterThan(40)
+  }
 })
 
 test('`etalon up --for` ends by itself', async () => {

@@ -80,7 +80,8 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
   }, REPORT_MS)
   await ended
   clearInterval(report)
-  await Promise.all([demo?.stop(), gateway?.stop()])
+  await demo?.stop()
+  await gateway?.stop()
   const running = cluster.running().map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
   const { finalizedHeight, divergent } = await compare(running)
   writeReceipt(receiptPath, demo)

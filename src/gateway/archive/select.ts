@@ -27,6 +27,8 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
   const begins: TimeMs[] = []
   const ends: TimeMs[] = []
   let earliestMs = fromMs
+  /** The begin of a transaction that ends in the period. */
+  let begunMs = fromMs
   for (const name of names) {
     const stream = kept.filter((it): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null)
     if (stream.length === 0) continue
@@ -43,6 +45,7 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
       beginMs,
       begun === undefined ? Number.NEGATIVE_INFINITY : (begun[0]?.timeMs ?? fromMs),
     )
+    begunMs = Math.min(begunMs, begun?.[0]?.timeMs ?? fromMs)
     // A second version of a record is shown whatever time it states.
     const counters = new Set([...own, ...(begun ?? [])].map(({ key, counter }) => `${key} ${counter}`))
     for (const it of stream) if (counters.has(`${it.key} ${it.counter}`)) shown.add(it)
@@ -53,7 +56,7 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
   // Between the boundary records, the verifier accepts no hidden entry of any stream.
   const [innerFirst, innerLast] = [Math.max(...begins), Math.min(...ends)]
   const inner = {
-    fromMs: Number.isFinite(innerFirst) ? innerFirst : fromMs,
+    fromMs: Math.min(begunMs, Number.isFinite(innerFirst) ? innerFirst : fromMs),
     toMs: (Number.isFinite(innerLast) ? innerLast : toMs) + 1,
   }
   for (const it of kept) if (isWithin(inner, it.timeMs)) shown.add(it)

@@ -1,5 +1,5 @@
 import { judgeCounters, type Stream } from '../../client/series/counters.js'
-import { energiesOf, type SeriesEnergy } from '../../client/series/energy.js'
+import { energiesOf, registersOf, type SeriesEnergy } from '../../client/series/energy.js'
 import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
 import { SERIES_FINDINGS, type SeriesFinding } from '../../client/series/findings.js'
 import type { Counted } from '../../client/series/records.js'
@@ -29,7 +29,7 @@ export function billableEnergies(
   const { streams, findings } = judgeCounters(countedOf(records), ALWAYS)
   const energies = isOneSession
     ? ofSession(streams, findings)
-    : energiesOf(streams, { asked: ALWAYS, inPlace: ALWAYS, findings }).energies.filter(isOfTransactions)
+    : energiesOf(registersOf(streams, { asked: ALWAYS, inPlace: ALWAYS }), findings).filter(isOfTransactions)
   const meant = energies.length === 1 ? energies : energies.filter(({ register }) => IMPORTED.test(register))
   const decided = meant.filter(({ steps }) => steps.length > 0)
   if (decided.length > 0) return decided
@@ -46,7 +46,7 @@ function ofSession(streams: readonly Stream[], findings: readonly SeriesFinding[
   )
   const times = joined.flat().flatMap(({ signed }) => signed.readings.flatMap(({ timeMs }) => timeMs ?? []))
   const [fromMs = 0, ...later] = times.sort((a, b) => a - b)
-  return energiesOf(joined, { asked: ALWAYS, inPlace: { fromMs, toMs: later.at(-1) ?? fromMs }, findings }).energies
+  return energiesOf(registersOf(joined, { asked: ALWAYS, inPlace: { fromMs, toMs: later.at(-1) ?? fromMs } }), findings)
 }
 
 function countedOf(records: readonly GoodRecord[]): readonly Counted[] {
