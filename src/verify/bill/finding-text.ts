@@ -29,7 +29,7 @@ export function findingText(finding: SeriesFinding, zone: LocalZone): string {
         ? `Record ${counter} is missing after ${time}.`
         : `${count} records are missing after ${time}: numbers ${counter} to ${counter + count - 1}.`
     case 'counter-restarted':
-      return `The numbering of the records begins again with ${record}, so records may be missing before it.`
+      return `The meter's numbering began again, or its clock went back, with ${record}, so records may be missing before it.`
     case 'begin-unproven':
       return `The file shows no record at or before ${time}, so the first ones of the period may be missing.`
     case 'end-unproven':
