@@ -130,3 +130,29 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, instance: depot }
             exp_annotations: { summary: "The gateway at depot has set records aside. GET /v1/aside lists them." }
+  - name: a gateway that has stopped closing, with a conflict and a lasting gap, beside one that never closes
+    interval: 5m
+    input_series:
+      - { series: 'etalon_gateway_closed_timestamp_seconds{instance="depot"}', values: "60x400" }
+      - { series: 'etalon_gateway_closed_timestamp_seconds{instance="second"}', values: "0x400" }
+      - { series: 'etalon_gateway_findings{instance="depot",code="counter-conflict"}', values: "0 1x400" }
+      - { series: 'etalon_gateway_findings{instance="depot",code="counter-gap"}', values: "2x400" }
+    alert_rule_test:
+      - { eval_time: 25h, alertname: EtalonGatewayNotClosing, exp_alerts: [] }
+      - { eval_time: 5h, alertname: EtalonGatewayMissesRecords, exp_alerts: [] }
+      - eval_time: 27h
+        alertname: EtalonGatewayNotClosing
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: depot }
+            exp_annotations: { summary: "The gateway at depot has not closed its archive for more than a day." }
+      - eval_time: 10m
+        alertname: EtalonGatewayFindsContradictions
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: depot, code: counter-conflict }
+            exp_annotations: { summary: "The gateway at depot has found counter-conflict. GET /v1/findings lists the records." }
+      - eval_time: 7h
+        alertname: EtalonGatewayMissesRecords
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: depot, code: counter-gap }
+            exp_annotations:
+              summary: "The gateway at depot lacks records, so some series are incomplete. GET /v1/findings lists the gaps."

@@ -106,6 +106,22 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The gateway at {{ $labels.instance }} takes no records, because its backlog or its disk is full."
+      - alert: EtalonGatewayNotClosing
+        expr: time() - (etalon_gateway_closed_timestamp_seconds > 0) > 26 * 3600
+        labels: { severity: critical }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} has not closed its archive for more than a day."
+      - alert: EtalonGatewayFindsContradictions
+        expr: etalon_gateway_findings{code!="counter-gap"} > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} has found {{ $labels.code }}. GET /v1/findings lists the records."
+      - alert: EtalonGatewayMissesRecords
+        expr: etalon_gateway_findings{code="counter-gap"} > 0
+        for: 6h
+        labels: { severity: warning }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} lacks records, so some series are incomplete. GET /v1/findings lists the gaps."
       - alert: EtalonGatewayWarning
         expr: etalon_gateway_warning == 1
         labels: { severity: warning }

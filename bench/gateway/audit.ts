@@ -11,7 +11,7 @@ const AT_ONCE = 16
 const PROOFS = 100
 
 /** Readings up to which the place of each one is requested. */
-const PLACES_MAX = 500_000
+const PLACES_MAX = 100_000
 
 export interface Audit {
   /** Readings that the ledger has anchored exactly once. `null`: there were too many to ask for each. */
