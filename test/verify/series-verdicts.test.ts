@@ -44,16 +44,13 @@ describe('a series is refused', () => {
     ['characters', () => honest.padEnd(SERIES_LENGTH_MAX + 1)],
     ['closings', () => withClosings(Array(SERIES_CLOSINGS_MAX + 1).fill(closing))],
     ['entries', () => withClosings(Array(2).fill({ ...closing, entries: Array(SERIES_ENTRIES_MAX / 2 + 1).fill(0) }))],
+    ['values', () => honest.replace('"entries":[', `$&[${'0,'.repeat(4_000_000)}0]`)],
+    ['deeply nested ones', () => honest.replace('"entries":[', `$&${'['.repeat(100)}${']'.repeat(100)}`)],
   ])('with too many %s', async (what, text) => {
     await expect(readSeries(newLight(), nativeSuite, text())).rejects.toMatchObject({
       code: 'proof/too-large',
       message: expect.stringContaining(what),
     })
-  })
-
-  it('with deeply nested lists', async () => {
-    const nested = honest.replace('"entries":[', `$&${'['.repeat(100_000)}${']'.repeat(100_000)}`)
-    expect(await verdictOn(nested)).toBe('proof/not-proven')
   })
 
   it('under the genesis of another network', async () => {
