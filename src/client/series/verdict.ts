@@ -11,7 +11,7 @@ import { type BillVerdict, compareBill, parseBilled } from './bill.js'
 import { type Counters, judgeCounters, type SeriesSegment } from './counters.js'
 import { energiesOf, recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
 import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
-import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
+import { HOUR_MS, makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
 import { type ProvenChain, proveChain } from './proof.js'
 import { type Counted, judgeShown, readShown, type SignatureCheck } from './records.js'
 
@@ -153,7 +153,9 @@ function rangeFindings(
 ): readonly SeriesFinding[] {
   const findings: SeriesFinding[] = []
   const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
-  if (startMs !== undefined && startMs >= earliestMs) findings.push({ code: 'closings-missing', timeMs: startMs })
+  // A closing may have records up to an hour ahead of its own time.
+  if (startMs !== undefined && startMs + HOUR_MS >= earliestMs)
+    findings.push({ code: 'closings-missing', timeMs: startMs })
   // The first archive of an organization has no rival for the time before it.
   const isLater = last.archive > 1 && last.openedMs > fromMs
   if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {

@@ -170,7 +170,7 @@ export const cheated = (world: World, cheat: Cheat, random: Random): SeriesDocum
   cheat(new Books(world, random), random)
 
 /** How long after its own time a second version is closed. */
-const DELAYS_MS = [90 * HOUR_MS]
+const DELAYS_MS = [-HOUR_MS / 2, 90 * HOUR_MS]
 
 /**
  * Signs the last record of a stream before the period again, a little earlier or later, and closes both versions.

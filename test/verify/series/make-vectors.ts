@@ -264,8 +264,8 @@ const range = (): Row[] => [
   ],
   [
     'a start whose closing may have the opening record',
-    startingAt(0),
-    incomplete('closings-missing', finding('closings-missing', 0)),
+    startingAt(-1),
+    incomplete('closings-missing', finding('closings-missing', -1)),
   ],
   [
     'a second archive',

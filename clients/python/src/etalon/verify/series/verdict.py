@@ -7,7 +7,7 @@ from ..state import State
 from .bill import BillVerdict, billed_energy, compare_bill
 from .counters import Segment, judge_counters
 from .energy import Energy, registers_of, times_used
-from .findings import INVALID, Period, SeriesFinding
+from .findings import HOUR_MS, INVALID, Period, SeriesFinding
 from .proof import Archive, ProvenSeries
 from .records import Counted, Instrument, judge_records
 
@@ -86,7 +86,7 @@ def _hidden(series: ProvenSeries, first_ms: int, last_ms: int) -> list[SeriesFin
 def _range(series: ProvenSeries, instrument: Instrument, counted: list[Counted], period: Period) -> list[SeriesFinding]:
     findings, archive = [], series.archive
     earliest_ms = min([period.from_ms, *(it.time_ms for it in counted)])
-    if series.start_ms is not None and series.start_ms >= earliest_ms:
+    if series.start_ms is not None and series.start_ms + HOUR_MS >= earliest_ms:
         findings.append(SeriesFinding("closings-missing", series.start_ms))
     later = [it for it in instrument.events("transferred") if it["sinceMs"] > period.from_ms]
     operators = [later[0].get("from") if later else instrument.members.get("operator")]
