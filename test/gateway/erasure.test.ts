@@ -4,7 +4,7 @@ import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
 import { eventually } from '../support/processes.js'
-import { at, type Caller, codesOf, during, hourly, reading, World } from './support.js'
+import { at, type Caller, codesOf, during, HOUR_MS, hourly, reading, World } from './support.js'
 
 const world = new World()
 const data = world.newFolder()
@@ -148,6 +148,7 @@ describe('a hold', () => {
       await gateway.deliver(`${hourly(meter, first, first + 9)}\n${hourly(neighbour, first, first + 9)}`)
       await gateway.close()
     }
+    const closedMs = Date.parse(String((await gateway.close()).time))
     const hold = during(meter, 'holds', 12, 20.5)
     expect(await gateway.json(hold, 'PUT')).toMatchObject({ instrument: meter.instrument })
     expect(await gateway.json(during(meter, 'records', 20, 22), 'DELETE')).toMatchObject({
@@ -175,11 +176,12 @@ describe('a hold', () => {
     await gateway.stop()
 
     gateway = await start()
-    const nowMs = Date.now()
-    await gateway.deliver([41, 42].map((counter) => reading(meter, counter, nowMs + counter)).join('\n'))
+    // A series must begin with a closing that is more than an hour older than its records.
+    const baseMs = closedMs + HOUR_MS - 40
+    await gateway.deliver([41, 42].map((counter) => reading(meter, counter, baseMs + counter)).join('\n'))
     await gateway.close()
     expect(
-      await world.series(gateway, `/v1/instruments/${meter.instrument}/series?from=${nowMs + 41}&to=${nowMs + 42}`),
+      await world.series(gateway, `/v1/instruments/${meter.instrument}/series?from=${baseMs + 41}&to=${baseMs + 42}`),
     ).toMatchObject({ complete: true })
   })
 })

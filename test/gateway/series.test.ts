@@ -11,6 +11,16 @@ const world = new World()
 const data = world.newFolder()
 const start = (options: object = {}): Promise<Caller> => world.start({ data, ...options })
 
+/** A record of a charging session, by default as many hours after the start as its counter says. */
+function session(meter: Meter, counter: number, ID: string, TX: string, RV: number, hours = counter): string {
+  const [{ TM }] = JSON.parse(hourly(meter, hours).split('|')[1] ?? '').RD
+  const payload = { MS: meter.serial, PG: `T${counter}`, IS: true, IT: 'EMAID', ID }
+  return ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {
+    ...payload,
+    RD: [{ TM, TX, RV, RI: '1-b:1.8.0', RU: 'kWh', ST: 'G' }],
+  })
+}
+
 describe('a series from a gateway', () => {
   it.each(['batch', 'single'] as const)(
     'is complete across closings, and leaves proofs and duplicates as they were: %s',
@@ -121,18 +131,6 @@ describe('a series from a gateway', () => {
   it('counts a charging session where it ends, and hides those of other drivers with their times', async () => {
     const station = await world.enrol()
     const gateway = await start()
-    const part = (meter: Meter, counter: number, ID: string, TX: string, RV: number): string => {
-      const [{ TM }] = JSON.parse(hourly(meter, counter).split('|')[1] ?? '').RD
-      const RD = [{ TM, TX, RV, RI: '1-b:1.8.0', RU: 'kWh', ST: 'G' }]
-      return ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {
-        MS: meter.serial,
-        PG: `T${counter}`,
-        IS: true,
-        IT: 'EMAID',
-        ID,
-        RD,
-      })
-    }
     const parts = [
       ['ann', 'B', 10],
       ['ann', 'C', 12],
@@ -143,7 +141,7 @@ describe('a series from a gateway', () => {
       ['bob', 'B', 30],
     ] as const
     for (const [index, [user, reason, value]] of parts.entries()) {
-      await gateway.deliver(part(station, index + 1, user, reason, value))
+      await gateway.deliver(session(station, index + 1, user, reason, value))
       await gateway.close()
     }
     const path = during(station, 'series', 3.5, 7)
@@ -158,6 +156,22 @@ describe('a series from a gateway', () => {
     expect(await world.series(gateway, `${path}&counters=5,6`)).toMatchObject({ records: 2, energy: { kWh: '8.5' } })
   })
 
+  it('is complete for a station that signs its register between the begin and the end of a session', async () => {
+    const station = await world.enrol()
+    const gateway = await start()
+    const parts = [
+      session(station, 1, 'ann', 'B', 1),
+      session(station, 2, 'ann', 'E', 6, 6),
+      session(station, 3, 'bob', 'B', 9, 9),
+    ]
+    await gateway.deliver([...parts, hourly(station, 1, 9)].join('\n'))
+    await gateway.close()
+    expect(await world.series(gateway, during(station, 'series', 5, 8))).toMatchObject({
+      complete: true,
+      energy: { kWh: '5' },
+    })
+  })
+
   it('begins with a closing before the period, and keeps the trees right while the fleet grows', async () => {
     const meter = await world.enrol()
     const gateway = await start()
@@ -165,7 +179,7 @@ describe('a series from a gateway', () => {
     const { closing, time } = await gateway.close()
     const fleet = await Promise.all(Array.from({ length: 64 }, () => world.enrol()))
     await gateway.deliver(fleet.map((it) => hourly(it, 1, 2)).join('\n'))
-    const fromMs = Date.parse(String(time)) + 1
+    const fromMs = Date.parse(String(time)) + HOUR_MS + 1
     await gateway.deliver([3, 4].map((counter) => reading(meter, counter, fromMs + counter - 3)).join('\n'))
     await gateway.close()
     const series = await world.series(

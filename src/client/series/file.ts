@@ -5,7 +5,6 @@ import { newerFormat, refuseNewer } from '../../base/formats.js'
 import { integer, list, optional, record, type Shape, text } from '../../base/shape.js'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
 import type { Digest, TimeMs } from '../../types/index.js'
-import { notProven } from '../batch-record.js'
 import { entryProblem } from '../fleet-batch.js'
 
 /** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */
@@ -151,7 +150,12 @@ function parsed(content: string): Partial<SeriesFile> | null {
   }
 }
 
+const ASK_AGAIN = 'Do not rely on it. Use the file as the operator handed it out, or ask for it again.'
+
+export const notProven = (problem: string): EtalonError =>
+  new EtalonError('proof/not-proven', problem, { remedy: ASK_AGAIN })
+
 const notASeries = (cause: string): EtalonError =>
   new EtalonError('proof/not-a-proof', `this is not a series: ${cause}`, {
-    remedy: 'Use the file as the operator handed it out, or ask for it again.',
+    remedy: ASK_AGAIN,
   })

@@ -58,7 +58,11 @@ export interface SeriesFinding {
 
 export const makesInvalid = ({ code }: SeriesFinding): boolean => code in ofRecords
 
-/** Returns whether a finding keeps a series from being complete. The others concern its quality. */
+/**
+ * Returns whether a finding keeps a series from being complete. The others concern its quality.
+ * @example
+ * const lacks = verdict.findings.filter(makesIncomplete)
+ */
 export const makesIncomplete = ({ code }: SeriesFinding): boolean => !(code in ofQuality)
 
 /** From `fromMs` until just before `toMs`. */

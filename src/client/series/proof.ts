@@ -3,12 +3,12 @@ import { EMPTY_HASH, verifyStateProof } from '../../crypto/sparse-merkle.js'
 import { type ClosingRecord, closingDigest, NO_DIGEST } from '../../domain/pki/archive.js'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
 import type { TimeMs } from '../../types/index.js'
-import { newestState, notProven, type ProvenKeys } from '../batch-record.js'
+import { newestState, type ProvenKeys } from '../batch-record.js'
 import { fleetLeaf } from '../fleet-batch.js'
 import type { LightClient } from '../light-client.js'
 import { readStateFile } from '../state-file.js'
 import { chainValue, entryHash, hashBytes, nextLink } from './chain.js'
-import { bareRecordOf, type SeriesClosing, type SeriesFile } from './file.js'
+import { bareRecordOf, notProven, type SeriesClosing, type SeriesFile } from './file.js'
 
 /** Proves that the entries of a series are all that its closings added to the chain of the instrument. */
 

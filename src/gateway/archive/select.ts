@@ -24,11 +24,9 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
   const erased = entries.filter((it) => !isKept(it)).map(({ timeMs }) => timeMs)
   const shown = new Set(kept.filter((it) => isWithin(period, timeOf(it))))
   const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
-  const begins: TimeMs[] = []
-  const ends: TimeMs[] = []
-  let earliestMs = fromMs
-  /** The begin of a transaction that ends in the period. */
-  let begunMs = fromMs
+  /** The times that the verifier needs of each stream. */
+  const bounds: (readonly [TimeMs, TimeMs])[] = []
+  let shownFromMs = fromMs
   for (const name of names) {
     const stream = kept.filter((it): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null)
     if (stream.length === 0) continue
@@ -36,31 +34,21 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
     const beginMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
     const endMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
-    begins.push(beginMs)
-    ends.push(endMs)
     const own = stream.sort(byCounter).filter(({ timeMs }) => timeMs >= beginMs && timeMs <= endMs)
     const begun = beginOfTransaction(stream, own, period)
-    earliestMs = Math.min(
-      earliestMs,
-      beginMs,
-      begun === undefined ? Number.NEGATIVE_INFINITY : (begun[0]?.timeMs ?? fromMs),
-    )
-    begunMs = Math.min(begunMs, begun?.[0]?.timeMs ?? fromMs)
+    const needed = [...(begun ?? []), ...own]
+    shownFromMs = needed.reduce((it, { timeMs }) => Math.min(it, timeMs), shownFromMs)
+    bounds.push([begun === undefined ? Number.NEGATIVE_INFINITY : Math.min(beginMs, shownFromMs), endMs])
     // A second version of a record is shown whatever time it states.
-    const counters = new Set([...own, ...(begun ?? [])].map(({ key, counter }) => `${key} ${counter}`))
+    const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
     for (const it of stream) if (counters.has(`${it.key} ${it.counter}`)) shown.add(it)
   }
-  if (begins.length === 0) {
-    return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
-  }
-  // Between the boundary records, the verifier accepts no hidden entry of any stream.
-  const [innerFirst, innerLast] = [Math.max(...begins), Math.min(...ends)]
-  const inner = {
-    fromMs: Math.min(begunMs, Number.isFinite(innerFirst) ? innerFirst : fromMs),
-    toMs: (Number.isFinite(innerLast) ? innerLast : toMs) + 1,
-  }
-  for (const it of kept) if (isWithin(inner, it.timeMs)) shown.add(it)
-  return { shown, firstMs: earliestMs, lastMs: Math.max(...ends) }
+  if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
+  // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
+  const ends = bounds.map(([, endMs]) => endMs)
+  const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
+  for (const it of kept) if (isWithin(range, it.timeMs)) shown.add(it)
+  return { shown, firstMs: Math.min(...bounds.map(([beginMs]) => beginMs)), lastMs: Math.max(...ends) }
 }
 
 const NOTHING_FOUND = { firstMs: Number.NEGATIVE_INFINITY, lastMs: Number.POSITIVE_INFINITY } as const

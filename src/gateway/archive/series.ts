@@ -11,6 +11,7 @@ import {
   type SeriesFile,
   tooLarge,
 } from '../../client/series/file.js'
+import { HOUR_MS } from '../../client/series/findings.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { EMPTY_HASH } from '../../crypto/sparse-merkle.js'
 import { NO_DIGEST } from '../../domain/pki/archive.js'
@@ -159,7 +160,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
   for (; base > last.sequence - last.closing && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
-    if (closing.final.timeMs < earliestMs) break
+    if (closing.final.timeMs + HOUR_MS < earliestMs) break
     // The series cannot begin before a run that `--keep` has deleted.
     const before = closing.closing === 1 ? EMPTY_HASH : await chain.link(await finalOf(store, base - 1))
     const hasRun = summaries.some(({ sequence }) => sequence === base)
