@@ -22,7 +22,12 @@ const KEY_BYTES = 2_800
 
 const ED25519_SPKI_PREFIX = Buffer.from('302a300506032b6570032100', 'hex')
 
-const keys = new KeyCache<KeyObject>(Math.floor(KEY_CACHE_BYTES_MAX / KEY_BYTES))
+let keys = new KeyCache<KeyObject>(Math.floor(KEY_CACHE_BYTES_MAX / KEY_BYTES))
+
+/** Gives this thread another amount of memory for imported keys, and forgets those that it has. */
+export function resizeKeyCache(bytesMax: number): void {
+  keys = new KeyCache(Math.floor(bytesMax / KEY_BYTES))
+}
 
 /** @param prefix of the point in a SubjectPublicKeyInfo */
 function keyOf(curve: EcdsaCurve | 'ed25519', point: Uint8Array, prefix: Uint8Array): KeyObject | undefined {

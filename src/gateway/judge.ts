@@ -11,6 +11,7 @@ import type { TimeMs } from '../types/index.js'
 import { idName, idsOf, namesIn } from './directory/names.js'
 import { isErased } from './store/erase.js'
 import { type Accepted, type Delivery, idPrefix, KEYS, type Reason } from './store/rows.js'
+import { closedRecords } from './store/runs.js'
 import type { Rows } from './store/store.js'
 import type { ReadRecord } from './unpack.js'
 import type { Watch } from './watch.js'
@@ -63,8 +64,15 @@ export function judge(judging: Judging, delivery: Delivery, read: ReadRecord): J
   return { kind: 'refused', reason: reason ?? unsigned([...names], found), awaits: [...names, ...found.map(idName)] }
 }
 
-const isStored = ({ rows, watch }: Judging, accepted: Accepted): boolean =>
-  rows.get(KEYS.record(accepted.id)) !== undefined || (accepted.isClosed !== true && watch.isClosed(accepted))
+function isStored({ rows, watch }: Judging, accepted: Accepted): boolean {
+  const { id, instrument, counter, isClosed } = accepted
+  // Most records have a counter that is new, and need no lookup.
+  if (counter !== null && !watch.hasSeen(accepted, counter)) return false
+  if (rows.get(KEYS.record(id)) !== undefined) return true
+  if (counter === null || isClosed === true) return false
+  for (const it of closedRecords(rows, instrument, counter)) if (it.id === id) return true
+  return false
+}
 
 function unsigned(names: readonly string[], found: readonly string[]): Reason {
   if (found.length > 0) return { code: 'records/bad-signature', detail: `no key of ${found.join(', ')} signed it` }

@@ -11,7 +11,6 @@ import {
   type Key,
   type Seen,
 } from './store/rows.js'
-import { closedRecords } from './store/runs.js'
 import type { Change } from './store/store.js'
 
 /**
@@ -65,11 +64,9 @@ export class Watch {
     return streams
   }
 
-  /** Returns whether a run has the record. Only one whose counter was seen before needs a look. */
-  isClosed({ id, instrument, key, stream, counter }: Accepted): boolean {
-    if (counter === null || !has(this.#streams(instrument)[`${key} ${stream}`]?.ranges ?? [], counter)) return false
-    for (const it of closedRecords(this.#change, instrument, counter)) if (it.id === id) return true
-    return false
+  /** Returns whether a record with this counter may have arrived before. */
+  hasSeen({ instrument, key, stream }: Accepted, counter: number): boolean {
+    return has(this.#streams(instrument)[`${key} ${stream}`]?.ranges ?? [], counter)
   }
 
   /** Notes a record that the store did not have. @returns what it reveals */

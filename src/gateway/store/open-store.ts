@@ -13,8 +13,12 @@ const FORMAT = 'etalon-gateway-2'
 const FIRST_FORMAT = 'etalon-gateway-1'
 export const MARKER_FILE = 'gateway.json'
 export const STORE_FOLDER = 'store'
-/** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
-const WRITE_BUFFER_BYTES = 16 * 1024 * 1024
+const LEVEL_OPTIONS = {
+  /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
+  writeBufferSize: 16 * 1024 * 1024,
+  /** LevelDB maps each open table into memory, and a closing reads hundreds of them once. */
+  maxOpenFiles: 100,
+} as const
 
 /** The file `gateway.json`, which says whose store the folder holds. */
 interface Marker {
@@ -44,7 +48,7 @@ export async function openStore(folder: string, network: string): Promise<DataFo
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   // A store that has lost its files must not pass for a new one, which would anchor records again.
   const createIfMissing = found === undefined
-  const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, writeBufferSize: WRITE_BUFFER_BYTES })
+  const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, ...LEVEL_OPTIONS })
   await level.open().catch((error: Error) => {
     const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException
     if (code !== 'LEVEL_LOCKED') throw failed(`cannot open the store in ${folder}: ${message}`)

@@ -1,6 +1,7 @@
 import '../../../base/polyfill.js'
 import { resolve } from 'node:path'
 import { BATCH_RECORDS_MAX } from '../../../contracts/pki/methods/anchor.js'
+import { resizeKeyCache } from '../../../crypto/native.js'
 import { type GatewayOptions, startGateway } from '../../../gateway/gateway.js'
 import { Topics } from '../../../gateway/inputs/topics.js'
 import { readSecretText } from '../../../node/keystore.js'
@@ -17,6 +18,11 @@ import { defined } from '../meter/options.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
+/**
+ * Memory in which a gateway keeps imported keys, about 36,000. It has one thread, where a replica has several.
+ * @limit bytes: The keys of further instruments are imported for each record, which costs more than its signature.
+ */
+const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
 const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
 
 const declared = submittingAs('gateway')
@@ -61,6 +67,7 @@ export const run = declared
     const { client, submitter, urls } = submittingClient(options)
     const distinct = new Set(urls.map((url) => url.replace(/\/+$/, '')))
     const network = { client, organization: submitter.identity.organization, urls: [...distinct] }
+    resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
     // LevelDB has no option for the mode of its files.
     const mask = process.umask(OWNER_ONLY)
     const running = await startGateway(own, network, createLogger('info')).catch((error: unknown) => {
