@@ -23,6 +23,7 @@ import { Proofs } from './proofs.js'
 import { Recoveries } from './recovery/recoveries.js'
 import { LevelArchive } from './store/level-archive.js'
 import { openStore } from './store/open-store.js'
+import { KEYS } from './store/rows.js'
 import { Trouble } from './trouble.js'
 
 /** Time for which a stop waits for the broker, and then for the replicas, ms. The next start finds what they did. */
@@ -72,7 +73,8 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const registry = registryOf(observed)
   deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
   recordRoutes(app, new Proofs(store, network.client, recoveries), archive)
-  archiveRoutes(app, { archive, keeper, pipeline, client: network.client })
+  const isRegistered = (instrument: string): boolean => store.get(KEYS.instrument(instrument)) !== undefined
+  archiveRoutes(app, { archive, keeper, pipeline, client: network.client, isRegistered })
   findingRoutes(app, store)
   asideRoutes(app, observed)
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))

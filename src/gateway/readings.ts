@@ -4,8 +4,8 @@ import type { Period } from '../client/series/findings.js'
 import { qualityOf, quantityOf, readingsOf } from '../contracts/pki/verdicts.js'
 import { judgeInAllZones } from '../domain/pki/batch-verdict.js'
 import { assess, type SeriesState } from '../domain/pki/findings/findings.js'
+import { withVerification } from '../domain/pki/findings/verification.js'
 import { type InstrumentRecord, keyOf } from '../domain/pki/key-status.js'
-import { isVerificationOver } from '../domain/pki/legal-life.js'
 import { judgedTime, judgeKey } from '../domain/pki/record-verdict.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, timeOf } from './archive/archive-store.js'
@@ -92,7 +92,7 @@ function* eventsOf(
     // A single record is in the tables of the ledger.
     if (place === undefined || block === undefined) continue
     const timeMs = judgedTime(signed) ?? block.timeMs
-    const findings = isVerificationOver(keys, timeMs) ? [...own, 'verification-expired'] : own
+    const findings = withVerification(own, keys, signed, block.timeMs)
     const legal = judgeInAllZones(
       keys,
       { key, signed, legal: judgeKey(keys, key, { timeMs, anchoredMs: block.timeMs }) },

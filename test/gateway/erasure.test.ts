@@ -149,6 +149,9 @@ describe('a hold', () => {
       await gateway.close()
     }
     const closedMs = Date.parse(String((await gateway.close()).time))
+    const mistyped = { ...meter, instrument: 'metre' }
+    expect(await gateway.json(during(mistyped, 'holds', 1, 2), 'PUT')).toMatchObject({ status: 404 })
+    expect(await gateway.json(during(mistyped, 'records', 1, 2), 'DELETE')).toMatchObject({ status: 404 })
     const hold = during(meter, 'holds', 12, 20.5)
     expect(await gateway.json(hold, 'PUT')).toMatchObject({ instrument: meter.instrument })
     expect(await gateway.json(during(meter, 'records', 20, 22), 'DELETE')).toMatchObject({

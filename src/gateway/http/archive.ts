@@ -24,6 +24,8 @@ export interface ArchiveModules {
   readonly keeper: Keeper
   readonly pipeline: Pipeline
   readonly client: EtalonClient
+  /** Returns whether the directory has an instrument. */
+  readonly isRegistered: (instrument: string) => boolean
 }
 
 export function closingDocument({ closing, root, records, chains, final }: Closing): object {
@@ -38,7 +40,14 @@ const selectionDocument = ({ instrument, fromMs, toMs }: Selection): object => (
 })
 
 /** The routes for closings, series, erasures and holds. */
-export function archiveRoutes(app: FastifyInstance, { archive, keeper, pipeline, client }: ArchiveModules): void {
+export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): void {
+  const { archive, keeper, pipeline, client } = modules
+  /** A mistyped id must not look like an erasure or a hold that succeeded. */
+  const demandKnown = async ({ instrument }: Selection): Promise<void> => {
+    if (modules.isRegistered(instrument) || (await archive.summaries(instrument)).length > 0) return
+    throw new EtalonError('gateway/not-found', `the gateway knows no instrument ${instrument}`)
+  }
+
   app.post('/v1/closings', async () => {
     await pipeline.flush()
     return closingDocument(await keeper.close(await pipeline.networkTime()).catch(unavailable))
@@ -62,6 +71,7 @@ export function archiveRoutes(app: FastifyInstance, { archive, keeper, pipeline,
     // The period stays closed to new records, so a distant end would keep out those of the next customer.
     const selection = { ...asked, toMs: asked.toMs > nowMs + ERASED_AHEAD_MS_MAX ? nowMs : asked.toMs }
     const unread = await pipeline.readInbox()
+    await demandKnown(selection)
     return { ...selectionDocument(selection), ...(await keeper.erase(selection)), unread }
   })
   app.get<{ Querystring: { after?: string } }>('/v1/erasures', async ({ query }) => {
@@ -74,6 +84,7 @@ export function archiveRoutes(app: FastifyInstance, { archive, keeper, pipeline,
   app.get('/v1/holds', async () => ({ holds: (await archive.holds()).map(selectionDocument) }))
   app.put<OfPeriod>('/v1/instruments/:instrument/holds', async (request) => {
     const hold = selectionOf(request)
+    await demandKnown(hold)
     await keeper.setHold(hold, true)
     return selectionDocument(hold)
   })

@@ -220,6 +220,7 @@ export class LevelArchive implements ArchiveStore {
         }
       })
     }
+    if (records > 0) await store.compact([RANGES.runs(sequence)])
     return records
   }
 
