@@ -149,7 +149,8 @@ tests:
         alertname: EtalonGatewayFindsContradictions
         exp_alerts:
           - exp_labels: { severity: warning, instance: depot, code: counter-conflict }
-            exp_annotations: { summary: "The gateway at depot has found counter-conflict. GET /v1/findings lists the records." }
+            exp_annotations:
+              { summary: "The gateway at depot has found counter-conflict. GET /v1/findings lists the records." }
       - eval_time: 7h
         alertname: EtalonGatewayMissesRecords
         exp_alerts:

@@ -18,9 +18,13 @@ const EXCHANGE = 1.5 * DAY
 const WATT_HOURS_PER_QUARTER = 100
 
 const rows = ['instrument,serial,public-key']
+/** @type {string[]} */
 const readings = []
 
-/** Adds a meter that signs at every `step`-th quarter of an hour, from `first` to `last`. */
+/**
+ * Adds a meter that signs at every `step`-th quarter of an hour, from `first` to `last`.
+ * @type {(number: number, first: number, last: number, step: number) => void}
+ */
 function addMeter(number, first, last, step) {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' })
   const serial = `1DEM${String(number).padStart(10, '0')}`
@@ -34,7 +38,8 @@ function addMeter(number, first, last, step) {
   }
 }
 
-for (let number = 1; number <= meters; number++) addMeter(number, 0, number === 2 ? EXCHANGE : 3 * DAY, number <= 3 ? 1 : DAY)
+for (let number = 1; number <= meters; number++)
+  addMeter(number, 0, number === 2 ? EXCHANGE : 3 * DAY, number <= 3 ? 1 : DAY)
 addMeter(meters + 1, EXCHANGE, 3 * DAY, 1)
 
 mkdirSync(folder, { recursive: true })
