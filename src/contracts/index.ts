@@ -4,6 +4,7 @@
  * @module
  */
 export type { CryptoSuite } from '../crypto/suite.js'
+export type { ArchiveRecord, ClosingRecord } from '../domain/pki/archive.js'
 export type {
   HistoryEntry,
   InstrumentKey,

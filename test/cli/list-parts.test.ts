@@ -3,7 +3,7 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { fromHex, toBase64 } from '../../src/base/bytes.js'
-import { suspend } from '../../src/cli/commands/meter/lists/events.js'
+import { KEY_ACTIONS } from '../../src/cli/commands/meter/lists/events.js'
 import { readListKey } from '../../src/cli/commands/meter/lists/list-key.js'
 import { runList } from '../../src/cli/commands/meter/lists/list-run.js'
 import { Registry } from '../../src/cli/commands/meter/lists/registry.js'
@@ -187,7 +187,7 @@ describe('the look-up', () => {
       yield { row: { line: 1, cells: [] }, read: { args: { instrument: 'twice', reason: 'r' }, key: undefined } }
     }
     await runList(rows(), {
-      action: suspend,
+      action: KEY_ACTIONS.suspend,
       organization: 'body',
       registry,
       sender,

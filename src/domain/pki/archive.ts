@@ -5,8 +5,6 @@ import type { Digest, Height, TimeMs } from '../../types/index.js'
 
 /** What the ledger knows of the archives in which gateways keep records. docs/explanation/series.md explains them. */
 
-type Block = { readonly height: Height; readonly timeMs: TimeMs }
-
 /** An archive of an organization. Only one is current at any time. */
 export type ArchiveRecord = {
   readonly organization: string
@@ -14,15 +12,15 @@ export type ArchiveRecord = {
   readonly archive: number
   /** Chosen by the gateway, which recognizes its archive by it. */
   readonly id: Digest
-  readonly opened: Block
+  readonly opened: { readonly height: Height; readonly timeMs: TimeMs }
   /** `null`: it is the current one. */
-  readonly ended: Block | null
+  readonly ended: ArchiveRecord['opened'] | null
   /** Its newest closing. */
-  readonly last: (Block & { readonly closing: number; readonly root: Digest; readonly digest: Digest }) | null
+  readonly last: Pick<ClosingRecord, 'closing' | 'root' | 'digest' | 'height' | 'timeMs'> | null
 }
 
 /** A closing: the root over the chains of all instruments in an archive. */
-export type ClosingRecord = Block & {
+export type ClosingRecord = {
   readonly organization: string
   readonly archive: number
   /** Time of the block that opened the archive. */
@@ -32,6 +30,9 @@ export type ClosingRecord = Block & {
   readonly root: Digest
   /** Covers the roots and times of this closing and all earlier ones of its archive. */
   readonly digest: Digest
+  /** Its block. */
+  readonly height: Height
+  readonly timeMs: TimeMs
 }
 
 /** The digest before the first closing, and the link of a chain without entries. */

@@ -63,8 +63,8 @@ def test_vector(file: Any) -> None:
         assert stated_part(found, question["verdict"]) == question["verdict"], question["options"]
 
 
-def test_a_series_is_recognized_by_its_format_in_any_encoding() -> None:
-    verdict = Verifier(GENESIS).verify(HONEST.encode("utf-16"))
+def test_a_series_is_read_in_any_encoding() -> None:
+    verdict = Verifier(GENESIS).series(HONEST.encode("utf-16"))
     assert isinstance(verdict, SeriesVerdict)
     assert (verdict.complete, verdict.energy and verdict.energy.kwh) == (True, Decimal("2.5"))
 

@@ -29,7 +29,7 @@ _PROOF_CODES: dict[type[Fault], str] = {
     TooLarge: "proof/too-large",
 }
 _RECORD_KINDS = ("batch-record", "fleet-record")
-_KINDS = ("receipt", "state", "block", "series", *_RECORD_KINDS)
+_KINDS = ("receipt", "state", "block", *_RECORD_KINDS)
 
 
 class Verifier:
@@ -113,8 +113,8 @@ class Verifier:
             check_size(text)
             return self._series(open_file(text, "series")[1], newer_state, from_ms, to_ms, register, billed)
 
-    def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict | SeriesVerdict:
-        """Verifies a file of any of these kinds, by its `format`."""
+    def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
+        """Verifies a file of any of these kinds, by its `format`. A series has a method of its own."""
         with reported_as("proof/not-proven", _PROOF_CODES):
             content, document = open_file(text, *_KINDS)
             kind = kind_of(document, *_KINDS)
@@ -122,9 +122,6 @@ class Verifier:
                 return self._state(content, document)
             if kind == "block":
                 return prove_block(self._chain, document)
-            if kind == "series":
-                check_size(content)
-                return self._series(document)
             if kind in _RECORD_KINDS:
                 return self._record(document, None)
         with reported_as("receipt/not-proven", _RECEIPT_CODES):
