@@ -11,10 +11,13 @@ import { addPages } from '../../src/gateway/anchoring/batches.js'
 import { type ArchiveStore, type Closing, isKept, type Kept } from '../../src/gateway/archive/archive-store.js'
 import { buildClosing, extended } from '../../src/gateway/archive/close.js'
 import { listRecords } from '../../src/gateway/archive/list.js'
+import { expireClosing } from '../../src/gateway/archive/retention.js'
 import { keyHashOf, prefixOf, proofIn } from '../../src/gateway/archive/tree.js'
+import { Totals } from '../../src/gateway/metrics.js'
 import { LevelArchive } from '../../src/gateway/store/level-archive.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
 import { KEYS } from '../../src/gateway/store/rows.js'
+import { createLogger } from '../../src/node/logger.js'
 import { fixtureCopies } from '../stored/support.js'
 
 /** The suite for every store of an archive. A store only needs a row in `STORES`. */
@@ -182,6 +185,20 @@ describe.each(STORES)('an archive in $name', ({ open, content, copy }) => {
       expect([(await entriesOf(archive, 'm-0')).length, (await entriesOf(archive, 'm-1')).length]).toEqual([6, 4])
       await archive.drop(2)
       expect([await archive.bucket(1, 0), await isProven(archive, second, 'm-0')]).toEqual([undefined, true])
+    }))
+
+  it('keeps held records whose closings the ledger lacks, so that they have no series', () =>
+    using(newPlace(), async ({ archive, anchor }) => {
+      for (const first of [1, 3, 5]) {
+        await anchor(fleet(2, first, first + 1), 2)
+        await close(archive)
+      }
+      await archive.saveHolds([{ instrument: 'm-0', fromMs: 3_000, toMs: 4_500 }])
+      while (await expireClosing(archive, { logger: createLogger('silent'), totals: new Totals() }, 1));
+      expect([await entriesOf(archive, 'm-0'), await entriesOf(archive, 'm-1')]).toMatchObject([
+        [{ counter: 3 }, { counter: 4 }],
+        [],
+      ])
     }))
 
   const erasure = { instrument: 'm-1', fromMs: 2_000, toMs: 16_000 }

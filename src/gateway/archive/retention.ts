@@ -1,6 +1,7 @@
+import { EtalonError } from '../../base/errors.js'
 import type { TimeMs } from '../../types/index.js'
 import type { Observed } from '../metrics.js'
-import type { ArchiveStore } from './archive-store.js'
+import { type ArchiveStore, overlaps, type Selection } from './archive-store.js'
 import { planSeries } from './series.js'
 
 /**
@@ -20,10 +21,9 @@ export async function expireClosing(
   const held = new Set<string>()
   let needed = sequence
   for (const hold of await store.holds()) {
-    const plan = await planSeries(store, hold)
-    if (plan === undefined) continue
-    if (sequence > plan.base && sequence <= plan.last.sequence) held.add(hold.instrument)
-    needed = Math.min(needed, plan.base)
+    const [base, last] = await closingsHeld(store, hold)
+    if (sequence > base && sequence <= last) held.add(hold.instrument)
+    needed = Math.min(needed, base)
   }
   const records = await store.expire(sequence, held)
   for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
@@ -31,4 +31,16 @@ export async function expireClosing(
   totals.deleted.record += records
   if (records > 0) logger.info({ records, closing, held: held.size }, 'deleted the records of a closing')
   return true
+}
+
+/** Returns the sequence before the first closing that a hold needs, and that of the last one. */
+async function closingsHeld(store: ArchiveStore, hold: Selection): Promise<readonly [base: number, last: number]> {
+  const own = (await store.summaries(hold.instrument)).filter((it) => overlaps(hold, it))
+  // The period may have no series, because it is too long, or the ledger lacks its closings. Its records are held anyway.
+  const plan = await planSeries(store, hold).catch((error: unknown) => {
+    if (error instanceof EtalonError && error.code !== 'gateway/store-failed') return undefined
+    throw error
+  })
+  const base = Math.min((own[0]?.sequence ?? Number.POSITIVE_INFINITY) - 1, plan?.base ?? Number.POSITIVE_INFINITY)
+  return [base, Math.max(own.at(-1)?.sequence ?? 0, plan?.last.sequence ?? 0)]
 }

@@ -111,7 +111,16 @@ class Verifier:
         """
         with reported_as("proof/not-proven", _PROOF_CODES):
             check_size(text)
-            return self._series(open_file(text, "series")[1], newer_state, from_ms, to_ms, register, billed)
+            series, chain = prove_series(self._chain, open_file(text, "series")[1], newer_state)
+            with reported_as("verify/bad-option"):
+                begin = as_time(series.from_ms if from_ms is None else from_ms, "from_ms")
+                end = as_time(series.to_ms if to_ms is None else to_ms, "to_ms")
+                require(begin < end, "the period does not begin before its end")
+                require(register is None or isinstance(register, str), "register is not a text")
+                amount = None if billed is None else parse_billed(billed)
+            verdict = judge_series(series, Period(begin, end), register, amount)
+            self._keep(chain)
+            return verdict
 
     def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
         """Verifies a file of any of these kinds, by its `format`. A series has a method of its own."""
@@ -139,26 +148,6 @@ class Verifier:
 
     def _record(self, document: dict[str, Any], newer_state: object) -> RecordVerdict:
         verdict, chain = prove_record(self._chain, document, newer_state)
-        self._keep(chain)
-        return verdict
-
-    def _series(
-        self,
-        document: dict[str, Any],
-        newer_state: object = None,
-        from_ms: int | None = None,
-        to_ms: int | None = None,
-        register: str | None = None,
-        billed: str | None = None,
-    ) -> SeriesVerdict:
-        series, chain = prove_series(self._chain, document, newer_state)
-        with reported_as("verify/bad-option"):
-            begin = as_time(series.from_ms if from_ms is None else from_ms, "from_ms")
-            end = as_time(series.to_ms if to_ms is None else to_ms, "to_ms")
-            require(begin < end, "the period does not begin before its end")
-            require(register is None or isinstance(register, str), "register is not a text")
-            amount = None if billed is None else parse_billed(billed)
-        verdict = judge_series(series, Period(begin, end), register, amount)
         self._keep(chain)
         return verdict
 
