@@ -249,7 +249,7 @@ const ADDITIONS: readonly Plant[] = [
   ['base/error-catalogue.js', "'cli/usage':", "'cli/planted': { title: 'a', remedy: 'b' }, $&"],
   ['api/metrics.js', "gauge('regency'", "gauge('planted', 'x', () => 1); $&"],
   ['gateway/http/aside.js', "app.get('/v1/aside',", "app.get('/v1/planted', () => 1); $&"],
-  ['gateway/http/records.js', /\brecord,\n/, '$& planted: 1,'],
+  ['gateway/http/records.js', /\bsource,\n/, '$& planted: 1,'],
   ['tables/schema.js', /text\('reason', 'data.reason', 'reason of a revocation'\),/, "$& text('planted', 'x', ''),"],
   [`${PYTHON}/client.py`, 'def block(self, height: int', '$&, planted: bool = False'],
   [`${PYTHON}/transaction.py`, END, '    planted: int = 0\n'],

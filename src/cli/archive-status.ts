@@ -1,30 +1,31 @@
 import { timeText } from '../base/time-text.js'
 import { type ListedArchive, listArchives, runsPki22 } from '../client/archive-list.js'
 import type { NetworkOptions } from './command.js'
-import { errorDocument, say } from './output.js'
+import { errorDocument } from './output.js'
 import { askingAs } from './read-access.js'
 import type { Row } from './replica-states.js'
 import { columns } from './table.js'
 
 /** The part of `etalon status` on archives. It never fails, because the command is needed when replicas do. */
 
-/** Asks the replica with the highest final block. Returns `undefined` if the network has no archives, or does not say. */
+/** Asks the replica with the highest final block. `note` says why it named no archives, if the network can have any. */
 export async function archivesOf(
   rows: readonly Row[],
   options: NetworkOptions,
-): Promise<readonly ListedArchive[] | undefined> {
+): Promise<{ readonly archives?: readonly ListedArchive[]; readonly note?: string }> {
   const [best] = rows.filter((row) => 'status' in row).sort((a, b) => b.status.finalized - a.status.finalized)
-  if (best === undefined || !runsPki22(best.status.contractVersions)) return undefined
+  if (best === undefined || !runsPki22(best.status.contractVersions)) return {}
   try {
     const ask = askingAs(options)
-    return await listArchives(async (name, args) => {
+    const archives = await listArchives(async (name, args) => {
       const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(args) }
       return ((await ask(best.url, `/v1/query/pki/${name}`, init)) as { readonly value: unknown }).value
     }, Date.now())
+    return { archives }
   } catch (error) {
     const { code } = errorDocument(error)
-    say(`archives are not shown: ${code === 'api/unauthorized' ? 'only members may read them; add --key FILE' : code}`)
-    return undefined
+    const cause = code === 'api/unauthorized' ? 'only members may read them; add --key FILE' : code
+    return { note: `archives are not shown: ${cause}` }
   }
 }
 

@@ -5,7 +5,7 @@ import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
 import { endpointsOf } from '../network.js'
-import { failUnless, printResult, readDuration, WaitText } from '../output.js'
+import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
 import { type Member, type ReplicaState, type Row, statusOf, twinsIn, unansweredMember } from '../replica-states.js'
 import { columns } from '../table.js'
 import { MISSING_REMEDY, missingWarnings } from '../version-warnings.js'
@@ -35,8 +35,9 @@ export const status = reading('status')
     const missing = missingWarnings(rows.flatMap((row) => ('status' in row ? [row.status] : [])))
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
     const lines = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])]
-    const archives = await archivesOf(rows, options)
+    const { archives, note } = await archivesOf(rows, options)
     printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines(archives)].join('\n'))
+    if (note !== undefined) say(note)
     failUnless(healthy)
   })
 
