@@ -8,7 +8,7 @@ const FLOORS = [
   ['consensus', 'contracts', 'ledger', 'p2p'],
   ['replica'],
   ['client', 'api', 'node', 'sim'],
-  ['format-2'],
+  ['format-2', 'postgres'],
   ['verify', 'demo', 'gateway', 'tables'],
   ['cli'],
 ]

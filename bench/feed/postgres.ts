@@ -15,7 +15,7 @@ export const hasPostgres = existsSync(join(BIN, 'postgres'))
 
 /** PostgreSQL refuses to run as root. */
 const NOBODY = 65_534
-const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
+export const AS_USER = process.getuid?.() === 0 ? { uid: NOBODY, gid: NOBODY } : {}
 
 const { BOOL, INT4, INT8, NUMERIC, TIMESTAMPTZ } = pg.types.builtins
 const PARSERS: Readonly<Record<number, (text: string) => Row[number]>> = {

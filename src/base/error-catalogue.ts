@@ -474,6 +474,10 @@ export const ERROR_GROUPS = {
         title: 'Too few replicas returned a proven answer, or the same one',
         remedy: 'Pass the addresses of all replicas, and check which of them do not answer.',
       },
+      'block/left-behind': {
+        title: 'A recovery of the network has left behind a block that was read earlier',
+        remedy: 'Keep what you have read as evidence, and read again from the height of the recovery.',
+      },
       'client/no-identity': {
         title: 'A client without a key or name cannot submit',
         remedy: 'Configure an identity for the client.',

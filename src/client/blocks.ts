@@ -1,25 +1,21 @@
+import { fromBase64 } from '../base/bytes.js'
 import type { EtalonError } from '../base/errors.js'
+import { decodeHeader } from '../codec/block.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import type { Sha256 } from '../codec/statements.js'
-import type { Height } from '../types/index.js'
+import type { Digest, Height } from '../types/index.js'
 import { quorumOf } from '../types/quorum.js'
 import type { FailedAttempt } from './attempts.js'
 import { readBlockAnswer } from './block-document.js'
-import { pause } from './environment.js'
 import { gather } from './gather.js'
 import type { LightClient } from './light-client.js'
 import { type Requests, readJson } from './requests.js'
 import { unproven } from './state-answer.js'
 
-/** Errors after which `follow` continues. */
-const WAITING: ReadonlySet<string> = new Set([
-  'client/unreachable',
-  'read/behind',
-  'replica/busy',
-  'api/too-many-requests',
-])
-/** Time between attempts of `follow` while no replica answers, ms. */
-const RETRY_MS = 1_000
+/** A result, or what went wrong at each replica. */
+export type BlockAnswer<T = ProvenBlockDocument> =
+  | { readonly value: T }
+  | { readonly attempts: readonly FailedAttempt[] }
 
 const pathOf = (height: Height): string => `/v1/blocks/${height}/receipts?minHeight=${height}`
 
@@ -44,6 +40,15 @@ export class Blocks {
     return this.#requests.ask(pathOf(height), {}, this.#reader(height))
   }
 
+  /** The same as `at`, but returns what went wrong. */
+  ask(height: Height, signal: AbortSignal): Promise<BlockAnswer> {
+    return this.#requests.askAll(pathOf(height), { signal }, this.#reader(height))
+  }
+
+  previousHashOf({ proof }: ProvenBlockDocument): Digest | undefined {
+    return decodeHeader(this.#sha256, fromBase64(proof.header) ?? new Uint8Array())?.header.previous
+  }
+
   /** Returns the first or the last block that one replica claims to hold, or nothing if it claims to have none. */
   async edgeOf(
     url: string,
@@ -61,11 +66,20 @@ export class Blocks {
    * @param suffices ends the wait early
    * @throws EtalonError if no replica answers
    */
-  async newest(suffices = (_: ProvenBlockDocument): boolean => false): Promise<ProvenBlockDocument | undefined> {
+  async newest(suffices?: (tip: ProvenBlockDocument) => boolean): Promise<ProvenBlockDocument | undefined> {
+    const answer = await this.askNewest(suffices)
+    if ('attempts' in answer) throw this.#requests.errorOf(answer.attempts)
+    return answer.value
+  }
+
+  /** The same as `newest`, but returns what went wrong. */
+  async askNewest(
+    suffices = (_: ProvenBlockDocument): boolean => false,
+  ): Promise<BlockAnswer<ProvenBlockDocument | undefined>> {
     const failed: FailedAttempt[] = []
     const ask = (url: string, signal: AbortSignal): Promise<ProvenBlockDocument | undefined> =>
       this.edgeOf(url, 'finalized', signal).catch((error: EtalonError) => {
-        failed.push({ url, error, elsewhere: false })
+        failed.push({ url, error, elsewhere: error.code === 'client/unexpected-answer' })
         throw error
       })
     const { votes } = quorumOf(this.#light.view.replicas.length)
@@ -74,31 +88,7 @@ export class Blocks {
       ask,
       (all) => all.length >= votes || all.some((tip) => tip !== undefined && suffices(tip)),
     )
-    if (tips.length === 0) throw this.#requests.errorOf(failed)
-    return tips.reduce((best, tip) => ((tip?.height ?? 0) > (best?.height ?? 0) ? tip : best))
-  }
-
-  /** Yields blocks as they become final, without a gap. Waits while any replica may still deliver the next one. */
-  async *follow(from: Height, signal: AbortSignal | undefined): AsyncGenerator<ProvenBlockDocument> {
-    for (let height = from; signal?.aborted !== true; ) {
-      const answer = await this.#requests.askAll(pathOf(height), { signal: signal ?? null }, this.#reader(height))
-      if ('value' in answer) {
-        yield answer.value
-        height += 1
-        continue
-      }
-      const { attempts } = answer
-      // A proxy answers with 502 while its replica is away.
-      const waiting = attempts.filter(
-        ({ error, elsewhere }) => WAITING.has(error.code) || (elsewhere && error.code === 'client/unexpected-answer'),
-      )
-      const pruned = attempts.filter(({ error }) => error.code === 'block/pruned')
-      // One address that is away for good must not hide that all others have pruned the block.
-      if (waiting.length === 0 || pruned.length >= Math.max(this.#requests.witnesses, attempts.length - 1))
-        throw this.#requests.errorOf(attempts)
-      // Correct replicas have waited for the next block already.
-      const haveWaited = attempts.filter(({ error }) => error.code === 'read/behind').length
-      if (haveWaited < this.#requests.confirmations && !signal?.aborted) await pause(this.#requests.clock, RETRY_MS)
-    }
+    if (tips.length === 0) return { attempts: failed }
+    return { value: tips.reduce((best, tip) => ((tip?.height ?? 0) > (best?.height ?? 0) ? tip : best)) }
   }
 }

@@ -7,6 +7,7 @@ import { decodeTransaction, isRefused } from '../codec/transaction.js'
 import type { ViewLinkDocument } from '../codec/view-links.js'
 import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
 import type { Digest, Genesis, Height } from '../types/index.js'
+import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
 import { Channel, type WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
@@ -210,6 +211,14 @@ export class EtalonClient {
   }
 
   /**
+   * Yields verified blocks in order, without a gap. Reads ahead, and waits while replicas limit the rate of requests.
+   * @throws EtalonError `block/pruned` if all addresses say so, `block/left-behind` if a recovery of the network has
+   *   replaced the block before. Without `wait` also `client/unreachable`, and `read/behind` if `to` is not final.
+   * @example
+   * for await (const block of client.blocks({ from: 1, to: await client.height() })) console.log(block.hash)
+   */
+  blocks(options: BlocksOptions): AsyncGenerator<ProvenBlockDocument>
+  /**
    * Yields verified blocks as they become final, without a gap. Waits while no replica answers.
    * @param from height of the first block; the next one by default
    * @example
@@ -217,11 +226,14 @@ export class EtalonClient {
    *   for (const { name, data } of transactions.flatMap(({ events }) => events)) console.log(name, data)
    * }
    */
+  blocks(from?: Height, options?: { readonly signal?: AbortSignal }): AsyncGenerator<ProvenBlockDocument>
   async *blocks(
-    from?: Height,
+    first?: Height | BlocksOptions,
     { signal }: { readonly signal?: AbortSignal } = {},
   ): AsyncGenerator<ProvenBlockDocument> {
-    yield* this.#blocks.follow(from ?? (await this.height()) + 1, signal)
+    const isPositional = typeof first !== 'object' || first === null
+    const options = isPositional ? { from: first ?? (await this.height()) + 1, ahead: 1, wait: true, signal } : first
+    yield* new BlockStream(this.#blocks, this.#requests, options, isPositional).read()
   }
 
   #minHeight({ minHeight = 0 }: ReadOptions): { readonly least: Height; readonly query: string } {

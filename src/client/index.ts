@@ -75,6 +75,7 @@ export {
   type BatchRecordVerdict,
   readBatchRecord,
 } from './batch-record.js'
+export type { BlocksOptions } from './block-stream.js'
 export type { ChannelTiming } from './channel.js'
 export { Channel, type Submitted, type WebSocketLike } from './channel.js'
 export { type ClientOptions, EtalonClient, type ReadOptions } from './client.js'

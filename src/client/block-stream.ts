@@ -1,0 +1,174 @@
+import { EtalonError } from '../base/errors.js'
+import type { ProvenBlockDocument } from '../codec/proven-block.js'
+import type { Digest, Height } from '../types/index.js'
+import type { FailedAttempt } from './attempts.js'
+import type { BlockAnswer, Blocks } from './blocks.js'
+import { pause } from './environment.js'
+import type { Requests } from './requests.js'
+
+/** Options of `EtalonClient.blocks`. */
+export interface BlocksOptions {
+  /** Height of the first block; the next one by default. */
+  readonly from?: Height | undefined
+  /** Height of the last block. Without it, the iterator waits for new blocks. */
+  readonly to?: Height | undefined
+  /** Number of blocks that are requested at the same time, from 1 to 64; 8 by default. */
+  readonly ahead?: number | undefined
+  /** Ends the iterator without an error, also before `to`. */
+  readonly signal?: AbortSignal | undefined
+  /** Hash of the block before `from`, as it was read earlier. It shows whether a recovery has left that block behind. */
+  readonly previousHash?: Digest | undefined
+  /** Waits for ever while a replica may still deliver the next block, instead of throwing. */
+  readonly wait?: boolean | undefined
+  /** With `wait`: receives the error when an outage begins, and nothing when it ends. */
+  readonly onOutage?: ((error: EtalonError | undefined) => void) | undefined
+}
+
+const AHEAD = 8
+/**
+ * Blocks that `client.blocks` requests at the same time.
+ * @limit blocks: `client/bad-arguments`
+ */
+const AHEAD_MAX = 64
+/**
+ * Time for which a reader of blocks waits for a rate limit to admit one request.
+ * @limit ms: `api/too-many-requests`
+ */
+export const LIMITED_MS_MAX = 30_000
+/** Time between attempts, ms. */
+export const RETRY_MS = 1_000
+/** Blocks that are read one by one before the iterator looks whether it has fallen behind. */
+const LOOK_EVERY = 64
+
+/** Errors that end without help. */
+const PASSING = /^(client\/unreachable|read\/behind|replica\/(busy|stopping|halted)|api\/too-many-requests)$/
+
+// A proxy answers with 502 while its replica is away.
+const mayPass = ({ error, elsewhere }: FailedAttempt): boolean =>
+  PASSING.test(error.code) || (elsewhere && error.code === 'client/unexpected-answer')
+
+/** One pass over consecutive blocks. */
+export class BlockStream {
+  readonly #blocks: Blocks
+  readonly #requests: Requests
+  readonly #options: BlocksOptions
+  readonly #isPositional: boolean
+  /** One for each open request, because Node warns of a signal with more than ten listeners. */
+  readonly #aborts = new Set<AbortController>()
+  #isInOutage = false
+
+  /**
+   * @param isPositional keeps what `client.blocks(from)` has always done: it continues across a recovery. It cannot
+   *   report that it waits, so one address that is away does not hide that all others have pruned a block.
+   */
+  constructor(blocks: Blocks, requests: Requests, options: BlocksOptions, isPositional = false) {
+    this.#blocks = blocks
+    this.#requests = requests
+    this.#options = options
+    this.#isPositional = isPositional
+  }
+
+  async *read(): AsyncGenerator<ProvenBlockDocument> {
+    const { to, ahead = AHEAD, signal } = this.#options
+    if (!this.#isPositional) checkRange(this.#options)
+    const abortAll = (): void => {
+      for (const it of this.#aborts) it.abort()
+    }
+    signal?.addEventListener('abort', abortAll)
+    try {
+      const from = this.#options.from ?? (await this.#persist(() => this.#next()))
+      const early = new Map<Height, Promise<BlockAnswer | undefined>>()
+      let { previousHash } = this.#options
+      // A request for a block that is not final occupies a replica.
+      let final = to ?? 0
+      for (let height = from ?? 0; height <= (to ?? height) && !signal?.aborted; height++) {
+        if (ahead > 1 && height > final && height % LOOK_EVERY === 0) final = await this.#newest()
+        for (let next = height + early.size; next < height + ahead && next <= final; next++) {
+          early.set(
+            next,
+            this.#ask(next).catch(() => undefined),
+          )
+        }
+        const answer = await early.get(height)
+        early.delete(height)
+        // The failure of an early request may be over by now.
+        const block = answer && 'value' in answer ? answer.value : await this.#persist(() => this.#ask(height))
+        if (block === undefined || signal?.aborted) return
+        if (previousHash !== undefined && this.#blocks.previousHashOf(block) !== previousHash)
+          throw new EtalonError('block/left-behind', `block ${height} does not build on the block ${previousHash}`)
+        if (!this.#isPositional) previousHash = block.hash
+        yield block
+      }
+    } finally {
+      signal?.removeEventListener('abort', abortAll)
+      abortAll()
+    }
+  }
+
+  async #next(): Promise<BlockAnswer<Height>> {
+    const answer = await this.#blocks.askNewest()
+    return 'value' in answer ? { value: (answer.value?.height ?? 0) + 1 } : answer
+  }
+
+  async #newest(): Promise<Height> {
+    const answer = await this.#blocks.askNewest(() => true)
+    return ('value' in answer && answer.value?.height) || 0
+  }
+
+  #ask(height: Height): Promise<BlockAnswer> {
+    const request = new AbortController()
+    if (this.#options.signal?.aborted) request.abort()
+    this.#aborts.add(request)
+    return this.#blocks.ask(height, request.signal).finally(() => this.#aborts.delete(request))
+  }
+
+  /** Repeats a request for as long as the options allow. Returns nothing if the signal aborts. */
+  async #persist<T>(ask: () => Promise<BlockAnswer<T>>): Promise<T | undefined> {
+    const { to, wait = false, signal } = this.#options
+    const { clock, confirmations, witnesses } = this.#requests
+    for (let limitedMs = 0; !signal?.aborted; ) {
+      const answer = await ask()
+      if (signal?.aborted) break
+      if ('value' in answer) {
+        this.#report(undefined)
+        return answer.value
+      }
+      const { attempts } = answer
+      const count = (code: string): number => attempts.filter(({ error }) => error.code === code).length
+      const [behind, pruned] = [count('read/behind'), count('block/pruned')]
+      if (this.#isPositional && pruned >= Math.max(witnesses, attempts.length - 1))
+        throw this.#requests.errorOf(attempts)
+      limitedMs = count('api/too-many-requests') > 0 ? limitedMs + RETRY_MS : 0
+      // Of f + 1 replicas that have pruned the block, one is correct, so the block is not a future one.
+      const isQuiet = behind > 0 && pruned < Math.min(behind, witnesses) && (wait || to === undefined)
+      if (isQuiet) this.#report(undefined)
+      else if (limitedMs === 0 || limitedMs > LIMITED_MS_MAX) this.#fail(attempts)
+      // Correct replicas have waited for the next block already.
+      if (behind < confirmations) await pause(clock, RETRY_MS)
+    }
+    return undefined
+  }
+
+  /** Throws, or reports an outage. A replica that has not said `block/pruned` may have the block, so its error counts. */
+  #fail(attempts: readonly FailedAttempt[]): void {
+    const passing = attempts.filter(mayPass)
+    const others = attempts.filter(({ error }) => error.code !== 'block/pruned')
+    const error = this.#requests.errorOf([passing, others].find((some) => some.length > 0) ?? attempts)
+    if (others.length > 0 && others.length < attempts.length) error.message += '; other replicas have pruned the block'
+    if (this.#options.wait !== true || passing.length === 0) throw error
+    this.#report(error)
+  }
+
+  #report(error: EtalonError | undefined): void {
+    if (this.#isInOutage === (error !== undefined)) return
+    this.#isInOutage = !this.#isInOutage
+    this.#options.onOutage?.(error)
+  }
+}
+
+function checkRange({ from = 1, to = 0, ahead = AHEAD }: BlocksOptions): void {
+  if ([from, to, ahead].every(Number.isSafeInteger) && from >= 1 && ahead >= 1 && ahead <= AHEAD_MAX) return
+  throw new EtalonError('client/bad-arguments', '`from`, `to` or `ahead` is out of range', {
+    remedy: `Pass whole numbers: \`from\` at least 1, and \`ahead\` from 1 to ${AHEAD_MAX}.`,
+  })
+}

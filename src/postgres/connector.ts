@@ -1,0 +1,146 @@
+import type { ConnectionOptions, TLSSocket } from 'node:tls'
+import pg from 'pg'
+import { passwordOf, tlsOf } from './credentials.js'
+import { isLasting, Refused } from './lasting.js'
+import type { Host, Settings } from './settings.js'
+
+/** Silence after which TCP begins to test a connection, ms. */
+const KEEP_ALIVE_MS = 10_000
+/** node-postgres gives this error no code. */
+const NO_TLS = 'The server does not support SSL connections'
+
+const CONDITIONS = {
+  'read-write': "current_setting('transaction_read_only') = 'off'",
+  'read-only': "current_setting('transaction_read_only') = 'on'",
+  primary: 'NOT pg_is_in_recovery()',
+  standby: 'pg_is_in_recovery()',
+} as const
+
+type Session = keyof typeof CONDITIONS | 'any'
+
+/** Ends a connection without waiting for the server. It cancels no statement. */
+export function destroy(client: pg.Client): void {
+  void client.end()
+  client.connection.stream.destroy()
+}
+
+/** Opens connections as libpq does: host by host, with and without TLS. */
+export class Connector {
+  readonly #settings: Settings
+  readonly #name: string
+  readonly #open = new Set<pg.Client>()
+  /** The one that last worked is first, so that a dead machine delays only one connection. */
+  #hosts: readonly Host[]
+  #isClosed = false
+
+  constructor(settings: Settings, name: string) {
+    this.#settings = settings
+    this.#name = name
+    this.#hosts = settings.hosts
+    if (settings.ignored.length > 0)
+      process.emitWarning(`the connection to PostgreSQL ignores ${settings.ignored.join(', ')}`)
+  }
+
+  /** @throws an error with the problem of each host, which is lasting if one of them is */
+  async connect(): Promise<pg.Client> {
+    const { session } = this.#settings
+    const errors = new Map<Host, NodeJS.ErrnoException>()
+    for (const wanted of session === 'prefer-standby' ? (['standby', 'any'] as const) : [session]) {
+      for (const host of this.#hosts) {
+        try {
+          const client = await this.#negotiate(host, wanted)
+          this.#hosts = [...new Set([host, ...this.#hosts])]
+          return client
+        } catch (error) {
+          errors.set(host, error as Error)
+        }
+      }
+    }
+    const text = [...errors].map(([{ name, port }, { message, code }]) => `${name}:${port}: ${message || code}`)
+    throw new ([...errors.values()].some(isLasting) ? Refused : Error)(text.join('; '))
+  }
+
+  async #negotiate(host: Host, session: Session): Promise<pg.Client> {
+    const { sslMode } = this.#settings
+    if (sslMode === 'disable' || host.address.startsWith('/')) return this.#attempt(host, session, false)
+    const tls = tlsOf(this.#settings, host)
+    if (sslMode !== 'allow' && sslMode !== 'prefer') return this.#attempt(host, session, tls)
+    return this.#attempt(host, session, sslMode === 'prefer' && tls).catch(async (first: Error) => {
+      const isAfterLogin = first instanceof pg.DatabaseError && !/^(08|28)/.test(first.code ?? '')
+      if (!isLasting(first) || isAfterLogin) throw first
+      return this.#attempt(host, session, sslMode === 'allow' && tls).catch((second: Error) => {
+        const problems = [...new Set([first.message, second.message])].filter((it) => it !== NO_TLS)
+        throw isLasting(second) ? new Refused(problems.join(', then ')) : second
+      })
+    })
+  }
+
+  async #attempt(host: Host, session: Session, ssl: ConnectionOptions | false): Promise<pg.Client> {
+    if (this.#isClosed) throw new Error('the connections are closed')
+    const { connectMs, binding } = this.#settings
+    const scram = { isBound: false, isDone: false }
+    const demandBinding = (isMet: boolean): void => {
+      if (binding === 'require' && !isMet) throw new Refused('the server does not use channel binding')
+    }
+    const password = (): string => {
+      demandBinding(scram.isBound)
+      return passwordOf(this.#settings, host)
+    }
+    const client = new pg.Client({ ...this.#config(host, ssl), password })
+    const { connection } = client
+    connection.once('authenticationSASL', ({ mechanisms }: { mechanisms: string[] }) => {
+      scram.isBound = ssl !== false && mechanisms.includes('SCRAM-SHA-256-PLUS')
+    })
+    connection.once('authenticationSASLFinal', () => {
+      scram.isDone = true
+    })
+    this.#open.add(client)
+    // A lost connection also fails the next query, which reports it.
+    client.on('error', () => undefined).once('end', () => this.#open.delete(client))
+    const expire = (): unknown => connection.stream.destroy(new Error(`no connection within ${connectMs / 1_000} s`))
+    const timer = connectMs === 0 ? undefined : setTimeout(expire, connectMs).unref()
+    try {
+      await client.connect()
+      demandBinding(scram.isDone)
+      if (session !== 'any' && (await client.query(`SELECT WHERE ${CONDITIONS[session]}`)).rowCount !== 1)
+        throw new Error(`the server is not ${session}`)
+      return client
+    } catch (error) {
+      const { message, code = '' } = error as NodeJS.ErrnoException
+      const isOfTls = ssl !== false && ssl.rejectUnauthorized && (connection.stream as TLSSocket).authorizationError
+      destroy(client)
+      const isRefusal =
+        isOfTls || /^ERR_(O?SSL|CRYPTO)_/.test(code) || message === NO_TLS || message.startsWith('SASL:')
+      throw isRefusal ? new Refused(message.trim()) : error
+    } finally {
+      clearTimeout(timer)
+    }
+  }
+
+  #config({ address, port }: Host, ssl: ConnectionOptions | false): pg.ClientConfig {
+    const { user, database, negotiation, binding, parameters: given } = this.#settings
+    return {
+      host: address,
+      port,
+      user,
+      database,
+      ssl,
+      sslnegotiation: ssl ? negotiation : 'postgres',
+      enableChannelBinding: binding !== 'disable',
+      application_name: given.application_name ?? given.fallback_application_name ?? this.#name,
+      options: given.options,
+      statement_timeout: Number.parseInt(given.statement_timeout ?? '0', 10),
+      lock_timeout: Number.parseInt(given.lock_timeout ?? '0', 10),
+      idle_in_transaction_session_timeout: Number.parseInt(given.idle_in_transaction_session_timeout ?? '0', 10),
+      query_timeout: Number.parseInt(given.query_timeout ?? '0', 10),
+      keepAlive: true,
+      keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
+    }
+  }
+
+  /** Ends all connections, also those that are being opened. */
+  close(): void {
+    this.#isClosed = true
+    for (const client of this.#open) destroy(client)
+  }
+}

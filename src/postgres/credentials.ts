@@ -1,0 +1,76 @@
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { isIP } from 'node:net'
+import { homedir } from 'node:os'
+import { join } from 'node:path'
+import { type ConnectionOptions, checkServerIdentity, type PeerCertificate } from 'node:tls'
+import { Refused } from './lasting.js'
+import { type Host, type Settings, SOCKET_FOLDER } from './settings.js'
+
+/** Passwords and certificates. Each connection reads their files again, so they can be renewed without a restart. */
+
+function read(path: string): string {
+  try {
+    return readFileSync(path, 'utf8')
+  } catch (cause) {
+    const { code } = cause as NodeJS.ErrnoException
+    throw code === 'EMFILE' || code === 'ENFILE' ? cause : new Refused(`${path} cannot be read (${code})`)
+  }
+}
+
+/** Returns the path of a file in the home folder, if both exist. The user of a container may have no home. */
+function atHome(name: string): string | undefined {
+  try {
+    return [join(homedir(), name)].find(existsSync)
+  } catch {
+    return undefined
+  }
+}
+
+/** @throws Refused if there is none */
+export function passwordOf({ parameters, database, user }: Settings, { name, port }: Host): string {
+  const { password, passfile = atHome('.pgpass') } = parameters
+  if (password !== undefined) return password
+  if (passfile === undefined) throw new Refused('the server asks for a password, and none is given')
+  const lines = read(passfile).split(/\r?\n/)
+  if ((statSync(passfile).mode & 0o077) !== 0) throw new Refused(`${passfile} is open to others; its mode must be 600`)
+  const wanted = [name === SOCKET_FOLDER ? 'localhost' : name, String(port), database, user]
+  const plain = (field = ''): string => field.replace(/\\(.)/g, '$1')
+  const found = lines
+    .map((line) => [...`:${line}`.matchAll(/:((?:\\.?|[^:\\])*)/g)].map(([, field]) => field))
+    .find((fields) => fields[4] && wanted.every((it, i) => fields[i] === '*' || plain(fields[i]) === it))
+  if (found === undefined) throw new Refused(`the server asks for a password, and ${passfile} has none for it`)
+  return plain(found[4])
+}
+
+/** @throws Refused if a file that is named cannot be read */
+export function tlsOf({ parameters, sslMode }: Settings, { name }: Host): ConnectionOptions {
+  const file = (named: string | undefined, usual: string): string | undefined => {
+    const path = named ?? atHome(`.postgresql/${usual}`)
+    const text = path && read(path)
+    // Node would take an empty list of authorities for its own one.
+    if (text === '') throw new Refused(`${path} is empty`)
+    return text
+  }
+  const isSystem = parameters.sslrootcert === 'system'
+  const ca = isSystem ? undefined : file(parameters.sslrootcert, 'root.crt')
+  const cert = file(parameters.sslcert, 'postgresql.crt')
+  // Anyone can get a certificate from a public authority, so it means nothing without its name.
+  const checksName = sslMode === 'verify-full' || ca === undefined
+  return {
+    ca,
+    crl: ca && file(parameters.sslcrl, 'root.crl'),
+    cert,
+    key: cert && file(parameters.sslkey, 'postgresql.key'),
+    passphrase: parameters.sslpassword,
+    servername: isIP(name) === 0 ? name : undefined,
+    rejectUnauthorized: sslMode !== 'no-verify' && (ca !== undefined || isSystem || sslMode.startsWith('verify')),
+    checkServerIdentity: (_, certificate) => (checksName ? nameProblem(name, certificate) : undefined),
+  }
+}
+
+/** Unlike Node, libpq accepts an IP address as the common name if no alternative name is an address. */
+function nameProblem(name: string, certificate: PeerCertificate): Error | undefined {
+  const { subject, subjectaltname = '' } = certificate
+  const isCommonName = isIP(name) !== 0 && subject?.CN === name && !subjectaltname.includes('IP Address:')
+  return isCommonName ? undefined : checkServerIdentity(name, certificate)
+}

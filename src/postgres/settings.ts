@@ -1,0 +1,141 @@
+import { userInfo } from 'node:os'
+import { unescape as decode } from 'node:querystring'
+import { Refused } from './lasting.js'
+
+/**
+ * Default time to connect to one host of PostgreSQL; `connect_timeout` changes it.
+ * @limit s: The next host is tried.
+ */
+const CONNECT_SECONDS = 10
+
+/** The parameters of a URL, each with the variable that fills in for it. */
+const VARIABLES = {
+  host: 'PGHOST',
+  hostaddr: 'PGHOSTADDR',
+  port: 'PGPORT',
+  dbname: 'PGDATABASE',
+  user: 'PGUSER',
+  password: 'PGPASSWORD',
+  passfile: 'PGPASSFILE',
+  connect_timeout: 'PGCONNECT_TIMEOUT',
+  target_session_attrs: 'PGTARGETSESSIONATTRS',
+  options: 'PGOPTIONS',
+  application_name: 'PGAPPNAME',
+  channel_binding: 'PGCHANNELBINDING',
+  sslmode: 'PGSSLMODE',
+  sslnegotiation: 'PGSSLNEGOTIATION',
+  sslrootcert: 'PGSSLROOTCERT',
+  sslcrl: 'PGSSLCRL',
+  sslcert: 'PGSSLCERT',
+  sslkey: 'PGSSLKEY',
+  sslpassword: '',
+  fallback_application_name: '',
+  // Release 0.2.0 took these from node-postgres.
+  ssl: '',
+  uselibpqcompat: '',
+  statement_timeout: '',
+  lock_timeout: '',
+  idle_in_transaction_session_timeout: '',
+  query_timeout: '',
+} as const
+
+export type Parameters = { readonly [Name in keyof typeof VARIABLES]?: string }
+
+const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full', 'no-verify'] as const
+const SESSIONS = ['any', 'read-write', 'read-only', 'primary', 'standby', 'prefer-standby'] as const
+const MODE_OF_SSL: Readonly<Record<string, string>> = { true: 'verify-full', 1: 'verify-full', 0: 'disable' }
+
+/** Where the `psql` of Linux distributions looks for a socket. */
+export const SOCKET_FOLDER = '/var/run/postgresql'
+
+export interface Host {
+  /** What the certificate and the password file name. */
+  readonly name: string
+  /** What is dialled: a name, an IP address, or the folder of a Unix socket. */
+  readonly address: string
+  readonly port: number
+}
+
+export interface Settings {
+  readonly hosts: readonly Host[]
+  readonly user: string
+  readonly database: string
+  readonly sslMode: (typeof SSL_MODES)[number]
+  readonly negotiation: 'postgres' | 'direct'
+  readonly binding: 'disable' | 'prefer' | 'require'
+  readonly session: (typeof SESSIONS)[number]
+  /** 0 means no limit. */
+  readonly connectMs: number
+  readonly parameters: Parameters
+  /** Parameters and variables that have no effect. */
+  readonly ignored: readonly string[]
+}
+
+/** Reads a URL and the variables as libpq does. @throws Refused, without any value: it may be part of a password */
+export function settingsOf(url: string, env: NodeJS.ProcessEnv = process.env): Settings {
+  const given = parametersOf(url)
+  const inherited = Object.entries(VARIABLES).flatMap(([name, it]) => (env[it] ? [[name, env[it]]] : []))
+  const parameters: Parameters = { ...Object.fromEntries(inherited), ...given }
+  const hosts = hostsOf(parameters)
+  const user = parameters.user ?? env.USER ?? userInfo().username
+  const seconds = parameters.connect_timeout ?? String(CONNECT_SECONDS)
+  if (!/^-?\d{1,6}$/.test(seconds)) throw new Refused('connect_timeout is not a whole number of seconds')
+  const session = parameters.target_session_attrs ?? (hosts.length > 1 ? 'read-write' : 'any')
+  const unknown = Object.keys(given).filter((name) => !Object.hasOwn(VARIABLES, name))
+  return {
+    hosts: hosts.flatMap((host) =>
+      host.address === '' ? ['localhost', SOCKET_FOLDER].map((name) => ({ ...host, name, address: name })) : host,
+    ),
+    user,
+    database: parameters.dbname ?? user,
+    sslMode: oneOf('sslmode', sslModeOf(given, parameters), SSL_MODES),
+    negotiation: oneOf('sslnegotiation', parameters.sslnegotiation ?? 'postgres', ['postgres', 'direct']),
+    binding: oneOf('channel_binding', parameters.channel_binding ?? 'disable', ['disable', 'prefer', 'require']),
+    session: oneOf('target_session_attrs', session, SESSIONS),
+    connectMs: Math.max(0, Number(seconds)) * 1_000,
+    parameters,
+    ignored: [
+      // An `&` that is not encoded turns the rest of a password into a name.
+      ...unknown.map((name) => (url.includes('password=') ? 'an unknown parameter' : name)),
+      ...['PGSERVICE', 'PGREQUIREAUTH', 'PGREQUIREPEER', 'PGREQUIRESSL'].filter((name) => env[name]),
+    ],
+  }
+}
+
+/** The class `URL` refuses several ports, and a user without a host. */
+function parametersOf(url: string): Parameters {
+  const parts = /^postgres(?:ql)?:\/\/(?:([^:/?#]*)(?::([^/?#]*))?@)?([^/?#]*)\/?([^?#]*)(?:\?([^#]*))?(?:#[^@]*)?$/
+  const [all, user = '', password = '', list = '', dbname = '', query = ''] = parts.exec(url) ?? []
+  const hosts = list.split(',').map((it) => /^(?:\[(.+)\]|([^:[\]]*))(?::(\d*))?$/.exec(it))
+  const isCutInPassword = /@.*[/:]/.test(dbname) || /^[^=]*@/.test(query)
+  if (all === undefined || hosts.includes(null) || isCutInPassword)
+    throw new Refused('the database is not named by a URL of PostgreSQL')
+  const host = hosts.map((it) => it?.[1] ?? it?.[2]).join()
+  const port = hosts.map((it) => it?.[3]).join()
+  const named = Object.entries({ user, password, host, port, dbname }).map(([name, text]) => [name, decode(text)])
+  return Object.fromEntries([...named, ...new URLSearchParams(query)].filter(([, value]) => value !== ''))
+}
+
+function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
+  const names = (host ?? hostaddr ?? '').split(',')
+  const addresses = hostaddr?.split(',') ?? names
+  const ports = port.split(',').map((it) => Number(it || 5432))
+  if (ports.some((it) => !Number.isInteger(it) || it < 1 || it > 65_535))
+    throw new Refused('a port is not a number from 1 to 65535')
+  if (addresses.length !== names.length || (ports.length > 1 && ports.length !== names.length))
+    throw new Refused('the lists of hosts, addresses and ports differ in length')
+  return names.map((name, i) => ({ name, address: addresses[i] || name, port: ports[i % ports.length] as number }))
+}
+
+function sslModeOf(given: Parameters, all: Parameters): string {
+  const stated = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode
+  if (stated !== undefined) return stated
+  if (all.sslrootcert === 'system') return 'verify-full'
+  // Release 0.2.0 never connected without TLS for such a URL.
+  return given.sslrootcert || given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
+}
+
+function oneOf<const T extends string>(name: string, value: string, allowed: readonly T[]): T {
+  if (!allowed.includes(value as T)) throw new Refused(`${name} is none of ${allowed.join(', ')}`)
+  return value as T
+}
