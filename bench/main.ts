@@ -1,4 +1,5 @@
 import '../src/base/polyfill.js'
+import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
@@ -8,6 +9,7 @@ import type { BackfillOptions } from './feed/backfill.js'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
+import { restrictToCores } from './process-usage.js'
 import { BenchError } from './report/bench-error.js'
 
 function number(min: number, max: number) {
@@ -137,6 +139,13 @@ program
     printRun(await benchCluster({ ...options, workload: 'fleet' }, say), json)
   })
 
+interface GatewayFlags extends GatewayBenchOptions, Partial<Record<'json' | 'month' | 'closing' | 'inbox', boolean>> {
+  readonly gateways: number
+  readonly cores?: number
+}
+
+const NOT_FOR_ARCHIVES = ['postgres', 'workers', 'keep', 'inbox']
+
 program
   .command('gateway')
   .description('a fleet whose readings reach the ledger through Mosquitto and etalon gateway')
@@ -145,15 +154,29 @@ program
   .addOption(new Option('--batch', 'anchor in batches (default)').conflicts('single'))
   .option('--single', 'anchor each reading by a transaction of its own')
   .option('--wait <duration>', 'that option of the gateway')
+  .option('--workers <n>', 'that option of the gateway', number(0, 64))
+  .option('--postgres', 'keep the archive in PostgreSQL')
+  .option('--gateways <n>', 'gateways that share it', number(1, 16), 1)
+  .option('--cores <n>', 'restrict all processes to so many cores', number(1, 1_024))
+  .option('--keep <folder>', 'keep the prepared fleet in this folder, for later runs of the same size')
   .option('--kill', 'kill -9 of the gateway, the broker and a replica in turn')
+  .addOption(new Option('--inbox', 'instead: start with a filled directory and inbox').conflicts(['kill', 'single']))
   .addOption(
-    new Option('--month', 'instead: write and verify series from an archive with a month of these meters').conflicts(
+    new Option('--month', 'instead: write and verify series from an archive with a month of these meters').conflicts([
       'closing',
-    ),
+      ...NOT_FOR_ARCHIVES,
+    ]),
   )
-  .option('--closing', 'instead: one closing with a new record of each meter, while further records arrive')
+  .addOption(
+    new Option(
+      '--closing',
+      'instead: one closing with a new record of each meter, while further records arrive',
+    ).conflicts(NOT_FOR_ARCHIVES),
+  )
   .option('--json', 'the result as one line of JSON')
-  .action(async (flags: GatewayBenchOptions & Partial<Record<'json' | 'month' | 'closing', boolean>>) => {
+  .action(async (flags: GatewayFlags) => {
+    if (flags.gateways > 1 && flags.postgres !== true) throw new BenchError('--gateways needs --postgres')
+    if (flags.cores !== undefined) restrictToCores(process.pid, flags.cores)
     const print = (result: object): void => {
       if (flags.json === true) printJson(result)
       else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
@@ -162,8 +185,11 @@ program
       const { benchMonth, benchClosing } = await import('./gateway/archive.js')
       return print(await (flags.month === true ? benchMonth : benchClosing)(flags.meters, say))
     }
+    const fleet = `${flags.inbox === true ? 'inbox' : 'enrolled'}-${flags.meters}x${flags.readings}`
+    const options = { ...flags, keep: flags.keep && join(flags.keep, fleet) }
+    if (flags.inbox === true) return print(await (await import('./gateway/inbox.js')).benchInbox(options, say))
     const { benchGateway, isExact } = await import('./gateway.js')
-    const result = await benchGateway(flags, say)
+    const result = await benchGateway(options, say)
     print(result)
     if (!isExact(result)) process.exitCode = 1
   })

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto'
-import { mkdtempSync, openSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { writeFileSync } from 'node:fs'
 import { type IncomingMessage, request } from 'node:http'
-import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { json } from 'node:stream/consumers'
 import { toHex } from '../../src/base/bytes.js'
@@ -11,25 +10,24 @@ import { buildClosing } from '../../src/gateway/archive/close.js'
 import { LevelArchive } from '../../src/gateway/store/level-archive.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
 import { type Accepted, idPrefix, KEYS } from '../../src/gateway/store/rows.js'
-import { LocalCluster } from '../../src/node/local-cluster.js'
+import type { LocalCluster } from '../../src/node/local-cluster.js'
 import { endedChildrenMicros } from '../process-usage.js'
 import { BenchError } from '../report/bench-error.js'
 import { VerifyProbe } from '../verify-probe.js'
 import { Households } from './meters.js'
-import { argumentsAs, etalon, GatewayProcess, until } from './processes.js'
+import { argumentsAs, etalon, type GatewayProcess } from './processes.js'
+import { type Say, Site } from './site.js'
 
 /** Measures large archives. They are filled with the gateway's own code, but without checking and anchoring each record. */
 
-type Say = (text: string) => void
-
 const DAY_READINGS = 96
 const MONTH_DAYS = 31
-const BATCH_SIZE = 10_000
+export const BATCH_SIZE = 10_000
 /** Meters whose series are written, and meters that keep sending during a closing. */
 const SAMPLE = 20
 const VERIFICATIONS = 5
 
-const rounded = (value: number): number => Number(value.toPrecision(3))
+export const rounded = (value: number): number => Number(value.toPrecision(3))
 
 /** Registers and attests the meters with the commands of the how-to. */
 export async function enrol(cluster: LocalCluster, households: Households, say: Say, meters?: number): Promise<void> {
@@ -63,13 +61,6 @@ export async function closeNow(
   if (records === undefined) throw new BenchError(`the closing failed: ${detail}`)
   return { records, seconds: (performance.now() - startMs) / 1_000, cpuMicros: gateway.cpuMicros() - startMicros }
 }
-
-/** Returns the size of all files in a folder. */
-export const diskBytes = (folder: string): number =>
-  readdirSync(folder, { recursive: true, encoding: 'utf8' }).reduce(
-    (sum, name) => sum + statSync(join(folder, name)).size,
-    0,
-  )
 
 /** Adds rounds of readings as anchored batches. @param closings rounds after which to close */
 async function fill(
@@ -123,29 +114,20 @@ async function fill(
 }
 
 /** Runs a task with a gateway on a filled folder, of whose meters the first few are enrolled. */
-async function withGateway<T>(
+function withGateway<T>(
   households: Households,
   prepare: (data: string, cluster: LocalCluster) => Promise<void>,
   task: (gateway: GatewayProcess, cluster: LocalCluster) => Promise<T>,
   say: Say,
 ): Promise<T> {
-  const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-archive-'))
-  const logTo = openSync(join(folder, 'log'), 'a')
-  const cluster = await LocalCluster.prepare({ folder: join(folder, 'network'), replicas: 4, logTo })
-  const data = join(folder, 'gateway')
-  const gateway = new GatewayProcess([...argumentsAs(cluster, 'utility'), '--data', data, '--close-every', '0d'], logTo)
-  try {
+  return Site.run({}, say, async (site) => {
     say('filling the archive')
-    await prepare(data, cluster)
-    await cluster.start()
-    await enrol(cluster, households, say, SAMPLE)
-    await gateway.start()
-    await until('the gateway is healthy', async () => (await gateway.health()).healthy)
-    return await task(gateway, cluster)
-  } finally {
-    await Promise.all([gateway.stop('SIGKILL'), cluster.stop('SIGKILL')])
-    rmSync(folder, { recursive: true, force: true })
-  }
+    await prepare(site.data, site.cluster)
+    await enrol(site.cluster, households, say, SAMPLE)
+    const gateway = site.addGateway()
+    await gateway.startHealthy()
+    return await task(gateway, site.cluster)
+  })
 }
 
 /** Writes the series of a month, and verifies one with the command. */

@@ -3,7 +3,7 @@ import { type EtalonClient, fleetBatchOf, fleetLeaf } from '../../src/client/ind
 import { nativeSuite } from '../../src/crypto/native.js'
 import { verifyEvidence } from '../../src/verify/index.js'
 import type { Reading } from './meters.js'
-import type { GatewayProcess } from './processes.js'
+import { type GatewayProcess, until } from './processes.js'
 
 /** Requests that are open at the same time. */
 const AT_ONCE = 16
@@ -38,17 +38,49 @@ async function inGroups<T, R>(items: readonly T[], task: (item: T) => Promise<R>
 
 export const pathOf = ({ instrument, counter }: Reading): string => `/v1/instruments/${instrument}/records/${counter}`
 
-/** Judges by the verified blocks after a height what was anchored. Believes nothing that the gateway says. */
+/** What the verified blocks after a height have anchored. */
+export class Anchorings {
+  readonly client: EtalonClient
+  /** As of the last `count`. */
+  readonly all: Anchoring[] = []
+  #height: number
+
+  private constructor(client: EtalonClient, height: number) {
+    this.client = client
+    this.#height = height
+  }
+
+  static async fromNow(client: EtalonClient): Promise<Anchorings> {
+    return new Anchorings(client, await client.height())
+  }
+
+  /** Reads the new blocks, and returns the number of anchored records. */
+  async count(): Promise<number> {
+    const heights = Array.from({ length: (await this.client.height()) - this.#height }, () => ++this.#height)
+    for (const found of await inGroups(heights, (height) => anchoringsAt(this.client, height))) this.all.push(...found)
+    return this.all.reduce((sum, { data }) => sum + (data.count ?? 1), 0)
+  }
+
+  reach(records: number): Promise<void> {
+    return until(`the ledger has ${records} records`, async () => {
+      const count = await this.count()
+      return count >= records || count
+    })
+  }
+}
+
+/** Judges by the ledger what was anchored. Believes nothing that the gateway says. */
 export async function audit(
-  client: EtalonClient,
-  afterHeight: number,
+  ledger: Anchorings,
   gateway: GatewayProcess,
   readings: readonly Reading[],
+  placesMax = PLACES_MAX,
 ): Promise<Audit> {
-  const heights = Array.from({ length: (await client.height()) - afterHeight }, (_, i) => afterHeight + 1 + i)
-  const anchorings = (await inGroups(heights, (height) => anchoringsAt(client, height))).flat()
+  const anchoredInAll = await ledger.count()
+  const { client, all: anchorings } = ledger
   const roots = anchorings.filter(({ data }) => data.root !== undefined)
-  const anchoredOnce = roots.length > 0 ? await inBatches(roots, gateway, readings) : singly(anchorings, readings)
+  const anchoredOnce =
+    roots.length > 0 ? await inBatches(roots, gateway, readings, placesMax) : singly(anchorings, readings)
   const step = Math.ceil(readings.length / PROOFS)
   const proofs = await inGroups(
     readings.filter((_, index) => index % step === 0),
@@ -56,7 +88,7 @@ export async function audit(
   )
   return {
     anchoredOnce,
-    anchoredInAll: anchorings.reduce((sum, { data }) => sum + (data.count ?? 1), 0),
+    anchoredInAll,
     transactions: anchorings.length,
     proofsChecked: proofs.length,
     proofsValid: proofs.filter((isValid) => isValid).length,
@@ -82,8 +114,9 @@ async function inBatches(
   roots: readonly Anchoring[],
   gateway: GatewayProcess,
   readings: readonly Reading[],
+  placesMax: number,
 ): Promise<number | null> {
-  if (readings.length > PLACES_MAX) return null
+  if (readings.length > placesMax) return null
   const { sha256 } = nativeSuite
   const leavesOf = new Map(roots.map(({ transaction }) => [transaction, [] as Uint8Array[]]))
   await inGroups(readings, async (reading) => {

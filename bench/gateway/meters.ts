@@ -30,6 +30,10 @@ export class Households {
     return `instrument,serial,public-key,curve\n${rows.join('\n')}\n`
   }
 
+  listed(meter: number): ReturnType<Fleet['listed']> {
+    return this.#fleet.listed(meter)
+  }
+
   reading(meter: number, counter: number): Reading {
     return { ...this.#fleet.householdReading(meter, counter, this.timeOf(counter)), counter }
   }

@@ -62,7 +62,7 @@ export class GatewayProcess {
   readonly #args: readonly string[]
   readonly #log: number
   #child: ChildProcess | undefined
-  #endedMicros = 0
+  #ended = { cpuMicros: 0, mainMicros: 0 }
 
   /** @param log file descriptor for its log */
   constructor(args: readonly string[], log: number) {
@@ -83,18 +83,37 @@ export class GatewayProcess {
     this.url = url
   }
 
-  /** Returns the CPU time so far, µs. */
-  cpuMicros(): number {
-    const child = this.#child
-    if (child?.pid === undefined || child.exitCode !== null) return this.#endedMicros
-    const { cpuMicros, rssPeakMiB } = processUsage(child.pid)
-    this.rssPeakMiB = Math.max(this.rssPeakMiB, rssPeakMiB)
-    return this.#endedMicros + cpuMicros
+  /** Starts it, and waits until it is healthy. */
+  async startHealthy(): Promise<void> {
+    await this.start()
+    await until('the gateway is healthy', async () => {
+      const health = await this.health()
+      return health.healthy || JSON.stringify(health)
+    })
+  }
+
+  drained(): Promise<void> {
+    return until('the backlog is empty', async () => {
+      const { backlog } = await this.health()
+      return backlog === 0 || backlog
+    })
+  }
+
+  get isRunning(): boolean {
+    return this.#child?.exitCode === null && this.#child.signalCode === null
+  }
+
+  /** Returns the CPU time so far, of all threads or of the main one, µs. */
+  cpuMicros(part: 'cpuMicros' | 'mainMicros' = 'cpuMicros'): number {
+    if (!this.isRunning) return this.#ended[part]
+    const usage = processUsage(this.#child?.pid ?? 0)
+    this.rssPeakMiB = Math.max(this.rssPeakMiB, usage.rssPeakMiB)
+    return this.#ended[part] + usage[part]
   }
 
   /** @returns the exit status */
   async stop(signal: 'SIGTERM' | 'SIGKILL'): Promise<number | null | undefined> {
-    this.#endedMicros = this.cpuMicros()
+    this.#ended = { cpuMicros: this.cpuMicros(), mainMicros: this.cpuMicros('mainMicros') }
     const child = this.#child
     this.#child = undefined
     await end(child, signal)
@@ -103,6 +122,11 @@ export class GatewayProcess {
 
   async get<T>(path: string): Promise<T> {
     return (await (await fetch(this.url + path)).json()) as T
+  }
+
+  /** @param path of the records with a counter */
+  async holds(path: string): Promise<boolean> {
+    return ((await this.get<{ readonly records?: readonly unknown[] }>(path)).records?.length ?? 0) > 0
   }
 
   health(): Promise<Health> {

@@ -1,0 +1,78 @@
+import { toHex } from '../../src/base/bytes.js'
+import type { InstrumentRecord } from '../../src/domain/pki/key-status.js'
+import { putInstrument } from '../../src/gateway/directory/names.js'
+import { enqueue } from '../../src/gateway/inbox.js'
+import { openStore } from '../../src/gateway/store/open-store.js'
+import type { GatewayBenchOptions } from '../gateway.js'
+import { BenchError } from '../report/bench-error.js'
+import { BATCH_SIZE, enrol } from './archive.js'
+import { Anchorings, pathOf } from './audit.js'
+import { costsOf, diskOf } from './costs.js'
+import { Households } from './meters.js'
+import { etalon, type GatewayProcess, until } from './processes.js'
+import { type Say, Site } from './site.js'
+
+/** Instruments or deliveries in one write. */
+const AT_ONCE = 10_240
+
+/** Measures gateways that find all readings in their inbox when they start. */
+export function benchInbox(options: GatewayBenchOptions, say: Say): Promise<object> {
+  const { meters, gateways = 1 } = options
+  const readings = meters * options.readings
+  return Site.run(options, say, async (site) => {
+    await site.prepare(() => seed(site, options, say))
+    if (site.database !== undefined) {
+      say('moving the folder to PostgreSQL')
+      await etalon('gateway', 'move', '--data', site.data, '--to', site.database.url)
+      await site.database.settle()
+    }
+    const ledger = await Anchorings.fromNow(site.client())
+    say(`reading ${readings} records`)
+    await Promise.all(Array.from({ length: gateways }, () => site.addGateway().start()))
+    const first = site.gateways[0] as GatewayProcess
+    const last = pathOf(new Households(meters, options.readings).readingAt(readings - 1))
+    // The last batch is not full, and would wait for more records. The closing anchors it at once.
+    const isRead = async (): Promise<unknown> => {
+      const { backlog } = await first.health()
+      return backlog === 0 || (backlog < BATCH_SIZE && (await first.holds(last))) || backlog
+    }
+    const costs = await costsOf(site, readings, () => until('the inbox is read', isRead))
+    const anchoredInAll = await ledger.count()
+    if (anchoredInAll !== readings || costs.closedRecords !== readings) {
+      throw new BenchError(`of ${readings} readings, ${anchoredInAll} are anchored and ${costs.closedRecords} closed`)
+    }
+    return { meters, readings, gateways, transactions: ledger.all.length, ...costs, ...(await diskOf(site, readings)) }
+  })
+}
+
+/** Only the first meter is on the ledger. The others are copies of it, with names and keys of their own. */
+async function seed(site: Site, { meters, readings }: GatewayBenchOptions, say: Say): Promise<void> {
+  const households = new Households(meters, readings)
+  await enrol(site.cluster, households, say, 1)
+  const client = site.client()
+  const model = (
+    await client.query('pki', 'directory', {}, { minHeight: await client.height() })
+  )[0] as InstrumentRecord
+  say('filling the directory and the inbox')
+  const { store } = await openStore(site.data, toHex(client.light.networkId))
+  for (const group of groupsOf(meters)) {
+    const records = group.map((meter): InstrumentRecord => {
+      const { instrument, serial, publicKey: key } = households.listed(meter)
+      return { ...model, instrument, serial, keys: model.keys.map((it) => ({ ...it, key })) }
+    })
+    await store.update((change) => {
+      for (const record of records) putInstrument(change, record)
+    })
+  }
+  for (const group of groupsOf(meters * readings)) {
+    const origin = { source: 'mqtt meters/records', receivedMs: Date.now() }
+    const deliveries = group.map((index) => ({ ...origin, text: households.readingAt(index).message }))
+    await store.update((change) => enqueue(change, 'inbox', deliveries))
+  }
+  await store.close()
+}
+
+function* groupsOf(count: number): Generator<readonly number[]> {
+  for (let at = 0; at < count; at += AT_ONCE)
+    yield Array.from({ length: Math.min(AT_ONCE, count - at) }, (_, i) => at + i)
+}
