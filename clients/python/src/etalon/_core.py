@@ -20,6 +20,7 @@ class Core:
         valid_for: float | None,
     ) -> None:
         replicas = Replicas(genesis, urls, identity, timeout)
+        self.urls = replicas.urls
         self.reads = Reads(replicas)
         self.submissions = Submissions(replicas, self.reads, valid_for)
 

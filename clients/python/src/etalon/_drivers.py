@@ -4,23 +4,29 @@ import asyncio
 import queue
 import threading
 import time
-from typing import cast
+from collections.abc import Callable, Sequence
+from dataclasses import replace
+from functools import partial
+from typing import Any, cast
 
 import httpx
 
+from ._connections import Connections
 from ._steps import Answer, Ask, Request, Sleep, Steps, T
 
 ANSWER_BYTES_MAX = 256 * 2**20
 """Size of an answer. A larger one counts as none."""
+GRACE_SECONDS = 0.5
+"""A deadline is so much later than the timeouts of httpx, which know whether the request was sent."""
 
 
-def _build(http: httpx.Client | httpx.AsyncClient, request: Request) -> httpx.Request:
+def _build(http: httpx.Client | httpx.AsyncClient, request: Request, deadline: float) -> httpx.Request:
     return http.build_request(
         "GET" if request.body is None else "POST",
         request.url + request.path,
         headers={"accept-encoding": "identity", **request.headers},
         content=request.body,
-        timeout=request.timeout,
+        timeout=max(deadline - GRACE_SECONDS - time.monotonic(), min(request.timeout, GRACE_SECONDS)),
     )
 
 
@@ -39,7 +45,7 @@ def _refuse_compressed(response: httpx.Response) -> None:
 
 
 def _failed(request: Request, error: httpx.HTTPError) -> Answer:
-    was_sent = not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout)
+    was_sent = not isinstance(error, httpx.ConnectError | httpx.ConnectTimeout | httpx.PoolTimeout | httpx.ProxyError)
     return Answer(request.url, failure=str(error) or type(error).__name__, was_sent=was_sent)
 
 
@@ -47,104 +53,167 @@ def _late(request: Request) -> Answer:
     return Answer(request.url, failure=f"no answer within {request.timeout:g} s")
 
 
-def _deadline(request: Request) -> float:
-    """Later than the timeouts of httpx, which know whether the request was sent."""
-    return time.monotonic() + request.timeout + 0.5
-
-
-def _fetch(http: httpx.Client, request: Request) -> Answer:
-    body, deadline = bytearray(), _deadline(request)
+def _fetch(http: httpx.Client, request: Request, deadline: float) -> Answer:
+    body = bytearray()
+    response = http.send(_build(http, request, deadline), stream=True, follow_redirects=False)
     try:
-        response = http.send(_build(http, request), stream=True, follow_redirects=False)
-        try:
-            _refuse_compressed(response)
-            for chunk in response.iter_bytes():
-                _append(body, chunk, deadline)
-        finally:
-            response.close()
-    except httpx.HTTPError as error:
-        return _failed(request, error)
+        _refuse_compressed(response)
+        for chunk in response.iter_bytes():
+            _append(body, chunk, deadline)
+    finally:
+        response.close()
     return Answer(request.url, response.status_code, bytes(body))
 
 
-def _ask(http: httpx.Client, step: Ask) -> list[Answer]:
-    arrived: queue.SimpleQueue[Answer | Exception] = queue.SimpleQueue()
+async def _fetch_async(http: httpx.AsyncClient, request: Request, deadline: float) -> Answer:
+    body = bytearray()
+    response = await http.send(_build(http, request, deadline), stream=True, follow_redirects=False)
+    try:
+        _refuse_compressed(response)
+        async for chunk in response.aiter_bytes():
+            _append(body, chunk, deadline)
+    finally:
+        await response.aclose()
+    return Answer(request.url, response.status_code, bytes(body))
 
-    def work(request: Request) -> None:
-        try:
-            arrived.put(_fetch(http, request))
-        except Exception as error:
-            arrived.put(error)
 
-    # Daemon threads, so that a replica that never answers does not keep the program from ending.
-    for request in step.requests:
-        threading.Thread(target=work, args=(request,), daemon=True).start()
-    deadline = max(map(_deadline, step.requests), default=0)
-    answers: list[Answer] = []
-    while len(answers) < len(step.requests) and not step.enough(answers):
-        try:
-            answer = arrived.get(timeout=max(deadline - time.monotonic(), 0))
-        except queue.Empty:
-            return answers + [_late(it) for it in step.requests if all(it.url != got.url for got in answers)]
+class _Round:
+    """The requests of one step. When it ends, those that still wait are dropped, and those under way run out."""
+
+    def __init__(self, connections: Connections[Any], step: Ask, start: Callable[[Request, float], None]) -> None:
+        self._connections = connections
+        self._step = step
+        self._deadline = time.monotonic() + max((it.timeout for it in step.requests), default=0) + GRACE_SECONDS
+        self._open = {it.url: (it, partial(start, it, self._deadline)) for it in step.requests}
+        self.answers: list[Answer] = []
+
+    def __enter__(self) -> "_Round":
+        for url, (_, start) in self._open.items():
+            self._connections.shares[url].enter(start)
+        return self
+
+    def __exit__(self, *_error: object) -> None:
+        for url, (_, start) in self._open.items():
+            self._connections.shares[url].withdraw(start)
+
+    def is_open(self) -> bool:
+        return bool(self._open) and not self._step.enough(self.answers)
+
+    def seconds_left(self) -> float:
+        return max(self._deadline - time.monotonic(), 0)
+
+    def take(self, answer: Answer | Exception) -> None:
         if isinstance(answer, Exception):
             raise answer
-        answers.append(answer)
-    return answers
+        del self._open[answer.url]
+        self.answers.append(replace(answer, proxy=self._connections.proxies[answer.url]))
+
+    def expire(self) -> None:
+        for url, (request, start) in list(self._open.items()):
+            unsent = Answer(url, failure="earlier requests still hold all connections to it", was_sent=False)
+            self.take(unsent if self._connections.shares[url].withdraw(start) else _late(request))
 
 
-def run(http: httpx.Client, steps: Steps[T]) -> T:
-    try:
-        step = next(steps)
-        while True:
-            if isinstance(step, Sleep):
-                time.sleep(step.seconds)
-            step = steps.send([] if isinstance(step, Sleep) else _ask(http, step))
-    except StopIteration as end:
-        return cast(T, end.value)
+class Driver:
+    def __init__(self, urls: Sequence[str], http: httpx.Client | None, connections: int | None) -> None:
+        self._connections = Connections(httpx.Client, urls, http, connections)
 
+    def close(self) -> None:
+        for pool in self._connections.owned:
+            pool.close()
 
-async def _fetch_async(http: httpx.AsyncClient, request: Request) -> Answer:
-    body, deadline = bytearray(), _deadline(request)
-
-    async def receive() -> Answer:
-        response = await http.send(_build(http, request), stream=True, follow_redirects=False)
+    def run(self, steps: Steps[T]) -> T:
         try:
-            _refuse_compressed(response)
-            async for chunk in response.aiter_bytes():
-                _append(body, chunk, deadline)
-        finally:
-            await response.aclose()
-        return Answer(request.url, response.status_code, bytes(body))
+            step = next(steps)
+            while True:
+                if isinstance(step, Sleep):
+                    time.sleep(step.seconds)
+                step = steps.send([] if isinstance(step, Sleep) else self._ask(step))
+        except StopIteration as end:
+            return cast(T, end.value)
 
-    try:
-        return await asyncio.wait_for(receive(), deadline - time.monotonic())
-    except asyncio.TimeoutError:
-        return _late(request)
-    except httpx.HTTPError as error:
-        return _failed(request, error)
+    def _ask(self, step: Ask) -> list[Answer]:
+        arrived: queue.SimpleQueue[Answer | Exception] = queue.SimpleQueue()
+
+        def work(request: Request, deadline: float) -> None:
+            try:
+                arrived.put(_fetch(self._connections.pools[request.url], request, deadline))
+            except Exception as error:
+                arrived.put(_failed(request, error) if isinstance(error, httpx.HTTPError) else error)
+            finally:
+                self._connections.shares[request.url].leave()
+
+        def start(request: Request, deadline: float) -> None:
+            # A daemon thread, so that a replica that never answers does not keep the program from ending.
+            threading.Thread(target=work, args=(request, deadline), daemon=True).start()
+
+        with _Round(self._connections, step, start) as asked:
+            while asked.is_open():
+                try:
+                    asked.take(arrived.get(timeout=asked.seconds_left()))
+                except queue.Empty:
+                    asked.expire()
+            return asked.answers
 
 
-async def _ask_async(http: httpx.AsyncClient, step: Ask) -> list[Answer]:
-    tasks = [asyncio.create_task(_fetch_async(http, request)) for request in step.requests]
-    answers: list[Answer] = []
-    try:
-        for arrival in asyncio.as_completed(tasks):
-            answers.append(await arrival)
-            if step.enough(answers):
-                break
-    finally:
-        for task in tasks:
+class AsyncDriver:
+    """Cancels only requests that hang: httpx loses a connection if it is cancelled while it takes or returns one."""
+
+    def __init__(self, urls: Sequence[str], http: httpx.AsyncClient | None, connections: int | None) -> None:
+        self._connections = Connections(httpx.AsyncClient, urls, http, connections)
+        self._tasks: set[asyncio.Task[None]] = set()
+
+    async def aclose(self) -> None:
+        if self._tasks and not self._connections.owned:
+            await asyncio.wait(self._tasks, timeout=GRACE_SECONDS)
+        for task in self._tasks:
             task.cancel()
-        await asyncio.gather(*tasks, return_exceptions=True)
-    return answers
+        await asyncio.gather(*self._tasks, return_exceptions=True)
+        for pool in self._connections.owned:
+            await pool.aclose()
 
+    async def run(self, steps: Steps[T]) -> T:
+        try:
+            step = next(steps)
+            while True:
+                if isinstance(step, Sleep):
+                    await asyncio.sleep(step.seconds)
+                step = steps.send([] if isinstance(step, Sleep) else await self._ask(step))
+        except StopIteration as end:
+            return cast(T, end.value)
 
-async def run_async(http: httpx.AsyncClient, steps: Steps[T]) -> T:
-    try:
-        step = next(steps)
-        while True:
-            if isinstance(step, Sleep):
-                await asyncio.sleep(step.seconds)
-            step = steps.send([] if isinstance(step, Sleep) else await _ask_async(http, step))
-    except StopIteration as end:
-        return cast(T, end.value)
+    async def _ask(self, step: Ask) -> list[Answer]:
+        arrived: asyncio.Queue[Answer | Exception | None] = asyncio.Queue()
+        loop = asyncio.get_running_loop()
+
+        async def work(request: Request, deadline: float) -> None:
+            try:
+                arrived.put_nowait(await _fetch_async(self._connections.pools[request.url], request, deadline))
+            except Exception as error:
+                arrived.put_nowait(_failed(request, error) if isinstance(error, httpx.HTTPError) else error)
+
+        def start(request: Request, deadline: float) -> None:
+            def end(task: asyncio.Task[None]) -> None:
+                limit.cancel()
+                self._tasks.remove(task)
+                self._connections.shares[request.url].leave()
+                if task.cancelled():
+                    arrived.put_nowait(_late(request))
+
+            task = loop.create_task(work(request, deadline))
+            limit = loop.call_later(request.timeout + GRACE_SECONDS, task.cancel)
+            self._tasks.add(task)
+            task.add_done_callback(end)
+
+        with _Round(self._connections, step, start) as asked:
+            # Before Python 3.12, `wait_for` can swallow the cancellation of its caller.
+            timer = loop.call_later(asked.seconds_left(), arrived.put_nowait, None)
+            try:
+                while asked.is_open():
+                    if (answer := await arrived.get()) is None:
+                        asked.expire()
+                    else:
+                        asked.take(answer)
+            finally:
+                timer.cancel()
+            return asked.answers

@@ -148,7 +148,9 @@ class Reads:
                 if answer.error is not None:
                     raise answer.error
                 return with_decimals(answer.document["value"])
-        told = ", ".join(f"{it.url}: {it.code or 'a result'}" for it in answers)
+        told = ", ".join(
+            f"{it.url}: {it.code} ({it.error.message})" if it.error else f"{it.url}: a result" for it in answers
+        )
         raise EtalonError("client/no-quorum", f"no {replicas.witnesses} replicas gave the same answer ({told})")
 
 

@@ -41,6 +41,8 @@ class Answer:
     failure: str = ""
     was_sent: bool = True
     """False only if there never was a connection."""
+    proxy: str = ""
+    """The variable of the environment that sets a proxy for the address."""
 
     @cached_property
     def document(self) -> dict[str, Any]:
@@ -60,11 +62,12 @@ class Answer:
     def error(self) -> EtalonError | None:
         if self.status == 200:
             return None
+        hint = self.proxy and f" ({self.proxy} sets a proxy for this address; NO_PROXY can exempt it)"
         if self.status == 0:
-            return EtalonError("client/unreachable", f"{self.url} did not answer: {_printable(self.failure)}")
+            return EtalonError("client/unreachable", f"{self.url} did not answer: {_printable(self.failure)}{hint}")
         code, detail, remedy = (self.document.get(name) for name in ("code", "detail", "remedy"))
         if not isinstance(code, str) or not isinstance(detail, str):
-            return EtalonError("client/unexpected-answer", f"{self.url} answered with the status {self.status}")
+            return EtalonError("client/unexpected-answer", f"{self.url} answered with the status {self.status}{hint}")
         error = EtalonError(_printable(code), _printable(detail))
         if not error.remedy and isinstance(remedy, str):
             error.remedy = _printable(remedy)

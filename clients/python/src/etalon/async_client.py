@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 
 from ._core import Core
-from ._drivers import run_async
+from ._drivers import AsyncDriver
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
@@ -26,15 +26,14 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
         timeout: float = 8,
         valid_for: float | None = None,
         http: httpx.AsyncClient | None = None,
+        connections: int | None = None,
     ) -> None:
         super().__init__(self.submit, self._run_query)
         self._core = Core(genesis, urls, identity, timeout, valid_for)
-        self._http = http or httpx.AsyncClient()
-        self._owns_http = http is None
+        self._driver = AsyncDriver(self._core.urls, http, connections)
 
     async def aclose(self) -> None:
-        if self._owns_http:
-            await self._http.aclose()
+        await self._driver.aclose()
 
     async def __aenter__(self) -> "AsyncClient":
         return self
@@ -43,48 +42,48 @@ class AsyncClient(BuiltInContracts[Coroutine[Any, Any, Receipt], Coroutine[Any, 
         await self.aclose()
 
     async def submit(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Receipt:
-        return await run_async(self._http, self._core.submissions.submit(contract, method, args))
+        return await self._driver.run(self._core.submissions.submit(contract, method, args))
 
     async def prepare(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Transaction:
-        return await run_async(self._http, self._core.submissions.prepare(contract, method, args))
+        return await self._driver.run(self._core.submissions.prepare(contract, method, args))
 
     async def send(self, transaction: Transaction | bytes) -> Receipt:
-        return await run_async(self._http, self._core.submissions.send(transaction))
+        return await self._driver.run(self._core.submissions.send(transaction))
 
     async def outcome(self, transaction: Transaction | bytes) -> Receipt | None:
-        return await run_async(self._http, self._core.submissions.outcome(transaction))
+        return await self._driver.run(self._core.submissions.outcome(transaction))
 
     async def receipt(self, transaction: str) -> Receipt:
-        return await run_async(self._http, self._core.reads.receipt(transaction))
+        return await self._driver.run(self._core.reads.receipt(transaction))
 
     async def state(self, key: str, *, min_height: int = 0) -> State:
-        return await run_async(self._http, self._core.reads.state(key, self._core.floor(min_height)))
+        return await self._driver.run(self._core.reads.state(key, self._core.floor(min_height)))
 
     async def query(
         self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
     ) -> Any:
-        return await run_async(self._http, self._core.reads.query(contract, query, args, self._core.floor(min_height)))
+        return await self._driver.run(self._core.reads.query(contract, query, args, self._core.floor(min_height)))
 
     async def confirmed_query(
         self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
     ) -> Any:
         steps = self._core.reads.confirmed_query(contract, query, args, self._core.floor(min_height))
-        return await run_async(self._http, steps)
+        return await self._driver.run(steps)
 
     async def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return await (self.confirmed_query if confirmed else self.query)(contract, query, args)
 
     async def height(self) -> int:
-        return await run_async(self._http, self._core.height())
+        return await self._driver.run(self._core.height())
 
     async def block(self, height: int) -> Block:
-        return await run_async(self._http, self._core.reads.block(height))
+        return await self._driver.run(self._core.reads.block(height))
 
     async def blocks(self, start: int = 1, *, follow: bool = True) -> AsyncIterator[Block]:
         reads, height = self._core.reads, max(start, 1)
         last = None if follow else await self.height()
         while last is None or height <= last:
-            yield await run_async(self._http, reads.next_block(height) if follow else reads.block(height, wait=True))
+            yield await self._driver.run(reads.next_block(height) if follow else reads.block(height, wait=True))
             height += 1
 
     async def events(

@@ -6,7 +6,7 @@ from typing import Any
 import httpx
 
 from ._core import Core
-from ._drivers import run
+from ._drivers import Driver
 from .events import LedgerEvent, events_of
 from .generated.contracts import BuiltInContracts
 from .identity import MemberKey, Token
@@ -19,6 +19,7 @@ class Client(BuiltInContracts[Receipt, Any]):
 
     Give it one address for each of several replicas. `timeout` is the wait for one replica, and `valid_for` the life of
     a transaction, both in seconds. Pass `http` for own certificates or proxies; the caller then closes it.
+    `connections` bounds the requests under way to each address.
     """
 
     def __init__(
@@ -30,16 +31,15 @@ class Client(BuiltInContracts[Receipt, Any]):
         timeout: float = 8,
         valid_for: float | None = None,
         http: httpx.Client | None = None,
+        connections: int | None = None,
     ) -> None:
         super().__init__(self.submit, self._run_query)
         self._core = Core(genesis, urls, identity, timeout, valid_for)
-        self._http = http or httpx.Client()
-        self._owns_http = http is None
+        self._driver = Driver(self._core.urls, http, connections)
 
     def close(self) -> None:
         """Closes the connections."""
-        if self._owns_http:
-            self._http.close()
+        self._driver.close()
 
     def __enter__(self) -> "Client":
         return self
@@ -53,49 +53,49 @@ class Client(BuiltInContracts[Receipt, Any]):
         Raises `RefusedError` if replicas did not accept it, and `OutcomeUnknownError` if it may have been executed.
         After any other `EtalonError`, nothing was sent.
         """
-        return run(self._http, self._core.submissions.submit(contract, method, args))
+        return self._driver.run(self._core.submissions.submit(contract, method, args))
 
     def prepare(self, contract: str, method: str, args: Mapping[str, object] | None = None) -> Transaction:
         """Signs a call without sending it. A program that must survive a crash stores its `data` first."""
-        return run(self._http, self._core.submissions.prepare(contract, method, args))
+        return self._driver.run(self._core.submissions.prepare(contract, method, args))
 
     def send(self, transaction: Transaction | bytes) -> Receipt:
         """Submits a prepared transaction, or its `data`. It is safe to send it again."""
-        return run(self._http, self._core.submissions.send(transaction))
+        return self._driver.run(self._core.submissions.send(transaction))
 
     def outcome(self, transaction: Transaction | bytes) -> Receipt | None:
         """Returns the receipt, or `None` with evidence that it was not executed. Else raises `OutcomeUnknownError`."""
-        return run(self._http, self._core.submissions.outcome(transaction))
+        return self._driver.run(self._core.submissions.outcome(transaction))
 
     def receipt(self, transaction: str) -> Receipt:
         """Returns the receipt for an id. The error `transaction/unknown` does not prove that there is none."""
-        return run(self._http, self._core.reads.receipt(transaction))
+        return self._driver.run(self._core.reads.receipt(transaction))
 
     def state(self, key: str, *, min_height: int = 0) -> State:
         """Returns the proven value of a key, or its proven absence. Its `file` verifies offline."""
-        return run(self._http, self._core.reads.state(key, self._core.floor(min_height)))
+        return self._driver.run(self._core.reads.state(key, self._core.floor(min_height)))
 
     def query(self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0) -> Any:
         """Returns the result of a query. It is the word of one replica."""
-        return run(self._http, self._core.reads.query(contract, query, args, self._core.floor(min_height)))
+        return self._driver.run(self._core.reads.query(contract, query, args, self._core.floor(min_height)))
 
     def confirmed_query(
         self, contract: str, query: str, args: Mapping[str, object] | None = None, *, min_height: int = 0
     ) -> Any:
         """Returns the result that f + 1 replicas give alike."""
         steps = self._core.reads.confirmed_query(contract, query, args, self._core.floor(min_height))
-        return run(self._http, steps)
+        return self._driver.run(steps)
 
     def _run_query(self, contract: str, query: str, args: Mapping[str, object], confirmed: bool) -> Any:
         return (self.confirmed_query if confirmed else self.query)(contract, query, args)
 
     def height(self) -> int:
         """Returns the newest proven height of the first quorum that answers."""
-        return run(self._http, self._core.height())
+        return self._driver.run(self._core.height())
 
     def block(self, height: int) -> Block:
         """Returns a verified block with all its receipts."""
-        return run(self._http, self._core.reads.block(height))
+        return self._driver.run(self._core.reads.block(height))
 
     def blocks(self, start: int = 1, *, follow: bool = True) -> Iterator[Block]:
         """Yields each verified block from `start` on.
@@ -105,7 +105,7 @@ class Client(BuiltInContracts[Receipt, Any]):
         reads, height = self._core.reads, max(start, 1)
         last = None if follow else self.height()
         while last is None or height <= last:
-            yield run(self._http, reads.next_block(height) if follow else reads.block(height, wait=True))
+            yield self._driver.run(reads.next_block(height) if follow else reads.block(height, wait=True))
             height += 1
 
     def events(

@@ -12,7 +12,7 @@ from client_support import forward, note, problem, raises
 from cryptography.hazmat.primitives.asymmetric import ec
 
 from etalon import AsyncClient, Client, MemberKey, Verifier, result_of
-from etalon._drivers import run
+from etalon._drivers import Driver
 from etalon._replicas import Replicas
 
 KEY = "identity/organizations/nmi"
@@ -72,7 +72,8 @@ def test_signs_reads_as_replicas_expect(network, receipts):
     path = f"/v1/transactions/{receipt.transaction}/content"
     with httpx.Client() as http:
         for identity, status in [(None, 401), (network.admin(), 200), (p256, 200)]:
-            [answer] = run(http, Replicas(network.genesis, network.urls, identity, 30).ask(network.urls[:1], path))
+            steps = Replicas(network.genesis, network.urls, identity, 30).ask(network.urls[:1], path)
+            [answer] = Driver(network.urls, http, None).run(steps)
             assert answer.status == status
 
 
