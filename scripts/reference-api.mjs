@@ -10,7 +10,7 @@ const HTTP_HEADER = `# HTTP API
 Each replica serves this API at \`api.host\` and \`api.port\` of its [configuration](configuration.md). \`GET /openapi.json\` returns the full description
 with all schemas. Clients in JavaScript should use \`etalon/client\`, which encodes transactions and verifies proofs ([write a client](../how-to/write-a-client.md)).
 
-- An error has the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). If a later attempt may succeed, the answer has the header \`retry-after\`.
+- An error has the content type \`application/problem+json\` and a stable \`code\` ([errors](errors.md)). [Rules for clients](clients.md) says which may be retried.
 - \`authorization: Bearer TOKEN\` identifies a client that the replica vouches for. Signed transactions need no token.
 - The content of a transaction may name people. Members read it with a signature: \`authorization: Etalon key=PUBLICKEY, type=ed25519, until=MS, signature=HEX\`. It signs \`etalon/read/1\`, a zero byte, the 32 bytes of the network id, and the text \`MS PATH\`. The time is that of the network (\`timeMs\` of the status), and the path is percent-encoded and includes the query.
 - [Reads](../explanation/reads.md) explains who vouches for the answer of each route.
