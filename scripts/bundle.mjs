@@ -27,6 +27,7 @@ const bundle = await rolldown({
   input: {
     main: join(root, 'dist/src/cli/main.js'),
     worker: join(root, 'dist/src/node/worker.js'),
+    'judge-worker': join(root, 'dist/src/gateway/sorting/judge-worker.js'),
   },
   platform: 'node',
   external: EXTERNAL,

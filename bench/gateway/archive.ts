@@ -7,8 +7,8 @@ import { toHex } from '../../src/base/bytes.js'
 import { LightClient } from '../../src/client/index.js'
 import { addPages } from '../../src/gateway/anchoring/batches.js'
 import { buildClosing } from '../../src/gateway/archive/close.js'
-import { LevelArchive } from '../../src/gateway/store/level-archive.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
+import { RowArchive } from '../../src/gateway/store/row-archive.js'
 import { type Accepted, idPrefix, KEYS } from '../../src/gateway/store/rows.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
 import { endedChildrenMicros } from '../process-usage.js'
@@ -72,7 +72,7 @@ async function fill(
   closings: (round: number) => boolean,
 ): Promise<void> {
   const { store } = await openStore(data, toHex(new LightClient(cluster.genesis).networkId))
-  const archive = new LevelArchive(store, data)
+  const archive = new RowArchive(store, data)
   for (let round = 1; round <= rounds; round++) {
     for (let first = (round - 1) * meters; first < round * meters; first += BATCH_SIZE) {
       const records = Array.from({ length: Math.min(BATCH_SIZE, round * meters - first) }, (_, i): Accepted => {

@@ -681,7 +681,7 @@ export const ERROR_GROUPS = {
     intro: 'Errors of [a gateway](../how-to/run-a-gateway.md), and reasons for which it sets a record aside.',
     errors: {
       'gateway/other-network': {
-        title: 'The data folder of the gateway belongs to another network',
+        title: 'The data folder or the database of the gateway belongs to another network',
         remedy: 'Name the data folder of this network, or an empty one, or use the genesis file of the other network.',
       },
       'gateway/store-failed': {
@@ -689,6 +689,18 @@ export const ERROR_GROUPS = {
         title: 'The store of the gateway cannot be opened, read or written',
         remedy:
           'Check the disk, its free space and the permissions, and start the gateway again. If files are lost, restore the data folder from a backup.',
+      },
+      'gateway/database-away': {
+        status: 503,
+        title: 'The database of the gateway does not answer, or cannot take the transaction now',
+        remedy:
+          'Repeat the request later; the gateway keeps trying by itself. Check PostgreSQL, its standby and its locks.',
+      },
+      'gateway/database-refused': {
+        status: 503,
+        title: 'PostgreSQL refuses the gateway',
+        remedy:
+          'Check the URL, the password and the certificates with psql. The role needs the right to create tables in its schema.',
       },
       'gateway/unauthorized': {
         status: 401,
@@ -730,7 +742,7 @@ export const ERROR_GROUPS = {
       },
       'gateway/archive-behind': {
         status: 409,
-        title: 'The ledger has closings that the data folder of the gateway lacks',
+        title: 'The ledger has closings that the archive of the gateway lacks',
         remedy:
           'Restore a backup that was made after the newest closing. If there is none, open a new archive with `POST /v1/archive?replace=NUMBER`.',
       },

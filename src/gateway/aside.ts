@@ -68,7 +68,7 @@ export function takeAside(
 
 /** Yields the entries after a number in pages, oldest first. Leaves out those that are set aside meanwhile. */
 export async function* asidePages(store: Store, after = 0): AsyncGenerator<readonly Aside[], undefined> {
-  const before = store.counts.nextAside
+  const before = (await store.currentCounts()).nextAside
   for (let last: number | undefined = after; last !== undefined; ) {
     const page: readonly Aside[] = (await store.list(RANGES.aside(last, before), ASIDE_PAGE_SIZE)).map(([, it]) => it)
     if (page.length > 0) yield page
@@ -76,13 +76,19 @@ export async function* asidePages(store: Store, after = 0): AsyncGenerator<reado
   }
 }
 
-/** Retries the entries that wait for one of these names of the directory. */
-export async function retryAwaiting(store: Store, names: readonly string[]): Promise<void> {
-  for (const name of names) {
-    while (store.counts.aside > 0) {
-      const numbers = (await store.list(RANGES.awaiting(name), ASIDE_PAGE_SIZE)).map(([, number]) => number)
-      if (numbers.length === 0) break
-      await retryAside(store, numbers)
-    }
+/** Retries the entries that wait for a name which has changed in the directory. */
+export async function retryAwaiting(store: Store): Promise<void> {
+  const names = await store.get(KEYS.changedNames)
+  if (names === undefined) return
+  const order = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
+  let ranges = names.map(RANGES.awaiting).sort((a, b) => order(a.gt, b.gt))
+  // Each read also shows which of the following names nobody waits for.
+  for (let [range] = ranges; range !== undefined; [range] = ranges) {
+    const { gt, lt } = range
+    const rows = await store.list<number>({ gt, lt: ranges.at(-1)?.lt ?? lt }, ASIDE_PAGE_SIZE)
+    const numbers = rows.filter(([key]) => key.startsWith(gt)).map(([, number]) => number)
+    if (numbers.length > 0) await retryAside(store, numbers)
+    else ranges = ranges.filter((it) => rows[0] !== undefined && order(it.lt, rows[0][0]) > 0)
   }
+  await store.update((change) => change.delete(KEYS.changedNames))
 }

@@ -1,8 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
+import type { EtalonError } from '../base/errors.js'
 import type { Disk } from '../ports.js'
 import type { TimeMs } from '../types/index.js'
-import { type Accepted, type Delivery, KEYS } from './store/rows.js'
+import { type Accepted, type Delivery, KEYS, type Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
+import { isOfDatabase, type Trouble } from './trouble.js'
 
 /** Deliveries in one row, and about the records that are read between two syncs. */
 export const GROUP_SIZE = 256
@@ -12,6 +14,8 @@ const GROUP_LENGTH = 256 * 1024
 const LINGER_MS = 20
 /** Interval at which a full gateway looks for room, and at which the disk is measured, ms. */
 const RECHECK_MS = 250
+/** Pause after a write that the database did not take, ms. */
+const RETRY_MS = 1_000
 /**
  * Free space on the disk of a gateway.
  * @limit bytes: Below it, the inputs take nothing: `gateway/busy`.
@@ -43,23 +47,32 @@ export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }:
   text: JSON.stringify(record),
 })
 
-/** Appends deliveries to a queue. */
-export function enqueue(change: Change, queue: 'inbox' | 'retries', deliveries: readonly Delivery[]): void {
+/** Appends deliveries to a queue. @param member the gateway that has their tickets, if it is one of several */
+export function enqueue(change: Change, queue: Queue, deliveries: readonly Delivery[], member?: string): void {
   let group: Delivery[] = []
   let length = 0
   for (const [index, delivery] of deliveries.entries()) {
     group.push(delivery)
     length += delivery.text.length
     if (group.length < GROUP_SIZE && length < GROUP_LENGTH && index < deliveries.length - 1) continue
-    change.put(KEYS[queue](change.counts[queue].next++), group)
+    const hasTickets = group.some(({ ticket }) => ticket !== undefined)
+    change.put(KEYS.queued(queue, change.counts[queue].next++, hasTickets ? member : undefined), group)
     group = []
     length = 0
   }
   change.counts.unread += deliveries.length
 }
 
+/** Where an inbox reports a database that fails, and what ends its attempts. */
+interface Watching {
+  readonly trouble: Trouble
+  readonly signal: AbortSignal
+}
+
 interface Gathering {
   readonly deliveries: Delivery[]
+  /** The first attempt to store them. */
+  readonly attempt: Promise<void>
   readonly synced: Promise<void>
   /** Ends the wait for further deliveries. */
   readonly hurry: () => void
@@ -74,23 +87,35 @@ export class Inbox {
   readonly received = { folder: 0, http: 0, mqtt: 0 }
   /** The files that the folder has found and not yet read, and since when there are any. */
   pile: { files: number; readonly sinceMs: TimeMs } | undefined
+  /** Why deliveries are waiting for the database. */
+  failure: EtalonError | undefined
+  readonly #watching: Watching | undefined
   #gathering: Gathering | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY
 
-  constructor(store: Store, disk: Disk, backlogMax: number) {
+  constructor(store: Store, disk: Disk, backlogMax: number, watching?: Watching) {
+    this.#watching = watching
     this.#store = store
     this.#disk = disk
     this.#backlogMax = backlogMax
   }
 
-  /** Resolves when the delivery is safe. Deliveries of one sync get the same promise. */
+  /** Resolves when the delivery is safe, however long a database is away. Deliveries of one sync get the same promise. */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
+    return this.#add(input, delivery).synced
+  }
+
+  /** Like `accept`, for a sender that can try again: rejects if the database fails. The delivery may still be stored. */
+  offer(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
+    return this.#add(input, delivery).attempt
+  }
+
+  #add(input: keyof Inbox['received'], delivery: Delivery): Gathering {
     this.received[input] += 1
     this.#gathering ??= this.#gather()
-    const { deliveries, synced, hurry } = this.#gathering
-    if (deliveries.push(delivery) === GROUP_SIZE) hurry()
-    return synced
+    if (this.#gathering.deliveries.push(delivery) === GROUP_SIZE) this.#gathering.hurry()
+    return this.#gathering
   }
 
   #gather(): Gathering {
@@ -100,17 +125,36 @@ export class Inbox {
       hurry = resolve
       setTimeout(resolve, LINGER_MS)
     })
-    const synced = gathered.then(() =>
-      this.#store
-        .update((change) => {
-          this.#gathering = undefined
-          enqueue(change, 'inbox', deliveries)
-        })
-        .finally(() => {
-          if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
-        }),
-    )
-    return { deliveries, synced, hurry }
+    const end = (): void => {
+      if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
+    }
+    const write = async (): Promise<void> => {
+      await this.#store.update((change) => {
+        end()
+        enqueue(change, 'inbox', deliveries, this.#store.engine.member)
+      })
+      this.failure = undefined
+      this.#watching?.trouble.clear('inbox')
+    }
+    const attempt = gathered.then(write).finally(end)
+    const synced = this.#persist(attempt, write)
+    // A request awaits only the attempt.
+    synced.catch(() => undefined)
+    return { deliveries, attempt, synced, hurry }
+  }
+
+  /** A commit whose answer was lost is repeated too. Its records are then found to be duplicates. */
+  async #persist(first: Promise<void>, write: () => Promise<void>): Promise<void> {
+    for (let attempt = first; ; attempt = write()) {
+      try {
+        return await attempt
+      } catch (error) {
+        if (!isOfDatabase(error)) throw error
+        this.failure = error
+        this.#watching?.trouble.report('inbox', error)
+        await sleep(RETRY_MS, undefined, { signal: this.#watching?.signal })
+      }
+    }
   }
 
   /** Returns why the inputs must wait, or nothing if there is room. */

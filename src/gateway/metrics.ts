@@ -33,6 +33,11 @@ export interface Observed {
   readonly logger: Logger
 }
 
+/** Returns the place of a gateway among those that share its archive. */
+export function roleOf({ counts: { sharing }, engine: { member } }: Store): { leader: boolean; members: number } {
+  return { leader: sharing.leader?.member === member, members: Math.max(1, Object.keys(sharing.members).length) }
+}
+
 /** All metrics of a gateway. */
 export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   {
@@ -127,6 +132,21 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
     name: 'etalon_gateway_directory_height',
     help: 'Height up to which the directory reflects the ledger.',
     read: ({ store }) => store.counts.height ?? 0,
+  },
+  {
+    name: 'etalon_gateway_leader',
+    help: '1 if this gateway anchors and closes. Of those that share a database, one does.',
+    read: ({ store }) => Number(roleOf(store).leader),
+  },
+  {
+    name: 'etalon_gateway_members',
+    help: 'Gateways that share the archive, including this one.',
+    read: ({ store }) => roleOf(store).members,
+  },
+  {
+    name: 'etalon_gateway_write_lock_seconds_total',
+    help: 'Time for which this gateway kept the others from writing to their database. The sum of all rates cannot exceed 1.',
+    read: ({ store }) => (store.engine.lockedMs ?? 0) / 1_000,
   },
 ]
 

@@ -15,7 +15,7 @@ import {
   type Single,
 } from './store/rows.js'
 import { closedRecords } from './store/runs.js'
-import { need, type Store } from './store/store.js'
+import { need, type Rows, type Store } from './store/store.js'
 
 /**
  * Records of one instrument with the same counter that a gateway lists.
@@ -62,7 +62,7 @@ export class Proofs {
 
   async #stored(id: string): Promise<Found | undefined> {
     const store = this.#store
-    const accepted = this.#find(id)
+    const accepted = await store.read((rows) => this.#find(rows, id), [KEYS.record(id)])
     if (accepted === undefined) return undefined
     if (accepted.place === undefined) return { accepted, anchored: accepted.anchored }
     const [page, index] = accepted.place
@@ -70,22 +70,21 @@ export class Proofs {
     const [[, batch] = []] = await store.list(RANGES.batchesFrom(page), 1)
     // The batch may have been trimmed meanwhile.
     if (batch === undefined || batch.firstPage > page) return undefined
-    const start = this.#tree(batch).starts.get(page) ?? 0
+    const start = (await this.#tree(batch)).starts.get(page) ?? 0
     return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
   }
 
-  #find(id: string): (Kept & Pick<Single, 'anchored'>) | undefined {
-    const store = this.#store
-    const row = store.get(KEYS.record(id))
+  #find(rows: Rows, id: string): (Kept & Pick<Single, 'anchored'>) | undefined {
+    const row = rows.get(KEYS.record(id))
     if (row === 'trimmed') return undefined
     if (isSingle(row)) return row
     if (isPlace(row)) {
       const [page, index] = row
-      if (this.#page[index]?.id !== id) this.#page = need(store, KEYS.page(page))
+      if (this.#page[index]?.id !== id) this.#page = need(rows, KEYS.page(page))
       return { ...(this.#page[index] as Accepted), place: row }
     }
     const [instrument = '', counter = ''] = id.split('~')
-    for (const it of closedRecords(store, instrument, counter === '' ? null : Number(counter), row?.sequence)) {
+    for (const it of closedRecords(rows, instrument, counter === '' ? null : Number(counter), row?.sequence)) {
       if (it.id === id) return it
     }
     return undefined
@@ -94,9 +93,11 @@ export class Proofs {
   /** Several records share a counter if they have different keys or streams, or if the instrument has repeated it. */
   async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
     const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
-    const ids = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
-    for (const { id } of closedRecords(this.#store, instrument, counter))
-      if (ids.add(id).size >= SAME_COUNTER_MAX) break
+    const ids = await this.#store.read((closed) => {
+      const all = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
+      for (const { id } of closedRecords(closed, instrument, counter)) if (all.add(id).size >= SAME_COUNTER_MAX) break
+      return all
+    })
     const found = await Promise.all([...ids].sort().map((id) => this.byId(id)))
     return found.filter((it) => it !== undefined)
   }
@@ -111,7 +112,7 @@ export class Proofs {
     const { receipt, height } = anchored
     if (inBatch === undefined) return receipt
     const { batch, index } = inBatch
-    const path = this.#tree(batch).path(index)
+    const path = (await this.#tree(batch)).path(index)
     const state = await this.#client
       .stateFile(instrumentStateKey(accepted.instrument), { minHeight: height })
       .catch((cause: Error) => {
@@ -124,10 +125,10 @@ export class Proofs {
     return fleetRecordFile(accepted, { index, path, receipt, state })
   }
 
-  #tree(batch: Batch): PagedTree {
+  async #tree(batch: Batch): Promise<PagedTree> {
     // After a recovery, other pages can have the same root.
     const key = `${batch.firstPage} ${batch.root}`
-    const tree = this.#trees.get(key) ?? treeOf(this.#store, batch)
+    const tree = this.#trees.get(key) ?? (await treeOf(this.#store, batch))
     this.#trees.set(key, tree)
     const [oldest = ''] = this.#trees.keys()
     if (this.#trees.size > TREES_KEPT) this.#trees.delete(oldest)

@@ -10,9 +10,9 @@ import { judgedTime, judgeKey } from '../domain/pki/record-verdict.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, timeOf } from './archive/archive-store.js'
 import { buildClosing } from './archive/close.js'
-import { LevelArchive } from './store/level-archive.js'
-import { type Anchored, KEYS, RANGES } from './store/rows.js'
-import { need, type Store } from './store/store.js'
+import { RowArchive } from './store/row-archive.js'
+import { type Anchored, KEYS, pagesOf, RANGES } from './store/rows.js'
+import type { Store } from './store/store.js'
 
 /** Describes the records of batches as `pki.anchor` describes a single one, so that both fit one table. */
 
@@ -30,7 +30,7 @@ interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
  * @param store a private copy in `folder`. It gets a closing that the ledger never sees, which sorts the newest records.
  */
 export async function* readingsOfBatches(store: Store, folder: string, period: Period): AsyncGenerator<object> {
-  const archive = new LevelArchive(store, folder)
+  const archive = new RowArchive(store, folder)
   const close = async (): Promise<unknown> =>
     buildClosing(archive, (await archive.openCut()) ?? (await archive.cut(0)), new AbortController().signal)
   await archive.settle()
@@ -38,9 +38,8 @@ export async function* readingsOfBatches(store: Store, folder: string, period: P
   await close()
   const blocks = await blocksOfPages(store)
   for await (const keys of store.keys(RANGES.instruments, AT_ONCE)) {
-    for (const key of keys) {
-      const instrument = need(store, key)
-      const erased = store.get(KEYS.erasures(instrument.instrument)) ?? []
+    for (const instrument of await store.needAll(keys)) {
+      const erased = (await store.get(KEYS.erasures(instrument.instrument))) ?? []
       yield* eventsOf(instrument, await recordsOf(archive, instrument.instrument, period), erased, blocks)
     }
   }
@@ -49,10 +48,14 @@ export async function* readingsOfBatches(store: Store, folder: string, period: P
 async function blocksOfPages(store: Store): Promise<ReadonlyMap<number, PageBlock>> {
   const blocks = new Map<number, PageBlock>()
   for await (const keys of store.keys(RANGES.batchesFrom(0), AT_ONCE)) {
-    for (const { firstPage, lastPage, height, timeMs, receipt, organization } of keys.map((key) => need(store, key))) {
+    for (const { firstPage, lastPage, height, timeMs, receipt, organization } of await store.needAll(keys)) {
       const transactionIndex = (JSON.parse(receipt) as { readonly proof: { readonly index: number } }).proof.index
-      for (let page = firstPage, start = 0; page <= lastPage; start += need(store, KEYS.leaves(page++)).count) {
-        blocks.set(page, { height, timeMs, transactionIndex, organization, start })
+      let start = 0
+      for (const [index, { count }] of (
+        await store.needAll(pagesOf({ firstPage, lastPage }).map(KEYS.leaves))
+      ).entries()) {
+        blocks.set(firstPage + index, { height, timeMs, transactionIndex, organization, start })
+        start += count
       }
     }
   }

@@ -54,7 +54,7 @@ export class Trimmer {
     const untilMs = (await this.#timeOf(height)) - keepMs
     const trimRecords = async (): Promise<boolean> =>
       (await expireClosing(this.#archive, this.#modules, untilMs)) || (await this.#trimUnclosed(untilMs))
-    return [keeper.isIdle && (await keeper.exclusively(trimRecords)), await this.#trimAside(untilMs)].includes(true)
+    return [await keeper.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
   }
 
   async #timeOf(height: Height): Promise<TimeMs> {
@@ -68,10 +68,10 @@ export class Trimmer {
   async #trimUnclosed(untilMs: TimeMs): Promise<boolean> {
     const { store, logger, totals, trouble } = this.#modules
     const key = KEYS.done(store.counts.done.first)
-    const done = store.get(key)
+    const done = await store.get(key)
     if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
     // A row has none after a recovery has taken all its records.
-    const newest = anchorsOf(store, done).toSorted((a, b) => b.height - a.height)[0]
+    const newest = (await store.read((rows) => anchorsOf(rows, done))).toSorted((a, b) => b.height - a.height)[0]
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {
       trouble.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
@@ -106,7 +106,7 @@ export class Trimmer {
       holds.some(
         ({ instrument, fromMs, toMs }) => instrument === it.instrument && timeOf(it) >= fromMs && timeOf(it) <= toMs,
       )
-    for (const records of recordsIn(this.#modules.store, done)) if (records.some(isHeld)) return true
+    for await (const records of recordsIn(this.#modules.store, done)) if (records.some(isHeld)) return true
     return false
   }
 

@@ -1,7 +1,8 @@
+import { EtalonError } from '../base/errors.js'
 import type { Logger } from '../ports.js'
 
 /** The parts of a gateway that can fail for a while. */
-export const PARTS = ['network', 'folder', 'mqtt', 'archive'] as const
+export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting'] as const
 export type Part = (typeof PARTS)[number]
 
 /** What an operator should know although the gateway works. docs/how-to/run-a-gateway.md explains each kind. */
@@ -17,6 +18,9 @@ export const WARNINGS = [
   'not-closing',
   'personal-data',
   'held',
+  'not-deleting',
+  'lost-commits',
+  'missing-records',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 
@@ -24,11 +28,15 @@ export type Warning = (typeof WARNINGS)[number]
  * Time for which a warning of a gateway stands after its cause was last seen.
  * @limit ms: It remains only in the log.
  */
-const WARNING_MS = 43_200_000
+export const WARNING_MS = 43_200_000
+
+export const isOfDatabase = (error: unknown): error is EtalonError =>
+  error instanceof EtalonError && error.code.startsWith('gateway/database-')
 
 /** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */
 export class Trouble {
-  readonly problems = new Map<Part, string>()
+  /** By the part that met the problem. */
+  readonly #problems = new Map<Part, readonly [cause: Part, text: string]>()
   readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()
   readonly #logger: Logger
 
@@ -36,15 +44,24 @@ export class Trouble {
     this.#logger = logger
   }
 
-  report(part: Part, error: unknown): void {
-    const { code, message = String(error) } = error as NodeJS.ErrnoException
-    const problem = code === undefined || message.includes(code) ? message : `${code}: ${message}`
-    if (this.problems.get(part) !== problem) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
-    this.problems.set(part, problem)
+  /** By the part that causes them. */
+  get problems(): ReadonlyMap<Part, string> {
+    return new Map(this.#problems.values())
   }
 
-  clear(part: Part): void {
-    if (this.problems.delete(part)) this.#logger.info({ part }, 'a part recovered')
+  report(origin: Part, error: unknown): void {
+    const { code, message = String(error) } = error as NodeJS.ErrnoException
+    const problem = typeof code !== 'string' || message.includes(code) ? message : `${code}: ${message}`
+    const part = isOfDatabase(error) ? 'database' : origin
+    const isKnown = [...this.#problems.values()].some((it) => it[0] === part && it[1] === problem)
+    if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
+    this.#problems.set(origin, [part, problem])
+  }
+
+  clear(origin: Part): void {
+    const [part] = this.#problems.get(origin) ?? []
+    this.#problems.delete(origin)
+    if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a part recovered')
   }
 
   /** The texts of the warnings that stand, by kind. */

@@ -1,5 +1,5 @@
 import { energyValuesOf, exactText } from '../client/series/values.js'
-import type { SignedRecord } from '../domain/pki/signed-record.js'
+import type { BareRecord, SignedRecord } from '../domain/pki/signed-record.js'
 import { compareDecimals, parseDecimal } from '../formats/frozen/decimal.js'
 import { isWithin, type Selection, timeOf } from './archive/archive-store.js'
 import {
@@ -25,6 +25,23 @@ const GAPS_MAX = 256
 const WATCHED_REGISTERS_MAX = 16
 
 const NONE: readonly FindingCode[] = []
+
+/** What the watch needs to know of a record's content. It passes between threads as JSON. */
+export interface Traits {
+  readonly countsTransactions: boolean | undefined
+  readonly firstCounter: number | undefined
+  readonly isOfTransaction: boolean
+  readonly values: readonly (readonly [register: string, kWh: string, isBegin: boolean])[]
+}
+
+export const traitsOf = (record: BareRecord, signed: SignedRecord): Traits => ({
+  countsTransactions: signed.countsTransactions,
+  firstCounter: signed.firstCounter,
+  isOfTransaction: signed.readings.some((it) => it.reason),
+  values: energyValuesOf(record, signed)
+    .filter(({ hasError }) => !hasError)
+    .map(({ register, kWh, marks }) => [register, exactText(kWh), marks === 'begin']),
+})
 
 const has = (ranges: readonly CounterRange[], counter: number): boolean =>
   ranges.some(([low, high]) => counter >= low && counter <= high)
@@ -70,7 +87,7 @@ export class Watch {
   }
 
   /** Notes a record that the store did not have. @returns what it reveals */
-  note(accepted: Accepted, signed: SignedRecord): readonly FindingCode[] {
+  note(accepted: Accepted, traits: Traits): readonly FindingCode[] {
     const { id, instrument, key, stream, counter } = accepted
     if (counter === null) return NONE
     const streams = this.#streams(instrument)
@@ -84,9 +101,9 @@ export class Watch {
         this.#change.delete(KEYS.noted(id))
         return NONE
       }
-      if (signed.countsTransactions !== true && counter >= (exactFrom ?? 0)) found.push('counter-conflict')
+      if (traits.countsTransactions !== true && counter >= (exactFrom ?? 0)) found.push('counter-conflict')
     } else {
-      ranges = withRange(ranges, [Math.min(counter, signed.firstCounter ?? counter), counter])
+      ranges = withRange(ranges, [Math.min(counter, traits.firstCounter ?? counter), counter])
       if (ranges.length > seen.ranges.length && seen.ranges.length > 0) found.push('counter-gap')
       if (ranges.length > 1 || seen.ranges.length > 1) this.#listGaps(accepted, gapsIn(seen.ranges), gapsIn(ranges))
       const [first, second] = ranges
@@ -98,8 +115,8 @@ export class Watch {
     const isNewest = counter >= highest
     const values = isNewest ? { ...seen.values } : seen.values
     // After a gap, the begin of a transaction may be missing, at which a register can start again.
-    const isComparable = counter > highest && (found.length === 0 || signed.readings.every((it) => !it.reason))
-    if (isNewest && decreases(values, accepted, signed) && isComparable) found.push('value-decreasing')
+    const isComparable = counter > highest && (found.length === 0 || !traits.isOfTransaction)
+    if (isNewest && decreases(values, traits) && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
     const timeMs = isNewest ? timeOf(accepted) : seen.timeMs
     streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
@@ -143,13 +160,13 @@ export class Watch {
 }
 
 /** Puts the values of a record in the place of the last ones. @returns whether one is lower */
-function decreases(last: Record<string, string>, { record }: Accepted, signed: SignedRecord): boolean {
+function decreases(last: Record<string, string>, { values }: Traits): boolean {
   let isLower = false
-  for (const { register, kWh, marks, hasError } of energyValuesOf(record, signed)) {
-    const before = parseDecimal(last[register] ?? '')
-    if (hasError || (before === undefined && Object.keys(last).length >= WATCHED_REGISTERS_MAX)) continue
-    if (before !== undefined && marks !== 'begin' && compareDecimals(kWh, before) < 0) isLower = true
-    last[register] = exactText(kWh)
+  for (const [register, kWh, isBegin] of values) {
+    const [before, now] = [parseDecimal(last[register] ?? ''), parseDecimal(kWh)]
+    if (before === undefined && Object.keys(last).length >= WATCHED_REGISTERS_MAX) continue
+    if (before !== undefined && now !== undefined && !isBegin && compareDecimals(now, before) < 0) isLower = true
+    last[register] = kWh
   }
   return isLower
 }

@@ -14,8 +14,8 @@ import { listRecords } from '../../src/gateway/archive/list.js'
 import { expireClosing } from '../../src/gateway/archive/retention.js'
 import { keyHashOf, prefixOf, proofIn } from '../../src/gateway/archive/tree.js'
 import { Totals } from '../../src/gateway/metrics.js'
-import { LevelArchive } from '../../src/gateway/store/level-archive.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
+import { RowArchive } from '../../src/gateway/store/row-archive.js'
 import { KEYS } from '../../src/gateway/store/rows.js'
 import { createLogger } from '../../src/node/logger.js'
 import { fixtureCopies } from '../stored/support.js'
@@ -39,7 +39,7 @@ const newPlace = (): string => join(root, String(folders++))
 async function openLevel(folder: string, network = 'network'): Promise<Opened> {
   const { store } = await openStore(folder, network)
   return {
-    archive: new LevelArchive(store, folder),
+    archive: new RowArchive(store, folder),
     anchor: (records, instruments) =>
       store.update((change) => {
         const { counts } = change
@@ -51,9 +51,10 @@ async function openLevel(folder: string, network = 'network'): Promise<Opened> {
         Object.assign(counts, { instruments, paged: 0, pages: { first: counts.pages.next, next: counts.pages.next } })
       }),
     killAfter(writes) {
-      const update = store.update.bind(store)
+      const { engine } = store
+      const write = engine.write.bind(engine)
       let left = writes
-      store.update = (task) => (left-- > 0 ? update(task) : Promise.reject(new Error('killed')))
+      engine.write = (task) => (left-- > 0 ? write(task) : Promise.reject(new Error('killed')))
     },
     close: () => store.close(),
   }

@@ -249,7 +249,7 @@ describe('the archive of a gateway', () => {
   it('is not closed by a second gateway, which still anchors', async () => {
     const meter = await world.enrol()
     const second = await world.start({ closeEveryMs: 200 })
-    expect(await second.warning('not-closing')).toContain('this folder does not hold it')
+    expect(await second.warning('not-closing')).toContain('this gateway does not hold it')
     await second.deliver(hourly(meter, 1))
     expect(await world.verify(await second.proof(at(meter.instrument, 1)))).toMatchObject({ valid: true })
     expect(await second.json('/v1/closings', 'POST')).toMatchObject({ status: 409, code: 'gateway/other-archive' })

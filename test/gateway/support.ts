@@ -1,7 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
+import { Postgres } from '../../bench/feed/postgres.js'
 import {
   type ClientOptions,
   EtalonClient,
@@ -12,7 +13,7 @@ import {
 } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../src/gateway/gateway.js'
-import type { Outcome } from '../../src/gateway/sorter.js'
+import type { Outcome } from '../../src/gateway/sorting/placing.js'
 import type { Logger } from '../../src/ports.js'
 import { verifyEvidence } from '../../src/verify/index.js'
 import { inProcess } from '../cli/support.js'
@@ -61,6 +62,9 @@ export function during({ instrument }: Meter, route: string, from: number, to: n
 export const codesOf = ({ findings }: SeriesVerdict): readonly string[] =>
   findings.map(({ code }) => code).filter((code) => code !== 'closed-late')
 
+/** The long tests run some files again with PostgreSQL. A schema then takes the place of each data folder. */
+export const IN_FOLDERS = process.env.ETALON_TEST_STORE !== 'postgres'
+
 export const MODES = ['batch', 'single'] as const
 
 /** Path of the records of an instrument with a counter. */
@@ -95,6 +99,8 @@ export interface Health {
   readonly aside: number
   readonly instruments: number
   readonly closing: object | null
+  readonly leader: boolean
+  readonly members: number
 }
 
 /** Calls the routes of a running gateway. */
@@ -175,11 +181,13 @@ export class Caller {
 export class World {
   nodes: Nodes = undefined as never
   readonly folder = mkdtempSync(join(tmpdir(), 'etalon-gateway-'))
+  postgres: Postgres | undefined
   #callers: Caller[] = []
   #folders = 0
 
-  constructor(replicas = 1) {
+  constructor(replicas = 1, inFolders = IN_FOLDERS) {
     beforeAll(async () => {
+      if (!inFolders) this.postgres = await Postgres.start()
       this.nodes = await Nodes.start(replicas, { organizations: 4 })
     })
     afterEach(async () => {
@@ -187,6 +195,7 @@ export class World {
     })
     afterAll(async () => {
       await this.nodes.close(false)
+      await this.postgres?.remove()
       rmSync(this.folder, { recursive: true })
     })
   }
@@ -210,6 +219,8 @@ export class World {
     const http = { host: '127.0.0.1', port: 0, tokens: {} }
     const defaults = { mode: 'batch', batchSize: 100, waitMs: 0, backlogMax: 1_000, passMs: 25, http } as const
     const all = { ...defaults, data: this.newFolder(), outcomeWaitMs: 200_000, ...options }
+    const isMapped = !IN_FOLDERS && !all.data.startsWith('postgres:')
+    if (isMapped) Object.assign(all, { data: this.postgres?.url(), schema: `folder_${basename(all.data)}` })
     const network = { client, organization: 'utility', urls: this.urls }
     const log: LogLine[] = []
     const write: Logger['info'] = (fields, message) => void log.push({ ...fields, message })

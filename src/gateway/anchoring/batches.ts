@@ -9,19 +9,25 @@ import {
 import { nativeSuite } from '../../crypto/native.js'
 import { GROUP_SIZE } from '../inbox.js'
 import type { Network } from '../network.js'
-import { type Accepted, type Batch, KEYS } from '../store/rows.js'
-import { type Change, need, type Rows, type Store } from '../store/store.js'
+import { type Accepted, type Batch, KEYS, numbersIn, pagesOf } from '../store/rows.js'
+import { type Change, need, type Store } from '../store/store.js'
 import { type AnchoringEvents, anchoredBy } from './anchored.js'
 
 const HASH_BYTES = 32
+const PAGES_AT_ONCE = 32
 
 /** Queues records for batches. They are stored in pages, and a batch consists of whole pages. */
-export function addPages(change: Change, records: readonly Accepted[], batchSize: number): void {
+export function addPages(
+  change: Change,
+  records: readonly Accepted[],
+  batchSize: number,
+  hashes: readonly Uint8Array[] = records.map((it) => fleetLeaf(nativeSuite.sha256, it)),
+): void {
   const pageSize = Math.min(batchSize, 2 * GROUP_SIZE)
   for (let at = 0; at < records.length; at += pageSize) {
     const entries = records.slice(at, at + pageSize)
     const page = change.counts.pages.next++
-    const leaves = Buffer.concat(entries.map((entry) => fleetLeaf(nativeSuite.sha256, entry))).toString('base64')
+    const leaves = Buffer.concat(hashes.slice(at, at + pageSize)).toString('base64')
     change.put(KEYS.page(page), entries)
     change.put(KEYS.leaves(page), { count: entries.length, writtenMs: Date.now(), leaves })
     for (const [index, { id }] of entries.entries()) change.put(KEYS.record(id), [page, index])
@@ -35,12 +41,12 @@ export interface PagedTree extends FleetBatch {
   readonly starts: ReadonlyMap<number, number>
 }
 
-export function treeOf(rows: Rows, { firstPage, lastPage }: Pick<Batch, 'firstPage' | 'lastPage'>): PagedTree {
+export async function treeOf(store: Store, span: Pick<Batch, 'firstPage' | 'lastPage'>): Promise<PagedTree> {
   const leaves: Uint8Array[] = []
   const starts = new Map<number, number>()
-  for (let page = firstPage; page <= lastPage; page++) {
-    starts.set(page, leaves.length)
-    const bytes = Buffer.from(need(rows, KEYS.leaves(page)).leaves, 'base64')
+  for (const page of await store.needAll(pagesOf(span).map(KEYS.leaves))) {
+    starts.set(span.firstPage + starts.size, leaves.length)
+    const bytes = Buffer.from(page.leaves, 'base64')
     for (let at = 0; at < bytes.length; at += HASH_BYTES) leaves.push(bytes.subarray(at, at + HASH_BYTES))
   }
   return { ...fleetBatchOf(nativeSuite.sha256, leaves), starts }
@@ -76,7 +82,8 @@ export class Batches {
    * @returns whether there was one
    */
   async anchor(hurriedPages: number): Promise<boolean> {
-    const begun = this.#store.get(KEYS.sealed)
+    if (this.#store.counts.paged === 0) return false
+    const begun = await this.#store.get(KEYS.sealed)
     const batch = begun ?? (await this.#seal(hurriedPages))
     if (batch === undefined) return false
     const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
@@ -104,17 +111,18 @@ export class Batches {
     const store = this.#store
     const { batchSize, waitMs } = this.#options
     const { paged, pages } = store.counts
-    if (paged === 0) return undefined
-    const first = need(store, KEYS.leaves(pages.first))
-    if (paged < batchSize && pages.first >= hurriedPages && Math.abs(Date.now() - first.writtenMs) < waitMs)
-      return undefined
-    let lastPage = pages.first
-    for (let { count } = first; lastPage + 1 < pages.next; lastPage++) {
-      count += need(store, KEYS.leaves(lastPage + 1)).count
-      if (count > batchSize) break
+    const { writtenMs } = await store.read((rows) => need(rows, KEYS.leaves(pages.first)))
+    if (paged < batchSize && pages.first >= hurriedPages && Math.abs(Date.now() - writtenMs) < waitMs) return undefined
+    let lastPage = pages.first - 1
+    for (let count = 0; count < batchSize && lastPage + 1 < pages.next; ) {
+      const numbers = numbersIn({ first: lastPage + 1, next: Math.min(lastPage + 1 + PAGES_AT_ONCE, pages.next) })
+      for (const page of await store.needAll(numbers.map(KEYS.leaves))) {
+        if (count === 0 || count + page.count <= batchSize) lastPage += 1
+        count += page.count
+      }
     }
     const span = { firstPage: pages.first, lastPage }
-    const batch = { ...span, ...treeOf(store, span).statement, organization: this.#network.organization }
+    const batch = { ...span, ...(await treeOf(store, span)).statement, organization: this.#network.organization }
     await store.update((change) => change.put(KEYS.sealed, batch))
     return batch
   }

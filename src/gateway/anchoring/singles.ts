@@ -68,10 +68,11 @@ export class Singles {
     const isFromStart = this.#after === RANGES.turns.gt
     const [last] = turns[IN_FLIGHT_MAX - 1] ?? []
     this.#after = last === undefined ? RANGES.turns.gt : afterTurnsOf(last)
-    const due = turns
-      .flatMap(([turn, id]) => singlesIn(store, [id]).map((single) => ({ turn, single })))
-      // A time in the future shows that the clock was set back.
-      .filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
+    const waiting = await store.read((rows) =>
+      turns.flatMap(([turn, id]) => singlesIn(rows, [id]).map((single) => ({ turn, single }))),
+    )
+    // A time in the future shows that the clock was set back.
+    const due = waiting.filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
     if (due.length === 0) return last !== undefined || !isFromStart
     const encoded = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
     const flights = await store.update((change) => {

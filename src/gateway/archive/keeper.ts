@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import { Turns } from '../../ledger/turns.js'
 import type { TimeMs } from '../../types/index.js'
 import type { Observed } from '../metrics.js'
 import type { Network } from '../network.js'
+import { pause } from '../pause.js'
 import type { ArchiveStore, Closing, Erasure, Selection } from './archive-store.js'
 import { buildClosing } from './close.js'
 import { currentArchive, newArchiveId, publish } from './publish.js'
@@ -34,6 +34,13 @@ export interface Intake {
 const isSame = (a: Selection, b: Selection): boolean =>
   a.instrument === b.instrument && a.fromMs === b.fromMs && a.toMs === b.toMs
 
+/** Returns the newest closing that the ledger has. */
+export async function newestFinal(store: ArchiveStore): Promise<Closing | undefined> {
+  const { closed } = await store.books()
+  const newest = await store.closing(closed)
+  return newest?.final === undefined ? await store.closing(closed - 1) : newest
+}
+
 /** Makes all changes to an archive, one at a time: closings, erasures and holds. Records keep arriving meanwhile. */
 export class Keeper {
   readonly #options: KeeperOptions
@@ -45,7 +52,6 @@ export class Keeper {
   /** Waiting for the network must not hold up an erasure, so these have turns of their own. */
   readonly #publishing = new Turns()
   readonly #closing = new Turns()
-  #waiting = 0
 
   /** @param signal ends the work of the keeper. The next start continues it */
   constructor(
@@ -61,21 +67,13 @@ export class Keeper {
     this.#signal = signal
   }
 
-  get isIdle(): boolean {
-    return this.#waiting === 0
-  }
-
   /** Runs a task while nothing else changes the archive, and after all that was interrupted is complete. */
   exclusively<T>(task: () => Promise<T>): Promise<T> {
-    this.#waiting += 1
-    const run = async (): Promise<T> => {
+    return this.#turns.write(async () => {
       await this.#store.settle()
       const cut = await this.#store.openCut()
       if (cut !== undefined) await buildClosing(this.#store, cut, this.#signal)
       return await task()
-    }
-    return this.#turns.write(run).finally(() => {
-      this.#waiting -= 1
     })
   }
 
@@ -111,7 +109,7 @@ export class Keeper {
         hasFailed = true
         checkIn(signal.aborted || this.#report(error) ? CHECK_PASSES : RETRY_PASSES)
       }
-      await sleep(passMs, undefined, { signal }).catch(() => undefined)
+      await pause(passMs, signal)
     }
   }
 
@@ -156,10 +154,8 @@ export class Keeper {
   }
 
   async #showNewest(): Promise<void> {
-    const { closed } = await this.#store.books()
     const { totals } = this.#observed
-    const newest = await this.#store.closing(closed)
-    totals.closing = newest?.final === undefined ? await this.#store.closing(closed - 1) : newest
+    totals.closing = await newestFinal(this.#store)
   }
 
   /**

@@ -41,7 +41,7 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
     } else {
       const archive = current?.archive ?? 0
       if (archive !== books.replaces) {
-        const message = `the current archive of ${organization} is number ${archive}, and this folder does not hold it`
+        const message = `the current archive of ${organization} is number ${archive}, and this gateway does not hold it`
         throw new EtalonError('gateway/other-archive', message)
       }
       if (!opens && own === 0) return
@@ -84,4 +84,4 @@ async function confirm(
 }
 
 const behind = (cause: string): EtalonError =>
-  new EtalonError('gateway/archive-behind', `the data folder is behind the ledger: ${cause}`)
+  new EtalonError('gateway/archive-behind', `the archive is behind the ledger: ${cause}`)

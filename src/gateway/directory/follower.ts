@@ -1,18 +1,21 @@
 import { EtalonError } from '../../base/errors.js'
 import type { QueryArgs, QueryResult } from '../../client/typed.js'
-import type { ProvenBlockDocument } from '../../codec/proven-block.js'
 import { isSameJson } from '../../codec/same-json.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
+import type { Logger } from '../../ports.js'
 import type { Height } from '../../types/index.js'
 import { retryAwaiting } from '../aside.js'
 import { type Network, witnessesOf } from '../network.js'
+import { type DatedEvent, missingIn, noteMissing } from '../sharing/losses.js'
 import { KEYS, RANGES } from '../store/rows.js'
 import type { Store } from '../store/store.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
 /** Blocks that are requested at the same time. */
 const BLOCKS_AT_ONCE = 8
+/** Blocks after which the position is stored. */
+const BLOCKS_PER_WRITE = 32
 /** Missed blocks up to which it is always cheap enough to read them. */
 const FEW_BLOCKS = 100
 /** Rows of the directory that are deleted in one write. */
@@ -27,23 +30,33 @@ const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anch
 export class Follower {
   readonly #store: Store
   readonly #network: Network
+  readonly #logger: Logger
 
-  constructor(store: Store, network: Network) {
+  constructor(store: Store, network: Network, logger: Logger) {
+    this.#logger = logger
     this.#store = store
     this.#network = network
   }
 
-  /** Makes the directory reflect every block that is final now. Continues where an interrupted call ended. */
-  async catchUp(): Promise<void> {
+  /**
+   * Makes the directory reflect every block that is final now. Continues where an interrupted call ended.
+   * @param compares whether to look in each block for records of the organization that the store lacks
+   */
+  async catchUp(compares = false): Promise<void> {
     const tip = await this.#network.client.height()
-    const { height, filling, instruments } = this.#store.counts
+    const { height, filling, instruments, aside } = this.#store.counts
+    if (aside > 0) await retryAwaiting(this.#store)
     // A block costs about as much as a page of instruments.
-    const isFar = height === null || tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX)
+    const isFar = height === null || (!compares && tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX))
     if (filling !== null || isFar) await this.#fill(tip)
     try {
-      await this.#follow(tip)
+      await this.#follow(tip, compares)
     } catch (error) {
       if (!(error instanceof EtalonError && error.code === 'block/pruned')) throw error
+      this.#logger.warn(
+        { after: height ?? 0, to: tip },
+        'skipped blocks that are pruned, and listed all instruments again',
+      )
       await this.#fill(tip)
     }
   }
@@ -51,7 +64,9 @@ export class Follower {
   /** Forgets all instruments, and lists them again. A recovery can undo registrations, which no block does. */
   async startOver(): Promise<void> {
     const store = this.#store
-    await store.update(({ counts }) => Object.assign(counts, { height: null, filling: null, instruments: 0 }))
+    await store.update(({ counts }) =>
+      Object.assign(counts, { admitted: null, height: null, filling: null, instruments: 0 }),
+    )
     for (const range of RANGES.directory) {
       for (let rows = await store.list(range, 1); rows.length > 0; rows = await store.list(range, ROWS_AT_ONCE)) {
         await store.update((change) => {
@@ -76,13 +91,17 @@ export class Follower {
     } while (after !== undefined)
   }
 
-  async #follow(tip: Height): Promise<void> {
-    const { client } = this.#network
-    for (let height = this.#store.counts.height ?? tip; height < tip; ) {
-      const count = Math.min(BLOCKS_AT_ONCE, tip - height)
-      const blocks = await Promise.all(Array.from({ length: count }, (_, i) => client.block(height + 1 + i)))
-      height += count
-      const changed = [...new Set(blocks.flatMap(changedIn))]
+  async #follow(tip: Height, compares: boolean): Promise<void> {
+    const { client, organization } = this.#network
+    const from = (this.#store.counts.height ?? tip) + 1
+    if (from > tip) return
+    let events: DatedEvent[] = []
+    for await (const { height, transactions } of client.blocks({ from, to: tip, ahead: BLOCKS_AT_ONCE })) {
+      for (const event of transactions.flatMap((it) => it.events)) events.push({ ...event, height })
+      if (height < tip && height % BLOCKS_PER_WRITE !== 0) continue
+      const changed = [...new Set(changedIn(events))]
+      const missing = compares ? await missingIn(this.#store, organization, events) : []
+      events = []
       while (changed.length > 0) {
         const found = await this.#ask('lookUp', { instruments: changed.slice(0, PAGE_MAX) }, height)
         if (found.length === 0) throw new EtalonError('client/unproven', `the answer lacks ${changed[0]}`)
@@ -91,6 +110,7 @@ export class Follower {
       }
       await this.#store.update(({ counts }) => {
         counts.height = height
+        noteMissing(counts.sharing, missing)
       })
     }
   }
@@ -109,23 +129,24 @@ export class Follower {
   /** Copies instruments into the directory, and retries the records that waited for them. */
   async #copy(records: readonly InstrumentRecord[]): Promise<void> {
     const store = this.#store
-    const changed = records.filter((record) => !isSameJson(store.get(KEYS.instrument(record.instrument)), record))
-    if (changed.length === 0) return
-    // In this order, because after a crash in between the instruments must still count as changed.
-    await retryAwaiting(
-      store,
-      changed.flatMap((record) => [idName(record.instrument), ...namesOf(record)]),
-    )
-    await store.update((change) => {
+    const keys = records.map(({ instrument }) => KEYS.instrument(instrument))
+    const isAwaited = await store.update((change) => {
+      const changed = records.filter((record) => !isSameJson(change.get(KEYS.instrument(record.instrument)), record))
       for (const record of changed) putInstrument(change, record)
-    })
+      if (changed.length === 0 || change.counts.aside === 0) return false
+      change.put(
+        KEYS.changedNames,
+        changed.flatMap((record) => [idName(record.instrument), ...namesOf(record)]),
+      )
+      return true
+    }, keys)
+    if (isAwaited) await retryAwaiting(store)
   }
 }
 
-/** Returns the instruments whose record a block has changed. */
-function changedIn({ transactions }: ProvenBlockDocument): readonly string[] {
-  return transactions
-    .flatMap(({ events }) => events)
+/** Returns the instruments whose record these events have changed. */
+function changedIn(events: readonly DatedEvent[]): readonly string[] {
+  return events
     .filter(({ name }) => name.startsWith('pki/') && !OF_RECORDS.has(name))
     .flatMap(({ data }) => (data as { readonly instrument?: string }).instrument ?? [])
 }

@@ -43,9 +43,12 @@ export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }
   if (jws !== undefined && !isProblem(jws) && jws.subject !== undefined) yield idName(jws.subject)
 }
 
+/** Returns the one id that a name stands for, if it needs no look at the directory. */
+export const idIn = (name: string): readonly string[] | undefined =>
+  name.startsWith(ID) ? [name.slice(ID.length)] : undefined
+
 /** Returns the ids of the instruments that may have a name. */
-export const idsOf = (rows: Rows, name: string): readonly string[] =>
-  name.startsWith(ID) ? [name.slice(ID.length)] : (rows.get(KEYS.name(name)) ?? [])
+export const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
 
 /** Adds an instrument to the directory, or replaces it. The ledger never takes a name away from it. */
 export function putInstrument(change: Change, record: InstrumentRecord): void {

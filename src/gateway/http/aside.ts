@@ -19,8 +19,8 @@ interface Selection {
 /** The routes that list, retry and discard what was set aside. */
 export function asideRoutes(app: FastifyInstance, observed: Observed): void {
   const { store } = observed
-  const entryOf = (number = ''): Aside => {
-    const entry = store.get(KEYS.aside(wholeNumber('the number of the entry', number)))
+  const entryOf = async (number = ''): Promise<Aside> => {
+    const entry = await store.get(KEYS.aside(wholeNumber('the number of the entry', number)))
     if (entry === undefined) throw new EtalonError('gateway/not-found', `nothing is set aside as ${number}`)
     return entry
   }
@@ -35,7 +35,7 @@ export function asideRoutes(app: FastifyInstance, observed: Observed): void {
     async (request: { params: Selection['Params']; query: Selection['Querystring'] }) => {
       const { number } = request.params
       let count = 0
-      for await (const page of number === undefined ? selected(request.query) : [[entryOf(number)]]) {
+      for await (const page of number === undefined ? selected(request.query) : [[await entryOf(number)]]) {
         const numbers = page.map((entry) => entry.number)
         if (numbers.length > 0) count += await action(numbers)
       }
@@ -48,7 +48,7 @@ export function asideRoutes(app: FastifyInstance, observed: Observed): void {
     return { entries: entries.slice(0, LISTED_MAX), after: entries[LISTED_MAX - 1]?.number ?? null }
   })
   app.get<Selection>('/v1/aside/:number', async ({ params }) => {
-    const entry = entryOf(params.number)
+    const entry = await entryOf(params.number)
     return { ...summaryOf(entry), text: entry.delivery.text }
   })
   for (const path of ['/v1/aside', '/v1/aside/:number']) {

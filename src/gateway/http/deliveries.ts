@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { EtalonError } from '../../base/errors.js'
 import { recordFileText } from '../../formats/containers/file-text.js'
 import type { InputModules } from '../inputs/input.js'
-import type { Outcome } from '../sorter.js'
+import type { Outcome } from '../sorting/placing.js'
 
 /**
  * Time for which a gateway holds a request whose body is safe, to report what became of each record.
@@ -24,7 +24,7 @@ export function deliveryRoutes(
   waitMs = OUTCOME_WAIT_MS_MAX,
 ): void {
   const onRequest = async (): Promise<void> => {
-    const why = await inbox.whyFull()
+    const why = inbox.failure?.message ?? (await inbox.whyFull())
     if (why !== undefined) throw new EtalonError('gateway/busy', why)
   }
   const handler = async ({ body, params, query, ip }: Request, reply: FastifyReply): Promise<unknown> => {
@@ -33,7 +33,7 @@ export function deliveryRoutes(
     const delivery = { source: `http ${ip}`, receivedMs: Date.now(), text: recordFileText(body), instrument }
     const ticket = query.wait === 'false' || trouble.problems.has('network') ? undefined : randomUUID()
     const sorted = ticket === undefined ? undefined : outcomesOf(tickets, ticket, waitMs)
-    await inbox.accept('http', { ...delivery, ticket })
+    await inbox.offer('http', { ...delivery, ticket })
     const records = await sorted
     return records === undefined ? reply.code(202).send({ records: null }) : { records }
   }

@@ -33,7 +33,9 @@ export function findingRoutes(app: FastifyInstance, store: Store): void {
   app.get<Selection>('/v1/findings', async ({ query }) => {
     const keys: Key<Finding>[] = []
     for await (const page of selected(query)) if (keys.push(...page) >= FINDINGS_LISTED_MAX) break
-    const findings = keys.slice(0, FINDINGS_LISTED_MAX).flatMap((key) => store.get(key) ?? [])
+    const findings = await store.read((rows) =>
+      keys.slice(0, FINDINGS_LISTED_MAX).flatMap((key) => rows.get(key) ?? []),
+    )
     const last = keys[FINDINGS_LISTED_MAX - 1]
     return {
       findings: findings.map(({ timeMs, receivedMs, ...it }) => ({

@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto'
 import type { DataFolder } from '../store/open-store.js'
+import { KEYS, type Key, type SessionNote } from '../store/rows.js'
 
 /**
  * Time after its first connection in which a new gateway gives way to another one with the same default client id.
@@ -12,29 +13,40 @@ const PROBATION_MS = 30_000
  */
 const SIDE_BY_SIDE_MAX = 16
 
+/** Every broker accepts 23 letters and digits. */
+export const derivedId = (purpose: readonly string[], attempt: number): string =>
+  `etalon${hash('sha256', JSON.stringify([...purpose, attempt])).slice(0, 16)}`
+
 /**
  * The name of a gateway's session at the broker. A new data folder derives it from what the gateway takes for whom, so
  * that a replacement finds the queue of a gateway whose folder is lost. Gateways that run side by side with the same
  * options count up until each has an id of its own. From then on, the folder keeps it.
  */
 export class ClientId {
-  readonly #folder: DataFolder
+  readonly #folder: DataFolder | undefined
   readonly #purpose: readonly string[]
   #value: string
   #attempt = 0
   /** Monotonic time until which the id may change. */
   #probationEndMs = 0
 
-  /** @param purpose network, organization and topic filters */
-  constructor(given: string | undefined, folder: DataFolder, purpose: readonly string[]) {
+  /**
+   * @param folder absent with a database, where the id is always given
+   * @param purpose network, organization and topic filters
+   */
+  constructor(given: string | undefined, folder?: DataFolder, purpose: readonly string[] = []) {
     this.#folder = folder
     this.#purpose = purpose
-    this.#value = given ?? folder.id
-    if (given === undefined && folder.isNamed === false) this.moveOn()
+    this.#value = given ?? folder?.id ?? ''
+    if (given === undefined && folder?.isNamed === false) this.moveOn()
   }
 
   get value(): string {
     return this.#value
+  }
+
+  get noteKey(): Key<SessionNote> {
+    return this.#folder === undefined ? KEYS.sessionOf(this.#value) : KEYS.session
   }
 
   /** Whether this start has chosen the id, and another gateway may still turn out to have it. */
@@ -44,17 +56,17 @@ export class ClientId {
 
   /** Whether the folder is of a release that did not note its session. */
   get mayHaveHadSession(): boolean {
-    return this.#folder.isNamed === undefined
+    return this.#folder !== undefined && this.#folder.isNamed === undefined
   }
 
   connected(): void {
     this.#probationEndMs = Math.min(this.#probationEndMs, performance.now() + PROBATION_MS)
   }
 
-  /** Takes the next id. Every broker accepts 23 letters and digits. */
+  /** Takes the next id. */
   moveOn(): void {
-    const id = `etalon${hash('sha256', JSON.stringify([...this.#purpose, this.#attempt++])).slice(0, 16)}`
-    this.#folder.name(id)
+    const id = derivedId(this.#purpose, this.#attempt++)
+    this.#folder?.name(id)
     this.#value = id
     this.#probationEndMs = this.#attempt < SIDE_BY_SIDE_MAX ? Number.POSITIVE_INFINITY : 0
   }

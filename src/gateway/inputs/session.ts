@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import { KEYS } from '../store/rows.js'
+import { pause } from '../pause.js'
 import type { ClientId } from './client-id.js'
 import type { InputModules } from './input.js'
 import { filtersMatching, type Topics } from './topics.js'
@@ -74,9 +74,10 @@ export class Session {
     const { trouble } = this.#modules
     const { pauseMs } = this.#options
     const missing = new Set(this.#options.topics.filters)
-    this.#examine(connack)
-    while (!signal.aborted) {
+    for (let isExamined = false; !signal.aborted; ) {
       try {
+        if (!isExamined) await this.#examine(connack)
+        isExamined = true
         await this.#subscribe(missing, signal)
         this.#wasSubscribed = true
         // Otherwise two gateways with one id would both look healthy half of the time.
@@ -85,17 +86,17 @@ export class Session {
         return trouble.clear('mqtt')
       } catch (error) {
         if (!signal.aborted) trouble.report('mqtt', error)
-        await sleep(pauseMs, undefined, { signal }).catch(() => undefined)
+        await pause(pauseMs, signal)
       }
     }
   }
 
   /** Reports what the broker says of the session. */
-  #examine({ sessionPresent, properties }: Connack): void {
+  async #examine({ sessionPresent, properties }: Connack): Promise<void> {
     const { store, trouble, logger } = this.#modules
     const { clientId } = this.#options
     const id = clientId.value
-    const known = store.get(KEYS.session)?.clientId
+    const known = (await store.get(clientId.noteKey))?.clientId
     logger.info({ clientId: id, resumed: sessionPresent }, 'connected to the broker')
     if (known !== undefined && known !== id && !clientId.isOnProbation) {
       trouble.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
@@ -120,10 +121,10 @@ export class Session {
     const { store, logger } = this.#modules
     const { topics, clientId } = this.#options
     const note = async (filters: readonly string[]): Promise<void> => {
-      await store.update((change) => change.put(KEYS.session, { clientId: clientId.value, filters }))
+      await store.update((change) => change.put(clientId.noteKey, { clientId: clientId.value, filters }))
       signal.throwIfAborted()
     }
-    const known = store.get(KEYS.session)
+    const known = await store.get(clientId.noteKey)
     const old = (known?.filters ?? []).filter((filter) => !topics.filters.includes(filter))
     await note([...topics.filters, ...old])
     const refusals: string[] = []

@@ -5,7 +5,7 @@ import type { Follower } from '../directory/follower.js'
 import { deliveryOf, enqueue } from '../inbox.js'
 import type { Observed } from '../metrics.js'
 import { singlesIn } from '../store/anchored.js'
-import { type Accepted, type Batch, type Done, KEYS, type Mode } from '../store/rows.js'
+import { type Accepted, type Batch, type Done, KEYS, type Mode, pagesOf } from '../store/rows.js'
 import { type Change, need } from '../store/store.js'
 import type { Recoveries } from './recoveries.js'
 
@@ -48,6 +48,8 @@ export class Repair {
       signal.throwIfAborted()
     }
     while (await store.update(returnWaitingPage)) signal.throwIfAborted()
+    // Passes the blocks of the repair, whose roots are not those of the newest batches.
+    await this.#follower.catchUp()
     const { trimmedHeight, recoveries: repaired } = store.counts
     const isBeyondRepair = proven.some(
       (it) => it.height < trimmedHeight && !repaired.some((old) => isSameJson(it, old)),
@@ -69,23 +71,23 @@ export class Repair {
     const key = KEYS.done(number)
     // Requests are served between two rows.
     await new Promise(setImmediate)
-    const done = need(store, key)
+    const done = await store.read((rows) => need(rows, key))
     const isClosed = number < store.counts.closedDone
     const keeping = (ids: readonly string[]): Done => ({ doneMs: done.doneMs, ids })
     if ('batch' in done) {
-      const batch = need(store, KEYS.batch(done.batch.lastPage))
+      const batch = await store.read((rows) => need(rows, KEYS.batch(done.batch.lastPage)))
       if (!this.#recoveries.isLeftBehind(batch)) return 0
       if (isClosed) await this.#batches.anchorAgain(batch)
       else {
         await store.update((change) => {
           returnBatch(change, batch)
           change.put(key, keeping([]))
-        })
+        }, pagesOf(batch).map(KEYS.page))
       }
       logger.warn({ records: batch.count, root: batch.root, height: batch.height }, 'found a batch in a lost block')
       return batch.count
     }
-    const lost = singlesIn(store, done.ids)
+    const lost = (await store.read((rows) => singlesIn(rows, done.ids)))
       .filter(({ anchored }) => anchored !== undefined && this.#recoveries.isLeftBehind(anchored))
       .map((it) => (isClosed ? { ...it, isClosed } : it))
     const ids = lost.map(({ id }) => id)

@@ -7,7 +7,9 @@ import {
   isPlace,
   isSingle,
   KEYS,
+  pagesOf,
   RANGES,
+  type RecordRow,
   type Single,
 } from './rows.js'
 import { type Change, need, type Rows, type Store } from './store.js'
@@ -16,9 +18,14 @@ import { type Change, need, type Rows, type Store } from './store.js'
 
 /** Rows of the index that are read at once. A single record has its receipt. */
 const INDEX_ROWS = 256
+const PAGES_AT_ONCE = 4
 
 export const singlesIn = (rows: Rows, ids: readonly string[]): readonly Single[] =>
   ids.map((id) => rows.get(KEYS.record(id))).filter(isSingle)
+
+/** Returns the keys that `anchorsOf` reads. */
+export const anchorKeys = (done: Done): readonly string[] =>
+  'batch' in done ? [KEYS.batch(done.batch.lastPage)] : done.ids.map(KEYS.record)
 
 export function anchorsOf(rows: Rows, done: Done): readonly Anchored[] {
   if ('batch' in done) return [need(rows, KEYS.batch(done.batch.lastPage))]
@@ -26,11 +33,14 @@ export function anchorsOf(rows: Rows, done: Done): readonly Anchored[] {
 }
 
 /** Yields the records of a row that is not closed, page by page. */
-export function* recordsIn(rows: Rows, done: Done): Generator<readonly (Accepted & Kept)[]> {
-  if (!('batch' in done)) return yield singlesIn(rows, done.ids)
-  for (let page = done.batch.firstPage; page <= done.batch.lastPage; page++) {
-    const records = need(rows, KEYS.page(page))
-    yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
+export async function* recordsIn(store: Store, done: Done): AsyncGenerator<readonly (Accepted & Kept)[]> {
+  if (!('batch' in done)) return yield await store.read((rows) => singlesIn(rows, done.ids))
+  for (let page = done.batch.firstPage; page <= done.batch.lastPage; ) {
+    const pages = pagesOf({ firstPage: page, lastPage: Math.min(page + PAGES_AT_ONCE - 1, done.batch.lastPage) })
+    for (const records of await store.needAll(pages.map(KEYS.page))) {
+      yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
+      page += 1
+    }
   }
 }
 
@@ -38,13 +48,13 @@ export function* recordsIn(rows: Rows, done: Done): Generator<readonly (Accepted
 export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & Kept> {
   let page: { readonly number: number; readonly records: readonly (Accepted | null)[] | undefined } | undefined
   for await (const keys of store.keys(RANGES.records(`${instrument}~`), INDEX_ROWS)) {
-    for (const key of keys) {
-      const row = store.get(KEYS.record(key.slice(KEYS.record('').length)))
+    for (const row of await store.read((rows) => keys.map((key) => rows.get(key) as RecordRow | undefined), keys)) {
       if (isSingle(row)) yield row
       if (!isPlace(row)) continue
-      if (page?.number !== row[0]) page = { number: row[0], records: store.get(KEYS.page(row[0])) }
+      if (page?.number !== row[0]) page = { number: row[0], records: await store.get(KEYS.page(row[0])) }
       const accepted = page.records?.[row[1]]
-      if (accepted) yield { ...accepted, place: row }
+      // A repair may have used the page again since the row was read.
+      if (accepted?.instrument === instrument) yield { ...accepted, place: row }
     }
   }
 }

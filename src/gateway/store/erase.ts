@@ -20,10 +20,10 @@ import { unpack } from '../unpack.js'
 import { dismiss, Watch } from '../watch.js'
 import { unclosedOf } from './anchored.js'
 import { type Accepted, type Delivery, isPlace, isSingle, KEYS, RANGES, type Range } from './rows.js'
-import { putEntries, readRun, summariesOf } from './runs.js'
+import { encodeRun, readRun, summariesOf } from './runs.js'
 import { type Change, need, type Rows, type Store } from './store.js'
 
-/** Erases records from LevelDB. The first write notes the task, so the next start completes an interrupted one. */
+/** Erases records from the store. The first write notes the task, so the next start completes an interrupted one. */
 
 /**
  * Separate periods that are erased of one instrument.
@@ -72,7 +72,7 @@ export async function finishErasure(store: Store): Promise<Erasure> {
     ids.add(it.id)
     if ((it.sent ?? it.anchored) !== undefined) onLedger += 1
   }
-  const summaries = summariesOf(store, instrument).filter((it) => overlaps(selection, it))
+  const summaries = (await store.read((rows) => summariesOf(rows, instrument))).filter((it) => overlaps(selection, it))
   for (const summary of summaries) {
     await store.update((change) => {
       const run = readRun(change, instrument, summary)
@@ -83,13 +83,13 @@ export async function finishErasure(store: Store): Promise<Erasure> {
         deleteId(change, it)
         return { timeMs: it.timeMs, leaf: toHex(leafOf(it)) }
       })
-      putEntries(change, { ...run, entries })
+      change.put(KEYS.run(run.sequence, instrument, run.part), encodeRun(entries))
     })
   }
   const aside = await eraseAside(store, selection)
   await eraseNotes(store, selection)
   const own = (key: string): Range<unknown> => ({ gt: key, lt: `${key}\u007f` })
-  await store.purge([
+  await store.engine.purge([
     ...RANGES.deliveries,
     RANGES.pages,
     ...[KEYS.record(`${instrument}~`), KEYS.noted(`${instrument}~`), KEYS.seen(instrument), `turn/${instrument} `].map(
@@ -106,7 +106,7 @@ export async function finishErasure(store: Store): Promise<Erasure> {
 /** Removes the deliveries that have passed through the inbox from the files. */
 export async function purgeDeliveries(store: Store): Promise<void> {
   const { purgesAsked } = store.counts
-  await store.purge(RANGES.deliveries)
+  await store.engine.purge(RANGES.deliveries)
   await store.update(({ counts }) => {
     counts.isPurgeDue = counts.purgesAsked > purgesAsked
   })
@@ -135,7 +135,9 @@ function eraseUnclosed(change: Change, kept: Kept): void {
 async function eraseAside(store: Store, selection: Selection): Promise<number> {
   let count = 0
   for await (const page of asidePages(store)) {
-    const numbers = page.filter(({ delivery }) => concerns(store, delivery, selection)).map(({ number }) => number)
+    const numbers = await store.read((rows) =>
+      page.filter(({ delivery }) => concerns(rows, delivery, selection)).map(({ number }) => number),
+    )
     if (numbers.length > 0) count += (await takeAside(store, numbers, 'discard')).length
   }
   return count

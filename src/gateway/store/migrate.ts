@@ -1,7 +1,7 @@
 import { readCorrectedRecord } from '../../client/corrected-record.js'
 import { chainTimeOf } from '../../client/series/chain.js'
 import { isProblem } from '../../formats/frozen/problem.js'
-import { Watch } from '../watch.js'
+import { traitsOf, Watch } from '../watch.js'
 import { type Accepted, isSingle, type Key, RANGES, rangeAfter } from './rows.js'
 import type { Store } from './store.js'
 
@@ -24,7 +24,7 @@ export async function migrate(store: Store): Promise<void> {
           const signed = readCorrectedRecord('p256', { ...it.record, instrument: it.instrument })
           if (isProblem(signed)) return { ...it, timeMs: 0 }
           const accepted = { ...it, timeMs: chainTimeOf(signed) }
-          watch.note(accepted, signed)
+          watch.note(accepted, traitsOf(it.record, signed))
           return accepted
         }
         for (const key of keys as readonly Key<unknown>[]) {
@@ -34,7 +34,7 @@ export async function migrate(store: Store): Promise<void> {
           change.counts.migrated = key
         }
         watch.save()
-      })
+      }, keys)
     }
   }
   await store.update(({ counts }) => {

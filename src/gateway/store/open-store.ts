@@ -6,6 +6,7 @@ import { EtalonError } from '../../base/errors.js'
 import { newerText, refuseNewer } from '../../base/formats.js'
 import { copyLiveDatabase } from '../../ledger/live-copy.js'
 import { replaceFile } from '../../node/keystore.js'
+import { LevelEngine } from './level.js'
 import { Store } from './store.js'
 
 const FORMAT = 'etalon-gateway-2'
@@ -29,22 +30,28 @@ interface Marker {
   readonly id: string
   /** `false` until the gateway first uses that name. Absent in a folder of 0.2.0, which may have used it. */
   readonly isNamed?: boolean
+  /** The archive goes on in a database. */
+  readonly isMoved?: boolean
 }
 
 /** The open data folder of a gateway. */
-export interface DataFolder extends Pick<Marker, 'id' | 'isNamed'> {
+export interface DataFolder extends Omit<Marker, 'format'> {
   readonly store: Store
   /** Stores the name at a broker for later starts. */
   name(id: string): void
+  markMoved(): void
 }
 
 /**
  * Opens the data folder of a gateway, or creates it.
+ * @param network without it, the folder must exist, and may be one that was moved
  * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
  */
-export async function openStore(folder: string, network: string): Promise<DataFolder> {
+export async function openStore(folder: string, network?: string): Promise<DataFolder> {
+  if (network === undefined) demandFolder(folder)
   const path = join(folder, MARKER_FILE)
   const found = existsSync(path) ? readMarker(path, network) : undefined
+  if (found?.isMoved === true && network !== undefined) throw movedError(folder)
   mkdirSync(folder, { recursive: true, mode: 0o700 })
   // A store that has lost its files must not pass for a new one, which would anchor records again.
   const createIfMissing = found === undefined
@@ -58,7 +65,8 @@ export async function openStore(folder: string, network: string): Promise<DataFo
   const write = (marker: Marker): void => replaceFile(path, `${JSON.stringify(marker)}\n`)
   const opened = (marker: Marker): DataFolder => ({
     ...marker,
-    store: new Store(level),
+    store: new Store(new LevelEngine(level)),
+    markMoved: () => write({ ...marker, isMoved: true }),
     name: (id) => write({ ...marker, id, isNamed: true }),
   })
   if (found !== undefined) {
@@ -68,7 +76,7 @@ export async function openStore(folder: string, network: string): Promise<DataFo
     return opened(marker)
   }
   // The marker is written before the first row.
-  if ((await level.keys({ limit: 1 }).all()).length > 0) {
+  if (network === undefined || (await level.keys({ limit: 1 }).all()).length > 0) {
     await level.close()
     throw failed(`${folder} has a store, but ${path} is missing`)
   }
@@ -83,17 +91,27 @@ export async function openStore(folder: string, network: string): Promise<DataFo
  * @throws EtalonError `gateway/store-failed`, `release/newer`, and as `copyLiveDatabase`
  */
 export function copyDataFolder(from: string, to: string): string {
-  const path = join(from, MARKER_FILE)
-  if (!existsSync(path) || !existsSync(join(from, STORE_FOLDER, 'CURRENT'))) {
-    throw new EtalonError('gateway/store-failed', `${from} is not the data folder of a gateway`, {
-      remedy: 'Name the folder that `etalon gateway --data` uses.',
-    })
-  }
-  const marker = readMarker(path)
+  demandFolder(from)
+  const marker = readMarker(join(from, MARKER_FILE))
+  if (marker.isMoved === true) throw movedError(from)
   copyLiveDatabase(join(from, STORE_FOLDER), join(to, STORE_FOLDER))
   replaceFile(join(to, MARKER_FILE), `${JSON.stringify(marker)}\n`)
   return marker.network
 }
+
+function demandFolder(folder: string): void {
+  if (existsSync(join(folder, MARKER_FILE)) && existsSync(join(folder, STORE_FOLDER, 'CURRENT'))) return
+  const remedy = 'Name the folder that `etalon gateway --data` uses.'
+  throw new EtalonError('gateway/store-failed', `${folder} is not the data folder of a gateway`, { remedy })
+}
+
+export const movedError = (folder: string): EtalonError =>
+  new EtalonError('gateway/store-failed', `the archive of ${folder} was moved to PostgreSQL`, {
+    remedy: `Pass that database as --data. If it is lost, remove "isMoved" from ${join(folder, MARKER_FILE)}.`,
+  })
+
+/** Returns whether `--data` names a database. */
+export const isDatabase = (data: string): boolean => /^postgres(ql)?:/i.test(data)
 
 function readMarker(path: string, network?: string): Marker {
   const text = readFileSync(path, 'utf8')

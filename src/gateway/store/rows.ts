@@ -156,10 +156,55 @@ export interface Span {
   next: number
 }
 
+/** The queues of deliveries, in the order in which they are read. Retries are older. */
+export const QUEUES = ['retries', 'inbox'] as const
+export type Queue = (typeof QUEUES)[number]
+
+/** The directory is newer than the rows of each queue below these numbers, so they may be judged. */
+export interface Admitted extends Readonly<Record<Queue, number>> {
+  /** Time of the network. */
+  readonly nowMs: TimeMs
+}
+
+/** A request that a gateway has passed on to the leader. */
+export interface Order {
+  readonly member: string
+  readonly duty: string
+  readonly args: readonly unknown[]
+  answer?: { readonly value?: unknown; readonly error?: Reason }
+}
+
+/** What the gateways of one database know of each other. It stays empty in a folder. */
+export interface Sharing {
+  /** Grows with every commit. */
+  version: number
+  /** The gateways that run, each with the version of its last commit. */
+  members: Record<string, number>
+  /** `token` changes with each of its commits as the leader. */
+  leader: { readonly member: string; token: string } | null
+  /** The leader's share of everybody's health. */
+  report: {
+    readonly hasCaughtUp: boolean
+    readonly network?: string | undefined
+    readonly archive?: string | undefined
+  }
+  /** Since when a member has unread files in its folder. */
+  piles: Record<string, TimeMs>
+  orders: Record<string, Order>
+  /** The sessions at brokers by client id. `isOwn`: the member has not merely taken it over from one that is gone. */
+  sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
+  /** When a gateway last found that commits were lost. */
+  lostMs?: TimeMs
+  /** Records of the organization that the ledger has and the database lacks. */
+  missing?: { readonly records: number; readonly first: Height; readonly last: Height; readonly foundMs: TimeMs }
+}
+
 /** Positions and totals. They are written with every change. Those that an earlier release lacks start as in `noCounts`. */
 export interface Counts {
   inbox: Span
   retries: Span
+  /** `null` until the directory is filled, and during a repair. */
+  admitted: Admitted | null
   /** Pages that are in no anchored batch. */
   pages: Span
   done: Span
@@ -199,11 +244,13 @@ export interface Counts {
   isPurgeDue: boolean
   /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
   migrated: string | null
+  sharing: Sharing
 }
 
 export const noCounts = (): Counts => ({
   inbox: { first: 0, next: 0 },
   retries: { first: 0, next: 0 },
+  admitted: null,
   pages: { first: 0, next: 0 },
   done: { first: 0, next: 0 },
   unread: 0,
@@ -228,6 +275,15 @@ export const noCounts = (): Counts => ({
   purgesAsked: 0,
   isPurgeDue: false,
   migrated: null,
+  sharing: {
+    version: 0,
+    members: {},
+    leader: null,
+    report: { hasCaughtUp: false },
+    piles: {},
+    orders: {},
+    sessions: {},
+  },
 })
 
 /** Numbers in keys sort as texts. */
@@ -256,8 +312,13 @@ export const KEYS = {
   /** The batch that is being anchored. */
   sealed: 'sealed' as Key<Batch>,
   session: 'session' as Key<SessionNote>,
-  inbox: (number: number): Key<readonly Delivery[]> => `inbox/${sorted(number)}`,
-  retries: (number: number): Key<readonly Delivery[]> => `retries/${sorted(number)}`,
+  /** Takes the place of `session` in a database. */
+  sessionOf: (clientId: string): Key<SessionNote> => `session/${clientId}`,
+  /** @param member the gateway at which requests wait for the outcomes */
+  queued: (queue: Queue, number: number, member?: string): Key<readonly Delivery[]> =>
+    `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
+  /** Names that have changed in the directory, until the entries that await them are retried. */
+  changedNames: 'changed-names' as Key<readonly string[]>,
   /** `trimmed` remains of a record without a counter. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
@@ -301,7 +362,21 @@ export const KEYS = {
   holds: 'holds' as Key<readonly Selection[]>,
 } as const
 
+/** Returns whether the value of a row is bytes. These are the rows that belong to one closing. */
+export const isBinary = (key: string): boolean => key.startsWith('run/') || key.startsWith('tree/')
+
+/** Returns the numbers from one up to, but not including, another. */
+export const numbersIn = ({ first, next }: Readonly<Span>): readonly number[] =>
+  Array.from({ length: next - first }, (_, index) => first + index)
+
+export const pagesOf = ({ firstPage, lastPage }: Pick<Batch, 'firstPage' | 'lastPage'>): readonly number[] =>
+  numbersIn({ first: firstPage, next: lastPage + 1 })
+
 export const RANGES = {
+  queued: (queue: Queue, { first, next }: Readonly<Span>): Range<readonly Delivery[]> => ({
+    gt: KEYS.queued(queue, first - 1) + END,
+    lt: KEYS.queued(queue, next),
+  }),
   records: (idPrefix: string): Range<unknown> => within(KEYS.record(idPrefix)),
   noted: (instrument: string): Range<TimeMs> => within(KEYS.noted(`${instrument}~`)),
   findings: (instrument?: string): Range<Finding> =>
@@ -324,6 +399,11 @@ export const RANGES = {
 
 /** Returns a key that sorts after all turns of the same instrument, and before those of the next one. */
 export const afterTurnsOf = (turn: string): string => `${turn.slice(0, turn.indexOf(' '))}!`
+
+export function queuedOfKey(key: string): { readonly number: number; readonly member: string | undefined } {
+  const [, number, member] = key.split(/[/ ]/)
+  return { number: Number(number), member }
+}
 
 export function runOfKey(key: string): { readonly instrument: string; readonly part: number } {
   const [, instrument = '', part] = key.split(' ')

@@ -4,7 +4,7 @@ import { type Erased, isKept, type Kept, type Run, type RunSummary, timeOf } fro
 import { idPrefix, KEYS, type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
 import type { Change, Rows } from './store.js'
 
-/** The closed records of an instrument in LevelDB: one compressed row per run, and an index of the runs. */
+/** The closed records of an instrument: one compressed row per run, and an index of the runs. */
 
 /** Below this length, starting the compressor costs more than it saves. */
 const COMPRESSED_LENGTH_MIN = 2_048
@@ -41,23 +41,25 @@ export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Kept
   return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
 }
 
+/** A delivery may repeat every record of a run, and each is looked up. */
+const decoded = new WeakMap<Uint8Array, Run['entries']>()
+
 export function readRun(rows: Rows, instrument: string, { sequence, part }: RunSummary): Run | undefined {
-  const bytes = rows.bytes(KEYS.run(sequence, instrument, part))
-  return bytes && { instrument, sequence, part, entries: decodeRun(instrument, bytes) }
+  const bytes = rows.get(KEYS.run(sequence, instrument, part))
+  if (bytes === undefined) return undefined
+  const entries = decoded.get(bytes) ?? decodeRun(instrument, bytes)
+  decoded.set(bytes, entries)
+  return { instrument, sequence, part, entries }
 }
 
-/** Writes the entries of a run, and leaves the index as it is. */
-export function putEntries(change: Change, { instrument, sequence, part, entries }: Run): void {
+export function encodeRun(entries: Run['entries']): Uint8Array {
   const text = JSON.stringify(entries.map(rowOf))
-  const isSmall = text.length < COMPRESSED_LENGTH_MIN
-  const bytes = isSmall
-    ? Buffer.from(text)
-    : Buffer.concat([Uint8Array.of(COMPRESSED), deflateRawSync(text, { level: 1 })])
-  change.putBytes(KEYS.run(sequence, instrument, part), bytes)
+  if (text.length < COMPRESSED_LENGTH_MIN) return Buffer.from(text)
+  return Buffer.concat([Uint8Array.of(COMPRESSED), deflateRawSync(text, { level: 1 })])
 }
 
 /** Adds a new run, or the same one again. */
-export function putRun(change: Change, run: Run): void {
+export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
   const kept = run.entries.filter(isKept)
   const times = kept.map(timeOf)
@@ -68,15 +70,15 @@ export function putRun(change: Change, run: Run): void {
   if (!index.some((it) => it[0] === sequence && it[1] === part)) {
     change.put(key, [...index, [sequence, part, Math.min(...times), Math.max(...times), low, high]])
   }
-  putEntries(change, run)
+  change.put(KEYS.run(sequence, instrument, part), encoded)
 }
 
-export function deleteRun(change: Change, instrument: string, sequence: number, part: number): void {
+/** Takes a run out of the index. */
+export function unlistRun(change: Change, instrument: string, sequence: number, part: number): void {
   const key = KEYS.runIndex(instrument, sequence)
   const rest = (change.get(key) ?? []).filter((it) => it[0] !== sequence || it[1] !== part)
   if (rest.length === 0) change.delete(key)
   else change.put(key, rest)
-  change.delete(KEYS.run(sequence, instrument, part))
 }
 
 /** Yields the index of an instrument, newest run first. */

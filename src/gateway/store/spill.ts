@@ -1,4 +1,5 @@
-import { appendFileSync, closeSync, existsSync, mkdirSync, openSync, readSync, rmSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { appendFileSync, closeSync, openSync, readSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Kept } from '../archive/archive-store.js'
 import { keyHashOf, prefixOf } from '../archive/tree.js'
@@ -14,13 +15,13 @@ export class Spill {
   readonly #folder: string
   readonly #bits: number
   readonly #lines = new Map<number, string[]>()
+  /** File descriptors by prefix. */
+  readonly #files = new Map<number, number>()
   #length = 0
 
   constructor(folder: string, bits: number) {
     this.#folder = folder
     this.#bits = bits
-    this.remove()
-    mkdirSync(folder, { mode: 0o700 })
   }
 
   add(kept: Kept): void {
@@ -35,17 +36,26 @@ export class Spill {
 
   #flush(): void {
     for (const [prefix, lines] of this.#lines)
-      appendFileSync(join(this.#folder, String(prefix)), lines.join(''), { mode: 0o600 })
+      appendFileSync(this.#files.get(prefix) ?? this.#open(prefix), lines.join(''))
     this.#lines.clear()
     this.#length = 0
+  }
+
+  /** The file keeps no name, so that no crash leaves records where an erasure would miss them. */
+  #open(prefix: number): number {
+    const path = join(this.#folder, `.etalon-closing-${randomUUID()}`)
+    const file = openSync(path, 'ax+', 0o600)
+    this.#files.set(prefix, file)
+    rmSync(path)
+    return file
   }
 
   /** Yields the records with a prefix in the order in which they were added, and deletes their file. */
   *take(prefix: number): Generator<readonly Kept[]> {
     this.#flush()
-    const path = join(this.#folder, String(prefix))
-    if (!existsSync(path)) return
-    const file = openSync(path, 'r')
+    const file = this.#files.get(prefix)
+    if (file === undefined) return
+    this.#files.delete(prefix)
     const buffer = Buffer.allocUnsafe(LIST_BYTES)
     try {
       for (let position = 0; ; ) {
@@ -65,10 +75,10 @@ export class Spill {
     } finally {
       closeSync(file)
     }
-    rmSync(path)
   }
 
   remove(): void {
-    rmSync(this.#folder, { recursive: true, force: true })
+    for (const file of this.#files.values()) closeSync(file)
+    this.#files.clear()
   }
 }

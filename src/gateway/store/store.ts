@@ -1,17 +1,14 @@
-import type { Level } from 'level'
 import { EtalonError } from '../../base/errors.js'
-import { Turns } from '../../ledger/turns.js'
-import { type Counts, KEYS, type Key, noCounts, type Range } from './rows.js'
+import type { Engine, Transaction, Value, Written } from './engine.js'
+import type { Counts, Key, Range } from './rows.js'
 
-const parsed = <T>(text: string | undefined): T | undefined => (text === undefined ? undefined : JSON.parse(text))
-
-const AS_BYTES = { valueEncoding: 'view' } as const
+const parsed = <T>(value: Value | undefined): T | undefined =>
+  typeof value === 'string' ? JSON.parse(value) : (value as T | undefined)
 
 /** Reads rows. */
 export interface Rows {
   readonly counts: Readonly<Counts>
   get<T>(key: Key<T>): T | undefined
-  bytes(key: Key<Uint8Array>): Uint8Array | undefined
 }
 
 /** Returns a row that another one names. @throws EtalonError `gateway/store-failed` */
@@ -22,31 +19,23 @@ export function need<T>(rows: Rows, key: Key<T>): T {
 }
 
 /** Changes that are written together or not at all. Reads see them at once. */
-export class Change implements Rows {
+export class Change implements Rows, Written {
   readonly counts: Counts
-  /** `undefined`: deleted. */
-  readonly written = new Map<string, string | Uint8Array | undefined>()
-  readonly #before: Rows
+  readonly written = new Map<string, Value | undefined>()
+  /** Returns a row as it is stored, without the changes. */
+  readonly stored: (key: string) => Value | undefined
 
-  constructor(before: Rows, counts: Counts) {
-    this.#before = before
-    this.counts = structuredClone(counts)
+  constructor(stored: Change['stored'], counts: Counts) {
+    this.stored = stored
+    this.counts = counts
   }
 
   get<T>(key: Key<T>): T | undefined {
-    return this.written.has(key) ? parsed(this.written.get(key) as string) : this.#before.get(key)
-  }
-
-  bytes(key: Key<Uint8Array>): Uint8Array | undefined {
-    return this.written.has(key) ? (this.written.get(key) as Uint8Array) : this.#before.bytes(key)
-  }
-
-  putBytes(key: Key<Uint8Array>, value: Uint8Array): void {
-    this.written.set(key, value)
+    return parsed(this.written.has(key) ? this.written.get(key) : this.stored(key))
   }
 
   put<T>(key: Key<T>, value: NoInfer<T>): void {
-    this.written.set(key, JSON.stringify(value))
+    this.written.set(key, value instanceof Uint8Array ? value : JSON.stringify(value))
   }
 
   delete(key: string): void {
@@ -54,131 +43,127 @@ export class Change implements Rows {
   }
 }
 
-/** The rows of a gateway in LevelDB. Iterators and writers take turns, as those of the ledger do (ADR 18). */
-export class Store implements Rows {
-  /** Resolves when a write has failed. LevelDB accepts none after it. */
-  readonly failed: Promise<EtalonError>
-  readonly #level: Level
-  readonly #turns = new Turns()
-  #counts: Counts
-  #fail: (error: EtalonError) => void = () => undefined
-  #isClosed = false
+/**
+ * Runs a synchronous task on rows that may be in another process. A row that is not loaded counts as absent at first.
+ * All such rows are then loaded together, and the task runs again unless they really are absent.
+ */
+async function run<T>(
+  transaction: Transaction,
+  expected: readonly string[],
+  task: (stored: Change['stored']) => T,
+): Promise<T> {
+  const { getSync } = transaction
+  const loaded = new Map<string, Value | undefined>()
+  const missed = new Set(expected)
+  const loadMissed = async (): Promise<boolean> => {
+    const keys = [...missed]
+    const values = keys.length === 0 ? [] : await transaction.getMany(keys)
+    missed.clear()
+    for (const [index, key] of keys.entries()) loaded.set(key, values[index])
+    return values.some((value) => value !== undefined)
+  }
+  const stored = (key: string): Value | undefined => {
+    if (loaded.has(key)) return loaded.get(key)
+    if (getSync === undefined) missed.add(key)
+    else loaded.set(key, getSync(key))
+    return loaded.get(key)
+  }
+  await loadMissed()
+  for (;;) {
+    let result: T
+    try {
+      result = task(stored)
+    } catch (error) {
+      if (await loadMissed()) continue
+      throw error
+    }
+    if (!(await loadMissed())) return result
+  }
+}
 
-  constructor(level: Level) {
-    this.#level = level
-    const stored = this.get(KEYS.counts)
-    // The counts of the first format lack the position of the migration.
-    this.#counts = stored === undefined ? noCounts() : { ...noCounts(), migrated: '', ...(stored as Partial<Counts>) }
-    this.failed = new Promise((resolve) => {
-      this.#fail = resolve
-    })
+/**
+ * The rows of a gateway. **A task may run several times**, and only its last run sees the true rows, so it must have no
+ * effect but on its `Change`. Naming the keys that it is `expected` to read saves those runs.
+ */
+export class Store {
+  readonly engine: Engine
+
+  constructor(engine: Engine) {
+    this.engine = engine
   }
 
   get counts(): Readonly<Counts> {
-    return this.#counts
+    return this.engine.counts
   }
 
   /** Deliveries and records that are neither anchored nor set aside. */
   get backlog(): number {
-    const { unread, singles, paged } = this.#counts
+    const { unread, singles, paged } = this.counts
     return unread + singles + paged
   }
 
-  get<T>(key: Key<T>): T | undefined {
-    return parsed(this.#level.getSync(key))
+  /** Returns the counts with all that other gateways have written until now. */
+  currentCounts(): Promise<Readonly<Counts>> {
+    return this.engine.read(async ({ counts }) => counts)
   }
 
-  bytes(key: Key<Uint8Array>): Uint8Array | undefined {
-    return this.#level.getSync<string, Uint8Array>(key, AS_BYTES)
+  read<T>(task: (rows: Rows) => T, expected: readonly string[] = []): Promise<T> {
+    // An embedded database has no snapshot here, so all rows are read in one step.
+    return this.engine.read((it) => run(it, it.getSync ? [] : expected, (rows) => task(new Change(rows, it.counts))))
   }
 
-  /** Runs a task while nothing else writes. Resolves when its changes are synced to the disk. */
-  update<T>(task: (change: Change) => T): Promise<T> {
-    return this.#turns.write(async () => {
-      if (this.#isClosed) throw new EtalonError('gateway/busy', 'the gateway is stopping')
-      const change = new Change(this, this.#counts)
-      const result = task(change)
-      change.put(KEYS.counts, change.counts)
-      await this.#write(change)
-      this.#counts = change.counts
-      return result
-    })
+  get<T>(key: Key<T>): Promise<T | undefined> {
+    return this.read((rows) => rows.get(key), [key])
   }
 
-  async #write({ written }: Change): Promise<void> {
-    try {
-      const batch = this.#level.batch()
-      for (const [key, value] of written) {
-        if (value === undefined) batch.del(key)
-        else if (typeof value === 'string') batch.put(key, value)
-        else batch.put(key, value, AS_BYTES)
-      }
-      await batch.write({ sync: true })
-    } catch (cause) {
-      const message = `cannot write to ${this.#level.location}: ${(cause as Error).message}`
-      const error = new EtalonError('gateway/store-failed', message, { cause })
-      this.#fail(error)
-      throw error
-    }
+  /** @throws EtalonError `gateway/store-failed` if a row is missing */
+  needAll<T>(keys: readonly Key<T>[]): Promise<readonly T[]> {
+    return this.read((rows) => keys.map((key) => need(rows, key)), keys)
+  }
+
+  /** Returns rows in JSON without parsing them. */
+  texts(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    return this.engine.read((it) => it.getMany(keys)) as Promise<readonly (string | undefined)[]>
+  }
+
+  /** Runs a task while nothing else writes. Resolves when its changes are durable. */
+  async update<T>(task: (change: Change) => T, expected: readonly string[] = []): Promise<T> {
+    const { result } = await this.engine.write((transaction) =>
+      run(transaction, expected, (stored) => {
+        const change = new Change(stored, structuredClone(transaction.counts))
+        return { result: task(change), counts: change.counts, written: change.written }
+      }),
+    )
+    return result
   }
 
   /** Returns the first rows of a range. */
   async list<T>(range: Range<T>, limit: number): Promise<readonly (readonly [key: string, value: T])[]> {
-    const rows = await this.#turns.read(this.#level.iterator({ ...range, limit }).all())
-    return rows.map(([key, value]) => [key, JSON.parse(value)])
+    return (await this.engine.read((it) => it.list(range, limit))).map(([key, value]) => [key, JSON.parse(value)])
   }
 
   /** Yields the keys of a range in pages. Rows may be written between two pages. */
-  async *keys<T>(range: Range<T>, limit: number): AsyncGenerator<readonly Key<T>[]> {
-    for (let gt: string | undefined = range.gt; gt !== undefined; ) {
-      const keys: readonly string[] = await this.#turns.read(this.#level.keys({ gt, lt: range.lt, limit }).all())
+  async *keys<T>({ gt: first, lt }: Range<T>, limit: number): AsyncGenerator<readonly Key<T>[], undefined> {
+    for (let gt: string | undefined = first; gt !== undefined; ) {
+      const range: Range<T> = { gt, lt }
+      const keys = await this.engine.read((it) => it.keys(range, limit))
       if (keys.length > 0) yield keys
       gt = keys[limit - 1]
     }
   }
 
-  /** Frees the space of deleted rows, over which an iterator would have to step. Writers go on meanwhile. */
-  async compact(ranges: readonly Range<unknown>[]): Promise<void> {
-    const level = this.#level as Level & { compactRange(start: string, end: string): Promise<void> }
-    for (const { gt, lt } of ranges) await level.compactRange(gt, lt)
-  }
-
-  /** Like `compact`, and makes sure that no file keeps a deleted or replaced value of these ranges. */
-  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
-    const counts = { gt: KEYS.counts, lt: KEYS.counts }
-    // Each compaction first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one
-    // overlaps it, and the very first one can get there with old values in it. Both have the counts.
-    await this.compact([counts])
-    await this.update(() => undefined)
-    await this.compact([counts, ...ranges])
-    // An open iterator keeps a replaced table on the disk until the next compaction.
-    await this.#turns.readsEnded()
-    await this.compact([{ gt: '', lt: '' }])
-  }
-
-  /** Like `list`, but leaves rows out. @param skipTo returns the key at which to continue after a row */
-  skim<T>(range: Range<T>, limit: number, skipTo: (key: string) => string): Promise<(readonly [string, T])[]> {
-    const read = async (): Promise<(readonly [string, T])[]> => {
-      const iterator = this.#level.iterator(range)
-      const rows: (readonly [string, T])[] = []
-      try {
-        for await (const [key, value] of iterator) {
-          if (rows.push([key, JSON.parse(value)]) === limit) break
-          iterator.seek(skipTo(key))
-        }
-        return rows
-      } finally {
-        await iterator.close()
-      }
+  /** Like `list`, but leaves rows out. @param skipTo returns the key after which to continue behind a row */
+  async skim<T>(range: Range<T>, limit: number, skipTo: (key: string) => string): Promise<(readonly [string, T])[]> {
+    const rows: (readonly [string, T])[] = []
+    for (let gt: string = range.gt, isMore = true; isMore && rows.length < limit; ) {
+      const page = await this.list<T>({ ...range, gt }, limit)
+      isMore = page.length === limit
+      for (const row of page) if (row[0] > gt && rows.push(row)) gt = skipTo(row[0])
     }
-    return this.#turns.read(read())
+    return rows.slice(0, limit)
   }
 
-  /** Completes the changes that were begun, and refuses later ones. */
   close(): Promise<void> {
-    return this.#turns.write(() => {
-      this.#isClosed = true
-      return this.#level.close()
-    })
+    return this.engine.close()
   }
 }

@@ -3,11 +3,12 @@ import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import { newerText, refuseNewer } from '../../../base/formats.js'
 import { parseJson } from '../../../formats/containers/json-span.js'
-import { copyDataFolder, MARKER_FILE, openStore, STORE_FOLDER } from '../../../gateway/store/open-store.js'
+import { isDatabase, MARKER_FILE, openStore, STORE_FOLDER } from '../../../gateway/store/open-store.js'
 import { BACKUP, checkFiles, copyFolder, copySecret, describeFiles, type Manifest } from '../../backup-files.js'
 import { command } from '../../command.js'
 import { readTextFile, refuseExisting } from '../../files.js'
-import { printResult, say } from '../../output.js'
+import { printResult, say, usage } from '../../output.js'
+import { copyArchive, SCHEMA_OPTION } from './data.js'
 
 const FORMAT = 'etalon-gateway-backup-1'
 
@@ -19,15 +20,16 @@ interface GatewayManifest extends Pick<Manifest, 'network' | 'time' | 'files'> {
 
 /** Copies the data folder of a gateway. */
 export const backup = command('backup')
-  .description('back up the data folder of a gateway, also while it runs')
-  .requiredOption('--data <dir>', 'data folder of the gateway')
+  .description('back up the archive of a gateway, also while it runs')
+  .requiredOption('--data <dir>', 'data folder of the gateway, or the URL of its database')
+  .option(...SCHEMA_OPTION)
   .requiredOption('--out <folder>', 'folder to create')
   .addHelpText('after', '\nBack up after each closing: a backup that lacks one cannot continue the archive.')
-  .action(async ({ data, out, json }) => {
+  .action(async ({ data, schema, out, json }) => {
     refuseExisting(out)
     try {
       const time = new Date().toISOString()
-      const network = copyDataFolder(data, out)
+      const network = await copyArchive({ data, schema }, out)
       const { store } = await openStore(out, network)
       const { closed, before } = store.counts.books
       await store.close()
@@ -60,6 +62,8 @@ export const restore = command('restore')
   .argument('<backup>', 'folder of `etalon gateway backup`')
   .requiredOption('--data <dir>', 'data folder to create; it may exist if it is empty')
   .action((folder, { data, json }) => {
+    if (isDatabase(data))
+      throw usage('--data must be a folder', 'Restore into one, and then run `etalon gateway move`.')
     const { network, closing, time, files } = readManifest(folder)
     const unfinished = join(data, `${STORE_FOLDER}.unfinished`)
     const found = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : []

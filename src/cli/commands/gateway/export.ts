@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
 import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
 import { readingsOfBatches } from '../../../gateway/readings.js'
-import { copyDataFolder, openStore } from '../../../gateway/store/open-store.js'
+import { openStore } from '../../../gateway/store/open-store.js'
 import { cannotContinue, readManifest } from '../../../tables/manifest.js'
 import { parquetFile } from '../../../tables/parquet.js'
 import { type Row, rowsOfEvent } from '../../../tables/rows.js'
@@ -12,21 +12,23 @@ import { TABLES } from '../../../tables/schema.js'
 import { command } from '../../command.js'
 import { printResult, say } from '../../output.js'
 import { readPeriod } from '../../times.js'
+import { copyArchive, SCHEMA_OPTION } from './data.js'
 
 const FILE_ROWS = 100_000
 
 /** Adds the records of a gateway's batches to the table `readings`. */
 export const exportReadings = command('export')
   .description('write the records that a gateway anchored in batches as Parquet files of the table readings')
-  .requiredOption('--data <dir>', 'data folder of the gateway, which may run meanwhile')
+  .requiredOption('--data <dir>', 'data folder of the gateway, which may run meanwhile, or the URL of its database')
+  .option(...SCHEMA_OPTION)
   .requiredOption('--out <dir>', 'folder of `etalon export --format parquet`, or any other one')
   .option('--from <time>', 'only records from this signed time or date (UTC)')
   .option('--to <time>', 'only records up to this signed time or date')
   .addHelpText(
     'after',
     `
-The files go to DIR/readings, and replace those of an earlier export of this gateway. The command works on a copy of the data
-folder, for which the temporary folder (TMPDIR) needs room.`,
+The files go to DIR/readings, and replace those of an earlier export of this gateway. The command works on a copy of the
+archive, for which the temporary folder (TMPDIR) needs room.`,
   )
   .action(async (options) => {
     const { fromMs = 0, toMs = SERIES_TIME_MS_MAX } = readPeriod(options)
@@ -39,7 +41,7 @@ folder, for which the temporary folder (TMPDIR) needs room.`,
     }
     process.once('SIGINT', interrupted).once('SIGTERM', interrupted)
     try {
-      const network = copyDataFolder(options.data, work)
+      const network = await copyArchive(options, work)
       checkTables(options.out, network)
       const { store, id } = await openStore(work, network)
       const folder = join(options.out, 'readings')

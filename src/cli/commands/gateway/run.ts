@@ -1,9 +1,11 @@
 import '../../../base/polyfill.js'
+import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { BATCH_RECORDS_MAX } from '../../../contracts/pki/methods/anchor.js'
 import { resizeKeyCache } from '../../../crypto/native.js'
 import { type GatewayOptions, startGateway } from '../../../gateway/gateway.js'
 import { Topics } from '../../../gateway/inputs/topics.js'
+import { GATEWAY_KEY_BYTES_MAX } from '../../../gateway/sorting/judges.js'
 import { readSecretText } from '../../../node/keystore.js'
 import { createLogger } from '../../../node/logger.js'
 import { isLoopback } from '../../../node/open-reads.js'
@@ -15,19 +17,25 @@ import { handleSignals } from '../../signals.js'
 import { submittingClient } from '../../submit-call.js'
 import { readToken } from '../../submitter.js'
 import { defined } from '../meter/options.js'
+import { addressOf, SCHEMA_OPTION } from './data.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
-/**
- * Memory in which a gateway keeps imported keys, about 36,000. It has one thread, where a replica has several.
- * @limit bytes: The keys of further instruments are imported for each record, which costs more than its signature.
- */
-const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
+/** The main thread of a gateway cannot keep more workers busy. */
+const USUAL_WORKERS = 4
 const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
 
 const declared = submittingAs('gateway')
   // A required option would be required of the subcommands too.
-  .option('--data <dir>', 'folder of the store, which holds the records and their proofs (required)')
+  .option(
+    '--data <dir>',
+    'folder that holds the records and their proofs, or postgres://USER@HOST/DATABASE to share them with other gateways (required)',
+  )
+  .option(...SCHEMA_OPTION)
+  .option(
+    '--workers <n>',
+    `threads that check records (default: one for each core, at most ${USUAL_WORKERS}; 0 with one core)`,
+  )
   .option('--single', 'anchor each record by a transaction of its own, instead of in batches')
   .option('--batch-size <n>', 'most records in a batch', '10000')
   .option('--wait <duration>', 'time for which a record waits for others (default: 10s; 2s with --single)')
@@ -91,8 +99,16 @@ function gatewayOptions(options: Options): GatewayOptions {
   if (data === undefined)
     throw usage("required option '--data <dir>' not specified", 'Name the data folder of the gateway.')
   const mode = options.single === true ? 'single' : 'batch'
+  const cores = availableParallelism()
   return {
     data,
+    schema: addressOf({ ...options, data })?.schema,
+    workers: readInteger(
+      '--workers',
+      options.workers ?? String(cores === 1 ? 0 : Math.min(cores, USUAL_WORKERS)),
+      0,
+      64,
+    ),
     mode,
     batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
@@ -113,7 +129,7 @@ function closingInterval(text: string): number {
 
 /** The gateway moves the files of its folder, which must not happen to those of its store. */
 function ownFolder(folder: string, data: string): string {
-  if (![resolve(data), resolve(data, 'store'), resolve(data, 'closing')].includes(resolve(folder))) return folder
+  if (![resolve(data), resolve(data, 'store')].includes(resolve(folder))) return folder
   throw usage('--folder is the folder of the store', 'Use a folder that holds only incoming records.')
 }
 

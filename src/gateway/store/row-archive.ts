@@ -1,5 +1,3 @@
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { TimeMs } from '../../types/index.js'
 import {
@@ -15,11 +13,11 @@ import {
   type RunSummary,
   type Selection,
 } from '../archive/archive-store.js'
-import { anchorsOf, forget, forgetBatch, recordsIn, unclosedOf } from './anchored.js'
+import { anchorKeys, anchorsOf, forget, forgetBatch, recordsIn, unclosedOf } from './anchored.js'
 import { erase, finishErasure, purgeDeliveries } from './erase.js'
 import { migrate } from './migrate.js'
-import { KEYS, RANGES, runOfKey } from './rows.js'
-import { decodeRun, deleteRun, putRun, readRun, summariesOf } from './runs.js'
+import { type Done, KEYS, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
+import { decodeRun, encodeRun, putRun, readRun, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
 
@@ -28,17 +26,16 @@ const ROWS_AT_ONCE = 64
 /** A gateway spends at most about this share of its time on removing the second deliveries of erased records. */
 const PURGE_SHARE = 0.1
 
-/** The archive in the data folder of a gateway. It shares its LevelDB with the records that are not closed yet. */
-export class LevelArchive implements ArchiveStore {
+/** The archive in the store of a gateway, which also has the records that are not closed yet. */
+export class RowArchive implements ArchiveStore {
   readonly #store: Store
   readonly #spillFolder: string
   #purgeMs = 0
 
-  /** @param folder the data folder */
-  constructor(store: Store, folder: string) {
+  /** @param spillFolder where a closing sorts its records */
+  constructor(store: Store, spillFolder: string) {
     this.#store = store
-    this.#spillFolder = join(folder, 'closing')
-    rmSync(this.#spillFolder, { recursive: true, force: true })
+    this.#spillFolder = spillFolder
   }
 
   async books(): Promise<Books> {
@@ -51,7 +48,7 @@ export class LevelArchive implements ArchiveStore {
     })
   }
 
-  async closing(sequence: number): Promise<Closing | undefined> {
+  closing(sequence: number): Promise<Closing | undefined> {
     return this.#store.get(KEYS.closing(sequence))
   }
 
@@ -69,11 +66,10 @@ export class LevelArchive implements ArchiveStore {
     const rows = { first: Math.max(done.first, closedDone), next: done.next }
     let records = 0
     let anchoredMs = 0
-    for (let number = rows.first; number < rows.next; number++) {
-      const row = need(store, KEYS.done(number))
+    for await (const row of this.#doneIn(rows)) {
       records += 'batch' in row ? row.batch.count : row.ids.length
-      for (const { timeMs } of anchorsOf(store, row)) anchoredMs = Math.max(anchoredMs, timeMs)
-      if (number % ROWS_AT_ONCE === 0) await nextTurn()
+      for (const { timeMs } of await store.read((it) => anchorsOf(it, row), anchorKeys(row)))
+        anchoredMs = Math.max(anchoredMs, timeMs)
     }
     const cut = { records, instruments, anchoredMs: anchoredMs || nowMs, rows }
     await store.update(({ counts }) => {
@@ -83,13 +79,20 @@ export class LevelArchive implements ArchiveStore {
     return cut
   }
 
+  async *#doneIn({ first, next }: Readonly<Span>): AsyncGenerator<Done> {
+    for (let at = first; at < next; at += ROWS_AT_ONCE) {
+      yield* await this.#store.needAll(numbersIn({ first: at, next: Math.min(at + ROWS_AT_ONCE, next) }).map(KEYS.done))
+      await nextTurn()
+    }
+  }
+
   async *recordsOfCut(prefixBits: number): AsyncGenerator<Iterable<readonly Kept[]>> {
     const store = this.#store
     const { first = 0, next = 0 } = store.counts.cut?.rows ?? {}
     const spill = new Spill(this.#spillFolder, prefixBits)
     try {
-      for (let number = first; number < next; number++) {
-        for (const records of recordsIn(store, need(store, KEYS.done(number)))) {
+      for await (const done of this.#doneIn({ first, next })) {
+        for await (const records of recordsIn(store, done)) {
           for (const it of records) if (it.isClosed !== true) spill.add(it)
           await nextTurn()
         }
@@ -101,9 +104,11 @@ export class LevelArchive implements ArchiveStore {
   }
 
   saveRuns(runs: readonly Run[]): Promise<void> {
+    const encoded = runs.map((run) => [run, encodeRun(run.entries)] as const)
+    const indexes = runs.map(({ instrument, sequence }) => KEYS.runIndex(instrument, sequence))
     return this.#store.update((change) => {
-      for (const run of runs) {
-        putRun(change, run)
+      for (const [run, bytes] of encoded) {
+        putRun(change, run, bytes)
         // The index of the runs now finds a record by its counter. A single record keeps its row, which has the receipt.
         for (const { id, counter, place } of run.entries.filter(isKept)) {
           if (place === undefined) continue
@@ -111,12 +116,12 @@ export class LevelArchive implements ArchiveStore {
           else change.delete(KEYS.record(id))
         }
       }
-    })
+    }, indexes)
   }
 
   saveBuckets(sequence: number, part: keyof Bucket, first: number, rows: readonly Uint8Array[]): Promise<void> {
     return this.#store.update((change) => {
-      for (const [index, row] of rows.entries()) change.putBytes(KEYS.bucket(sequence, part, first + index), row)
+      for (const [index, row] of rows.entries()) change.put(KEYS.bucket(sequence, part, first + index), row)
     })
   }
 
@@ -132,12 +137,12 @@ export class LevelArchive implements ArchiveStore {
     })
   }
 
-  async summaries(instrument: string): Promise<readonly RunSummary[]> {
-    return summariesOf(this.#store, instrument)
+  summaries(instrument: string): Promise<readonly RunSummary[]> {
+    return this.#store.read((rows) => summariesOf(rows, instrument))
   }
 
-  async run(instrument: string, summary: RunSummary): Promise<Run | undefined> {
-    return readRun(this.#store, instrument, summary)
+  run(instrument: string, summary: RunSummary): Promise<Run | undefined> {
+    return this.#store.read((rows) => readRun(rows, instrument, summary))
   }
 
   unclosed(instrument: string): AsyncIterable<Kept> {
@@ -145,9 +150,8 @@ export class LevelArchive implements ArchiveStore {
   }
 
   async bucket(sequence: number, prefix: number): Promise<Bucket | undefined> {
-    const [chains, branch] = (['chains', 'branch'] as const).map((it) =>
-      this.#store.bytes(KEYS.bucket(sequence, it, prefix)),
-    )
+    const keys = (['chains', 'branch'] as const).map((it) => KEYS.bucket(sequence, it, prefix))
+    const [chains, branch] = await this.#store.read((rows) => keys.map((key) => rows.get(key)), keys)
     return chains && branch && { chains, branch }
   }
 
@@ -177,28 +181,28 @@ export class LevelArchive implements ArchiveStore {
   async #deletePages(): Promise<void> {
     const store = this.#store
     let lastPage: number | undefined
-    while (Math.max(store.counts.pagedDone, store.counts.done.first) < store.counts.closedDone) {
+    const { pagedDone, done: span, closedDone } = store.counts
+    let number = Math.max(pagedDone, span.first)
+    for await (const done of this.#doneIn({ first: number, next: closedDone })) {
+      number += 1
+      const pages = 'batch' in done ? pagesOf(done.batch) : []
+      lastPage = pages.at(-1) ?? lastPage
+      if (pages.length === 0 && number < closedDone) continue
       await store.update((change) => {
-        const { counts } = change
-        const first = Math.max(counts.pagedDone, counts.done.first)
-        counts.pagedDone = Math.min(first + ROWS_AT_ONCE, counts.closedDone)
-        for (let number = first; number < counts.pagedDone; number++) {
-          const done = need(change, KEYS.done(number))
-          if (!('batch' in done)) continue
-          lastPage = done.batch.lastPage
-          for (let page = done.batch.firstPage; page <= done.batch.lastPage; page++) {
-            // A record that was closed before a recovery moved it into a batch has a page of its own, and no other place.
-            const isOwn = change.counts.recoveries.length > 0 && change.get(KEYS.page(page))?.some((it) => it?.isClosed)
-            if (isOwn !== true) change.delete(KEYS.page(page))
-          }
+        change.counts.pagedDone = number
+        for (const key of pages.map(KEYS.page)) {
+          // A record that was closed before a recovery moved it into a batch has a page of its own, and no other place.
+          const isOwn = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
+          if (isOwn !== true) change.delete(key)
         }
       })
     }
-    if (lastPage !== undefined) await store.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
+    if (lastPage !== undefined)
+      await store.engine.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
   }
 
   async holds(): Promise<readonly Selection[]> {
-    return this.#store.get(KEYS.holds) ?? []
+    return (await this.#store.get(KEYS.holds)) ?? []
   }
 
   saveHolds(holds: readonly Selection[]): Promise<void> {
@@ -208,30 +212,32 @@ export class LevelArchive implements ArchiveStore {
   async expire(sequence: number, held: ReadonlySet<string>): Promise<number> {
     const store = this.#store
     let records = 0
+    const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
+      for (const key of keys) if (held.has(runOfKey(key).instrument)) kept.add(key)
+      const due = keys.filter((key) => !kept.has(key))
+      const runs = (await store.needAll(due)).map((bytes, index) => {
+        const { instrument, part } = runOfKey(due[index] as string)
+        const entries = decodeRun(instrument, bytes).filter(isKept)
+        records += entries.length
+        return { instrument, part, entries: withTraces(entries) }
+      })
       await store.update((change) => {
-        for (const key of keys) {
-          const { instrument, part } = runOfKey(key)
-          if (held.has(instrument)) continue
-          const kept = decodeRun(instrument, change.bytes(key) as Uint8Array).filter(isKept)
-          for (const it of kept) forget(change, it)
-          deleteRun(change, instrument, sequence, part)
-          records += kept.length
+        for (const { instrument, part, entries } of runs) {
+          for (const it of entries) forget(change, it)
+          unlistRun(change, instrument, sequence, part)
         }
       })
     }
-    if (records > 0) await store.compact([RANGES.runs(sequence)])
+    await store.engine.clear(RANGES.runs(sequence), kept)
     return records
   }
 
   async drop(sequence: number): Promise<void> {
     const store = this.#store
-    for await (const keys of store.keys(RANGES.buckets(sequence - 1), 16 * ROWS_AT_ONCE)) {
-      await store.update((change) => {
-        for (const key of keys) change.delete(key)
-      })
-    }
-    for (const next = need(store, KEYS.closedDone(sequence)); store.counts.done.first < next; ) {
+    await store.engine.clear(RANGES.buckets(sequence - 1), new Set())
+    const [next = 0] = await store.needAll([KEYS.closedDone(sequence)])
+    while (store.counts.done.first < next) {
       await store.update((change) => {
         const { counts } = change
         const key = KEYS.done(counts.done.first++)
@@ -243,4 +249,12 @@ export class LevelArchive implements ArchiveStore {
       })
     }
   }
+}
+
+/** Returns the records of a run that have a row of their own, or the highest counter of their key and stream. */
+function withTraces(entries: readonly Kept[]): readonly Kept[] {
+  const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))
+  const traceOf = ({ id, key, stream, counter, place }: Kept): string =>
+    place === undefined || counter === null ? id : `${key} ${stream}`
+  return [...new Map(ascending.map((it) => [traceOf(it), it])).values()]
 }

@@ -1,0 +1,34 @@
+import { isDatabase } from '../../../gateway/store/open-store.js'
+import { command } from '../../command.js'
+import { printResult, say, usage } from '../../output.js'
+import { addressOf, SCHEMA_OPTION } from './data.js'
+
+/** Time between two lines on the progress, ms. */
+const REPORT_MS = 10_000
+
+/** Moves the archive of a stopped gateway into PostgreSQL. */
+export const move = command('move')
+  .description('move the archive of a stopped gateway from its folder to PostgreSQL')
+  .requiredOption('--data <dir>', 'data folder of the gateway')
+  .requiredOption('--to <database>', 'postgres://USER@HOST:PORT/DATABASE, which has no archive yet')
+  .option(...SCHEMA_OPTION)
+  .addHelpText('after', '\nIf the command is interrupted, run it again. All proofs and series stay valid.')
+  .action(async ({ data, to, schema, json }) => {
+    const address = addressOf({ data: to, schema })
+    if (address === undefined || isDatabase(data)) {
+      const remedy = 'For the other direction, use `etalon gateway backup` and `etalon gateway restore`.'
+      throw usage('--data must be a folder, and --to the URL of a database', remedy)
+    }
+    const { moveToDatabase } = await import('../../../gateway/store/postgres/copy.js')
+    let reportedMs = performance.now()
+    const moved = await moveToDatabase(data, address, (rows) => {
+      if (performance.now() - reportedMs < REPORT_MS) return
+      reportedMs = performance.now()
+      say(`copied ${rows} rows`)
+    })
+    printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)
+    if (moved.mqttClientId !== null) {
+      say(`start one gateway with --mqtt-client-id ${moved.mqttClientId}, so that it takes the queue at the broker`)
+    }
+    say(`delete ${data} when the database has a backup: no later erasure reaches the folder`)
+  })

@@ -1,0 +1,162 @@
+import { randomUUID } from 'node:crypto'
+import { newestFinal } from '../archive/keeper.js'
+import { type AskLeader, Leader, type LeaderModules, type LeaderOptions, type Leadership } from '../leader.js'
+import { pause } from '../pause.js'
+import { PASS_MS } from '../pipeline.js'
+import { RowArchive } from '../store/row-archive.js'
+import type { Sharing } from '../store/rows.js'
+import { warnOfLosses } from './losses.js'
+import { Orders } from './orders.js'
+import { Term } from './term.js'
+
+/**
+ * Heartbeats of a gateway, one each second, during which another one writes nothing to their database.
+ * @limit heartbeats: The others take over its work.
+ */
+const SILENT_BEATS_MAX = 10
+/**
+ * Heartbeats for which a leader of several gateways fails to use the replicas.
+ * @limit heartbeats: It passes the lead on, because the others may reach them.
+ */
+const FAILING_BEATS_MAX = 30
+/** Shortest time between two heartbeats, whatever the time of a pass, ms. */
+const BEAT_MS_MIN = 200
+/** How often the writes of the others are read in each pass. */
+const READS_PER_PASS = 5
+/** Time after which a database that does not answer counts as failing, ms. */
+const SLOW_MS = 5_000
+/** The parts that only the leader has, and whose problems all members show. */
+const LEADERS_PARTS = ['network', 'archive'] as const
+
+type Modules = LeaderModules & { readonly spillFolder: string }
+
+/**
+ * One of the gateways that share a database. It shows that it is alive, removes those that are not, and leads if nobody
+ * does. It compares no clocks, and a wrong suspicion costs only time, because a `Term` fences the old leader.
+ */
+export class Member implements Leadership {
+  readonly #options: LeaderOptions
+  readonly #modules: Modules
+  readonly #signal: AbortSignal
+  readonly #id: string
+  readonly #passMs: number
+  readonly #orders: Orders
+  #leading: { readonly term: Term; readonly leader: Leader; readonly running: Promise<unknown> } | undefined
+  /** The last commit of each member, and the heartbeats since it was first seen. */
+  #watched = new Map<string, { readonly version: number; readonly beats: number }>()
+  #failingBeats = 0
+
+  constructor(options: LeaderOptions, modules: Modules, signal: AbortSignal) {
+    this.#options = options
+    this.#modules = modules
+    this.#signal = signal
+    this.#id = modules.store.engine.member ?? ''
+    this.#passMs = options.passMs ?? PASS_MS
+    this.#orders = new Orders(modules, this.#passMs / READS_PER_PASS, signal)
+    signal.addEventListener('abort', () => this.#leading?.term.end())
+  }
+
+  get hasCaughtUp(): boolean {
+    return (this.#leading?.leader ?? this.#modules.store.counts.sharing.report).hasCaughtUp
+  }
+
+  readonly ask: AskLeader = (duty, ...args) => (this.#leading?.leader ?? this.#orders).ask(duty, ...args)
+
+  async run(): Promise<void> {
+    const { store, trouble } = this.#modules
+    const signal = this.#signal
+    const beatMs = Math.max(this.#passMs, BEAT_MS_MIN)
+    const slow = `PostgreSQL has not answered for ${SLOW_MS / 1_000} s; it may wait for a lock or for its standby`
+    for (let dueMs = 0; !signal.aborted; await pause(this.#passMs / READS_PER_PASS, signal)) {
+      const timer = setTimeout(() => trouble.report('database', slow), SLOW_MS)
+      try {
+        if (performance.now() < dueMs) await store.currentCounts()
+        else {
+          await this.#beat()
+          trouble.clear('database')
+          dueMs = performance.now() + beatMs - this.#passMs / READS_PER_PASS / 2
+        }
+        if (this.#leading !== undefined) this.#orders.serve(this.#leading.leader, this.#leading.term)
+      } catch (error) {
+        if (!signal.aborted) trouble.report('database', error)
+        await pause(beatMs, signal)
+      }
+      clearTimeout(timer)
+    }
+    await this.#leading?.running
+  }
+
+  async #beat(): Promise<void> {
+    const { store, trouble, totals, archive, logger } = this.#modules
+    this.#failingBeats = this.#leading !== undefined && trouble.problems.has('network') ? this.#failingBeats + 1 : 0
+    const token = randomUUID()
+    const sharing = await store.update(({ counts }) => this.#takePart(counts.sharing, token))
+    const before = this.#watched
+    this.#watched = new Map()
+    for (const [member, version] of Object.entries(sharing.members)) {
+      const last = before.get(member)
+      this.#watched.set(member, { version, beats: last?.version === version ? last.beats + 1 : 1 })
+    }
+    const members = [...this.#watched.keys()].join(' ')
+    if (members !== [...before.keys()].join(' ')) logger.info({ member: this.#id, members }, 'the gateways changed')
+    if (sharing.leader?.token === token) this.#lead(new Term(store.engine, token))
+    else if (sharing.leader?.member !== this.#id) this.#leading?.term.end()
+    warnOfLosses(sharing, trouble)
+    if (this.#leading !== undefined) return
+    for (const part of LEADERS_PARTS) {
+      if (sharing.report[part] === undefined) trouble.clear(part)
+      else trouble.report(part, sharing.report[part])
+    }
+    totals.closing = await newestFinal(archive)
+  }
+
+  /** @param token begins a term, if this member becomes the leader */
+  #takePart(sharing: Sharing, token: string): Sharing {
+    const { inbox, trouble } = this.#modules
+    const id = this.#id
+    for (const [member, { version, beats }] of this.#watched) {
+      if (beats >= SILENT_BEATS_MAX && sharing.members[member] === version) remove(sharing, member)
+    }
+    this.#orders.tidy(sharing)
+    if (inbox.pile === undefined) delete sharing.piles[id]
+    else sharing.piles[id] = inbox.pile.sinceMs
+    if (sharing.leader === null || (sharing.leader.member === id && this.#leading === undefined)) {
+      sharing.leader = { member: id, token }
+    } else if (sharing.leader.member === id) {
+      const [network, archive] = LEADERS_PARTS.map((part) => trouble.problems.get(part))
+      sharing.report = { hasCaughtUp: this.hasCaughtUp, network, archive }
+      const members = Object.keys(sharing.members)
+      const next = members[(members.indexOf(id) + 1) % members.length] ?? id
+      if (this.#failingBeats >= FAILING_BEATS_MAX && next !== id) sharing.leader = { member: next, token: '' }
+    }
+    return sharing
+  }
+
+  #lead(term: Term): void {
+    const { logger, trouble, spillFolder } = this.#modules
+    this.#leading?.term.end()
+    if (this.#signal.aborted) return
+    const modules = { ...this.#modules, store: term, archive: new RowArchive(term, spillFolder) }
+    const leader = new Leader(this.#options, modules, term.signal)
+    logger.info({ member: this.#id }, 'began to lead')
+    this.#leading = { term, leader, running: leader.run() }
+    term.signal.addEventListener('abort', () => {
+      if (this.#signal.aborted) return
+      logger.warn({ member: this.#id }, 'ceased to lead')
+      trouble.withdraw('not-deleting')
+      this.#leading = undefined
+    })
+  }
+
+  /** Lets the others take over at once. If that fails, they do so a little later. */
+  async leave(): Promise<void> {
+    await this.#modules.store.update(({ counts }) => remove(counts.sharing, this.#id)).catch(() => undefined)
+  }
+}
+
+function remove(sharing: Sharing, member: string): void {
+  delete sharing.members[member]
+  delete sharing.piles[member]
+  if (sharing.leader?.member === member) sharing.leader = null
+  if (Object.keys(sharing.members).length === 0) sharing.report = { hasCaughtUp: false }
+}

@@ -1,0 +1,85 @@
+import { Worker } from 'node:worker_threads'
+import { type Judged, type Judging, judgeAll } from './judge.js'
+
+/**
+ * Memory in which each thread of a gateway that checks signatures keeps imported keys, about 36,000.
+ * @limit bytes: The keys of further instruments are imported for each record, which costs more than its signature.
+ */
+export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
+
+type Rows = readonly (string | undefined)[]
+
+/** A message to a worker. It begins a job, brings the rows that the job asked for, or, with neither, abandons it. */
+export interface JudgeOrder {
+  readonly job: number
+  readonly judging?: Judging
+  readonly rows?: Rows
+}
+
+/** The keys that a job needs, or its result in JSON, which is parsed faster than a message with objects. */
+export type JudgeAnswer = readonly string[] | string
+
+interface Thread {
+  readonly worker: Worker
+  /** A worker answers its messages in order. */
+  readonly pending: { resolve(answer: JudgeAnswer): void; reject(error: unknown): void }[]
+  jobs: number
+  failure?: Error
+}
+
+/** Runs `judgeAll` in worker threads, which start when they are needed. One that dies fails its jobs, and is replaced. */
+export class Judges {
+  readonly #count: number
+  readonly #read: (keys: readonly string[]) => Promise<Rows>
+  readonly #threads = new Set<Thread>()
+  #jobs = 0
+
+  /** @param count 0: this thread judges */
+  constructor(count: number, read: (keys: readonly string[]) => Promise<Rows>) {
+    this.#count = count
+    this.#read = read
+  }
+
+  async judge(judging: Judging): Promise<readonly (readonly Judged[])[]> {
+    if (this.#count === 0) {
+      const steps = judgeAll(judging)
+      for (let step = steps.next(); ; step = steps.next(await this.#read(step.value))) if (step.done) return step.value
+    }
+    const [idlest] = [...this.#threads].sort((a, b) => a.jobs - b.jobs)
+    const thread =
+      idlest === undefined || (idlest.jobs > 0 && this.#threads.size < this.#count) ? this.#start() : idlest
+    const job = this.#jobs++
+    thread.jobs += 1
+    try {
+      let answer = await send(thread, { job, judging })
+      while (typeof answer !== 'string') answer = await send(thread, { job, rows: await this.#read(answer) })
+      return JSON.parse(answer)
+    } finally {
+      thread.jobs -= 1
+      thread.worker.postMessage({ job } satisfies JudgeOrder)
+    }
+  }
+
+  #start(): Thread {
+    const thread: Thread = { worker: new Worker(new URL('./judge-worker.js', import.meta.url)), pending: [], jobs: 0 }
+    thread.worker.on('message', (answer: JudgeAnswer) => thread.pending.shift()?.resolve(answer))
+    thread.worker.on('error', (error: Error) => {
+      thread.failure = error
+      this.#threads.delete(thread)
+      for (const { reject } of thread.pending.splice(0)) reject(error)
+    })
+    this.#threads.add(thread)
+    return thread
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#threads].map(({ worker }) => worker.terminate()))
+  }
+}
+
+const send = ({ worker, pending, failure }: Thread, order: JudgeOrder): Promise<JudgeAnswer> =>
+  new Promise((resolve, reject) => {
+    if (failure !== undefined) throw failure
+    pending.push({ resolve, reject })
+    worker.postMessage(order)
+  })

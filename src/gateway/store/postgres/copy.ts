@@ -1,0 +1,121 @@
+import { randomUUID } from 'node:crypto'
+import type { Transaction, Value } from '../engine.js'
+import { movedError, openStore } from '../open-store.js'
+import { type Counts, KEYS, noCounts } from '../rows.js'
+import { type Address, Database } from './database.js'
+import { countsIn } from './engine.js'
+import { type Header, refused, TABLES } from './schema.js'
+import { Statements } from './statements.js'
+
+/** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
+
+const KEYS_AT_ONCE = 4_096
+/** Rows that are read together, unless they are of a kind that is always small. One can be as large as a delivery. */
+const LARGE_ROWS_AT_ONCE = 32
+const SMALL = /^(?:record|turn|noted|seen|floor|instrument|name|run-index|finding)\//
+const WRITE_BYTES = 4 * 1024 * 1024
+
+/** Yields all rows in portions. */
+async function* rowsOf(source: Pick<Transaction, 'keys' | 'getMany'>): AsyncGenerator<ReadonlyMap<string, Value>> {
+  for (let gt: string | undefined = ''; gt !== undefined; ) {
+    const listed = await source.keys({ gt, lt: '\u007f' }, KEYS_AT_ONCE)
+    gt = listed[KEYS_AT_ONCE - 1]
+    const left = listed.filter((key) => key !== KEYS.counts)
+    const step = left.every((key) => SMALL.test(key)) ? KEYS_AT_ONCE : LARGE_ROWS_AT_ONCE
+    while (left.length > 0) {
+      const rows = new Map<string, Value>()
+      for (let bytes = 0; left.length > 0 && bytes < WRITE_BYTES; ) {
+        const keys = left.splice(0, step)
+        for (const [index, value = ''] of (await source.getMany(keys)).entries()) {
+          rows.set(keys[index] as string, value)
+          bytes += value.length
+        }
+      }
+      yield rows
+    }
+  }
+}
+
+const unshared = (counts: Counts): Counts => ({ ...counts, sharing: noCounts().sharing })
+
+export interface Moved {
+  readonly rows: number
+  readonly closings: number
+  /** Of the folder's session at a broker. */
+  readonly mqttClientId: string | null
+}
+
+/**
+ * Moves the archive of a stopped gateway. Gateways refuse the database until the end, and the folder from then on, so at
+ * no time can both go on. After an interruption, it begins again.
+ * @throws EtalonError `gateway/store-failed`, and as `openStore` and `Database.transaction`
+ */
+export async function moveToDatabase(
+  path: string,
+  address: Address,
+  onProgress: (rows: number) => void,
+): Promise<Moved> {
+  const folder = await openStore(path)
+  const { store } = folder
+  const database = new Database(address, { network: folder.network })
+  const { named } = database
+  const counts = unshared(store.counts)
+  const run = randomUUID()
+  const demandOwn = ({ moving }: Header): void => {
+    if (moving !== run) throw refused('another move into this database has begun', 'Wait for its end.')
+  }
+  try {
+    await database.transaction('write', async (client, header) => {
+      if (header.moving === null) demandUnused(countsIn(header))
+      if (folder.isMoved === true && (header.moving === null || header.id !== folder.id)) throw movedError(path)
+      await client.query(`TRUNCATE ${TABLES.map(named).join(', ')}`)
+      await client.query(`UPDATE ${named()} SET moving = $1, id = $2`, [run, folder.id])
+    })
+    let rows = 0
+    for await (const written of await store.engine.read(async (source) => rowsOf(source))) {
+      await database.transaction('write', (client, header) => {
+        demandOwn(header)
+        return new Statements(client, named, counts).write({ counts, written })
+      })
+      rows += written.size
+      onProgress(rows)
+    }
+    await database.transaction('write', async (client, header) => {
+      demandOwn(header)
+      folder.markMoved()
+      await client.query(`UPDATE ${named()} SET moving = NULL, counts = $1`, [JSON.stringify(counts)])
+    })
+    return { rows, closings: counts.books.closed, mqttClientId: (await store.get(KEYS.session))?.clientId ?? null }
+  } finally {
+    database.close()
+    await store.close()
+  }
+}
+
+function demandUnused({ inbox, books, sharing }: Counts): void {
+  if (inbox.next === 0 && books.id === null && Object.keys(sharing.members).length === 0) return
+  throw refused('the database has an archive already, or a gateway uses it', 'Name an empty database or --schema.')
+}
+
+/** Writes one snapshot of a database into a new data folder, while its gateways run. @returns the id of its network */
+export async function copyDatabase(address: Address, path: string): Promise<string> {
+  const database = new Database(address, {})
+  return await database
+    .transaction('copy', async (client, header) => {
+      const counts = unshared(countsIn(header))
+      const source = new Statements(client, database.named, counts)
+      const { store, name } = await openStore(path, header.network)
+      try {
+        name(header.id)
+        await store.engine.write(async () => ({ counts, written: new Map() }))
+        for (const table of TABLES) {
+          const rows = rowsOf({ keys: (...it) => source.keys(...it, table), getMany: (keys) => source.getMany(keys) })
+          for await (const written of rows) await store.engine.write(async () => ({ counts, written }))
+        }
+      } finally {
+        await store.close()
+      }
+      return header.network
+    })
+    .finally(() => database.close())
+}

@@ -1,0 +1,98 @@
+import { randomBytes } from 'node:crypto'
+import { EtalonError } from '../../../base/errors.js'
+import { Turns } from '../../../ledger/turns.js'
+import type { Engine, Transaction, Written } from '../engine.js'
+import { type Counts, noCounts, type Range } from '../rows.js'
+import { type Address, Database } from './database.js'
+import { type Header, type Owner, refused } from './schema.js'
+import { placeOf, Statements } from './statements.js'
+
+/** @throws EtalonError `gateway/store-failed` while the tables are being filled */
+export function countsIn({ counts, moving }: Header): Counts {
+  if (moving === null) return { ...noCounts(), ...JSON.parse(counts) }
+  throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
+}
+
+/** The rows of an archive in PostgreSQL, which any number of gateways share. */
+export class PostgresEngine implements Engine {
+  readonly member = randomBytes(6).toString('hex')
+  /** A database may always come back. */
+  readonly failed = new Promise<EtalonError>(() => undefined)
+  counts = noCounts()
+  epoch = ''
+  readonly #database: Database
+  readonly #turns = new Turns()
+  /** Version of the last commit of this process. */
+  #committed = 0
+
+  /** Succeeds also while the database is away. @throws EtalonError as `Database.transaction` */
+  static async open(address: Address, owner: Owner): Promise<PostgresEngine> {
+    const engine = new PostgresEngine(new Database(address, owner))
+    try {
+      await engine.read(async () => undefined)
+    } catch (error) {
+      if (error instanceof EtalonError && error.code === 'gateway/database-away') return engine
+      await engine.close()
+      throw error
+    }
+    return engine
+  }
+
+  private constructor(database: Database) {
+    this.#database = database
+  }
+
+  get lockedMs(): number {
+    return this.#database.lockedMs
+  }
+
+  read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.#database.transaction('read', (client, header) => {
+      const counts = countsIn(header)
+      if (counts.sharing.version >= this.counts.sharing.version) this.counts = counts
+      return task(new Statements(client, this.#database.named, counts))
+    })
+  }
+
+  write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.#locked(async (statements) => {
+      const result = await task(statements)
+      await statements.write(result)
+      return result
+    })
+  }
+
+  #locked<T extends Pick<Written, 'counts'>>(task: (statements: Statements) => Promise<T>): Promise<T> {
+    return this.#turns.write(async () => {
+      const result = await this.#database.transaction('write', (client, header) => {
+        const counts = countsIn(header)
+        const { sharing } = counts
+        const own = sharing.members[this.member] ?? this.#committed
+        if (sharing.version < this.counts.sharing.version || own < this.#committed) sharing.lostMs = Date.now()
+        // It passes every version that was lost, so that newer counts always have a higher one.
+        sharing.version = Math.max(sharing.version, this.counts.sharing.version) + 1
+        sharing.members[this.member] = sharing.version
+        this.epoch = header.epoch
+        return task(new Statements(client, this.#database.named, counts))
+      })
+      this.#committed = result.counts.sharing.version
+      if (this.#committed > this.counts.sharing.version) this.counts = result.counts
+      return result
+    })
+  }
+
+  async clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
+    await this.#locked((statements) => statements.clear(range, kept).then(() => statements))
+  }
+
+  /** Autovacuum does it. */
+  async compact(): Promise<void> {}
+
+  purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    return this.#database.vacuum([...new Set(ranges.map(({ gt }) => placeOf(gt)))])
+  }
+
+  async close(): Promise<void> {
+    this.#database.close()
+  }
+}

@@ -1,0 +1,119 @@
+import pg from 'pg'
+import type { Transaction, Value, Written } from '../engine.js'
+import { type Counts, isBinary, type Range } from '../rows.js'
+import { type Names, tableOf } from './schema.js'
+
+const { TEXT, BYTEA } = pg.types.builtins
+const ARRAY_HEADER_BYTES = 20
+
+/** A serial number or a path may have characters that a text of PostgreSQL cannot hold. JSON escapes them in values. */
+const storable = (key: string): string => key.replace(/[\0\p{Cs}]/gu, '\ufffd')
+
+/** Encodes an array in the binary format of the protocol, which neither side has to escape. */
+function arrayOf(values: readonly Value[]): Buffer {
+  const bytes = Buffer.allocUnsafe(values.reduce((sum, it) => sum + 4 + Buffer.byteLength(it), ARRAY_HEADER_BYTES))
+  let at = 0
+  // One dimension, no nulls, the type, the length and the first index.
+  for (const it of [1, 0, typeof values[0] === 'object' ? BYTEA : TEXT, values.length, 1])
+    at = bytes.writeInt32BE(it, at)
+  for (const value of values) {
+    if (typeof value !== 'string') bytes.set(value, at + 4)
+    const length = typeof value === 'string' ? bytes.write(value, at + 4) : value.length
+    at = bytes.writeInt32BE(length, at) + length
+  }
+  return bytes
+}
+
+function byTable(keys: Iterable<string>): ReadonlyMap<string, readonly string[]> {
+  const groups = new Map<string, string[]>()
+  for (const key of keys) {
+    const table = tableOf(key)
+    if (groups.get(table)?.push(key) === undefined) groups.set(table, [key])
+  }
+  return groups
+}
+
+/** Returns the start that the keys of a closing's runs, or of its tree, share. */
+const closingOf = (key: string): string => key.slice(0, key.indexOf(' ') + 1)
+
+/** Returns the table or the partition that holds a row. */
+export const placeOf = (key: string): string =>
+  isBinary(key) ? `${tableOf(key)}_${Number(closingOf(key).split('/')[1])}` : tableOf(key)
+
+/** The statements of one transaction. Each works on a set of rows. */
+export class Statements implements Transaction {
+  readonly counts: Counts
+  readonly #client: pg.Client
+  readonly #named: Names
+
+  constructor(client: pg.Client, named: Names, counts: Counts) {
+    this.#client = client
+    this.#named = named
+    this.counts = counts
+  }
+
+  async #rows<T extends unknown[]>(text: string, ...values: unknown[]): Promise<T[]> {
+    return (await this.#client.query<T>({ text, values, rowMode: 'array' })).rows
+  }
+
+  async getMany(keys: readonly string[]): Promise<readonly (Value | undefined)[]> {
+    const asked = keys.map(storable)
+    const found = new Map<string, Value>()
+    for (const [table, own] of byTable(asked)) {
+      const select = `SELECT key, value FROM ${this.#named(table)} WHERE key = ANY($1::text[])`
+      for (const [key, value] of await this.#rows<[string, Value]>(select, arrayOf(own))) found.set(key, value)
+    }
+    return asked.map((key) => found.get(key))
+  }
+
+  #scan(columns: string, { gt, lt }: Range<unknown>, limit: number, table = tableOf(gt)): Promise<[string, string][]> {
+    const select = `SELECT ${columns} FROM ${this.#named(table)} WHERE key > $1 AND key < $2 ORDER BY key LIMIT $3`
+    return this.#rows(select, storable(gt), storable(lt), limit)
+  }
+
+  async keys(range: Range<unknown>, limit: number, table?: string): Promise<readonly string[]> {
+    return (await this.#scan('key', range, limit, table)).map(([key]) => key)
+  }
+
+  list(range: Range<unknown>, limit: number): ReturnType<Transaction['list']> {
+    return this.#scan('key, value', range, limit)
+  }
+
+  /** Writes all rows and the counts with one statement. */
+  async write({ counts, written }: Written): Promise<void> {
+    const values: unknown[] = [JSON.stringify(counts)]
+    const array = (items: readonly Value[]): string =>
+      `$${values.push(arrayOf(items))}::${typeof items[0] === 'string' ? 'text' : 'bytea'}[]`
+    const steps = [`UPDATE ${this.#named()} SET counts = $1`]
+    const rows = new Map<string, Value | undefined>()
+    for (const [key, value] of written) rows.set(storable(key), value)
+    for (const [table, keys] of byTable(rows.keys())) {
+      const deleted = keys.filter((key) => rows.get(key) === undefined)
+      const put = keys.filter((key) => rows.get(key) !== undefined)
+      if (deleted.length > 0) steps.push(`DELETE FROM ${this.#named(table)} WHERE key = ANY(${array(deleted)})`)
+      if (put.length === 0) continue
+      for (const closing of new Set(put.filter(isBinary).map(closingOf))) await this.#addPartition(closing)
+      const source = `SELECT unnest(${array(put)}), unnest(${array(put.map((key) => rows.get(key) as Value))})`
+      steps.push(`INSERT INTO ${this.#named(table)} ${source} ON CONFLICT (key) DO UPDATE SET value = excluded.value`)
+    }
+    await this.#rows(`WITH ${steps.map((step, index) => `step${index} AS (${step})`).join(', ')} SELECT`, ...values)
+  }
+
+  /** Unlike CREATE TABLE … PARTITION OF, these two steps wait for no reader, such as pg_dump. */
+  async #addPartition(closing: string): Promise<void> {
+    const [parent, partition] = [this.#named(tableOf(closing)), this.#named(placeOf(closing))]
+    if ((await this.#rows('SELECT WHERE to_regclass($1) IS NULL', partition)).length === 0) return
+    const [from, to] = [closing, `${closing}\u007f`].map(pg.escapeLiteral)
+    await this.#client.query(`CREATE TABLE ${partition} (LIKE ${parent} INCLUDING ALL);
+      ALTER TABLE ${parent} ATTACH PARTITION ${partition} FOR VALUES FROM (${from}) TO (${to})`)
+  }
+
+  /** Drops the partition of a closing. Rows that are kept go into a new one. */
+  async clear({ gt }: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
+    const keys = [...kept]
+    const values = await this.getMany(keys)
+    // All readers queue behind a DROP that waits.
+    await this.#client.query(`SET LOCAL lock_timeout = '2s'; DROP TABLE IF EXISTS ${this.#named(placeOf(gt))}`)
+    await this.write({ counts: this.counts, written: new Map(keys.map((key, index) => [key, values[index]])) })
+  }
+}
