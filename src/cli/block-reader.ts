@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises'
 import { EtalonError } from '../base/errors.js'
+import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../client/block-stream.js'
 import { Blocks } from '../client/blocks.js'
 import { gather } from '../client/gather.js'
 import { LightClient, type ViewLinkDocument } from '../client/index.js'
@@ -9,10 +10,7 @@ import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { nativeSuite } from '../crypto/native.js'
 import type { Genesis, Height, ViewId } from '../types/index.js'
 import { linksProblem } from '../verify/block-export.js'
-
-/** Blocks that are requested at the same time. */
-const REQUESTS_MAX = 8
-const RETRY_MS = 1_000
+import type { BlockRange } from './export-file.js'
 
 /** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
 export class BlockReader {
@@ -31,35 +29,46 @@ export class BlockReader {
     this.#linked = new LightClient(genesis, nativeSuite)
   }
 
+  /** Returns the newest block, if there is one. @throws EtalonError `client/unreachable` */
+  newest(): Promise<ProvenBlockDocument | undefined> {
+    return this.#patiently(() => this.#blocks.newest())
+  }
+
   /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
-  async range(): Promise<{ readonly oldest: Height; readonly finalized: Height }> {
-    const newest = await this.#patiently(() => this.#blocks.newest())
-    if (newest === undefined) return { oldest: 1, finalized: 0 }
-    const oldest = await gather(
-      this.#requests.urls,
-      async (url, signal) => (await this.#blocks.edgeOf(url, 'oldest', signal))?.height ?? newest.height,
-      (heights) => heights.includes(1),
+  async range(): Promise<BlockRange> {
+    const finalized = (await this.newest())?.height ?? 0
+    if (finalized === 0) return { oldest: 1, finalized }
+    const { urls } = this.#requests
+    const edges = await gather(
+      urls,
+      async (url, signal) => {
+        const ask = () => this.#patiently(() => this.#blocks.edgeOf(url, 'oldest', signal))
+        // A replica can prune the block that it has just named.
+        const edge = await ask().catch((error: EtalonError) =>
+          error.code === 'block/pruned' ? ask() : Promise.reject(error),
+        )
+        return { url, height: edge?.height ?? finalized }
+      },
+      (all) => all.some(({ height }) => height === 1),
     )
-    return { oldest: oldest.length === 0 ? 1 : Math.min(...oldest), finalized: newest.height }
+    const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
+    const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
+    if (oldest === 1 || silent.length === 0) return { oldest, finalized }
+    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
+    const remedy = `Try again when all replicas answer. To do without those blocks, begin with --from ${oldest}.`
+    return { oldest, finalized, doubt: new EtalonError('client/unreachable', message, { remedy }) }
   }
 
-  /**
-   * Returns a block as soon as it is final. A replica waits a few seconds for it.
-   * @throws EtalonError `client/unproven`, `read/behind`, `block/pruned`, `client/unreachable`
-   */
-  block(height: Height): Promise<ProvenBlockDocument> {
-    return this.#patiently(async () => {
-      const block = await this.#blocks.at(height)
-      await this.#follow(block.proof.certificate.view)
-      return block
-    })
+  /** The same as `client.blocks`. */
+  stream(options: BlocksOptions): AsyncGenerator<ProvenBlockDocument> {
+    return new BlockStream(this.#blocks, this.#requests, options).read()
   }
 
-  /** Yields final blocks in ascending order. @throws EtalonError as `block` */
+  /** Yields final blocks in ascending order, and fetches the links to their views. */
   async *blocks(from: Height, to: Height): AsyncGenerator<ProvenBlockDocument> {
-    for (let first = from; first <= to; first += REQUESTS_MAX) {
-      const count = Math.min(REQUESTS_MAX, to - first + 1)
-      yield* await Promise.all(Array.from({ length: count }, (_, i) => this.block(first + i)))
+    for await (const block of this.stream({ from, to })) {
+      await this.#patiently(() => this.#follow(block.proof.certificate.view))
+      yield block
     }
   }
 
@@ -72,8 +81,6 @@ export class BlockReader {
     while (this.#links.length < view) {
       const known = this.#links.length
       await this.#requests.ask(`/v1/views?after=${known}`, {}, (text) => {
-        // A request for another block may have stored these links meanwhile.
-        if (this.#links.length > known) return
         const { links } = readJson(text) as { links: readonly ViewLinkDocument[] }
         const problem = linksProblem(this.#linked, links)
         this.#links.push(...links.slice(0, this.#linked.newestView - known))
@@ -84,11 +91,12 @@ export class BlockReader {
 
   /** Waits while the replicas limit the rate of requests. */
   async #patiently<T>(ask: () => Promise<T>): Promise<T> {
-    for (;;) {
+    for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
       try {
         return await ask()
       } catch (error) {
-        if (!(error instanceof EtalonError && error.code === 'api/too-many-requests')) throw error
+        if (!(error instanceof EtalonError && error.code === 'api/too-many-requests') || waitedMs >= LIMITED_MS_MAX)
+          throw error
       }
       await pause(RETRY_MS)
     }

@@ -1,6 +1,7 @@
 import { type FileHandle, open, rm } from 'node:fs/promises'
 import { createInterface } from 'node:readline'
 import { Readable } from 'node:stream'
+import type { EtalonError } from '../base/errors.js'
 import { encodingOf } from '../base/file-text.js'
 import type { ViewLinkDocument } from '../client/index.js'
 import type { StateLine, UnprovenLine } from '../format-2/index.js'
@@ -11,9 +12,16 @@ import { say } from './output.js'
 
 /** Writes and reads the JSON lines of `etalon export`. */
 
+export interface BlockRange {
+  readonly oldest: Height
+  readonly finalized: Height
+  /** Set if a replica that did not answer may have older blocks. */
+  readonly doubt?: EtalonError
+}
+
 /** Verified blocks, from replicas or from a data folder. */
 export interface BlockSource {
-  range(): Promise<{ readonly oldest: Height; readonly finalized: Height }>
+  range(): Promise<BlockRange>
   blocks(from: Height, to: Height): AsyncIterable<BlockLine>
   /** Returns the links from one view to a later one that a returned block belongs to. */
   links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
@@ -28,7 +36,7 @@ const PROGRESS_MS = 5_000
 
 const textOf = (line: BlockLine | LinkLine | StateLine | UnprovenLine): string => `${JSON.stringify(line)}\n`
 
-/** After an error, the file contains only what was verified. */
+/** After an error, the file contains only whole blocks. A part of the state proves nothing, so it is removed. */
 export async function writeExport(
   source: BlockSource,
   { from, to }: { readonly from: Height; readonly to: Height },
@@ -37,6 +45,7 @@ export async function writeExport(
   const file = await open(out, 'ax')
   let transactions = 0
   let view = 0
+  let wholeBytes = 0
   let next = from
   let nextReportMs = Date.now() + PROGRESS_MS
   try {
@@ -44,7 +53,9 @@ export async function writeExport(
       const { certificate } = block.proof
       const links = source.links(view, certificate.view).map((link): LinkLine => ({ format: 'etalon-view-1', link }))
       view = Math.max(view, certificate.view)
-      await file.appendFile([...links, block].map(textOf).join(''))
+      const lines = Buffer.from([...links, block].map(textOf).join(''))
+      await file.appendFile(lines)
+      wholeBytes += lines.length
       transactions += block.transactions.length
       next = block.height + 1
       if (Date.now() < nextReportMs) continue
@@ -56,6 +67,7 @@ export async function writeExport(
     await file.sync()
     return written
   } catch (error) {
+    await file.truncate(wholeBytes)
     if (next === from) await rm(out)
     else if (next > to) say(`${out} has the blocks ${from} to ${to}, and no state`)
     else say(`${out} has the blocks ${from} to ${next - 1}; continue in another file with --from ${next}`)
@@ -65,20 +77,14 @@ export async function writeExport(
   }
 }
 
-/** Returns the number of keys. A part of the state proves nothing, so an error removes it. */
+/** Returns the number of keys. */
 async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): Promise<number> {
-  const { size } = await file.stat()
   let keys = 0
-  try {
-    for await (const line of lines) {
-      await file.appendFile(textOf(line))
-      keys += 1
-    }
-    return keys
-  } catch (error) {
-    await file.truncate(size)
-    throw error
+  for await (const line of lines) {
+    await file.appendFile(textOf(line))
+    keys += 1
   }
+  return keys
 }
 
 /** Writes lines that nothing proves. They get their own file, so that every line of an export is proven. */

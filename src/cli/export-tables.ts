@@ -28,7 +28,7 @@ const PROGRESS_MS = 2_000
 export async function exportTables(source: BlockSource, genesis: Genesis, options: TableOptions): Promise<void> {
   refuseFormat2(genesis)
   const { out, format } = options
-  const { oldest, finalized } = await source.range()
+  const { oldest, finalized, doubt } = await source.range()
   if (finalized === 0) throw usage('the ledger has no block yet', 'Export it after the first transaction.')
   const from = options.from === undefined ? undefined : readInteger('--from', options.from, 1, finalized)
   const to = options.to === undefined ? finalized : readInteger('--to', options.to, from ?? 1, finalized)
@@ -40,10 +40,11 @@ export async function exportTables(source: BlockSource, genesis: Genesis, option
     if (from !== undefined && from !== before.from) {
       throw usage(`${out} begins at block ${before.from}, not ${from}`, 'Omit --from, or choose a new folder.')
     }
+    if (doubt !== undefined && from === undefined && next === before.from) throw doubt
     if (next < oldest && next <= to) {
       const message = `the export needs block ${next}, but the blocks below ${oldest} are pruned`
       const remedy = 'Read a replica or a data folder that keeps all blocks, or export the rest to a new folder.'
-      throw new EtalonError('block/pruned', message, { remedy })
+      throw doubt ?? new EtalonError('block/pruned', message, { remedy })
     }
     if (from === undefined && before.from > 1) {
       const cause = before.from <= oldest ? ', which are pruned' : ''

@@ -1,5 +1,4 @@
-import { setTimeout as pause } from 'node:timers/promises'
-import { EtalonError } from '../../base/errors.js'
+import type { EtalonError } from '../../base/errors.js'
 import type { ProvenBlockDocument } from '../../codec/proven-block.js'
 import type { Height } from '../../types/index.js'
 import { BlockReader } from '../block-reader.js'
@@ -8,11 +7,6 @@ import { endpointsOf, genesisOf } from '../network.js'
 import { printJson, printResult, readInteger, say } from '../output.js'
 import { optionalReader } from '../submitter.js'
 import { fieldsText } from '../value-text.js'
-
-const RETRY_MS = 1_000
-
-/** Errors that end without help. `--follow` continues after them. */
-const PASSING = new Set(['client/unreachable', 'read/behind', 'replica/busy', 'replica/stopping', 'replica/halted'])
 
 /** Prints the events of final blocks, one line each. */
 export const events = reading('events')
@@ -29,22 +23,20 @@ all its receipts, so no replica can invent, change or omit an event.`,
   .action(async (options) => {
     const urls = endpointsOf(options).map(({ url }) => url)
     const reader = new BlockReader(genesisOf(options), urls, optionalReader(options))
-    const { oldest, finalized } = await reader.range()
+    const { oldest, finalized, doubt } = await reader.range()
     const follow = options.follow === true
+    if (doubt !== undefined && !follow && options.from === undefined) say(doubt.message)
     const from = firstHeight(options.from, follow ? finalized + 1 : oldest)
     const stop = stopSignal()
     let printed = 0
     let to = from - 1
-    const printAll = async (): Promise<void> => {
-      for await (const block of follow
-        ? following(reader, { from, finalized }, stop.signal)
-        : reader.blocks(from, finalized)) {
-        if (stop.signal.aborted) return
-        printed += printEvents(block, options)
-        to = block.height
-      }
+    const onOutage = (error: EtalonError | undefined): void =>
+      say(error === undefined ? `resumed from block ${to + 1}` : `${error.message}; retrying`)
+    const until = follow ? { wait: true, onOutage } : { to: finalized }
+    for await (const block of reader.stream({ from, signal: stop.signal, ...until })) {
+      printed += printEvents(block, options)
+      to = block.height
     }
-    await Promise.race([printAll(), stop.received])
     stop.end()
     if (options.json === true) printJson({ from, to, events: printed })
     else say(to < from ? 'no block was read' : `blocks ${from} to ${to}: ${printed} events`)
@@ -52,33 +44,6 @@ all its receipts, so no replica can invent, change or omit an event.`,
 
 const firstHeight = (text: string | undefined, otherwise: Height): Height =>
   text === undefined ? otherwise : readInteger('--from', text, 1, Number.MAX_SAFE_INTEGER)
-
-/** Yields blocks until the signal is aborted. @param finalized a height up to which all blocks are final */
-async function* following(
-  reader: BlockReader,
-  { from, finalized }: { readonly from: Height; readonly finalized: Height },
-  signal: AbortSignal,
-): AsyncGenerator<ProvenBlockDocument> {
-  let isLost = false
-  for (let next = from; !signal.aborted; ) {
-    try {
-      for await (const block of reader.blocks(next, Math.max(next, finalized))) {
-        if (isLost) say(`resumed from block ${next}`)
-        isLost = false
-        yield block
-        next = block.height + 1
-      }
-    } catch (error) {
-      if (signal.aborted) return
-      if (!(error instanceof EtalonError && PASSING.has(error.code))) throw error
-      // The replica has waited for the next block and there is none yet.
-      if (error.code === 'read/behind') continue
-      if (!isLost) say(`${error.message}; retrying`)
-      isLost = true
-      await pause(RETRY_MS)
-    }
-  }
-}
 
 /** Returns the number of printed events. */
 function printEvents(
@@ -96,17 +61,14 @@ function printEvents(
   return found.length
 }
 
-/** Resolves `received` when the process is asked to stop. */
+/** Aborts its signal when the process is asked to stop. */
 function stopSignal() {
   const controller = new AbortController()
   const { signal } = controller
   const abort = (): void => controller.abort()
-  const received = new Promise<void>((resolve) => {
-    signal.addEventListener('abort', () => resolve())
-  })
   process.once('SIGINT', abort).once('SIGTERM', abort)
   const end = (): void => {
     process.off('SIGINT', abort).off('SIGTERM', abort)
   }
-  return { signal, received, end }
+  return { signal, end }
 }

@@ -122,7 +122,8 @@ async function writeRange(
   if (options.unproven !== undefined && source.unproven === undefined) {
     throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
   }
-  const { oldest, finalized } = await source.range()
+  const { oldest, finalized, doubt } = await source.range()
+  if (doubt !== undefined && options.from === undefined) throw doubt
   const from = heightOf('--from', options.from, oldest, finalized)
   const to = heightOf('--to', options.to, finalized, finalized)
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')

@@ -1,0 +1,49 @@
+import { execFile } from 'node:child_process'
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { recordedAnswer } from '../support/recorded-replica.js'
+import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
+
+const at = temporaryFolder()
+const GENESIS = ['--genesis', 'test/fixtures/33160e8/network/genesis.json']
+
+/** Returns the option that names a replica with the blocks from `oldest` to 20. Without them, it drops each request. */
+async function replica(oldest?: number): Promise<string[]> {
+  const server = createServer(async ({ url }, response) => {
+    if (oldest === undefined) return void response.destroy()
+    const answer = recordedAnswer(`http://localhost${url}`, oldest, 20)
+    response.writeHead(answer.status).end(await answer.text())
+  })
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  onTestFinished(() => server.close().closeAllConnections())
+  return ['--url', `http://127.0.0.1:${(server.address() as AddressInfo).port}`]
+}
+
+describe('an export', () => {
+  it.each([[[]], [['--format', 'csv']]])(
+    'begins late only if all replicas have pruned, or with --from: %j',
+    async (format) => {
+      const [pruned, away] = [await replica(15), await replica()]
+      const run = (name: string, ...more: string[]) =>
+        inProcess('export', '--out', at(name + format.length), ...format, ...GENESIS, ...pruned, ...more)
+      expect(await run('a', ...away)).toMatchObject({
+        exit: 1,
+        stderr: expect.stringContaining(`may still be at ${away[1]}`),
+      })
+      expect(lastJson(await run('a', ...away, ...(await replica(1)), '--json'))).toMatchObject({ from: 1 })
+      expect(lastJson(await run('b', ...away, '--from', '15', '--json'))).toMatchObject({ from: 15 })
+      expect(lastJson(await run('c', '--json'))).toMatchObject({ from: 15 })
+    },
+  )
+
+  it('leaves a file that verifies if the disk fills', async () => {
+    const command = [process.execPath, BUILT, 'export', '--out', at('cut'), ...GENESIS, ...(await replica(1))]
+    const stderr = await new Promise((resolve) => {
+      execFile('sh', ['-c', 'trap "" XFSZ; ulimit -f 15; exec "$@"', 'sh', ...command], (_, __, text) => resolve(text))
+    })
+    const { valid, to } = lastJson(await inProcess('export', 'verify', at('cut'), ...GENESIS, '--json'))
+    expect([valid, stderr]).toEqual([true, expect.stringContaining(`has the blocks 1 to ${to};`)])
+  })
+})
