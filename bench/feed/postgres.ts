@@ -1,6 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { chownSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { chownSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
@@ -12,6 +12,7 @@ const DEBIAN = '/usr/lib/postgresql'
 const BIN = process.env.POSTGRES_BIN ?? join(DEBIAN, (existsSync(DEBIAN) && readdirSync(DEBIAN).at(-1)) || '', 'bin')
 
 export const hasPostgres = existsSync(join(BIN, 'postgres'))
+export const PSQL = join(BIN, 'psql')
 
 /** PostgreSQL refuses to run as root. */
 const NOBODY = 65_534
@@ -36,15 +37,48 @@ export class Postgres {
     this.#port = port
   }
 
-  static async start(): Promise<Postgres> {
+  /** @param files put into its data folder, such as `pg_hba.conf`. They must let the user `feed` in without a password. */
+  static start(files: Readonly<Record<string, string>> = {}): Promise<Postgres> {
+    return Postgres.#create('initdb', ['--username=feed', '--auth=trust', '--encoding=UTF8', '--locale=C'], files)
+  }
+
+  /** Starts a streaming standby of this server. `SELECT pg_promote()` makes it a primary. */
+  standby(): Promise<Postgres> {
+    return Postgres.#create(
+      'pg_basebackup',
+      [`--dbname=${this.url()}`, '--write-recovery-conf', '--checkpoint=fast'],
+      {},
+    )
+  }
+
+  static async #create(
+    program: string,
+    args: readonly string[],
+    files: Readonly<Record<string, string>>,
+  ): Promise<Postgres> {
     const [port = 0] = await freePorts(1)
     const server = new Postgres(port)
     const cwd = server.#folder
     if ('uid' in AS_USER) chownSync(cwd, NOBODY, NOBODY)
-    const args = ['--pgdata=data', '--username=feed', '--auth=trust', '--encoding=UTF8', '--locale=C', '--no-sync']
-    execFileSync(join(BIN, 'initdb'), args, { ...AS_USER, cwd })
+    execFileSync(join(BIN, program), ['--pgdata=data', '--no-sync', ...args], {
+      ...AS_USER,
+      cwd,
+      env: { ...process.env, HOME: cwd },
+    })
+    for (const [name, text] of Object.entries(files)) {
+      writeFileSync(join(cwd, 'data', name), text, { mode: 0o600 })
+      if ('uid' in AS_USER) chownSync(join(cwd, 'data', name), NOBODY, NOBODY)
+    }
     await server.run()
     return server
+  }
+
+  get port(): number {
+    return this.#port
+  }
+
+  get socketFolder(): string {
+    return this.#folder
   }
 
   url(database = 'postgres'): string {
@@ -54,7 +88,7 @@ export class Postgres {
   /** Starts the server. Processes of a killed one may hold its memory for a moment, so it tries again. */
   async run(): Promise<void> {
     const log = join(this.#folder, 'log')
-    const args = ['-D', 'data', '-h', '127.0.0.1', '-p', String(this.#port), '-k', '', '-c', 'jit=off']
+    const args = ['-D', 'data', '-h', '127.0.0.1', '-p', String(this.#port), '-k', this.#folder, '-c', 'jit=off']
     await until('PostgreSQL answers', async () => {
       if (this.#child === undefined || this.#child.exitCode !== null) {
         const out = openSync(log, 'w')

@@ -107,7 +107,10 @@ function parametersOf(url: string): Parameters {
   const parts = /^postgres(?:ql)?:\/\/(?:([^:/?#]*)(?::([^/?#]*))?@)?([^/?#]*)\/?([^?#]*)(?:\?([^#]*))?(?:#[^@]*)?$/
   const [all, user = '', password = '', list = '', dbname = '', query = ''] = parts.exec(url) ?? []
   const hosts = list.split(',').map((it) => /^(?:\[(.+)\]|([^:[\]]*))(?::(\d*))?$/.exec(it))
-  const isCutInPassword = /@.*[/:]/.test(dbname) || /^[^=]*@/.test(query)
+  // A `/` or `?` that is not encoded would turn parts of a password into names, which errors repeat.
+  const isCutInPassword =
+    (user === '' && list.includes(':') ? /@/ : /@.*[/:]/).test(dbname) ||
+    query.split('&').some((it) => dbname === '' && it.includes('@') && !Object.hasOwn(VARIABLES, it.replace(/=.*/, '')))
   if (all === undefined || hosts.includes(null) || isCutInPassword)
     throw new Refused('the database is not named by a URL of PostgreSQL')
   const host = hosts.map((it) => it?.[1] ?? it?.[2]).join()
