@@ -2,7 +2,9 @@ import { execFile } from 'node:child_process'
 import { openSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { hasPgBouncer, PgBouncer } from '../../bench/feed/pgbouncer.js'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { startFeed } from '../../bench/feed/process.js'
 import { ETALON, end, etalon } from '../../bench/gateway/processes.js'
@@ -104,7 +106,8 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
     .map((line) => JSON.parse(line))
     .filter(({ format }) => format === 'etalon-block-1')
   const chainOf = (finalized: number, oldest = 1, list = blocks): Chain => ({
-    range: async () => ({ oldest, finalized }),
+    newest: async () => blocks[finalized - 1],
+    range: async () => ({ oldest }),
     async *blocks(from, to) {
       if (from < oldest) throw new EtalonError('block/pruned', 'pruned')
       yield* list.slice(from - 1, to)
@@ -155,6 +158,77 @@ describe.skipIf(!hasPostgres)('a feed into PostgreSQL', () => {
       )
     }
     expect(await postgres.query("SELECT tablename FROM pg_tables WHERE schemaname = 'taken'")).toEqual([['readings']])
+  })
+
+  /** Runs a feed until the test ends. Its network stays at `tip.height`. */
+  async function following(schema: string, height: number) {
+    const tip = { height, isOver: false }
+    const log: string[] = []
+    const newest = async () => {
+      if (tip.isOver) throw new EtalonError('feed/refused', 'the test is over')
+      return blocks[tip.height - 1]
+    }
+    const note = (_: object, text: string) => void log.push(text)
+    const target = { url: `${postgres.url()}?application_name=${schema}`, schema, network: 'aa' }
+    const feed = new Feed({ ...chainOf(0), newest }, target, { ...quiet, info: note, warn: note })
+    const ended = feed.run(false).catch(({ message }) => message)
+    onTestFinished(async () => {
+      tip.isOver = true
+      expect(await ended).toBe('the test is over')
+    })
+    await eventually(async () => feed.progress.position.height === height, 'the first copy')
+    return { tip, log, progress: feed.progress }
+  }
+
+  it('notices a restore and a dead database while the network is quiet, and still knows its lag', async () => {
+    const { tip, log, progress } = await following('quiet', 10)
+    const deletions = TABLE_NAMES.map((name) => `DELETE FROM quiet.${name} WHERE height > 4;`).join('')
+    await postgres.query(
+      `${deletions} UPDATE quiet.etalon_feed SET height = 4, hash = '${blocks[3]?.hash}', block_time = '${blocks[3]?.time}'`,
+    )
+    await eventually(async () => progress.rows.blocks === 16, 'the second copy')
+    expect(log).toEqual([expect.stringContaining('lost blocks')])
+    await postgres.crash()
+    await eventually(async () => progress.failing.database, 'the report')
+    tip.height = 12
+    await eventually(async () => progress.finalized === 12, 'the lag')
+    await postgres.run()
+    await eventually(async () => progress.position.height === 12 && !progress.failing.database, 'the return')
+    expect(await heights('quiet')).toEqual([[1, 12, 12]])
+  })
+
+  it('leaves no backend waiting for the lock of an analyst, and is failing until it commits', async () => {
+    const { tip, log, progress } = await following('locked', 5)
+    const analyst = new pg.Client(postgres.url())
+    await analyst.connect()
+    onTestFinished(() => analyst.end())
+    await analyst.query('BEGIN; LOCK locked.transactions IN SHARE MODE')
+    tip.height = 10
+    await eventually(async () => progress.failing.database, 'the report')
+    const since = new Date().toISOString()
+    const waiting = `SELECT backend_start > '${since}' FROM pg_stat_activity WHERE application_name = 'locked' AND wait_event_type = 'Lock'`
+    await eventually(async () => (await postgres.query(waiting)).join() === 'true', 'only the next attempt')
+    expect([progress.failing.database, log.length]).toEqual([true, 1])
+    await analyst.query('COMMIT')
+    await eventually(async () => progress.position.height === 10, 'the commit')
+    expect(log.slice(1)).toEqual(['a side is back'])
+  })
+
+  it('tells a recovery to a lower height from a replica that is behind', async () => {
+    await run('recovered', chainOf(10))
+    await run('recovered', chainOf(8))
+    const newest = async () => ({ height: 8, time: '2100-01-01T00:00:00Z' })
+    await expect(run('recovered', { ...chainOf(8), newest })).rejects.toMatchObject({ code: 'feed/left-behind' })
+  })
+
+  it.skipIf(!hasPgBouncer)('works behind PgBouncer, and ends if that refuses it', async () => {
+    const pooler = await PgBouncer.start(postgres)
+    onTestFinished(() => pooler.remove())
+    await run('pooled', chainOf(20), { url: pooler.url() })
+    expect(await heights('pooled')).toEqual([[1, 20, 20]])
+    const refused = [pooler.url('postgres', 'feed', 'wrong'), pooler.url('postgres', 'stranger'), pooler.url('missing')]
+    for (const url of refused)
+      await expect(run('pooled', chainOf(20), { url })).rejects.toMatchObject({ code: 'feed/refused' })
   })
 
   it('fails with --once if it is stopped before it has caught up', async () => {

@@ -40,7 +40,8 @@ it('continues only the tables of its own network', async () => {
   onTestFinished(() => {
     for (const spy of spies) spy.mockRestore()
   })
-  const open = (network: string) => new Database({ url: 'postgres://feed.invalid/a', schema: 'public', network }).open()
+  const open = (network: string) =>
+    new Database({ url: 'postgres://feed.invalid/a', schema: 'public', network }).position()
   expect(await open('aa')).toMatchObject({ height: 7, hash: 'cc' })
   await expect(open('bb')).rejects.toMatchObject({ code: 'feed/other-network' })
 })

@@ -17,11 +17,14 @@ const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
 
 /** Verified blocks. */
 export interface Chain {
-  range(): Promise<{ readonly oldest: Height; readonly finalized: Height }>
+  newest(): Promise<Pick<ProvenBlockDocument, 'height' | 'time'> | undefined>
+  range(): Promise<{ readonly oldest: Height }>
   blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
 }
 
 type Side = 'network' | 'database'
+/** A side can name its height and still fail to deliver or take blocks. */
+type Step = 'look' | 'copy'
 
 export interface Progress {
   /** The last block in the database. */
@@ -47,6 +50,9 @@ export class Feed {
   readonly #chain: Chain
   readonly #target: Target
   readonly #logger: Logger
+  readonly #failed: Record<Side, Set<Step>> = { network: new Set(), database: new Set() }
+  /** The time decides which block is the newest, because a recovery can lower the height. */
+  #newestMs = 0
 
   constructor(chain: Chain, target: Target, logger: Logger) {
     this.#chain = chain
@@ -55,44 +61,66 @@ export class Feed {
   }
 
   /**
-   * @param once end when the database has the blocks that were final when it last connected
+   * @param once end when the database has the blocks that were final when it last looked
    * @throws EtalonError `block/pruned`, `api/unauthorized`, and the codes of `feed/`
    */
   async run(once: boolean): Promise<void> {
-    for (; ; await sleep(PAUSE_MS)) {
-      const database = new Database(this.#target)
-      try {
-        this.progress.position = await this.#on('database', () => database.open())
-        await this.#look()
-        for (await this.#catchUp(database); !once; await this.#catchUp(database)) {
-          await sleep(PAUSE_MS)
-          await this.#look()
+    const database = new Database(this.#target)
+    try {
+      for (; ; await sleep(PAUSE_MS)) {
+        try {
+          await this.#look(database)
+          await this.#catchUp(database)
+          if (once) return
+        } catch (error) {
+          if (!(error instanceof Away)) throw error
         }
-        return
-      } catch (error) {
-        if (!(error instanceof Away)) throw error
-      } finally {
-        database.close()
       }
+    } finally {
+      database.close()
     }
   }
 
-  async #look(): Promise<void> {
-    const { finalized } = await this.#on('network', () => this.#chain.range())
-    this.progress.finalized = Math.max(this.progress.finalized, finalized)
+  /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. */
+  async #look(database: Database): Promise<void> {
+    const { progress } = this
+    const [newest] = await both(
+      this.#on('network', 'look', async () => {
+        const block = await this.#chain.newest()
+        if (block === undefined || Date.parse(block.time) < this.#newestMs) return undefined
+        this.#newestMs = Date.parse(block.time)
+        progress.finalized = block.height
+        return block
+      }),
+      this.#on('database', 'look', async () => {
+        const before = progress.position.height
+        progress.position = await database.position()
+        const { height } = progress.position
+        if (height < before)
+          this.#logger.warn({ before, height }, 'the database lost blocks, and the feed copies them again')
+      }),
+    )
+    const { height, timeMs } = progress.position
+    // Time never runs backwards along a chain, so this is not a replica that is behind.
+    if (newest !== undefined && timeMs !== null && newest.height <= height && Date.parse(newest.time) > timeMs)
+      throw new EtalonError('feed/left-behind', `block ${newest.height} is newer than block ${height} in the tables`)
   }
 
   /** Reads the next run while the database writes the one before. */
   async #catchUp(database: Database): Promise<void> {
     let writing = Promise.resolve()
     for (let after = this.progress.position; after.height < this.progress.finalized; ) {
-      const [read, written] = await Promise.allSettled([this.#on('network', () => this.#read(after)), writing])
-      if (written.status === 'rejected') throw written.reason
-      if (read.status === 'rejected') throw read.reason
-      writing = this.#write(database, read.value)
-      after = read.value.last
+      const [run] = await both(
+        this.#on('network', 'copy', () => this.#read(after)),
+        writing,
+      )
+      writing = this.#write(database, run)
+      after = run.last
     }
     await writing
+    // Another feed may have copied what this one could not.
+    this.#succeeded('network', 'copy')
+    this.#succeeded('database', 'copy')
   }
 
   async #read(after: Position): Promise<Run> {
@@ -123,28 +151,41 @@ export class Feed {
   }
 
   async #write(database: Database, run: Run): Promise<void> {
-    await this.#on('database', () => database.commit(run))
+    await this.#on('database', 'copy', () => database.commit(run))
     const { progress } = this
     progress.position = run.last
     for (const [name, { rows }] of run.tables) progress.rows[name] = (progress.rows[name] ?? 0) + rows
   }
 
   /** Logs when a side fails and when it is back, but not each attempt between. */
-  async #on<T>(side: Side, task: () => Promise<T>): Promise<T> {
+  async #on<T>(side: Side, step: Step, task: () => Promise<T>): Promise<T> {
     const { failing } = this.progress
     try {
       const result = await task()
-      if (failing[side]) this.#logger.info({ side }, 'a side is back')
-      failing[side] = false
+      this.#succeeded(side, step)
       return result
     } catch (error) {
       if (error instanceof EtalonError && FINAL.test(error.code)) throw error
       const { message, code } = error as NodeJS.ErrnoException
       if (!failing[side]) this.#logger.warn({ side, problem: message || code }, 'a side is away, and the feed waits')
       failing[side] = true
+      this.#failed[side].add(step)
       throw new Away()
     }
+  }
+
+  #succeeded(side: Side, step: Step): void {
+    if (!this.#failed[side].delete(step) || this.#failed[side].size > 0) return
+    this.progress.failing[side] = false
+    this.#logger.info({ side }, 'a side is back')
   }
 }
 
 class Away extends Error {}
+
+/** Waits for both. A side that is away does not hide a final error of the other. */
+async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
+  for (const result of await Promise.allSettled([first, second]))
+    if (result.status === 'rejected' && !(result.reason instanceof Away)) throw result.reason
+  return Promise.all([first, second])
+}

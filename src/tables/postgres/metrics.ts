@@ -22,7 +22,7 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
   { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
   {
     name: 'etalon_feed_failing',
-    help: '1 while the feed waits for the network or the database. The lag is unknown then.',
+    help: '1 while the feed waits for the network or the database. Without the network, the lag is unknown.',
     label: 'side',
     read: ({ failing }) => ({ network: Number(failing.network), database: Number(failing.database) }),
   },
