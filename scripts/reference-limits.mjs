@@ -20,6 +20,7 @@ const SECTIONS = [
   ['API and SDK', /^(api|client)\/|^codec\/(channel|receipt-code)/],
   ['Replica', /^(replica|node|ledger|p2p)\/|^codec\/recovery/],
   ['Gateway', /^gateway\//],
+  ['PostgreSQL', /^postgres\//],
   ['Any contract', /^contracts\/engine\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(formats|sealed|crypto|domain)\//],

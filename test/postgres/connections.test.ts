@@ -10,7 +10,8 @@ import { isLasting, Pool } from '../../src/postgres/pool.js'
 import { temporaryFolder } from '../cli/support.js'
 import { eventually } from '../support/processes.js'
 
-const hasOpenssl = /^OpenSSL [3-9]/.test(spawnSync('openssl', ['version'], { encoding: 'utf8' }).stdout ?? '')
+const OPENSSL = process.env.OPENSSL ?? 'openssl'
+const hasOpenssl = /^OpenSSL [3-9]/.test(spawnSync(OPENSSL, ['version'], { encoding: 'utf8' }).stdout ?? '')
 const LONG_MS = 300_000
 const ACCESS = `host all,replication feed 127.0.0.1/32 trust
 local all either scram-sha-256
@@ -78,7 +79,7 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
   let standby: Postgres
 
   function writeCredentials(): void {
-    const openssl = (line: string) => execFileSync('openssl', line.split(' '), { cwd: at(), stdio: 'pipe' })
+    const openssl = (line: string) => execFileSync(OPENSSL, line.split(' '), { cwd: at(), stdio: 'pipe' })
     const issue = (name: string, by = '') =>
       openssl(
         `req -x509 -newkey ec -pkeyopt group:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.crt${by}`,
