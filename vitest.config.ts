@@ -33,6 +33,7 @@ const OLDER_UPGRADE = 'test/releases/upgrade-older.test.ts'
 /** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
 const LONG = [
   'process/journeys',
+  'process/gateways',
   'process/gateway',
   'process/feed',
   'process/reconfiguration',

@@ -139,12 +139,16 @@ program
     printRun(await benchCluster({ ...options, workload: 'fleet' }, say), json)
   })
 
-interface GatewayFlags extends GatewayBenchOptions, Partial<Record<'json' | 'month' | 'closing' | 'inbox', boolean>> {
+interface GatewayFlags
+  extends GatewayBenchOptions,
+    Partial<Record<'json' | 'month' | 'closing' | 'inbox' | 'failover', boolean>> {
   readonly gateways: number
+  readonly minutes: number
+  readonly rate: number
   readonly cores?: number
 }
 
-const NOT_FOR_ARCHIVES = ['postgres', 'workers', 'keep', 'inbox']
+const NOT_FOR_ARCHIVES = ['postgres', 'workers', 'keep', 'inbox', 'failover']
 
 program
   .command('gateway')
@@ -161,6 +165,18 @@ program
   .option('--keep <folder>', 'keep the prepared fleet in this folder, for later runs of the same size')
   .option('--kill', 'kill -9 of the gateway, the broker and a replica in turn')
   .addOption(new Option('--inbox', 'instead: start with a filled directory and inbox').conflicts(['kill', 'single']))
+  .addOption(
+    new Option('--failover', 'instead: three gateways under load, while they and PostgreSQL fail').conflicts([
+      'inbox',
+      'kill',
+      'keep',
+      'gateways',
+      'readings',
+      'single',
+    ]),
+  )
+  .option('--minutes <m>', 'duration of --failover', number(0, 600), 3)
+  .option('--rate <n>', 'readings per second of --failover, in steps of 10', number(10, 5_000), 50)
   .addOption(
     new Option('--month', 'instead: write and verify series from an archive with a month of these meters').conflicts([
       'closing',
@@ -185,6 +201,7 @@ program
       const { benchMonth, benchClosing } = await import('./gateway/archive.js')
       return print(await (flags.month === true ? benchMonth : benchClosing)(flags.meters, say))
     }
+    if (flags.failover === true) return print(await (await import('./gateway/failover.js')).tryFailover(flags, say))
     const fleet = `${flags.inbox === true ? 'inbox' : 'enrolled'}-${flags.meters}x${flags.readings}`
     const options = { ...flags, keep: flags.keep && join(flags.keep, fleet) }
     if (flags.inbox === true) return print(await (await import('./gateway/inbox.js')).benchInbox(options, say))

@@ -47,6 +47,10 @@ step 'chaos'
 expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
   dist/bench/chaos/main.js --minutes 0.5 --json
 
+step 'gateways that share PostgreSQL'
+node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
+node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json
+
 step 'CPU time against the last report'
 node dist/bench/main.js check
 

@@ -53,6 +53,8 @@ export interface Health {
   readonly backlog: number
   readonly aside: number
   readonly instruments: number
+  readonly leader: boolean
+  readonly members: number
 }
 
 /** `etalon gateway` as a process, with its usage over all its starts. */
@@ -76,6 +78,7 @@ export class GatewayProcess {
     const env = { MALLOC_ARENA_MAX: '1', ...process.env }
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', this.#log], env })
     this.#child = child
+    this.url = ''
     const lines = createInterface({ input: child.stdout as NodeJS.ReadableStream })
     const [line = '{}'] = await Promise.race([once(lines, 'line'), once(lines, 'close')])
     const { url } = JSON.parse(line) as { readonly url?: string }
@@ -109,6 +112,10 @@ export class GatewayProcess {
     const usage = processUsage(this.#child?.pid ?? 0)
     this.rssPeakMiB = Math.max(this.rssPeakMiB, usage.rssPeakMiB)
     return this.#ended[part] + usage[part]
+  }
+
+  signal(signal: 'SIGSTOP' | 'SIGCONT'): void {
+    this.#child?.kill(signal)
   }
 
   /** @returns the exit status */
