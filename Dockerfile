@@ -1,4 +1,4 @@
-# The image of one replica. docs/how-to/deploy.md explains how to run it.
+# The image of a replica or a gateway. docs/how-to/deploy.md explains how to run it.
 # The base needs Node 20.19 or newer with npm, and glibc.
 ARG BASE=node:24-bookworm-slim
 

@@ -1,14 +1,10 @@
 # Four organizations on one machine, for trials: docker compose up --build --wait
 # Each creates its keys in its own volume. They exchange only public files, through the volume `founders`.
+# With `--profile gateways`, the utility also runs two gateways that share an archive in PostgreSQL.
 name: etalon
 
-x-replica: &replica
+x-container: &container
   build: .
-  entrypoint: [sh, /opt/etalon/deploy/found-and-start.sh]
-  environment:
-    FOUNDERS: nmi notified maker utility
-    ETALON_GENESIS: /var/lib/etalon/genesis.json
-    ETALON_URL: http://nmi:8001 http://notified:8001 http://maker:8001 http://utility:8001
   read_only: true
   tmpfs: [/tmp]
   cap_drop: [ALL]
@@ -16,6 +12,14 @@ x-replica: &replica
   mem_limit: 1g
   ulimits:
     nofile: 65536
+
+x-replica: &replica
+  <<: *container
+  entrypoint: [sh, /opt/etalon/deploy/found-and-start.sh]
+  environment:
+    FOUNDERS: nmi notified maker utility
+    ETALON_GENESIS: /var/lib/etalon/genesis.json
+    ETALON_URL: &urls http://nmi:8001 http://notified:8001 http://maker:8001 http://utility:8001
   restart: unless-stopped
   stop_grace_period: 1m
   healthcheck:
@@ -24,7 +28,35 @@ x-replica: &replica
     timeout: 10s
     start_period: 2m
 
-# command: id of the organization, number of its replica, roles, full name
+x-gateway: &gateway
+  <<: *container
+  profiles: [gateways]
+  depends_on:
+    gateway-files: { condition: service_completed_successfully }
+    postgres: { condition: service_started }
+  entrypoint: [sh, -c, 'PGPASSWORD=$$(cat database.token) exec etalon "$$@"', etalon]
+  command:
+    - gateway
+    - --data=postgres://etalon@postgres/etalon
+    - --key=admin.key.json
+    - --host=0.0.0.0
+    - --operator-token-file=operator.token
+    - --sender-token-file=sender.token
+  environment:
+    ETALON_GENESIS: /var/lib/etalon/genesis.json
+    ETALON_URL: *urls
+    # A closing needs room on disk for its records.
+    TMPDIR: /var/tmp
+  volumes: ["gateway:/var/lib/etalon:ro", /var/tmp]
+  restart: unless-stopped
+  # Any answer counts, because a gateway that reports a problem may still accept records.
+  healthcheck:
+    test: [CMD, node, -e, "fetch('http://127.0.0.1:8100/v1/health').then(() => process.exit(0))"]
+    interval: 5s
+    timeout: 10s
+    start_period: 2m
+
+# command of a replica: id of the organization, number of its replica, roles, full name
 services:
   nmi:
     <<: *replica
@@ -47,9 +79,43 @@ services:
     ports: ["127.0.0.1:8004:8001"]
     volumes: ["utility:/var/lib/etalon", "founders:/var/lib/etalon-founders"]
 
+  gateway-1:
+    <<: *gateway
+    ports: ["127.0.0.1:8100:8100"]
+  gateway-2:
+    <<: *gateway
+    ports: ["127.0.0.1:8101:8100"]
+  # Fills the volume of the gateways, so that they need not see the keys of the replica.
+  gateway-files:
+    <<: *container
+    profiles: [gateways]
+    depends_on:
+      utility: { condition: service_healthy }
+    entrypoint:
+      - sh
+      - -euc
+      - |
+        for file in genesis.json admin.key.json; do [ -s $$file ] || cp ../utility/$$file .; done
+        for name in operator sender database; do [ -e $$name.token ] || etalon keys token --out $$name.token; done
+    volumes: ["gateway:/var/lib/etalon", "utility:/var/lib/utility:ro"]
+    healthcheck: { disable: true }
+  postgres:
+    image: postgres:15-bookworm
+    profiles: [gateways]
+    depends_on:
+      gateway-files: { condition: service_completed_successfully }
+    environment:
+      POSTGRES_USER: etalon
+      POSTGRES_PASSWORD_FILE: /run/gateway/database.token
+    volumes: ["postgres:/var/lib/postgresql/data", "gateway:/run/gateway:ro"]
+    shm_size: 256m
+    restart: unless-stopped
+
 volumes:
   nmi:
   notified:
   maker:
   utility:
   founders:
+  gateway:
+  postgres:

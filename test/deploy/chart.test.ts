@@ -15,6 +15,7 @@ if (!hasHelm) console.warn('skipped: helm (conda-forge package kubernetes-helm) 
 
 interface Container {
   readonly image: string
+  readonly env: readonly object[]
   readonly args: readonly string[]
   readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[]
   readonly livenessProbe: { readonly httpGet: { readonly path: string; readonly scheme: string } }
@@ -28,7 +29,10 @@ interface Resource {
   readonly spec: {
     readonly publishNotReadyAddresses?: boolean
     readonly selector: { readonly matchLabels: object }
-    readonly template: { readonly spec: { readonly containers: readonly [Container] } }
+    readonly template: {
+      readonly metadata: Resource['metadata']
+      readonly spec: { readonly containers: readonly [Container] }
+    }
   }
 }
 
@@ -43,6 +47,8 @@ const REQUIRED = {
   firstStartBefore: `--set=firstStartBefore=${new Date(Date.now() + 3_600_000).toISOString()}`,
 }
 const OPTIONAL = '--set=ipv6=true,api.tlsSecret=tls,keys.passphraseSecret=p,serviceMonitor.enabled=true'
+const GATEWAYS =
+  '--set=gateway.enabled=true,gateway.secret=s,gateway.database.url=postgres://db:1\\,db:2/a,gateway.urls={http://a,http://b}'
 
 const helm = (...args: readonly string[]) => spawnSync('helm', args, { encoding: 'utf8' })
 
@@ -73,7 +79,7 @@ it('the chart has the version of the release', () => {
 
 describe.skipIf(!hasHelm)('the Helm chart', () => {
   it('passes helm lint', () => {
-    const { status, stdout } = helm('lint', '--strict', CHART, ...Object.values(REQUIRED), OPTIONAL)
+    const { status, stdout } = helm('lint', '--strict', CHART, ...Object.values(REQUIRED), OPTIONAL, GATEWAYS)
     expect(status, stdout).toBe(0)
   })
 
@@ -110,5 +116,48 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     const unready = rendered.all('Service').filter(({ spec }) => spec.publishNotReadyAddresses)
     expect(unready.map(({ metadata }) => metadata.name)).toEqual(['nmi-etalon-peers', 'nmi-etalon'])
     expect(unready[1]?.metadata.labels).toMatchObject(rendered.one('ServiceMonitor').spec.selector.matchLabels)
+  })
+
+  it('runs no gateways by default, or with the values of an earlier chart', () => {
+    for (const { all } of [render(), render('--set=gateway=null')]) expect(all('Deployment')).toEqual([])
+  })
+
+  it('adds gateways that only their own Service selects, and leaves the replica as it is', () => {
+    const { all, one } = render(OPTIONAL, GATEWAYS)
+    expect(one('StatefulSet')).toEqual(render(OPTIONAL).one('StatefulSet'))
+    const servicesOf = (kind: string) =>
+      all('Service')
+        .filter(({ spec }) =>
+          expect.objectContaining(spec.selector).asymmetricMatch(one(kind).spec.template.metadata.labels),
+        )
+        .map(({ metadata }) => metadata.name)
+    expect(servicesOf('Deployment')).toEqual(['nmi-etalon-gateway'])
+    expect(servicesOf('StatefulSet')).toEqual(['nmi-etalon-peers', 'nmi-etalon-api', 'nmi-etalon'])
+  })
+
+  it('gives gateways their options and files, and does not probe their health', () => {
+    const more = '--set=gateway.tlsSecret=t,gateway.database.passwordSecret=p,gateway.args={--topic=$share/e/#}'
+    const [gateway] = render(GATEWAYS, more).one('Deployment').spec.template.spec.containers
+    expect(gateway.args).toEqual(expect.arrayContaining(['--data=postgres://db:1,db:2/a', '--topic=$share/e/#']))
+    expect(gateway.env).toEqual([
+      { name: 'ETALON_URL', value: 'http://a http://b' },
+      { name: 'TMPDIR', value: gateway.volumeMounts.find(({ readOnly }) => !readOnly)?.mountPath },
+      { name: 'PGPASSWORD', valueFrom: { secretKeyRef: { name: 'p', key: 'password' } } },
+    ])
+    const folders = gateway.args.flatMap((it) => /=(\/.*)\//.exec(it)?.[1] ?? [])
+    expect(new Set(folders)).toEqual(new Set(gateway.volumeMounts.flatMap((it) => (it.readOnly ? it.mountPath : []))))
+    expect(JSON.stringify(gateway)).not.toContain('/v1/health')
+  })
+
+  it.each([
+    ['secret=', 'set gateway.secret'],
+    ['urls=null', 'set gateway.urls'],
+    ['database.url=', 'set gateway.database.url'],
+    ['database.url=folder', 'pattern'],
+    ['database.url=postgres://a:b@db/a', 'contains a password'],
+    ['service=null', '--reset-then-reuse-values'],
+  ])('refuses gateway.%s', (value, advice) => {
+    const { status, stderr } = helm('template', CHART, ...Object.values(REQUIRED), GATEWAYS, `--set=gateway.${value}`)
+    expect([status, stderr]).toEqual([1, expect.stringContaining(advice)])
   })
 })

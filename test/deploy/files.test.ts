@@ -1,25 +1,28 @@
-import { execFile, spawn, spawnSync } from 'node:child_process'
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { expect, it, onTestFinished } from 'vitest'
 import { parse } from 'yaml'
 import { readConfig } from '../../src/node/config.js'
+import { readSecretText } from '../../src/node/keystore.js'
 import { BUILT, temporaryFolder } from '../cli/support.js'
 import { RealNode } from '../support/real-node.js'
 
 const at = temporaryFolder()
 
 interface Service {
+  readonly profiles?: readonly string[]
+  readonly entrypoint: readonly [string, ...string[]]
   readonly command: readonly string[]
   readonly environment: Readonly<Record<string, string>>
 }
 
-it('the services of compose.yaml found one network, and keep it at the next start', async () => {
-  const { services } = parse(readFileSync('compose.yaml', 'utf8'), { merge: true }) as {
-    services: Record<string, Service>
-  }
-  for (const name of ['bin', 'founders', ...Object.keys(services)]) mkdirSync(at(name))
+it('the services of compose.yaml found one network, give the gateways their files, and keep both', async () => {
+  const text = readFileSync('compose.yaml', 'utf8').replaceAll('$$', '$')
+  const all = parse(text, { merge: true }).services as Record<string, Service>
+  const services = Object.fromEntries(Object.entries(all).filter(([, { profiles }]) => profiles === undefined))
+  for (const name of ['bin', 'founders', 'gateway', ...Object.keys(services)]) mkdirSync(at(name))
   // The replicas need the ports and names of containers, so they do not start here.
   const program = `#!/bin/sh\n[ "$1" = start ] || exec '${process.execPath}' '${BUILT}' "$@"\n`
   writeFileSync(at('bin', 'etalon'), program, { mode: 0o755 })
@@ -44,6 +47,23 @@ it('the services of compose.yaml found one network, and keep it at the next star
     Object.keys(services).map((name) => `/dns4/${name}/tcp/4001`),
   )
   expect(await up()).toEqual(configs)
+
+  const run = (name: string): string => {
+    const {
+      entrypoint: [shell, ...args],
+      command = [],
+    } = all[name] as Service
+    const env = { PATH: `${at('bin')}:${process.env.PATH}` }
+    return execFileSync(shell, [...args, ...command], { cwd: at('gateway'), env, encoding: 'utf8', stdio: 'pipe' })
+  }
+  run('gateway-files')
+  const password = readSecretText(at('gateway', 'database.token')).trim()
+  run('gateway-files')
+  writeFileSync(at('bin', 'etalon'), '#!/bin/sh\necho "$PGPASSWORD" "$@"\n')
+  const started = run('gateway-1')
+  expect(started).toContain(`${password} gateway --data=postgres://`)
+  const secrets = started.match(/(?<=(key|file)=)\S+/g)?.map((file) => readSecretText(at('gateway', file)))
+  expect(new Set(secrets).size).toBe(3)
 })
 
 it('the health check of the image follows the replica', async () => {

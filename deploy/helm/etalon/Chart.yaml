@@ -1,6 +1,6 @@
 apiVersion: v2
 name: etalon
-description: The replica of one organization in an etalon network
+description: The replica of one organization in an etalon network, and its gateways
 type: application
 version: 0.3.0
 appVersion: 0.3.0

@@ -61,3 +61,39 @@ serviceMonitor:
 nodeSelector: {}
 tolerations: []
 affinity: {}
+
+# Gateways that share an archive in your PostgreSQL. They also use `genesis`, `image`, `ipv6` and `serviceMonitor`.
+gateway:
+  enabled: false
+  replicas: 2
+  # One API address for each replica. With fewer than f + 1, the gateways have to believe these replicas.
+  urls: []
+  # Name of an existing Secret with the entries member.key.json, operator.token and sender.token.
+  # All its entries are files in /etc/etalon/gateway, so `args` and `env` can name further ones.
+  secret: ""
+  database:
+    # As for psql, without the password: postgres://etalon@db-1,db-2/etalon
+    url: ""
+    # Name of an existing Secret with the entry `password`.
+    passwordSecret: ""
+  # Further options of `etalon gateway`, such as [--schema=archive, --workers=1, --keep=400d]
+  args: []
+  # Further variables, such as { PGSSLMODE: verify-full, PGSSLROOTCERT: /etc/etalon/gateway/ca.pem }
+  env: {}
+  # Name of a Secret of type kubernetes.io/tls. Without it, the gateways serve plain HTTP.
+  tlsSecret: ""
+  # With tlsSecret: `tlsConfig` of their ServiceMonitor.
+  monitorTlsConfig: {}
+  service:
+    type: ClusterIP
+    port: 8100
+    annotations: {}
+  # Room on the disk of the node for the records of one closing. Kubernetes evicts a pod that uses more.
+  tmpSize: 10Gi
+  # Request as much ephemeral-storage as tmpSize.
+  resources:
+    requests: { cpu: "1", memory: 1Gi, ephemeral-storage: 10Gi }
+    limits: { memory: 1Gi }
+  nodeSelector: {}
+  tolerations: []
+  affinity: {}

@@ -27,12 +27,7 @@ spec:
       tolerations: {{ toJson .Values.tolerations }}
       affinity: {{ toJson .Values.affinity }}
       securityContext:
-        runAsNonRoot: true
-        runAsUser: 10001
-        runAsGroup: 10001
-        fsGroup: 10001
-        fsGroupChangePolicy: OnRootMismatch
-        seccompProfile: { type: RuntimeDefault }
+        {{- include "etalon.podSecurity" . | nindent 8 }}
       initContainers:
         # Some storage drivers open all files to fsGroup at each mount. The replica refuses such a key file.
         - name: close-keys
