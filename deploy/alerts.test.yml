@@ -157,3 +157,42 @@ tests:
           - exp_labels: { severity: warning, instance: depot, code: counter-gap }
             exp_annotations:
               summary: "The gateway at depot lacks records, so some series are incomplete. GET /v1/findings lists the gaps."
+  - name: gateways that change their leader and then lose it, beside those of another archive
+    interval: 1m
+    input_series:
+      - { series: 'etalon_gateway_leader{job="etalon-gateway",instance="a"}', values: "1 0x12" }
+      - { series: 'etalon_gateway_leader{job="etalon-gateway",instance="b"}', values: "0 0 1x4 stale" }
+      - { series: 'etalon_gateway_leader{job="etalon-gateway-gas",instance="c"}', values: "1x13" }
+      - { series: 'up{job="etalon-gateway",instance="b"}', values: "1x6 0x6" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: EtalonGatewaysHaveNoLeader, exp_alerts: [] }
+      - { eval_time: 6m, alertname: EtalonGatewaysHaveNoLeader, exp_alerts: [] }
+      - { eval_time: 8m, alertname: EtalonGatewayDown, exp_alerts: [] }
+      - eval_time: 10m
+        alertname: EtalonGatewaysHaveNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, job: etalon-gateway }
+            exp_annotations:
+              summary: "No gateway of the job etalon-gateway leads. See whether they reach their database."
+      - eval_time: 10m
+        alertname: EtalonGatewayDown
+        exp_alerts:
+          - exp_labels: { severity: critical, job: etalon-gateway, instance: b }
+            exp_annotations: { summary: "The gateway at b does not answer. See whether its process runs." }
+  - name: a database that has lost commits and records raises only the critical alert
+    interval: 1m
+    input_series:
+      - { series: 'etalon_gateway_warning{instance="a",kind="lost-commits"}', values: "0 1" }
+      - { series: 'etalon_gateway_warning{instance="a",kind="missing-records"}', values: "0 1" }
+    alert_rule_test:
+      - { eval_time: 0m, alertname: EtalonGatewayLostRecords, exp_alerts: [] }
+      - { eval_time: 1m, alertname: EtalonGatewayWarning, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonGatewayLostRecords
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a, kind: lost-commits }
+            exp_annotations:
+              summary: "The archive of the gateway at a has lost data (lost-commits). GET /v1/health has the details."
+          - exp_labels: { severity: critical, instance: a, kind: missing-records }
+            exp_annotations:
+              summary: "The archive of the gateway at a has lost data (missing-records). GET /v1/health has the details."

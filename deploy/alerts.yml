@@ -123,7 +123,7 @@ groups:
         annotations:
           summary: "The gateway at {{ $labels.instance }} lacks records, so some series are incomplete. GET /v1/findings lists the gaps."
       - alert: EtalonGatewayWarning
-        expr: etalon_gateway_warning == 1
+        expr: etalon_gateway_warning{kind!~"lost-commits|missing-records"} == 1
         labels: { severity: warning }
         annotations:
           summary: "The gateway at {{ $labels.instance }} warns of {{ $labels.kind }}. GET /v1/health has the details."
@@ -132,3 +132,21 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The gateway at {{ $labels.instance }} has set records aside. GET /v1/aside lists them."
+      - alert: EtalonGatewayLostRecords
+        expr: etalon_gateway_warning{kind=~"lost-commits|missing-records"} == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "The archive of the gateway at {{ $labels.instance }} has lost data ({{ $labels.kind }}). GET /v1/health has the details."
+      # These labels must tell the gateways of one archive from those of another.
+      - alert: EtalonGatewaysHaveNoLeader
+        expr: max by (job, namespace, service) (etalon_gateway_leader) == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No gateway of the job {{ $labels.job }} leads. See whether they reach their database."
+      - alert: EtalonGatewayDown
+        expr: up{job=~"etalon-gateway.*"} == 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The gateway at {{ $labels.instance }} does not answer. See whether its process runs."
