@@ -129,7 +129,12 @@ class Run {
     this.#say('killing the broker')
     await broker.kill()
     const republished = await this.#publisher.rewind()
+    // Mosquitto does not save shared subscriptions, and drops messages until a gateway has subscribed again.
+    const isShared = this.#site.database !== undefined
+    if (isShared)
+      await until('the gateway misses the broker', async () => 'mqtt' in (await this.#gateway.health()).problems)
     await broker.run()
+    if (isShared) await until('the gateway has subscribed', async () => (await this.#gateway.health()).healthy)
     await fifths(3)
     await this.#known(this.#publisher.count - this.#readings.length / 10)
     this.#say('killing a replica')

@@ -77,7 +77,8 @@ export class Senders {
       if (answer?.ok === true) return true
       if (answer !== undefined && answer.status !== 503) throw new BenchError(`${url} answered ${answer.text}`)
       this.counts.retries += 1
-      return await sleep(RETRY_MS, false, { signal: this.#signal })
+      this.#signal.throwIfAborted()
+      return await sleep(RETRY_MS, false)
     })
   }
 }
