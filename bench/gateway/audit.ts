@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { type EtalonClient, fleetBatchOf, fleetLeaf } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
 import { verifyEvidence } from '../../src/verify/index.js'
@@ -12,6 +13,8 @@ const PROOFS = 100
 
 /** Readings up to which the place of each one is requested. */
 const PLACES_MAX = 100_000
+/** Time after which `followPlaces` turns to the next gateway, ms. */
+const PLACE_MS = 2_000
 
 export interface Audit {
   /** Readings that the ledger has anchored exactly once. `null`: there were too many to ask for each. */
@@ -37,6 +40,32 @@ async function inGroups<T, R>(items: readonly T[], task: (item: T) => Promise<R>
 }
 
 export const pathOf = ({ instrument, counter }: Reading): string => `/v1/instruments/${instrument}/records/${counter}`
+
+/** Where a gateway says that a reading is anchored. */
+type Place = { readonly transaction: string; readonly index: number } | null | undefined
+type Places = ReadonlyMap<Reading, Place>
+
+async function placeOf({ url }: GatewayProcess, reading: Reading, signal: AbortSignal | null = null): Promise<Place> {
+  const answer = await fetch(url + pathOf(reading), { signal })
+  return ((await answer.json()) as { readonly records: readonly { readonly anchored: Place }[] }).records[0]?.anchored
+}
+
+/** Asks for the places of a growing list of readings, so that the audit of a long run has few left to ask for. */
+export async function followPlaces(
+  gateways: readonly GatewayProcess[],
+  readings: readonly Reading[],
+  isOver: () => boolean,
+): Promise<Places> {
+  const places = new Map<Reading, Place>()
+  for (let turn = 0; !isOver(); ) {
+    const gateway = gateways[turn % gateways.length] as GatewayProcess
+    const group = gateway.isRunning ? readings.slice(places.size, places.size + AT_ONCE) : []
+    const found = await inGroups(group, (it) => placeOf(gateway, it, AbortSignal.timeout(PLACE_MS)).catch(() => null))
+    if (found.length > 0 && found.every(Boolean)) for (const [i, it] of group.entries()) places.set(it, found[i])
+    else turn = await sleep(PLACE_MS / 2, turn + 1)
+  }
+  return places
+}
 
 /** What the verified blocks after a height have anchored. */
 export class Anchorings {
@@ -74,13 +103,13 @@ export async function audit(
   ledger: Anchorings,
   gateway: GatewayProcess,
   readings: readonly Reading[],
-  placesMax = PLACES_MAX,
+  places?: Places,
 ): Promise<Audit> {
   const anchoredInAll = await ledger.count()
   const { client, all: anchorings } = ledger
   const roots = anchorings.filter(({ data }) => data.root !== undefined)
   const anchoredOnce =
-    roots.length > 0 ? await inBatches(roots, gateway, readings, placesMax) : singly(anchorings, readings)
+    roots.length > 0 ? await inBatches(roots, gateway, readings, places) : singly(anchorings, readings)
   const step = Math.ceil(readings.length / PROOFS)
   const proofs = await inGroups(
     readings.filter((_, index) => index % step === 0),
@@ -114,15 +143,13 @@ async function inBatches(
   roots: readonly Anchoring[],
   gateway: GatewayProcess,
   readings: readonly Reading[],
-  placesMax: number,
+  places: Places | undefined,
 ): Promise<number | null> {
-  if (readings.length > placesMax) return null
+  if (places === undefined && readings.length > PLACES_MAX) return null
   const { sha256 } = nativeSuite
   const leavesOf = new Map(roots.map(({ transaction }) => [transaction, [] as Uint8Array[]]))
   await inGroups(readings, async (reading) => {
-    type Listed = { readonly anchored: { readonly transaction: string; readonly index: number } | null }
-    const { records } = await gateway.get<{ readonly records: readonly Listed[] }>(pathOf(reading))
-    const place = records[0]?.anchored
+    const place = places?.get(reading) ?? (await placeOf(gateway, reading))
     const leaves = place && leavesOf.get(place.transaction)
     const { instrument, message } = reading
     if (place && leaves)

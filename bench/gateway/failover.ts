@@ -3,7 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { verifyEvidence } from '../../src/verify/index.js'
 import { BenchError } from '../report/bench-error.js'
 import { enrol, rounded } from './archive.js'
-import { Anchorings, audit } from './audit.js'
+import { Anchorings, audit, followPlaces } from './audit.js'
 import type { Database } from './database.js'
 import { Households, type Reading } from './meters.js'
 import { type GatewayProcess, until } from './processes.js'
@@ -57,6 +57,7 @@ export function tryFailover(options: FailoverOptions, say: Say) {
     const startMs = performance.now()
     // An energy needs two readings.
     const isOver = (): boolean => (faults.areOver && sent.length >= 2 * meters) || sent.length + rate > rounds * meters
+    const places = followPlaces(site.gateways, sent, () => faults.areOver || ending.signal.aborted)
     const tasks = [faults.run(minutes, ending.signal), senders.run(broker.url, households, rate, isOver)]
     await Promise.all(tasks).catch(async (error: unknown) => {
       ending.abort()
@@ -73,7 +74,7 @@ export function tryFailover(options: FailoverOptions, say: Say) {
     await one.drained()
     const result = {
       ...{ meters, readings: sent.length, runSeconds, ...senders.counts, faults: faults.seen },
-      ...(await audit(ledger, one, sent, Number.POSITIVE_INFINITY)),
+      ...(await audit(ledger, one, sent, await places)),
       seriesRight: await rightSeries(site, other, households, sent, say),
       setAside: (await one.health()).aside,
       lossWarnings: site.gateways.flatMap((it) => site.logOf(it).match(/lost-commits|missing-records/g) ?? []).length,
