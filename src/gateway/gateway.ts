@@ -17,13 +17,13 @@ import { ClientId } from './inputs/client-id.js'
 import { FolderInput, type FolderOptions } from './inputs/folder.js'
 import type { Input } from './inputs/input.js'
 import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
-import { Leader, type LeaderOptions, type Leadership } from './leader.js'
+import { Leader, type Leadership } from './leader.js'
 import { type Observed, registryOf, roleOf, Totals } from './metrics.js'
 import type { Network } from './network.js'
 import { PASS_MS } from './pipeline.js'
 import { Proofs } from './proofs.js'
 import { Recoveries } from './recovery/recoveries.js'
-import { Member } from './sharing/member.js'
+import { Member, type MemberOptions } from './sharing/member.js'
 import { SharedSessions } from './sharing/sessions.js'
 import { Sorter, type SorterOptions } from './sorting/sorter.js'
 import { isDatabase, openStore } from './store/open-store.js'
@@ -36,7 +36,7 @@ const STOP_WAIT_MS = 3_000
 /** Time for which the health waits for the database, ms. */
 const HEALTH_WAIT_MS = 500
 
-export interface GatewayOptions extends LeaderOptions, SorterOptions {
+export interface GatewayOptions extends MemberOptions, SorterOptions {
   /** Folder of the store, or the URL of a database that gateways share. */
   readonly data: string
   /** Schema in that database. */

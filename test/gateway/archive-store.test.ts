@@ -1,8 +1,9 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { Level } from 'level'
-import { afterAll, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { fromHex } from '../../src/base/bytes.js'
 import { chainValue } from '../../src/client/series/chain.js'
 import { nativeSuite } from '../../src/crypto/native.js'
@@ -15,8 +16,11 @@ import { expireClosing } from '../../src/gateway/archive/retention.js'
 import { keyHashOf, prefixOf, proofIn } from '../../src/gateway/archive/tree.js'
 import { Totals } from '../../src/gateway/metrics.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
+import { PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
+import { TABLES } from '../../src/gateway/store/postgres/schema.js'
 import { RowArchive } from '../../src/gateway/store/row-archive.js'
 import { KEYS } from '../../src/gateway/store/rows.js'
+import { Store } from '../../src/gateway/store/store.js'
 import { createLogger } from '../../src/node/logger.js'
 import { fixtureCopies } from '../stored/support.js'
 
@@ -37,9 +41,12 @@ let folders = 0
 const newPlace = (): string => join(root, String(folders++))
 
 async function openLevel(folder: string, network = 'network'): Promise<Opened> {
-  const { store } = await openStore(folder, network)
+  return opened((await openStore(folder, network)).store)
+}
+
+function opened(store: Store): Opened {
   return {
-    archive: new RowArchive(store, folder),
+    archive: new RowArchive(store, root),
     anchor: (records, instruments) =>
       store.update((change) => {
         const { counts } = change
@@ -68,9 +75,50 @@ async function levelContent(folder: string): Promise<unknown> {
     .finally(() => level.close())
 }
 
+let postgres: Postgres
+beforeAll(async () => {
+  if (hasPostgres) postgres = await Postgres.start()
+})
+afterAll(() => postgres?.remove())
+
+const schemaOf = (place: string): string => `place_${basename(place)}`
+const tablesOf = (place: string): string => `${schemaOf(place)}.etalon_gateway`
+const postgresStore = async (place: string): Promise<Store> =>
+  new Store(await PostgresEngine.open({ url: postgres.url(), schema: schemaOf(place) }, { network: 'network' }))
+
+/** All rows, and the counts without the processes that wrote them. */
+function postgresContent(place: string) {
+  const rows = TABLES.map((it) => `SELECT key, value::text FROM ${tablesOf(place)}_${it}`)
+  return postgres.query(
+    `${rows.join(' UNION ALL ')} UNION ALL SELECT '', (counts::jsonb - 'sharing')::text FROM ${tablesOf(place)} ORDER BY 1`,
+  )
+}
+
+async function copyPostgres(from: string, to: string): Promise<void> {
+  const [store, rows] = [await postgresStore(to), (await postgresContent(from)) as [string, string][]]
+  await store.update((change) => {
+    for (const [key, value] of rows) {
+      if (key === '') Object.assign(change.counts, JSON.parse(value))
+      else change.written.set(key, value.startsWith('\\x') ? Buffer.from(value.slice(2), 'hex') : value)
+    }
+  })
+  await store.close()
+}
+
 const STORES = [
   {
+    name: 'PostgreSQL',
+    isThere: hasPostgres,
+    open: (place: string) => postgresStore(place).then(opened),
+    content: postgresContent,
+    copy: copyPostgres,
+    // Its purge needs no write.
+    writesMin: 7,
+  },
+  {
     name: 'LevelDB',
+    isThere: true,
+    writesMin: 8,
     open: openLevel,
     content: levelContent,
     copy: async (from: string, to: string) => cpSync(from, to, { recursive: true }),
@@ -117,7 +165,8 @@ async function isProven(archive: ArchiveStore, { sequence, closing, bits, root }
   })
 }
 
-describe.each(STORES)('an archive in $name', ({ open, content, copy }) => {
+describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, writesMin }) => {
+  beforeEach(({ skip }) => skip(!isThere, 'it is not installed'))
   const using = async <T>(place: string, task: (opened: Opened) => Promise<T>): Promise<T> => {
     const opened = await open(place)
     return await task(opened).finally(opened.close)
@@ -235,7 +284,7 @@ describe.each(STORES)('an archive in $name', ({ open, content, copy }) => {
       if (isKilled) await using(place, ({ archive }) => task(archive))
       results.push(JSON.stringify(await content(place)))
     }
-    expect(results.length).toBeGreaterThan(8)
+    expect(results.length).toBeGreaterThan(writesMin)
     expect(new Set(results).size).toBe(1)
   })
 })

@@ -1,7 +1,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
+import { TABLES } from '../../src/gateway/store/postgres/schema.js'
+import { isBinary } from '../../src/gateway/store/rows.js'
 import { ocmfOf, testKey } from '../contracts/pki-support.js'
 import { eventually } from '../support/processes.js'
 import { at, type Caller, codesOf, during, HOUR_MS, hourly, reading, World } from './support.js'
@@ -17,8 +19,24 @@ const piecesOf = (bytes: Buffer): readonly Buffer[] =>
 const signaturesOf = (records: string): readonly Buffer[] =>
   records.split('\n').flatMap((it) => piecesOf(Buffer.from(it.slice(-130, -2))))
 
-/** Returns the files of the data folder that have one of the pieces. */
-function filesWith(pieces: readonly Buffer[]): readonly string[] {
+/** Returns the rows of the archive. A gateway with a folder must be stopped. */
+async function rows(): Promise<readonly [string, Buffer][]> {
+  if (world.postgres === undefined) {
+    const level = new Level<string, Buffer>(join(data, 'store'), { valueEncoding: 'buffer' })
+    return await level
+      .iterator()
+      .all()
+      .finally(() => level.close())
+  }
+  const selects = TABLES.map((it) => `SELECT key, value::text FROM folder_${basename(data)}.etalon_gateway_${it}`)
+  const found = (await world.postgres.query(selects.join(' UNION ALL '))) as [string, string][]
+  return found.map(([key, value]) => [key, isBinary(key) ? Buffer.from(value.slice(2), 'hex') : Buffer.from(value)])
+}
+
+/** Returns the files of the data folder that have one of the pieces. PostgreSQL promises that only of its rows. */
+async function filesWith(pieces: readonly Buffer[]): Promise<readonly string[]> {
+  if (!world.inFolders)
+    return (await rows()).flatMap(([key, bytes]) => (pieces.some((it) => bytes.includes(it)) ? key : []))
   return readdirSync(data, { recursive: true, withFileTypes: true })
     .filter((it) => it.isFile())
     .filter((it) => {
@@ -58,19 +76,19 @@ describe('an erasure', () => {
 
     gateway = await start({ waitMs: 3_600_000 })
     await gateway.deliver(`${waiting}\n${hourly(meter, 40, 45)}`)
-    expect(filesWith(pieces)).not.toEqual([])
+    expect(await filesWith(pieces)).not.toEqual([])
     expect(await gateway.json(during(meter, 'records', 10, 40), 'DELETE')).toMatchObject({
       records: 30,
       aside: 1,
       onLedger: 0,
       unread: 0,
     })
-    expect(filesWith(pieces)).toEqual([])
+    expect(await filesWith(pieces)).toEqual([])
     expect(await gateway.json(at(meter.instrument, 15))).toEqual({ records: [] })
 
     const again = await gateway.deliver(`${hourly(meter, 10)}\n${anchored}`)
     expect(again).toEqual(Array(6).fill({ outcome: 'duplicate', erased: true, id: expect.any(String) }))
-    await eventually(() => filesWith(pieces).length === 0, 'the second delivery has left the files')
+    await eventually(async () => (await filesWith(pieces)).length === 0, 'the second delivery has left the files')
     expect(await gateway.json(during(meter, 'records', 10, 40))).toEqual({ records: [], next: null })
 
     await gateway.close()
@@ -117,7 +135,7 @@ describe('an erasure', () => {
     const waiting = hourly(meter, 2)
     await gateway.deliver(waiting)
     expect(await gateway.json(during(meter, 'records', 0, 3), 'DELETE')).toMatchObject({ records: 2, onLedger: 1 })
-    expect(filesWith([record, waiting].flatMap(signaturesOf))).toEqual([])
+    expect(await filesWith([record, waiting].flatMap(signaturesOf))).toEqual([])
     expect(await gateway.health()).toMatchObject({ backlog: 0 })
   })
 

@@ -280,6 +280,9 @@ describe('the archive of a gateway', () => {
     }
   })
 
+  // sharing.test.ts restores a database.
+  if (!world.inFolders) return
+
   it('forks nothing when it is behind the ledger, until the operator opens a new one', async () => {
     const meter = await world.enrol()
     const backup = world.newFolder()

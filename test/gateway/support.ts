@@ -62,9 +62,6 @@ export function during({ instrument }: Meter, route: string, from: number, to: n
 export const codesOf = ({ findings }: SeriesVerdict): readonly string[] =>
   findings.map(({ code }) => code).filter((code) => code !== 'closed-late')
 
-/** The long tests run some files again with PostgreSQL. A schema then takes the place of each data folder. */
-export const IN_FOLDERS = process.env.ETALON_TEST_STORE !== 'postgres'
-
 export const MODES = ['batch', 'single'] as const
 
 /** Path of the records of an instrument with a counter. */
@@ -179,15 +176,18 @@ export class Caller {
 
 /** The replicas for the tests of a file, and the gateways of each test. */
 export class World {
+  /** `false` while in-postgres.test.ts loads the other files. */
+  static inFolders = true
+  readonly inFolders = World.inFolders
   nodes: Nodes = undefined as never
   readonly folder = mkdtempSync(join(tmpdir(), 'etalon-gateway-'))
   postgres: Postgres | undefined
   #callers: Caller[] = []
   #folders = 0
 
-  constructor(replicas = 1, inFolders = IN_FOLDERS) {
+  constructor(replicas = 1) {
     beforeAll(async () => {
-      if (!inFolders) this.postgres = await Postgres.start()
+      if (!this.inFolders) this.postgres = await Postgres.start()
       this.nodes = await Nodes.start(replicas, { organizations: 4 })
     })
     afterEach(async () => {
@@ -218,9 +218,10 @@ export class World {
   async start(options: Partial<GatewayOptions> = {}, client = this.client()): Promise<Caller> {
     const http = { host: '127.0.0.1', port: 0, tokens: {} }
     const defaults = { mode: 'batch', batchSize: 100, waitMs: 0, backlogMax: 1_000, passMs: 25, http } as const
-    const all = { ...defaults, data: this.newFolder(), outcomeWaitMs: 200_000, ...options }
-    const isMapped = !IN_FOLDERS && !all.data.startsWith('postgres:')
-    if (isMapped) Object.assign(all, { data: this.postgres?.url(), schema: `folder_${basename(all.data)}` })
+    // A slow machine must not make one gateway take another for dead. One that has a schema to itself need not wait.
+    const silentBeats = this.inFolders ? 1_000 : 1
+    const all = { ...defaults, silentBeats, data: this.newFolder(), outcomeWaitMs: 200_000, ...options }
+    if (!this.inFolders) Object.assign(all, { data: this.postgres?.url(), schema: `folder_${basename(all.data)}` })
     const network = { client, organization: 'utility', urls: this.urls }
     const log: LogLine[] = []
     const write: Logger['info'] = (fields, message) => void log.push({ ...fields, message })

@@ -28,6 +28,11 @@ const SLOW_MS = 5_000
 /** The parts that only the leader has, and whose problems all members show. */
 const LEADERS_PARTS = ['network', 'archive'] as const
 
+export interface MemberOptions extends LeaderOptions {
+  /** Replaces `SILENT_BEATS_MAX`. */
+  readonly silentBeats?: number
+}
+
 type Modules = LeaderModules & { readonly spillFolder: string }
 
 /**
@@ -35,7 +40,7 @@ type Modules = LeaderModules & { readonly spillFolder: string }
  * does. It compares no clocks, and a wrong suspicion costs only time, because a `Term` fences the old leader.
  */
 export class Member implements Leadership {
-  readonly #options: LeaderOptions
+  readonly #options: MemberOptions
   readonly #modules: Modules
   readonly #signal: AbortSignal
   readonly #id: string
@@ -46,7 +51,7 @@ export class Member implements Leadership {
   #watched = new Map<string, { readonly version: number; readonly beats: number }>()
   #failingBeats = 0
 
-  constructor(options: LeaderOptions, modules: Modules, signal: AbortSignal) {
+  constructor(options: MemberOptions, modules: Modules, signal: AbortSignal) {
     this.#options = options
     this.#modules = modules
     this.#signal = signal
@@ -114,8 +119,9 @@ export class Member implements Leadership {
   #takePart(sharing: Sharing, token: string): Sharing {
     const { inbox, trouble } = this.#modules
     const id = this.#id
+    const { silentBeats = SILENT_BEATS_MAX } = this.#options
     for (const [member, { version, beats }] of this.#watched) {
-      if (beats >= SILENT_BEATS_MAX && sharing.members[member] === version) remove(sharing, member)
+      if (beats >= silentBeats && sharing.members[member] === version) remove(sharing, member)
     }
     this.#orders.tidy(sharing)
     if (inbox.pile === undefined) delete sharing.piles[id]

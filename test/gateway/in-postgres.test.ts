@@ -1,0 +1,16 @@
+import { describe } from 'vitest'
+import { hasPostgres } from '../../bench/feed/postgres.js'
+import { World } from './support.js'
+
+/** Runs the tests of a single gateway again, with a schema in PostgreSQL in the place of each data folder. */
+describe.skipIf(!hasPostgres).each(['gateway', 'series', 'recovery', 'time', 'erasure'])(
+  'in PostgreSQL: %s',
+  async (name) => {
+    World.inFolders = false
+    try {
+      await import(/* @vite-ignore */ `${import.meta.dirname}/${name}.test.ts?in-postgres`)
+    } finally {
+      World.inFolders = true
+    }
+  },
+)
