@@ -33,9 +33,11 @@ const OLDER_UPGRADE = 'test/releases/upgrade-older.test.ts'
 /** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
 const LONG = [
   'process/journeys',
+  'gateway/in-postgres',
   'process/gateways',
   'process/gateway',
   'process/feed',
+  'gateway/sharing',
   'process/reconfiguration',
   'dashboard/dashboard',
   'process/snapshot-join',

@@ -169,6 +169,6 @@ async function healthOf(
     problems,
     warnings: trouble.warnings,
     ...counts,
-    ...roleOf(store),
+    ...roleOf({ store, trouble }),
   }
 }

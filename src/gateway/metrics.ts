@@ -34,8 +34,10 @@ export interface Observed {
 }
 
 /** Returns the place of a gateway among those that share its archive. */
-export function roleOf({ counts: { sharing }, engine: { member } }: Store): { leader: boolean; members: number } {
-  return { leader: sharing.leader?.member === member, members: Math.max(1, Object.keys(sharing.members).length) }
+export function roleOf({ store, trouble }: Pick<Observed, 'store' | 'trouble'>): { leader: boolean; members: number } {
+  const { leader, members } = store.counts.sharing
+  const isLeading = leader?.member === store.engine.member && !trouble.problems.has('database')
+  return { leader: isLeading, members: Math.max(1, Object.keys(members).length) }
 }
 
 /** All metrics of a gateway. */
@@ -136,12 +138,12 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   {
     name: 'etalon_gateway_leader',
     help: '1 if this gateway anchors and closes. Of those that share a database, one does.',
-    read: ({ store }) => Number(roleOf(store).leader),
+    read: (it) => Number(roleOf(it).leader),
   },
   {
     name: 'etalon_gateway_members',
     help: 'Gateways that share the archive, including this one.',
-    read: ({ store }) => roleOf(store).members,
+    read: (it) => roleOf(it).members,
   },
   {
     name: 'etalon_gateway_write_lock_seconds_total',

@@ -63,11 +63,7 @@ describe('an erasure', () => {
     await gateway.drained()
     await gateway.stop()
     // A closed run is compressed, so the test looks for its bytes.
-    const level = new Level<string, Buffer>(join(data, 'store'), { valueEncoding: 'buffer' })
-    const runs = (await level.iterator({ gt: 'run/', lt: 'run0' }).all()).filter(([key]) =>
-      key.includes(` ${meter.instrument} `),
-    )
-    await level.close()
+    const runs = (await rows()).filter(([key]) => key.startsWith('run/') && key.includes(` ${meter.instrument} `))
     const pieces = [
       ...runs.flatMap(([, bytes]) => piecesOf(bytes.subarray(-1_000))),
       ...[closed, anchored, waiting, forged].flatMap(signaturesOf),

@@ -21,6 +21,12 @@ function withOtherSignature(record: string): string {
   return record.replace(seal.SD, Buffer.from(other).toString('base64'))
 }
 
+it('closes on a network that has no block yet', async () => {
+  expect(await world.client().height()).toBe(0)
+  const gateway = await world.start()
+  expect(await gateway.close()).toMatchObject({ archive: 1, records: 0 })
+})
+
 describe.each(MODES)('a gateway in %s mode', (mode) => {
   it('anchors each record once, however it is encoded, and hands out proofs that verify offline', async () => {
     const [one, two] = await Promise.all([world.enrol(), world.enrol()])

@@ -167,7 +167,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     for (const gateway of [running, late]) {
       expect((await gateway.send(hourly(meter, 1))).status).toBe(503)
       await problem(gateway, 'database', /PostgreSQL/)
-      expect(await gateway.metric('failing{part="database"}')).toBe(1)
+      expect([await gateway.metric('failing{part="database"}'), await gateway.metric('leader')]).toEqual([1, 0])
     }
     await postgres.run()
     for (const gateway of [running, late]) await gateway.healthy()

@@ -17,6 +17,8 @@ export async function currentArchive(
   { client, organization }: Network,
   minHeight: Height,
 ): Promise<ArchiveRecord | undefined> {
+  // Nothing can be proven before the first block, and no genesis has an archive.
+  if (minHeight === 0) return undefined
   return (await client.state(archiveStateKey(organization), { minHeight })).value as ArchiveRecord | undefined
 }
 

@@ -39,7 +39,7 @@ export interface Engine {
   write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T>
   /** Deletes the runs or the tree of one closing, except some rows. */
   clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void>
-  /** Frees the space of deleted rows, if the database does not do that soon by itself. Writers go on meanwhile. */
+  /** Frees the space of deleted rows. Writers go on meanwhile. */
   compact(ranges: readonly Range<unknown>[]): Promise<void>
   /** Removes the deleted and replaced values of these ranges from the files, as far as the database can. */
   purge(ranges: readonly Range<unknown>[]): Promise<void>

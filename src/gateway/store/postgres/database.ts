@@ -18,6 +18,8 @@ const TRANSACTION_MS_MAX = 60_000
  * @limit ms: The transaction is rolled back, so that a paused gateway does not stop the others.
  */
 const LOCK_MS_MAX = 10_000
+/** Size of a table up to which building its index takes only a moment, bytes. */
+const REINDEXED_BYTES = 32 * 1024 * 1024
 /** Longest time that timers take, ms. */
 const UNBOUNDED_MS = 2 ** 31 - 1
 const LOCK_NOT_AVAILABLE = '55P03'
@@ -124,6 +126,15 @@ export class Database {
   async vacuum(tables: readonly string[]): Promise<void> {
     const vacuum = `VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${tables.map(this.named).join(', ')}`
     await this.#readers.use((client) => client.query(vacuum), UNBOUNDED_MS).catch(explain)
+  }
+
+  /** VACUUM never shrinks an index. Building it again locks its table, so that is done only if the table is almost empty. */
+  async shrinkIndexes(table: string): Promise<void> {
+    await this.transaction('write', async (client) => {
+      const isWorthIt = `SELECT WHERE pg_table_size($1) < least(pg_indexes_size($1) / 4, ${REINDEXED_BYTES})`
+      if ((await client.query(isWorthIt, [this.named(table)])).rowCount === 0) return
+      await client.query(`SET LOCAL lock_timeout = '1s'; REINDEX TABLE ${this.named(table)}`)
+    })
   }
 
   close(): void {

@@ -85,8 +85,15 @@ export class PostgresEngine implements Engine {
     await this.#locked((statements) => statements.clear(range, kept).then(() => statements))
   }
 
-  /** Autovacuum does it. */
-  async compact(): Promise<void> {}
+  async compact(ranges: readonly Range<unknown>[]): Promise<void> {
+    try {
+      await this.purge(ranges)
+      for (const { gt } of ranges) await this.#database.shrinkIndexes(placeOf(gt))
+    } catch (error) {
+      // A backup may hold the tables. Autovacuum then makes the space usable again.
+      if ((error as EtalonError).code !== 'gateway/database-away') throw error
+    }
+  }
 
   purge(ranges: readonly Range<unknown>[]): Promise<void> {
     return this.#database.vacuum([...new Set(ranges.map(({ gt }) => placeOf(gt)))])
