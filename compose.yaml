@@ -47,6 +47,8 @@ x-gateway: &gateway
     ETALON_URL: *urls
     # A closing needs room on disk for its records.
     TMPDIR: /var/tmp
+    # The image has one arena, for which worker threads would wait.
+    MALLOC_ARENA_MAX: "8"
   volumes: ["gateway:/var/lib/etalon:ro", /var/tmp]
   restart: unless-stopped
   # Any answer counts, because a gateway that reports a problem may still accept records.

@@ -75,7 +75,7 @@ export class GatewayProcess {
   async start(): Promise<void> {
     const args = [ETALON, 'gateway', ...this.#args, '--port', '0', '--json']
     // As in deploy/etalon-gateway.service.
-    const env = { MALLOC_ARENA_MAX: '1', ...process.env }
+    const env = { MALLOC_ARENA_MAX: '8', ...process.env }
     const child = spawn(process.execPath, args, { stdio: ['ignore', 'pipe', this.#log], env })
     this.#child = child
     this.url = ''

@@ -71,7 +71,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const store = folder?.store ?? (await openDatabase(options, networkId, organization))
   const stopping = new AbortController()
   const { signal } = stopping
-  // Every write that waits for the database listens to it.
+  // Every request that waits for the leader listens to it.
   setMaxListeners(0, signal)
   const trouble = new Trouble(logger)
   const disk = folder === undefined ? { freeBytes: async () => Number.POSITIVE_INFINITY } : diskOf(data)

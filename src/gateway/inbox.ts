@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { EtalonError } from '../base/errors.js'
+import { EtalonError } from '../base/errors.js'
 import type { Disk } from '../ports.js'
 import type { TimeMs } from '../types/index.js'
 import { type Accepted, type Delivery, KEYS, type Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
-import { isOfDatabase, type Trouble } from './trouble.js'
+import type { Trouble } from './trouble.js'
 
 /** Deliveries in one row, and about the records that are read between two syncs. */
 export const GROUP_SIZE = 256
@@ -71,8 +71,6 @@ interface Watching {
 
 interface Gathering {
   readonly deliveries: Delivery[]
-  /** The first attempt to store them. */
-  readonly attempt: Promise<void>
   readonly synced: Promise<void>
   /** Ends the wait for further deliveries. */
   readonly hurry: () => void
@@ -90,7 +88,10 @@ export class Inbox {
   /** Why deliveries are waiting for the database. */
   failure: EtalonError | undefined
   readonly #watching: Watching | undefined
+  /** Rejects each open `offer`. */
+  readonly #offers = new Set<(error: EtalonError) => void>()
   #gathering: Gathering | undefined
+  #last: Promise<unknown> | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY
 
@@ -103,19 +104,21 @@ export class Inbox {
 
   /** Resolves when the delivery is safe, however long a database is away. Deliveries of one sync get the same promise. */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
-    return this.#add(input, delivery).synced
+    this.received[input] += 1
+    this.#gathering ??= this.#gather()
+    const { deliveries, synced, hurry } = this.#gathering
+    if (deliveries.push(delivery) === GROUP_SIZE) hurry()
+    return synced
   }
 
   /** Like `accept`, for a sender that can try again: rejects if the database fails. The delivery may still be stored. */
   offer(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
-    return this.#add(input, delivery).attempt
-  }
-
-  #add(input: keyof Inbox['received'], delivery: Delivery): Gathering {
-    this.received[input] += 1
-    this.#gathering ??= this.#gather()
-    if (this.#gathering.deliveries.push(delivery) === GROUP_SIZE) this.#gathering.hurry()
-    return this.#gathering
+    return new Promise((resolve, reject) => {
+      this.#offers.add(reject)
+      void this.accept(input, delivery)
+        .then(resolve, reject)
+        .then(() => this.#offers.delete(reject))
+    })
   }
 
   #gather(): Gathering {
@@ -128,31 +131,30 @@ export class Inbox {
     const end = (): void => {
       if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
     }
-    const write = async (): Promise<void> => {
-      await this.#store.update((change) => {
-        end()
-        enqueue(change, 'inbox', deliveries, this.#store.engine.member)
-      })
-      this.failure = undefined
-      this.#watching?.trouble.clear('inbox')
+    const write = (change: Change): void => {
+      end()
+      enqueue(change, 'inbox', deliveries, this.#store.engine.member)
     }
-    const attempt = gathered.then(write).finally(end)
-    const synced = this.#persist(attempt, write)
-    // A request awaits only the attempt.
-    synced.catch(() => undefined)
-    return { deliveries, attempt, synced, hurry }
+    // No group overtakes one that waits for the database.
+    const synced = Promise.all([gathered, this.#last]).then(() => this.#persist(write).finally(end))
+    this.#last = synced.catch(() => undefined)
+    return { deliveries, synced, hurry }
   }
 
   /** A commit whose answer was lost is repeated too. Its records are then found to be duplicates. */
-  async #persist(first: Promise<void>, write: () => Promise<void>): Promise<void> {
-    for (let attempt = first; ; attempt = write()) {
+  async #persist(write: (change: Change) => void): Promise<void> {
+    const { trouble, signal } = this.#watching ?? {}
+    for (; ; await sleep(RETRY_MS, undefined, { signal })) {
       try {
-        return await attempt
+        await this.#store.update(write)
+        this.failure = undefined
+        return trouble?.clear('inbox')
       } catch (error) {
-        if (!isOfDatabase(error)) throw error
-        this.failure = error
-        this.#watching?.trouble.report('inbox', error)
-        await sleep(RETRY_MS, undefined, { signal: this.#watching?.signal })
+        // A gateway whose folder fails ends.
+        if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
+        this.failure = new EtalonError('gateway/busy', error.message)
+        trouble?.report('inbox', error)
+        for (const reject of this.#offers) reject(this.failure)
       }
     }
   }

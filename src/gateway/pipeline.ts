@@ -83,7 +83,7 @@ export class Pipeline implements Intake {
     this.#options = options
     this.#modules = modules
     this.#passMs = options.passMs ?? PASS_MS
-    this.#follower = new Follower(store, network, modules.logger)
+    this.#follower = new Follower(store, network, modules.trouble)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
     // Both run in either mode, because an earlier start may have left records of the other one.

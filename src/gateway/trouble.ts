@@ -21,6 +21,7 @@ export const WARNINGS = [
   'not-deleting',
   'lost-commits',
   'missing-records',
+  'blocks-skipped',
 ] as const
 export type Warning = (typeof WARNINGS)[number]
 
@@ -30,7 +31,7 @@ export type Warning = (typeof WARNINGS)[number]
  */
 export const WARNING_MS = 43_200_000
 
-export const isOfDatabase = (error: unknown): error is EtalonError =>
+const isOfDatabase = (error: unknown): boolean =>
   error instanceof EtalonError && error.code.startsWith('gateway/database-')
 
 /** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */

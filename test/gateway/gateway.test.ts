@@ -154,6 +154,7 @@ describe('the instrument of a record', () => {
         url.includes(pruned) ? Response.json({ code: 'block/pruned' }, { status: 410 }) : fetch(url, init),
     })
     const gateway = await world.start({ data }, client)
+    if (!world.inFolders) expect(await gateway.warning('blocks-skipped')).toContain('not compared')
     expect(await gateway.deliver(reading(meter, 1))).toMatchObject([{ outcome: 'accepted' }])
   })
 

@@ -2,12 +2,15 @@ import pg from 'pg'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hasPgBouncer, PgBouncer } from '../../bench/feed/pgbouncer.js'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
+import { EtalonError } from '../../src/base/errors.js'
+import { Inbox } from '../../src/gateway/inbox.js'
 import { Topics } from '../../src/gateway/inputs/topics.js'
 import { Term } from '../../src/gateway/sharing/term.js'
 import { Judges } from '../../src/gateway/sorting/judges.js'
 import { PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
 import { LOCK_CLASS, MIGRATIONS, setUp, TABLES } from '../../src/gateway/store/postgres/schema.js'
 import { Statements } from '../../src/gateway/store/postgres/statements.js'
+import { RANGES } from '../../src/gateway/store/rows.js'
 import { Store } from '../../src/gateway/store/store.js'
 import { inProcess } from '../cli/support.js'
 import { eventually } from '../support/processes.js'
@@ -320,6 +323,19 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     ])
     await expect(store.update(() => undefined)).rejects.toMatchObject({ code: 'release/newer' })
     await expect(open(schema)).rejects.toMatchObject({ code: 'release/newer' })
+  })
+
+  it('keep the order of deliveries that had to wait for the database', async () => {
+    const store = await open(newPlace().schema)
+    const inbox = new Inbox(store, { freeBytes: async () => 2 ** 40 }, 10)
+    const write = store.engine.write.bind(store.engine)
+    vi.spyOn(store.engine, 'write').mockImplementationOnce((task) =>
+      write((it) => task(it).then(() => Promise.reject(new EtalonError('gateway/database-away', 'gone')))),
+    )
+    await expect(inbox.offer('http', { source: '', receivedMs: 0, text: 'first' })).rejects.toThrow('gone')
+    await inbox.accept('mqtt', { source: '', receivedMs: 0, text: 'second' })
+    const rows = await store.list(RANGES.queued('inbox', store.counts.inbox), 9)
+    expect(rows.flatMap(([, it]) => it.map(({ text }) => text))).toEqual(['first', 'second'])
   })
 
   it.each(['another gateway leads', 'the answer to its commit is lost'])(

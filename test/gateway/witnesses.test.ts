@@ -26,4 +26,22 @@ describe('a gateway with the addresses of f + 1 replicas', () => {
     }
     expect(lies).toBeGreaterThan(0)
   })
+
+  it('lists the instruments again if one replica is away, and the others have pruned a block', async () => {
+    const data = world.newFolder()
+    const before = await world.start({ data })
+    await before.healthy()
+    await before.stop()
+    const meter = await world.enrol()
+    const pruned = `/v1/blocks/${(await world.client().height()) - 1}/`
+    const client = world.client(undefined, {
+      async fetch(url, init) {
+        if (url.startsWith(`${world.urls[0]}/`)) throw new Error('away')
+        return url.includes(pruned) ? Response.json({ code: 'block/pruned' }, { status: 410 }) : fetch(url, init)
+      },
+    })
+    const gateway = await world.start({ data }, client)
+    await gateway.healthy()
+    expect(outcomes(await gateway.deliver(reading(meter, 1)))).toEqual(['accepted'])
+  })
 })

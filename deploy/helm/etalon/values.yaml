@@ -92,8 +92,8 @@ gateway:
   tmpSize: 10Gi
   # Request as much ephemeral-storage as tmpSize.
   resources:
-    requests: { cpu: "1", memory: 1Gi, ephemeral-storage: 10Gi }
-    limits: { memory: 1Gi }
+    requests: { cpu: "1", memory: 2Gi, ephemeral-storage: 10Gi }
+    limits: { memory: 2Gi }
   nodeSelector: {}
   tolerations: []
   affinity: {}

@@ -4,11 +4,11 @@ import { networkIdOf } from '../../codec/genesis.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { createLogger } from '../../node/logger.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
-import { settingsOf } from '../../postgres/settings.js'
 import { Feed, type Progress } from '../../tables/postgres/feed.js'
 import { serveMetrics } from '../../tables/postgres/metrics.js'
 import { BlockReader } from '../block-reader.js'
 import { reading } from '../command.js'
+import { checkDatabase } from '../database-options.js'
 import { endpointsOf, genesisOf } from '../network.js'
 import { EXIT, printJson, readInteger, say, usage } from '../output.js'
 import { handleSignals } from '../signals.js'
@@ -30,9 +30,7 @@ export const feed = reading('feed')
   .addHelpText('after', '\ndocs/how-to/query-with-sql.md describes the tables and the guarantees.')
   .action(async (url, options) => {
     const { schema, metricsPort, json } = options
-    checkUrl(url)
-    if (!/^[a-z_][a-z0-9_]{0,62}$/.test(schema))
-      throw usage('--schema is not a plain name', 'Use up to 63 lower-case letters, digits and underscores.')
+    checkDatabase(url, schema)
     const from =
       options.from === undefined ? undefined : readInteger('--from', options.from, 1, Number.MAX_SAFE_INTEGER)
     const genesis = genesisOf(options)
@@ -65,15 +63,6 @@ export const feed = reading('feed')
     // PostgreSQL rolls back what is not committed.
     process.exit(isCutShort ? EXIT.failed : EXIT.ok)
   })
-
-function checkUrl(url: string): void {
-  try {
-    settingsOf(url)
-  } catch (error) {
-    const remedy = 'Write it like postgres://analyst@127.0.0.1:5432/etalon, with special characters percent-encoded.'
-    throw usage((error as Error).message, `${remedy} See docs/reference/postgres.md.`)
-  }
-}
 
 function listen(progress: Progress, host: string, port: number): Promise<string> {
   return serveMetrics(progress, host, port).catch(({ message }: Error) => {

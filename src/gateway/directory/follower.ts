@@ -3,13 +3,13 @@ import type { QueryArgs, QueryResult } from '../../client/typed.js'
 import { isSameJson } from '../../codec/same-json.js'
 import { PAGE_MAX } from '../../contracts/engine/argument-types.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
-import type { Logger } from '../../ports.js'
 import type { Height } from '../../types/index.js'
 import { retryAwaiting } from '../aside.js'
 import { type Network, witnessesOf } from '../network.js'
 import { type DatedEvent, missingIn, noteMissing } from '../sharing/losses.js'
 import { KEYS, RANGES } from '../store/rows.js'
 import type { Store } from '../store/store.js'
+import type { Trouble } from '../trouble.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
 /** Blocks that are requested at the same time. */
@@ -23,6 +23,8 @@ const ROWS_AT_ONCE = 4_096
 /** Events that name an instrument and leave its record as it is. */
 const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
 
+const hasCode = (error: unknown, code: string): boolean => error instanceof EtalonError && error.code === code
+
 /**
  * Keeps the directory current. It lists all instruments once. From then on, the proven events of each block say which
  * ones to read again, so the cost does not depend on the size of the fleet.
@@ -30,10 +32,10 @@ const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anch
 export class Follower {
   readonly #store: Store
   readonly #network: Network
-  readonly #logger: Logger
+  readonly #trouble: Trouble
 
-  constructor(store: Store, network: Network, logger: Logger) {
-    this.#logger = logger
+  constructor(store: Store, network: Network, trouble: Trouble) {
+    this.#trouble = trouble
     this.#store = store
     this.#network = network
   }
@@ -52,11 +54,14 @@ export class Follower {
     try {
       await this.#follow(tip, compares)
     } catch (error) {
-      if (!(error instanceof EtalonError && error.code === 'block/pruned')) throw error
-      this.#logger.warn(
-        { after: height ?? 0, to: tip },
-        'skipped blocks that are pruned, and listed all instruments again',
-      )
+      const from = (this.#store.counts.height ?? 0) + 1
+      // A replica that is away may still have the blocks, but the gateway can do without them.
+      const cause = hasCode(error, 'client/unreachable')
+        ? await this.#network.client.block(from).catch((it) => it)
+        : error
+      if (!hasCode(cause, 'block/pruned')) throw error
+      const text = `the blocks ${from} to ${tip} were not compared with the database, because some are pruned`
+      if (compares) this.#trouble.warn('blocks-skipped', text)
       await this.#fill(tip)
     }
   }

@@ -58,6 +58,7 @@ spec:
           env:
             - { name: ETALON_URL, value: {{ join " " $gateway.urls | required "set gateway.urls to the addresses of the replicas" | quote }} }
             - { name: TMPDIR, value: /var/tmp }
+            - { name: MALLOC_ARENA_MAX, value: "8" }
             {{- with $gateway.database.passwordSecret }}
             - { name: PGPASSWORD, valueFrom: { secretKeyRef: { name: {{ toJson . }}, key: password } } }
             {{- end }}

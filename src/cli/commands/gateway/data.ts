@@ -1,5 +1,6 @@
 import { copyDataFolder, isDatabase } from '../../../gateway/store/open-store.js'
 import type { Address } from '../../../gateway/store/postgres/database.js'
+import { checkDatabase } from '../../database-options.js'
 import { usage } from '../../output.js'
 
 /** The options that say where the archive of a gateway is. */
@@ -20,8 +21,8 @@ export function addressOf({ data, schema }: DataOptions): Address | undefined {
     if (schema === undefined) return undefined
     throw usage('--schema needs a database', 'Name it like postgres://gateway@127.0.0.1:5432/etalon.')
   }
-  if (schema === undefined || /^[a-z_][a-z0-9_]{0,62}$/.test(schema)) return { url: data, schema }
-  throw usage('--schema is not a plain name', 'Use up to 63 lower-case letters, digits and underscores.')
+  checkDatabase(data, schema)
+  return { url: data, schema }
 }
 
 /** Copies an archive into a new data folder, while its gateways may run. @returns the id of its network */
