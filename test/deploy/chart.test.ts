@@ -142,6 +142,7 @@ describe.skipIf(!hasHelm)('the Helm chart', () => {
     expect(gateway.env).toEqual([
       { name: 'ETALON_URL', value: 'http://a http://b' },
       { name: 'TMPDIR', value: gateway.volumeMounts.find(({ readOnly }) => !readOnly)?.mountPath },
+      { name: 'MALLOC_ARENA_MAX', value: '8' },
       { name: 'PGPASSWORD', valueFrom: { secretKeyRef: { name: 'p', key: 'password' } } },
     ])
     const folders = gateway.args.flatMap((it) => /=(\/.*)\//.exec(it)?.[1] ?? [])
