@@ -1,5 +1,6 @@
 import { openSync, readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { GatewayProcess } from '../../bench/gateway/processes.js'
 import { releasesSince } from '../../scripts/releases.mjs'
 import type { EtalonClient } from '../../src/client/index.js'
@@ -47,8 +48,20 @@ describe.each(releasesSince('33160e8'))('the gateways of %s', (release) => {
     expect(await verifyEvidence(changed, { genesis }).catch(() => ({ valid: false }))).toMatchObject({ valid: false })
   })
 
-  it.each(['batch', 'single'])('continue in the mode %s, and anchor every record once', async (mode) => {
+  it.for([
+    ['batch', 'a folder'],
+    ['single', 'a folder'],
+    ['batch', 'PostgreSQL'],
+  ])('continue in the mode %s in %s, and anchor every record once', async ([mode, store], { skip, onTestFinished }) => {
     const at = copy(release)
+    let data = at(`gateway/${mode}/data`)
+    if (store === 'PostgreSQL') {
+      skip(!hasPostgres, 'PostgreSQL is not installed')
+      const postgres = await Postgres.start()
+      onTestFinished(() => postgres.remove())
+      data = postgres.url()
+      expect(await etalon(at, `gateway move --data /gateway/${mode}/data --to ${data}`)).toMatchObject({ exit: 0 })
+    }
     const printed = jsonOf(at(`printed/gateway-${mode}.json`)) as unknown as Printed
     const lines = textOf(at(`gateway/${mode}/records.jsonl`)).split('\n')
     const genesis = parseGenesis(textOf(at('network/genesis.json')))
@@ -59,7 +72,7 @@ describe.each(releasesSince('33160e8'))('the gateways of %s', (release) => {
 
     await resume(at, 'network', async (client, urls) => {
       const options = [
-        ...['--data', at(`gateway/${mode}/data`), '--folder', at(`gateway/${mode}/incoming`)],
+        ...['--data', data, '--folder', at(`gateway/${mode}/incoming`)],
         ...['--genesis', at('network/genesis.json'), '--key', at('network/utility/admin.key.json')],
         ...['--wait', '0s', '--keep', `${keepDays}d`, ...(mode === 'single' ? ['--single'] : [])],
         ...urls.flatMap((url) => ['--url', url]),
