@@ -10,7 +10,7 @@ import { Judges } from '../../src/gateway/sorting/judges.js'
 import { PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
 import { LOCK_CLASS, MIGRATIONS, setUp, TABLES } from '../../src/gateway/store/postgres/schema.js'
 import { Statements } from '../../src/gateway/store/postgres/statements.js'
-import { RANGES } from '../../src/gateway/store/rows.js'
+import { KEYS, RANGES } from '../../src/gateway/store/rows.js'
 import { Store } from '../../src/gateway/store/store.js'
 import { inProcess } from '../cli/support.js'
 import { eventually } from '../support/processes.js'
@@ -323,6 +323,22 @@ describe.skipIf(!hasPostgres)('the tables of an archive', () => {
     ])
     await expect(store.update(() => undefined)).rejects.toMatchObject({ code: 'release/newer' })
     await expect(open(schema)).rejects.toMatchObject({ code: 'release/newer' })
+  })
+
+  it('do not look damaged to a leader whose successor has deleted a row', async () => {
+    const { schema } = newPlace()
+    const [first, second] = [await open(schema), await open(schema)]
+    await first.update((change) => {
+      change.counts.sharing.leader = { member: first.engine.member ?? '', token: 'first' }
+      change.put(KEYS.page(0), [])
+    })
+    const term = new Term(first.engine, 'first')
+    expect(await term.needAll([KEYS.page(0)])).toEqual([[]])
+    await second.update((change) => {
+      change.counts.sharing.leader = { member: second.engine.member ?? '', token: 'second' }
+      change.delete(KEYS.page(0))
+    })
+    await expect(term.needAll([KEYS.page(0)])).rejects.toMatchObject({ code: 'gateway/busy' })
   })
 
   it('keep the order of deliveries that had to wait for the database', async () => {

@@ -65,7 +65,14 @@ export class Member implements Leadership {
     return (this.#leading?.leader ?? this.#modules.store.counts.sharing.report).hasCaughtUp
   }
 
-  readonly ask: AskLeader = (duty, ...args) => (this.#leading?.leader ?? this.#orders).ask(duty, ...args)
+  readonly ask: AskLeader = (duty, ...args) => {
+    if (this.#leading === undefined) return this.#orders.ask(duty, ...args)
+    const { leader, term } = this.#leading
+    // An error counts only if this gateway still leads. Otherwise the write fails, and the sender tries again.
+    return leader
+      .ask(duty, ...args)
+      .catch((error: unknown) => term.update(() => undefined).then(() => Promise.reject(error)))
+  }
 
   async run(): Promise<void> {
     const { store, trouble } = this.#modules

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto'
 import { EtalonError } from '../../base/errors.js'
 import { Turns } from '../../ledger/turns.js'
 import type { Engine } from '../store/engine.js'
-import { type Change, Store } from '../store/store.js'
+import { type Change, type Rows, Store } from '../store/store.js'
 
 /**
  * The store as a leader uses it. Each of its writes demands the token of its last one, and leaves a new token. So it never
@@ -24,6 +24,15 @@ export class Term extends Store {
 
   end(): void {
     this.#ended.abort(new EtalonError('gateway/busy', 'the gateways are changing their leader'))
+  }
+
+  /** The next leader may have deleted rows, which must not look like a damaged store. */
+  override read<T>(task: (rows: Rows) => T, expected?: readonly string[]): Promise<T> {
+    return super.read((rows) => {
+      if (rows.counts.sharing.leader?.member !== this.engine.member) this.end()
+      this.signal.throwIfAborted()
+      return task(rows)
+    }, expected)
   }
 
   override update<T>(task: (change: Change) => T, expected?: readonly string[]): Promise<T> {
