@@ -9,7 +9,7 @@ const FLOORS = [
   ['replica'],
   ['client', 'api', 'node', 'sim'],
   ['format-2', 'postgres'],
-  ['verify', 'demo', 'gateway', 'tables'],
+  ['verify', 'demo', 'gateway', 'tables', 'readers'],
   ['cli'],
 ]
 

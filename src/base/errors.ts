@@ -43,3 +43,8 @@ export class EtalonError extends Error {
     return Object.assign(error, { code })
   }
 }
+
+/** Returns the error for an option or argument that is wrong. */
+export function usage(message: string, remedy: string): EtalonError {
+  return new EtalonError('cli/usage', message, { remedy })
+}

@@ -1,8 +1,8 @@
 import { parseTime } from '../base/time-text.js'
 import { SERIES_TIME_MS_MAX } from '../client/series/file.js'
+import { DAY_MS, instantsOf, zoneNamed } from '../readers/table/zones.js'
 import { type LocalZone, ownZone } from '../verify/bill/local-time.js'
 import { usage } from './output.js'
-import { DAY_MS, instantsOf, zoneNamed } from './tables/zones.js'
 
 /** The period of a bill. A day begins at another instant in each zone, so no zone is guessed for it. */
 

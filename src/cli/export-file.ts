@@ -5,9 +5,9 @@ import type { EtalonError } from '../base/errors.js'
 import { encodingOf } from '../base/file-text.js'
 import type { ViewLinkDocument } from '../client/index.js'
 import type { StateLine, UnprovenLine } from '../format-2/index.js'
+import { unreadable } from '../node/bounded-file.js'
 import type { Height, ViewId } from '../types/index.js'
 import type { BlockLine, LinkLine } from '../verify/block-export.js'
-import { unreadable } from './files.js'
 import { say } from './output.js'
 
 /** Writes and reads the JSON lines of `etalon export`. */

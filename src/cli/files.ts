@@ -4,7 +4,7 @@ import { EtalonError } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { newerText, refuseNewer } from '../base/formats.js'
 import { parseGenesis } from '../codec/genesis.js'
-import { readBounded, reasonOf, TooLarge } from '../node/bounded-file.js'
+import { readBounded, TooLarge, unreadable } from '../node/bounded-file.js'
 import type { Genesis } from '../types/index.js'
 
 const MIB = 1024 * 1024
@@ -60,13 +60,6 @@ export function readStandardInput(bytesMax: number): string {
   } catch (error) {
     throw unreadable('standard input', error)
   }
-}
-
-/** Returns the error for a file that cannot be opened or read, or is too large. */
-export function unreadable(path: string, cause: unknown): EtalonError {
-  const remedy = 'Check that this is the right file. If it holds many records, split it.'
-  const options = cause instanceof TooLarge ? { remedy } : { cause }
-  return new EtalonError('cli/unreadable', `cannot read ${path}: ${reasonOf(cause)}`, options)
 }
 
 /** @throws EtalonError `cli/unreadable`, `genesis/invalid` */

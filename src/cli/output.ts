@@ -1,4 +1,4 @@
-import { EtalonError } from '../base/errors.js'
+import { EtalonError, usage } from '../base/errors.js'
 import { refusalText, timeText } from '../base/time-text.js'
 import { OutcomeUnknownError } from '../client/outcome-unknown.js'
 import { escaped } from './table.js'
@@ -142,6 +142,4 @@ export function readInteger(option: string, text: string, min: number, max: numb
   return value
 }
 
-export function usage(message: string, remedy: string): EtalonError {
-  return new EtalonError('cli/usage', message, { remedy })
-}
+export { usage }

@@ -1,4 +1,5 @@
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+import { EtalonError } from '../base/errors.js'
 
 /** Reads a whole file that a user names, up to a limit. Callers add the code of the error. */
 
@@ -70,4 +71,11 @@ function fill(descriptor: number, chunk: Buffer): number {
     length += read
   }
   return length
+}
+
+/** Returns the error for a file that cannot be opened or read, or is too large. */
+export function unreadable(path: string, cause: unknown): EtalonError {
+  const remedy = 'Check that this is the right file. If it holds many records, split it.'
+  const options = cause instanceof TooLarge ? { remedy } : { cause }
+  return new EtalonError('cli/unreadable', `cannot read ${path}: ${reasonOf(cause)}`, options)
 }

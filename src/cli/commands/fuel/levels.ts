@@ -1,14 +1,14 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
+import { badTable, naming, readTableText } from '../../../readers/table/records.js'
+import { parseTable } from '../../../readers/table/table.js'
+import { isLogTitle, isVolume } from '../../../readers/tank/channels.js'
+import { findRefuels, type Refuel } from '../../../readers/tank/find-refuels.js'
+import { FULL_PPM, LEVEL_PPM_MIN, type Log, parseLog } from '../../../readers/tank/log.js'
+import { regularTable } from '../../../readers/tank/ragged.js'
+import { stuckCheck } from '../../../readers/tank/stuck-sensor.js'
+import { fullLevel, levelsOf, originOf, type SurveyOptions, surveyLog } from '../../../readers/tank/survey.js'
 import { say, usage } from '../../output.js'
-import { badTable, naming, readTableText } from '../../tables/records.js'
-import { parseTable } from '../../tables/table.js'
-import { isLogTitle, isVolume } from './channels.js'
-import { findRefuels, type Refuel } from './find-refuels.js'
-import { FULL_PPM, LEVEL_PPM_MIN, type Log, parseLog } from './log.js'
-import { regularTable } from './ragged.js'
-import { stuckCheck } from './stuck-sensor.js'
-import { fullLevel, levelsOf, originOf, type SurveyOptions, surveyLog } from './survey.js'
 
 /** The tank levels of one refuel from a file: lists in JSON, or a table. */
 

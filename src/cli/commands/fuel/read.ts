@@ -1,14 +1,14 @@
 import { measuredVolume, type TankLevels } from '../../../client/index.js'
+import { byReason, type DroppedLines, droppedFields } from '../../../readers/table/dropped.js'
+import { readingsOf } from '../../../readers/table/numbers.js'
+import { naming, quoted, readTableText } from '../../../readers/table/records.js'
+import { isVolume, type LevelUnit } from '../../../readers/tank/channels.js'
+import { FULL_PPM, TANK_LITRES_MAX } from '../../../readers/tank/log.js'
+import { levelsOf, type SurveyOptions, surveyLog } from '../../../readers/tank/survey.js'
 import { command } from '../../command.js'
 import { printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
-import { byReason, type DroppedLines, droppedFields } from '../../tables/dropped.js'
-import { readingsOf } from '../../tables/numbers.js'
-import { naming, quoted, readTableText } from '../../tables/records.js'
-import { isVolume, type LevelUnit } from './channels.js'
 import { isJson, parseLists } from './levels.js'
-import { FULL_PPM, TANK_LITRES_MAX } from './log.js'
-import { levelsOf, type SurveyOptions, surveyLog } from './survey.js'
 
 interface RefuelReport {
   /** Time of the first sample after the refuel in ISO 8601, and as it is written. */

@@ -1,14 +1,14 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { decimalOf, formatDecimal } from '../../../formats/frozen/decimal.js'
+import { readSeries, type Series, type SeriesOptions } from '../../../readers/intervals/series.js'
+import { isoTime, MINUTE_MS } from '../../../readers/intervals/timeline.js'
+import { byReason, droppedFields } from '../../../readers/table/dropped.js'
+import { naming, quoted, readTableText } from '../../../readers/table/records.js'
 import { parseArguments } from '../../arguments.js'
 import { command } from '../../command.js'
 import { writeNewFile } from '../../files.js'
 import { printResult, say, usage } from '../../output.js'
 import { card } from '../../table.js'
-import { byReason, droppedFields } from '../../tables/dropped.js'
-import { naming, quoted, readTableText } from '../../tables/records.js'
-import { readSeries, type Series, type SeriesOptions } from './intervals/series.js'
-import { isoTime, MINUTE_MS } from './intervals/timeline.js'
 
 /** The raw data of a measurement: JSON, or a table of interval data. */
 

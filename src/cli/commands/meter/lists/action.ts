@@ -1,7 +1,7 @@
 import type { InstrumentRecord } from '../../../../domain/pki/key-status.js'
 import type { CurveKey } from '../../../../formats/frozen/public-key.js'
-import type { Cells } from './cells.js'
-import type { Field, Fields } from './list-file.js'
+import type { Cells } from '../../../../readers/lists/cells.js'
+import type { Field, Fields } from '../../../../readers/lists/list-file.js'
 
 /** What a command does with each row of its list. */
 

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { nativeSuite } from '../../../../crypto/native.js'
+import { LIST_ROWS_MAX } from '../../../../readers/lists/list-file.js'
 import type { Refusal, Request } from './action.js'
-import { LIST_ROWS_MAX } from './list-file.js'
 
 /**
  * Finds rows of a list that name the same instrument or the same public key. Nobody can tell which of them is right, so

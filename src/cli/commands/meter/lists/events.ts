@@ -8,9 +8,9 @@ import {
   keyOf,
   standingOf,
 } from '../../../../domain/pki/key-status.js'
+import type { Cells } from '../../../../readers/lists/cells.js'
 import { defined } from '../options.js'
 import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
-import type { Cells } from './cells.js'
 
 /**
  * The events of instruments that a list can cause. Each plan names the key by its number, so that a transaction which is

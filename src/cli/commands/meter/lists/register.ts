@@ -6,10 +6,10 @@ import type { InstrumentRecord } from '../../../../domain/pki/key-status.js'
 import { type BareRecord, checkRecord, checkText } from '../../../../domain/pki/signed-record.js'
 import { possessionStatement } from '../../../../domain/pki/statements.js'
 import { isProblem } from '../../../../formats/frozen/problem.js'
+import { BadRow, type Cells } from '../../../../readers/lists/cells.js'
 import { fieldRecords } from '../field-records.js'
 import { defined } from '../options.js'
 import { type Action, conflict, type Request } from './action.js'
-import { BadRow, type Cells } from './cells.js'
 
 export interface Registration {
   readonly type: string

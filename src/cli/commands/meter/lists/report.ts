@@ -1,8 +1,8 @@
 import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
 import { csvLine } from '../../../../formats/spreadsheet.js'
-import type { Row } from '../../../tables/records.js'
+import type { ListFile } from '../../../../readers/lists/list-file.js'
+import type { Row } from '../../../../readers/table/records.js'
 import type { Refusal } from './action.js'
-import type { ListFile } from './list-file.js'
 
 /** Titles of the columns that a report puts before those of its list. */
 export const REPORT_TITLES = ['refused line', 'refused code', 'refused because']

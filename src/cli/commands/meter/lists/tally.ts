@@ -1,7 +1,7 @@
+import { type DroppedLines, droppedFields } from '../../../../readers/table/dropped.js'
+import type { Dropped } from '../../../../readers/table/table.js'
 import { errorDocument } from '../../../output.js'
 import { card } from '../../../table.js'
-import { type DroppedLines, droppedFields } from '../../../tables/dropped.js'
-import type { Dropped } from '../../../tables/table.js'
 import type { Refusal } from './action.js'
 
 /** The numbers of a run, and their texts. */

@@ -1,7 +1,7 @@
-import { type DateOrder, dateOrdersOf, readClock, readDate } from '../../tables/dates.js'
-import { decimalMarkOf, readingsWith } from '../../tables/numbers.js'
-import { badTable, quoted } from '../../tables/records.js'
-import { plainTitle } from '../../tables/table.js'
+import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/dates.js'
+import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { badTable, quoted } from '../table/records.js'
+import { plainTitle } from '../table/table.js'
 import type { Log, Sample } from './log.js'
 
 /** The times of a log, and the order of its samples. */

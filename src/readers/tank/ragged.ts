@@ -1,4 +1,4 @@
-import { LINE_BREAK } from '../../tables/records.js'
+import { LINE_BREAK } from '../table/records.js'
 import { isLogTitle } from './channels.js'
 
 /**

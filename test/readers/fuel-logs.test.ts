@@ -5,8 +5,8 @@ import { EtalonError } from '../../src/base/errors.js'
 import { inTank, type LevelOptions, readLevels } from '../../src/cli/commands/fuel/levels.js'
 import { reportOf } from '../../src/cli/commands/fuel/read.js'
 import { measuredVolume } from '../../src/client/index.js'
+import { inProcess, temporaryFolder } from '../cli/support.js'
 import { cases } from '../support/search.js'
-import { inProcess, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()
 const TANK = 50_000_000

@@ -1,6 +1,6 @@
-import { usage } from '../../output.js'
-import { badTable, quoted, type Row } from '../../tables/records.js'
-import { columnNamed, plainTitle, type Table, titleList } from '../../tables/table.js'
+import { usage } from '../../base/errors.js'
+import { badTable, quoted, type Row } from '../table/records.js'
+import { columnNamed, plainTitle, type Table, titleList } from '../table/table.js'
 
 /** The quantities of a log. In the wide layout each has a column. In the long one, each row names its quantity. */
 

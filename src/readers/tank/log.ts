@@ -1,6 +1,6 @@
-import { decimalMarkOf, isBlank, readingsOf, readingsWith } from '../../tables/numbers.js'
-import { badTable, quoted, type Row } from '../../tables/records.js'
-import { type Dropped, parseTable, type Table } from '../../tables/table.js'
+import { decimalMarkOf, isBlank, readingsOf, readingsWith } from '../table/numbers.js'
+import { badTable, quoted, type Row } from '../table/records.js'
+import { type Dropped, parseTable, type Table } from '../table/table.js'
 import {
   type Channel,
   channelsOf,

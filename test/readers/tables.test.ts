@@ -1,10 +1,10 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { dateOrdersOf, readDate } from '../../src/cli/tables/dates.js'
-import { decimalMarkOf, readingsOf } from '../../src/cli/tables/numbers.js'
-import { LINE_LENGTH_MAX, readTableText, TABLE_BYTES_MAX, TABLE_LINES_MAX } from '../../src/cli/tables/records.js'
-import { parseTable } from '../../src/cli/tables/table.js'
-import { temporaryFolder } from './support.js'
+import { dateOrdersOf, readDate } from '../../src/readers/table/dates.js'
+import { decimalMarkOf, readingsOf } from '../../src/readers/table/numbers.js'
+import { LINE_LENGTH_MAX, readTableText, TABLE_BYTES_MAX, TABLE_LINES_MAX } from '../../src/readers/table/records.js'
+import { parseTable } from '../../src/readers/table/table.js'
+import { temporaryFolder } from '../cli/support.js'
 
 const at = temporaryFolder()
 const tableOf = (text: string) => parseTable(text, (title) => title === 'serial')

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { readSeries, type SeriesOptions } from '../../src/cli/commands/measure/intervals/series.js'
+import { readSeries, type SeriesOptions } from '../../src/readers/intervals/series.js'
 
 const BERLIN = { zone: 'Europe/Berlin' } as const
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`

@@ -1,7 +1,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs'
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
-import { unreadable } from '../files.js'
+import { unreadable } from '../../node/bounded-file.js'
 import {
   badQuotes,
   badTable,

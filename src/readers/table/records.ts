@@ -1,8 +1,7 @@
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf } from '../../base/file-text.js'
-import { readBounded } from '../../node/bounded-file.js'
-import { unreadable } from '../files.js'
+import { readBounded, unreadable } from '../../node/bounded-file.js'
 import { readingsOf } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */

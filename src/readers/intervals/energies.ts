@@ -8,10 +8,10 @@ import {
   parseDecimal,
   subtractDecimals,
   tenTo,
-} from '../../../../formats/frozen/decimal.js'
-import { type DecimalMark, decimalMarkOf, exactReadings, isBlank } from '../../../tables/numbers.js'
-import { badTable, quoted, type Row } from '../../../tables/records.js'
-import { columnNamed, plainTitle, type Table } from '../../../tables/table.js'
+} from '../../formats/frozen/decimal.js'
+import { type DecimalMark, decimalMarkOf, exactReadings, isBlank } from '../table/numbers.js'
+import { badTable, quoted, type Row } from '../table/records.js'
+import { columnNamed, plainTitle, type Table } from '../table/table.js'
 import { isTime, prefer } from './stamps.js'
 
 /** The values of interval data: their column, their unit, and their exact energy. */

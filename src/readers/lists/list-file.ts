@@ -1,8 +1,8 @@
-import { unmarked } from '../../../../formats/spreadsheet.js'
-import { usage } from '../../../output.js'
-import { badTable, HEAD_LINES_MAX, quoted, type Row } from '../../../tables/records.js'
-import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../../../tables/table.js'
-import { TableFile } from '../../../tables/table-file.js'
+import { usage } from '../../base/errors.js'
+import { unmarked } from '../../formats/spreadsheet.js'
+import { badTable, HEAD_LINES_MAX, quoted, type Row } from '../table/records.js'
+import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../table/table.js'
+import { TableFile } from '../table/table-file.js'
 
 /** A list of instruments: a table whose columns have the names of the options of the single commands. */
 

@@ -2,12 +2,12 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
 import { reportOf } from '../../src/cli/commands/fuel/read.js'
-import { readSeries } from '../../src/cli/commands/measure/intervals/series.js'
-import { readDate } from '../../src/cli/tables/dates.js'
-import { exactReadings, readingsOf } from '../../src/cli/tables/numbers.js'
-import { rowsOf, tableText } from '../../src/cli/tables/records.js'
-import { parseTable } from '../../src/cli/tables/table.js'
-import { instantsOf, zoneNamed } from '../../src/cli/tables/zones.js'
+import { readSeries } from '../../src/readers/intervals/series.js'
+import { readDate } from '../../src/readers/table/dates.js'
+import { exactReadings, readingsOf } from '../../src/readers/table/numbers.js'
+import { rowsOf, tableText } from '../../src/readers/table/records.js'
+import { parseTable } from '../../src/readers/table/table.js'
+import { instantsOf, zoneNamed } from '../../src/readers/table/zones.js'
 
 const SEEDED = { seed: 25, numRuns: 200 }
 const LOCALES = [

@@ -1,7 +1,7 @@
-import { type DateOrder, dateOrdersOf, readClock, readDate } from '../../../tables/dates.js'
-import { badTable, quoted, type Row } from '../../../tables/records.js'
-import { columnNamed, plainTitle, type Table } from '../../../tables/table.js'
-import { DAY_MS, offsetIn } from '../../../tables/zones.js'
+import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/dates.js'
+import { badTable, quoted, type Row } from '../table/records.js'
+import { columnNamed, plainTitle, type Table } from '../table/table.js'
+import { DAY_MS, offsetIn } from '../table/zones.js'
 
 /** The times of interval data as they are written: in one column, as a date and a time of day, or as a pair. */
 

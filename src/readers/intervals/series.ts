@@ -1,9 +1,9 @@
-import { INTERVALS_MAX, type InputsOf } from '../../../../contracts/measuring/schemas.js'
-import { usage } from '../../../output.js'
-import { readDate } from '../../../tables/dates.js'
-import { badTable, quoted } from '../../../tables/records.js'
-import { type Dropped, parseTable, type Table } from '../../../tables/table.js'
-import { zoneNamed } from '../../../tables/zones.js'
+import { usage } from '../../base/errors.js'
+import { INTERVALS_MAX, type InputsOf } from '../../contracts/measuring/schemas.js'
+import { readDate } from '../table/dates.js'
+import { badTable, quoted } from '../table/records.js'
+import { type Dropped, parseTable, type Table } from '../table/table.js'
+import { zoneNamed } from '../table/zones.js'
 import {
   differences,
   isEnergyTitle,

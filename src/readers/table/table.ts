@@ -1,4 +1,4 @@
-import { usage } from '../output.js'
+import { usage } from '../../base/errors.js'
 import { readDate } from './dates.js'
 import { readingsOf } from './numbers.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'

@@ -1,5 +1,5 @@
-import { badTable, quoted } from '../../../tables/records.js'
-import { DAY_MS, instantsOf, type Zone } from '../../../tables/zones.js'
+import { badTable, quoted } from '../table/records.js'
+import { DAY_MS, instantsOf, type Zone } from '../table/zones.js'
 import type { Edge, Stamp, TimedRow } from './stamps.js'
 
 /** From times as they are written to consecutive intervals in UTC. */
