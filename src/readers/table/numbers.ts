@@ -13,6 +13,12 @@ const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|non
 /** Returns whether a cell is empty, or has a sign for a missing value such as `-` or `N/A`. */
 export const isBlank = (cell: string): boolean => NO_VALUE.test(cell)
 
+const SPREADSHEET_ERROR =
+  /^(?:#{3,}|#[¡¿]?\p{Lu}[\p{Lu}\d/_. ]{1,19}[!?]|#N[/.]?[ABDV]|#GETTING_DATA|(?:Err|Fehler): ?\d{3})$/u
+
+/** Returns whether a spreadsheet wrote an error in place of the value, such as `#REF!`, `#WERT!` or `########`. */
+export const isSpreadsheetError = (cell: string): boolean => SPREADSHEET_ERROR.test(cell)
+
 const FORMS = {
   '.': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[,'\s]\d{3})+)(?:\.\d*)?|\.\d+)(?:e[+-]?\d{1,3})?$/i,
   ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,

@@ -1,6 +1,6 @@
 import { usage } from '../../base/errors.js'
 import { readDate } from './dates.js'
-import { readingsOf } from './numbers.js'
+import { isSpreadsheetError, readingsOf } from './numbers.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
 
 /** Tables as people, spreadsheets and loggers save them. Cells stay text; numbers.ts and dates.ts read them. */
@@ -109,8 +109,11 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
 /** Returns why a row that is not the header has no data, or nothing if it has. */
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
-  if (cells[0]?.startsWith('#') && !/^#(?:\d|n\/?[adv]$)/i.test(cells[0])) return 'comment'
-  if (SUMMARY.test(cells[0] ?? '')) return 'summary'
+  const [first = ''] = cells
+  // In a table with several columns, a line that has only `#####` is a rule between comments.
+  const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
+  if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
+  if (SUMMARY.test(first)) return 'summary'
   return header?.cells.every((title, i) => title === (cells[i] ?? '')) ? 'repeated header' : undefined
 }
 
