@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { readLevels } from '../../src/cli/commands/fuel/levels.js'
 import { inProcess, temporaryFolder } from './support.js'
@@ -42,18 +42,23 @@ describe('etalon fuel', () => {
 
   it('reads levels in per cent, and from two ranges of rows of a table', () => {
     const lists = secret('percent.json', '{"before":[10.196078],"after":[80.392157,80]}')
-    expect(readLevels(lists, { percent: true })).toEqual({ before: [101_961], after: [803_922, 800_000] })
+    expect(readLevels(lists, readFileSync(lists, 'utf8'), { percent: true })).toEqual({
+      before: [101_961],
+      after: [803_922, 800_000],
+    })
     const table = secret('obd.csv', 'TIME (s),FUEL ()\n0,10.0\n1,10.5\n2,40.0\n3,80.0\n4,80.5\n')
     const levels = { before: [100_000, 105_000], after: [800_000, 805_000] }
-    expect(readLevels(table, { percent: true, rows: '1-2,4-5' })).toEqual(levels)
-    expect(() => readLevels(table, { percent: true, rows: '0-2,4-5' })).toThrow('the header is row 0 (line 1)')
-    expect(() => readLevels(table, { rows: 'all' })).toThrow('--rows cannot be all')
+    expect(readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '1-2,4-5' })).toEqual(levels)
+    expect(() => readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '0-2,4-5' })).toThrow(
+      'the header is row 0 (line 1)',
+    )
+    expect(() => readLevels(table, readFileSync(table, 'utf8'), { rows: 'all' })).toThrow('--rows cannot be all')
   })
 
   it('refuses a refuel across which the level sensor was stuck', () => {
     const levelsOf = (name: string, rows: readonly string[], distance?: string) => {
       const table = secret('stuck.csv', [`TIME (s),${name},FUEL (%)`, ...rows].join('\n'))
-      return () => readLevels(table, { percent: true, rows: '2-3,4-5', distance })
+      return () => readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '2-3,4-5', distance })
     }
     const log = (...kilometres: readonly number[]) =>
       ['30.2', '30.2', '30.2', '80.0', '80.4', '80.0'].map((level, i) => `${i},${kilometres[i]},${level}`)

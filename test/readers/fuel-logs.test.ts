@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs'
+import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
@@ -26,7 +26,10 @@ const stuck = (header: string, distance: (i: number) => string) =>
 
 function committed(text: string, options: LevelOptions = {}, tank = TANK): number | undefined {
   writeFileSync(at('log.csv'), text)
-  return measuredVolume(inTank('log.csv', readLevels(at('log.csv'), options), tank), tank)?.volumeMicrolitre
+  return measuredVolume(
+    inTank('log.csv', readLevels(at('log.csv'), readFileSync(at('log.csv'), 'utf8'), options), tank),
+    tank,
+  )?.volumeMicrolitre
 }
 const volumes = (text: string) => reportOf(text, {}, TANK).refuels.map((it) => it.volumeMicrolitre)
 

@@ -32,7 +32,7 @@ describe('the table reader', () => {
     ])
   })
 
-  it('reads UTF-8, UTF-16 and Windows-1252', () => {
+  it('reads UTF-8, UTF-16 and Windows-1252', async () => {
     const text = 'Zähler;kWh\n1;2\n'
     const forms = [text, `\uFEFF${text}`].flatMap((it) => [
       Buffer.from(it),
@@ -41,7 +41,7 @@ describe('the table reader', () => {
     ])
     for (const bytes of [...forms, Buffer.from(text, 'latin1')]) {
       writeFileSync(at('encoded.csv'), bytes)
-      expect(readTableText(at('encoded.csv'))).toBe(text)
+      expect(await readTableText(at('encoded.csv'))).toBe(text)
     }
   })
 
@@ -58,10 +58,10 @@ describe('the table reader', () => {
     expect(() => tableOf(text)).toThrow(message)
   })
 
-  it('refuses a file by its size', () => {
+  it('refuses a file by its size', async () => {
     writeFileSync(at('large.csv'), '')
     truncateSync(at('large.csv'), TABLE_BYTES_MAX + 1)
-    expect(() => readTableText(at('large.csv'))).toThrow(`more than the limit of ${TABLE_BYTES_MAX} bytes`)
+    await expect(readTableText(at('large.csv'))).rejects.toThrow(`more than the limit of ${TABLE_BYTES_MAX} bytes`)
   })
 
   it('returns every value that a number can mean', () => {

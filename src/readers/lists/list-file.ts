@@ -1,6 +1,6 @@
 import { usage } from '../../base/errors.js'
 import { unmarked } from '../../formats/spreadsheet.js'
-import { badTable, HEAD_LINES_MAX, quoted, type Row } from '../table/records.js'
+import { badTable, HEAD_LINES_MAX, type PartOptions, quoted, type Row } from '../table/records.js'
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../table/table.js'
 import { TableFile } from '../table/table-file.js'
 
@@ -63,9 +63,14 @@ export interface ListFile {
  * @param mappings values of `--column`
  * @throws EtalonError `cli/usage`, `cli/unreadable`, `cli/bad-table`
  */
-export async function openList(path: string, fields: Fields, mappings: readonly string[] = []): Promise<ListFile> {
+export async function openList(
+  path: string,
+  fields: Fields,
+  mappings: readonly string[] = [],
+  options: PartOptions = {},
+): Promise<ListFile> {
   const given = new Map(mappings.map((mapping) => readMapping(mapping, fields)))
-  const file = await TableFile.open(path)
+  const file = await TableFile.open(path, options)
   const head: Row[] = []
   for await (const row of file.rows()) if (head.push(row) === HEAD_LINES_MAX) break
   const header = headerOf(head, fields, given)

@@ -43,13 +43,23 @@ export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 
 
 const SPLIT = 'Split the file, or export fewer columns.'
 
+export type PartOptions = {
+  /** Name of a sheet of a workbook, or of a file in a ZIP. It is needed if there are several. */
+  readonly part?: string | undefined
+}
+
 /** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable` */
-export function readTableText(path: string | 0): string {
+export async function readTableText(path: string | 0, options: PartOptions = {}): Promise<string> {
   try {
-    return tableText(readBounded(path, TABLE_BYTES_MAX))
+    return await tableTextOf(readBounded(path, TABLE_BYTES_MAX), options)
   } catch (error) {
     throw unreadable(path === 0 ? 'standard input' : path, error)
   }
+}
+
+/** Returns the delimited text of a table. */
+export async function tableTextOf(bytes: Uint8Array, _options: PartOptions = {}): Promise<string> {
+  return tableText(bytes)
 }
 
 /** Decodes UTF-8, UTF-16 or Windows-1252. */

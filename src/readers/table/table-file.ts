@@ -9,6 +9,7 @@ import {
   encodingOfStart,
   LINE_BREAK,
   LINE_LENGTH_MAX,
+  type PartOptions,
   type Row,
   refuseBinary,
   rowOf,
@@ -33,7 +34,7 @@ export class TableFile {
   }
 
   /** Finds the encoding and the separator. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
-  static async open(path: string): Promise<TableFile> {
+  static async open(path: string, _options: PartOptions = {}): Promise<TableFile> {
     const file = new TableFile(path, statsOf(path))
     file.#encoding = await file.#findEncoding()
     for await (const text of file.#texts()) {

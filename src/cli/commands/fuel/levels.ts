@@ -1,6 +1,6 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
-import { badTable, naming, readTableText } from '../../../readers/table/records.js'
+import { badTable, naming } from '../../../readers/table/records.js'
 import { parseTable } from '../../../readers/table/table.js'
 import { isLogTitle, isVolume } from '../../../readers/tank/channels.js'
 import { findRefuels, type Refuel } from '../../../readers/tank/find-refuels.js'
@@ -24,10 +24,9 @@ export interface FileLevels extends TankLevels {
 
 type Chosen = Pick<Log, 'unit' | 'notes'> & { readonly refuel: Refuel }
 
-/** @throws EtalonError `cli/unreadable`, `cli/bad-arguments`, `cli/bad-table`, `cli/usage` */
-export function readLevels(path: string, options: LevelOptions): FileLevels {
+/** @throws EtalonError `cli/bad-arguments`, `cli/bad-table`, `cli/usage` */
+export function readLevels(path: string, text: string, options: LevelOptions): FileLevels {
   return naming(path, () => {
-    const text = readTableText(path)
     if (options.rows === undefined && isJson(text)) return parseLists(text, options.percent === true)
     const { unit, notes, refuel } =
       options.rows === undefined ? onlyRefuel(text, options) : refuelInRows(text, options.rows, options)

@@ -38,10 +38,12 @@ export const read = command('read')
   .option('--percent', 'levels are in per cent of the tank, if the header names no unit')
   .option('--gallon <kind>', 'us or imperial: the gallon of the levels, if the header does not say which')
   .option('--distance <column>', 'column of the table with the distance in km, to notice a stuck sensor')
+  .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
   .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
-  .action((path, options) => {
+  .action(async (path, options) => {
     const tank = options.tankLitres === undefined ? undefined : readTank(options.tankLitres)
-    const report = naming(path, () => reportOf(readTableText(path), options, tank))
+    const text = await readTableText(path, options)
+    const report = naming(path, () => reportOf(text, options, tank))
     printResult(options.json, report, card(path, fieldsOf(report)))
   })
 

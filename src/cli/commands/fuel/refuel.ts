@@ -11,6 +11,7 @@ import {
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { readSecretFile, readSecretText, writeSecretFile } from '../../../node/keystore.js'
+import { readTableText } from '../../../readers/table/records.js'
 import { submitting } from '../../command.js'
 import { refuseExisting } from '../../files.js'
 import { readInteger, say, usage } from '../../output.js'
@@ -32,6 +33,7 @@ export const commit = submitting('commit')
     'rows of the table before and after the refuel, such as 1-60,300-360 (default: its only refuel)',
   )
   .option('--column <column>', 'title or number of the column with the level (default: found by its title)')
+  .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
   .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .option('--gallon <kind>', 'us or imperial: the gallon of the levels, if the header does not say which')
   .option('--distance <column>', 'column of the table with the distance in km, to notice a stuck sensor')
@@ -42,7 +44,7 @@ export const commit = submitting('commit')
     refuseExisting(options.opening)
     const { identity } = submitterOf({ key: options.vehicleKey })
     if (!('signer' in identity)) throw usage('the vehicle has no key', 'Use --vehicle-key FILE.')
-    const levels = readLevels(options.levels, options)
+    const levels = readLevels(options.levels, await readTableText(options.levels, options), options)
     const known = await readerOf(options).client.query('fuel', 'vehicle', { vehicle })
     const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')

@@ -3,7 +3,7 @@ import { decimalOf, formatDecimal } from '../../../formats/frozen/decimal.js'
 import { readSeries, type Series, type SeriesOptions } from '../../../readers/intervals/series.js'
 import { isoTime, MINUTE_MS } from '../../../readers/intervals/timeline.js'
 import { byReason, droppedFields } from '../../../readers/table/dropped.js'
-import { naming, quoted, readTableText } from '../../../readers/table/records.js'
+import { naming, type PartOptions, quoted, readTableText } from '../../../readers/table/records.js'
 import { parseArguments } from '../../arguments.js'
 import { command } from '../../command.js'
 import { writeNewFile } from '../../files.js'
@@ -16,6 +16,7 @@ export const RAW_DATA = 'raw data as JSON, or interval data as a table (CSV); @F
 
 /** The options that settle what a table leaves open. */
 const TABLE_OPTIONS = {
+  part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
   zone: ['--zone <zone>', 'time zone of a table whose times have no offset, such as Europe/Berlin or +01:00'],
   dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
   decimal: ['--decimal <mark>', 'point or comma: the decimal mark, if the values do not show it'],
@@ -28,15 +29,15 @@ const TABLE_OPTIONS = {
   from: ['--from <time>', 'start of the period, such as 2026-03-01, by the clock of the table'],
   until: ['--until <time>', 'end of the period, such as 2026-04-01, which is not part of it'],
   round: ['--round', 'round to whole Wh, so that the total is off by at most half a Wh'],
-} as const satisfies Record<keyof SeriesOptions, readonly [string, string]>
+} as const satisfies Record<keyof (SeriesOptions & PartOptions), readonly [string, string]>
 
 /** Adds the options for tables. Their type is stated, because the compiler cannot infer it for a generic command. */
 export function withTableOptions<Args extends unknown[], Options extends OptionValues>(
   to: Command<Args, Options>,
-): Command<Args, Options & SeriesOptions> {
+): Command<Args, Options & SeriesOptions & PartOptions> {
   const untyped = to as unknown as { option(flags: string, description: string): unknown }
   for (const [flags, description] of Object.values(TABLE_OPTIONS)) untyped.option(flags, description)
-  return to as unknown as Command<Args, Options & SeriesOptions>
+  return to as unknown as Command<Args, Options & SeriesOptions & PartOptions>
 }
 
 const pathOf = (argument: string): string | 0 => (argument === '-' ? 0 : argument.replace(/^@/, ''))
@@ -46,10 +47,13 @@ const nameOf = (argument: string): string => (argument === '-' ? 'standard input
  * Reads raw data. For a table, it says on standard error what it understood.
  * @throws EtalonError `cli/bad-arguments`, `cli/bad-table`, `cli/unreadable`, `cli/usage`
  */
-export function readRawData(argument: string, options: SeriesOptions): Readonly<Record<string, unknown>> {
-  const isFile = /^-$|^@|\.(?:csv|tsv|txt)$/i.test(argument)
+export async function readRawData(
+  argument: string,
+  options: SeriesOptions & PartOptions,
+): Promise<Readonly<Record<string, unknown>>> {
+  const isFile = /^-$|^@|\.(?:csv|tsv|txt|xlsx?|ods|zip)$/i.test(argument)
   const source = isFile ? nameOf(argument) : 'the arguments'
-  const text = isFile ? readTableText(pathOf(argument)) : argument
+  const text = isFile ? await readTableText(pathOf(argument), options) : argument
   if (isFile && !/^(?:\{|\[\s*[\d[\]{"])/.test(text.trimStart()) && /[\r\n]/.test(text.trim())) {
     const series = naming(source, () => readSeries(text, options))
     for (const line of seriesText(source, series).split('\n')) say(line)
@@ -66,9 +70,10 @@ export const read = withTableOptions(
     .description('show how a table of interval data is understood, without a network')
     .argument('<table>', 'interval data (CSV) as a utility exports it; - reads standard input')
     .option('--out <file>', 'write the raw data as JSON, as `etalon measure run` would send them'),
-).action((argument, options) => {
+).action(async (argument, options) => {
   const source = nameOf(argument)
-  const series = naming(source, () => readSeries(readTableText(pathOf(argument)), options))
+  const text = await readTableText(pathOf(argument), options)
+  const series = naming(source, () => readSeries(text, options))
   const { energy, dropped, ...understood } = series
   if (options.out !== undefined) writeNewFile(options.out, `${JSON.stringify({ energy })}\n`)
   const report = { ...understood, ...totalsOf(series), dropped: byReason(dropped), inputs: { energy } }

@@ -24,7 +24,7 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const { client, genesis } = readerOf(options)
     const { finding, findingHash: recorded } = measuredOf(genesis, receiptFile)
     const { software, version } = finding
-    const inputs = readRawData(inputsText, options)
+    const inputs = await readRawData(inputsText, options)
     const hash = inputHash(nativeSuite, inputs)
     if (hash !== finding.inputHash) {
       const message = `the raw data have hash ${hash}, the receipt has ${finding.inputHash}`

@@ -76,7 +76,7 @@ export const run = withTableOptions(submitting('run'))
   .argument('<version>', 'version of its software')
   .argument('<inputs>', RAW_DATA)
   .action(async (system, version, inputs, options) => {
-    const args = { system, version, inputs: readRawData(inputs, options) }
+    const args = { system, version, inputs: await readRawData(inputs, options) }
     await submitCall('measuring', 'measure', args, options, resultText)
   })
 

@@ -6,6 +6,7 @@ export interface ListOptions extends SubmitOptions {
   readonly dryRun?: true
   readonly report?: string
   readonly column?: readonly string[]
+  readonly part?: string
   readonly zone?: string
   readonly timeout?: string
 }
@@ -14,6 +15,7 @@ export const LIST_OPTIONS = {
   dryRun: ['--dry-run', 'check the list against the network, and send nothing'],
   report: ['--report <file>', 'write the refused rows to a CSV file, which can be corrected and passed again'],
   column: ['--column <field=title>', 'read a field from the column with this title, may be repeated', collect],
+  part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
   zone: ['--zone <zone>', 'time zone of times in the list that have no offset, such as Europe/Berlin or +01:00'],
   timeout: ['--timeout <duration>', 'stop if the network answers no row for this long (default: 1m)'],
 } as const

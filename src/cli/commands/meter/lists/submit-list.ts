@@ -43,7 +43,7 @@ export async function submitList(
   const submitting = submittingClient(options)
   const { organization } = submitting.submitter.identity
   refuseExisting(options.report)
-  const list = await openList(path, action.fields, options.column).catch(inFile(path))
+  const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
   demandFields(list, action, defaults)
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]
