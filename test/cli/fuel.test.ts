@@ -1,6 +1,6 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { readLevels } from '../../src/cli/commands/fuel/levels.js'
+import { readLevels } from '../../src/readers/tank/levels.js'
 import { inProcess, temporaryFolder } from './support.js'
 
 /**
@@ -42,13 +42,13 @@ describe('etalon fuel', () => {
 
   it('reads levels in per cent, and from two ranges of rows of a table', () => {
     const lists = secret('percent.json', '{"before":[10.196078],"after":[80.392157,80]}')
-    expect(readLevels(lists, readFileSync(lists, 'utf8'), { percent: true })).toEqual({
+    expect(readLevels(lists, readFileSync(lists, 'utf8'), { percent: true })).toMatchObject({
       before: [101_961],
       after: [803_922, 800_000],
     })
     const table = secret('obd.csv', 'TIME (s),FUEL ()\n0,10.0\n1,10.5\n2,40.0\n3,80.0\n4,80.5\n')
     const levels = { before: [100_000, 105_000], after: [800_000, 805_000] }
-    expect(readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '1-2,4-5' })).toEqual(levels)
+    expect(readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '1-2,4-5' })).toMatchObject(levels)
     expect(() => readLevels(table, readFileSync(table, 'utf8'), { percent: true, rows: '0-2,4-5' })).toThrow(
       'the header is row 0 (line 1)',
     )
@@ -66,7 +66,7 @@ describe('etalon fuel', () => {
     const stuck = 'showed 30.2 over 80 km (rows 1 to 3), so it was stuck'
     expect(levelsOf('ODOMETER (km)', before)).toThrow(stuck)
     expect(levelsOf('way', before, 'way')).toThrow(stuck)
-    expect(levelsOf('ODOMETER (km)', after)()).toEqual({ before: [302_000, 302_000], after: [800_000, 804_000] })
+    expect(levelsOf('ODOMETER (km)', after)()).toMatchObject({ before: [302_000, 302_000], after: [800_000, 804_000] })
     // Without a distance, a constant level may belong to a standing vehicle.
     expect(levelsOf('SPEED (km/h)', before)).not.toThrow()
     expect(levelsOf('way', before, 'other')).toThrow('no column other')

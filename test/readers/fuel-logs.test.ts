@@ -2,9 +2,9 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { inTank, type LevelOptions, readLevels } from '../../src/cli/commands/fuel/levels.js'
-import { reportOf } from '../../src/cli/commands/fuel/read.js'
 import { measuredVolume } from '../../src/client/index.js'
+import { readTankLog } from '../../src/readers/tank/index.js'
+import { inTank, type LevelOptions, readLevels } from '../../src/readers/tank/levels.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { cases } from '../support/search.js'
 
@@ -31,7 +31,7 @@ function committed(text: string, options: LevelOptions = {}, tank = TANK): numbe
     tank,
   )?.volumeMicrolitre
 }
-const volumes = (text: string) => reportOf(text, {}, TANK).refuels.map((it) => it.volumeMicrolitre)
+const volumes = (text: string) => readTankLog(text, {}, TANK).refuels.map((it) => it.volumeMicrolitre)
 
 describe('a log of tank levels', () => {
   it.each([
@@ -135,7 +135,7 @@ describe('a log of tank levels', () => {
   ])('converts %s', (title, gallon, volume) => {
     const text = logOf(`Time,${title}`, (it, i) => `${i},${it / 8}`)
     expect(committed(text, { gallon })).toBeCloseTo(volume, -3)
-    expect(reportOf(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
+    expect(readTankLog(text, { gallon }, TANK).refuels[0]?.volumeMicrolitre).toBeCloseTo(volume, -2)
   })
 
   it('takes the column that is named, or the last one if rows are given', () => {
@@ -146,13 +146,13 @@ describe('a log of tank levels', () => {
 
   it('takes levels without a unit as per cent if they are steps of OBD, and says so', () => {
     const text = logOf('RUN_TIME (),FUEL_TANK ()', (_, i) => `${i}, ${i < 6 ? '25.098' : '85.49'},`)
-    expect(reportOf(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
+    expect(readTankLog(text, {}, TANK)).toMatchObject({ unit: '%', notes: [expect.stringContaining('100/255')] })
   })
 
   it('has each refuel found, with rows that give the same volume', () => {
     const trip = (from: number, to: number) => times(from - to, 0).map((_, i) => from - i)
     const text = plain([...LEVELS, ...trip(80, 30), ...times(40, 30), ...times(40, 70), ...trip(70, 60)])
-    const { refuels } = reportOf(text, {}, TANK)
+    const { refuels } = readTankLog(text, {}, TANK)
     expect(refuels.map((it) => it.volumeMicrolitre)).toEqual([30_000_000, 20_000_000])
     expect(refuels.map((it) => committed(text, { rows: it.rows ?? '' }))).toEqual([30_000_000, 20_000_000])
   })
@@ -165,9 +165,9 @@ describe('a log of tank levels', () => {
 
   it('has ambiguous dates shown as written, unless their order is given', () => {
     const text = logOf('Data;Hora;Tanque (%)', (it, i) => `04/03/2026;10:${10 + i};${it}`)
-    const timeIn = (dates?: string) => reportOf(text, { dates }, TANK).refuels[0]?.time
+    const timeIn = (dates?: string) => readTankLog(text, { dates }, TANK).refuels[0]?.time
     expect([timeIn(), timeIn('dmy'), timeIn('mdy')]).toEqual([null, '2026-03-04T10:16:00', '2026-04-03T10:16:00'])
-    expect(reportOf(text, {}, TANK).notes).toEqual([expect.stringContaining('--dates')])
+    expect(readTankLog(text, {}, TANK).notes).toEqual([expect.stringContaining('--dates')])
   })
 
   it('gives a result or a coded error, whatever it contains', () => {
@@ -190,6 +190,39 @@ describe('a log of tank levels', () => {
     })
     fc.assert(property, { ...cases(400), seed: 47 })
     expect([...outcomes]).toEqual(expect.arrayContaining(['result', 'cli/bad-table']))
+  })
+})
+
+describe('fuel that is burnt around a refuel', () => {
+  const falling = times(70, 0).map((_, i) => (i < 35 ? 2_306 - 9 * i : 7_315 - 9 * i) / 100)
+  const apart = (title: string, cells: readonly [string, string]) =>
+    logOf(`${title},Fuel (%)`, (it, i) => `${cells[Number(i >= 6)]},${it}`)
+
+  it.each<[string, string, LevelOptions]>([
+    ['a table', plain(falling), {}],
+    ['chosen rows', plain(falling), { rows: '1-35,36-70' }],
+    ['rows with the newest first', plain(falling.toReversed()), { rows: '36-70,1-35' }],
+    ['JSON', JSON.stringify({ before: falling.slice(0, 35), after: falling.slice(35) }), { percent: true }],
+  ])('does not lower the volume in %s, and shows that the vehicle moved', (_, text, options) => {
+    expect([committed(text, options), readLevels('log', text, options).isMoving]).toEqual([25_000_000, true])
+  })
+
+  it.each<[string, string, LevelOptions]>([
+    ['the level changes between a range and the refuel', plain(falling), { rows: '1-10,60-70' }],
+    ['several refuels lie between', plain([...LEVELS, ...LEVELS]), { rows: '1-6,19-24' }],
+    ['320 km lie between', apart('Odometer (km)', ['1000', '1320']), ROWS],
+    ['6 days lie between', apart('Date', ['46036.5', '46042.5']), {}],
+    ['3 hours lie between', apart('Time,Trip distance (km)', ['08:00,0', '11:00,0']), {}],
+    ['from one sample to the next', plain([24, 23, 22, 21, 20, 70, 69, 68, 67, 66]), {}],
+  ])('is refused with "%s"', (cause, text, options) => {
+    expect(() => committed(text, options)).toThrow(cause)
+  })
+
+  it('is named as possible if the log cannot exclude it', () => {
+    const warning = [expect.stringContaining('too low')]
+    expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
+    expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
+    expect(readTankLog(apart('Time,Odometer', ['08:00,7', '12:00,7']))).toMatchObject({ refuels: [{}], notes: [] })
   })
 })
 

@@ -1,13 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { reportOf } from '../../src/cli/commands/fuel/read.js'
 import { readSeries } from '../../src/readers/intervals/series.js'
 import { readDate } from '../../src/readers/table/dates.js'
 import { exactReadings, readingsOf } from '../../src/readers/table/numbers.js'
 import { rowsOf, tableText } from '../../src/readers/table/records.js'
 import { parseTable } from '../../src/readers/table/table.js'
 import { instantsOf, zoneNamed } from '../../src/readers/table/zones.js'
+import { readTankLog } from '../../src/readers/tank/index.js'
 
 const SEEDED = { seed: 25, numRuns: 200 }
 const LOCALES = [
@@ -78,7 +78,7 @@ const SAMPLES = [
 
 describe.each<[string, (text: string) => unknown]>([
   ['a table', (text) => parseTable(text, () => false)],
-  ['a log of levels', (text) => reportOf(text, {}, 50_000_000)],
+  ['a log of levels', (text) => readTankLog(text, {}, 50_000_000)],
   ['interval data', (text) => readSeries(text, { zone: 'Europe/Berlin' })],
 ])('the reader of %s', (_, read) => {
   const outcomeOf = (text: string): string => {

@@ -36,7 +36,8 @@ const UNITS = {
   L: /^(?:l|lt|ltr|lit(?:er|re|ro)s?)$/,
 } as const
 
-export type LevelUnit = keyof typeof UNITS | 'US gal' | 'imp gal'
+/** Unit of the levels in a log. Per cent and ppm are shares of the tank. */
+export type LevelUnit = '%' | 'ppm' | 'L' | 'US gal' | 'imp gal'
 
 /** Returns whether levels are volumes, and not shares of the tank. */
 export const isVolume = (unit: LevelUnit): boolean => unit !== '%' && unit !== 'ppm'

@@ -55,8 +55,8 @@ export function findRefuels(samples: readonly Sample[], full: number): Rises {
     const level = smooth[i] ?? 0
     low = Math.min(low, level)
     if (level - low < RISE_SHARE_MIN * full) continue
-    const start = rampEnd(smooth, i - 1, -1, floor, full)
-    const end = rampEnd(smooth, i, 1, samples.length - 1, full)
+    const start = nearest(levels, rampEnd(smooth, i - 1, -1, floor, full), i - 1, full)
+    const end = nearest(levels, rampEnd(smooth, i, 1, samples.length - 1, full), i, full)
     const [from, to] = sidesOf(smooth, start, end, floor, full)
     const [before, after] = [samples.slice(from, start + 1), samples.slice(end, to + 1)]
     const rise = median(levels.slice(end, to + 1)) - median(levels.slice(from, start + 1))
@@ -90,6 +90,13 @@ function rampEnd(smooth: readonly number[], from: number, step: 1 | -1, bound: n
     if ((ahead[0] ?? 0) <= 0 && median(ahead) <= (SLOSH_SHARE * full) / 2) break
   }
   return at
+}
+
+/** Noise makes a rise seem longer. Returns the index next to the jump if the level does not change until there. */
+function nearest(levels: readonly number[], settled: number, jump: number, full: number): number {
+  const between = levels.slice(Math.min(settled, jump), Math.max(settled, jump) + 1)
+  const isRamp = between.length > 2 && between.every((it, i) => it > (between[i - 1] ?? 0))
+  return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE * full) ? jump : settled
 }
 
 /** Returns the first index before and the last index after a rise. The sides are empty if the rise is sloshing fuel. */

@@ -27,13 +27,18 @@ export const LEVEL_PPM_MIN = 1_000
  */
 export const TANK_LITRES_MAX = 2_000
 
-export interface LogOptions {
+/** What a log of tank levels may leave open. The names are those of the options of `etalon fuel read`. */
+export interface TankLogOptions {
   /** Whether levels are in per cent, as the OBD parameter 2F states them. */
   readonly percent?: true | undefined
   /** Title or number of the column with the level. */
   readonly column?: string | undefined
   /** `us` or `imperial`. */
   readonly gallon?: string | undefined
+  /** Title or number of the column with the distance. */
+  readonly distance?: string | undefined
+  /** `dmy` or `mdy`: whether 03/04/2026 has the day or the month first. */
+  readonly dates?: string | undefined
 }
 
 export interface Sample extends Row {
@@ -63,7 +68,7 @@ const highest = (unit: LevelUnit): number =>
  * @param isChosen lines that the user chose; a bad level on another line is dropped and not refused
  * @throws EtalonError `cli/bad-table`, `cli/usage`
  */
-export function parseLog(text: string, options: LogOptions, isChosen?: (line: number) => boolean): Log {
+export function parseLog(text: string, options: TankLogOptions, isChosen?: (line: number) => boolean): Log {
   const table = parseTable(text, (title) => title === options.column || isLogTitle(title))
   const channels = channelsOf(table)
   const named = options.column === undefined ? levelChannel(channels) : namedChannel(channels, options.column)
@@ -135,7 +140,12 @@ const UNIT_NAMES = {
 const STATE_UNIT = 'Use --percent if they are in per cent, or end the title with (%), (L) or (ppm).'
 
 /** Returns the unit on which header, cells and `--percent` agree. */
-function unitOf(channel: Channel, cells: readonly Cell[], { percent, gallon }: LogOptions, notes: string[]): LevelUnit {
+function unitOf(
+  channel: Channel,
+  cells: readonly Cell[],
+  { percent, gallon }: TankLogOptions,
+  notes: string[],
+): LevelUnit {
   const titled = gallonOf(channel, gallon) ?? levelUnitOf(channel.unit)
   if (titled === undefined && !/^(?:|obd|ecu|can|(?:pid ?|0x|01 ?)?2f)$/.test(channel.unit)) {
     const why = `the column ${quoted(channel.name)} has the unit ${quoted(channel.unit)}`

@@ -1,33 +1,27 @@
 import { usage } from '../../base/errors.js'
-import type { TankLevels } from '../../client/index.js'
 import { badTable } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
 import { isVolume } from './channels.js'
+import { distancesOf } from './distance.js'
 import { findRefuels, type Refuel } from './find-refuels.js'
-import { FULL_PPM, type Log, type LogOptions, parseLog } from './log.js'
+import { FULL_PPM, type Log, parseLog, type TankLogOptions } from './log.js'
+import { type Measured, measureRefuel } from './measure.js'
 import { stuckCheck } from './stuck-sensor.js'
 import { type Timeline, timelineOf } from './timeline.js'
 
 /** The refuels of a whole log, for `fuel read` and for `fuel commit` without `--rows`. */
 
-export interface SurveyOptions extends LogOptions {
-  /** Column of the table with the distance in km. */
-  readonly distance?: string | undefined
-  /** `dmy` or `mdy`. */
-  readonly dates?: string | undefined
-}
-
-export interface Survey
-  extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'>,
-    Pick<Timeline, 'timeOf'> {
-  readonly refuels: readonly (Refuel & { readonly rows: string })[]
+export interface Survey extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
+  readonly refuels: readonly (Measured & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
+  /** The rises among the dropped lines whose volume is not known. */
+  readonly unknown: readonly Dropped[]
 }
 
 /**
  * Finds the refuels of a log. One next to a stuck sensor is dropped, or refused if the log has no other.
  * @throws EtalonError `cli/bad-table`, `cli/bad-arguments`, `cli/usage`
  */
-export function surveyLog(text: string, options: SurveyOptions, tankMicrolitre?: number): Survey {
+export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?: number): Survey {
   const { dates } = options
   if (dates !== undefined && dates !== 'dmy' && dates !== 'mdy') {
     throw usage(`--dates cannot be ${dates}`, 'Use dmy for the day first, or mdy for the month first.')
@@ -35,25 +29,32 @@ export function surveyLog(text: string, options: SurveyOptions, tankMicrolitre?:
   const log = parseLog(text, options)
   const timeline = timelineOf(log, dates)
   const origin = originOf(text)
-  const found = findRefuels(timeline.samples, fullLevel(log, tankMicrolitre))
-  const checked = found.refuels.map(stuckCheck(log, options.distance, origin))
+  const evidence = { full: fullLevel(log, tankMicrolitre), distances: distancesOf(log, options.distance), timeline }
+  const found = findRefuels(timeline.samples, evidence.full)
+  const checked = found.refuels.map(stuckCheck(log, evidence.distances, origin))
   const [firstStuck] = checked
   if (firstStuck !== undefined && !checked.includes(undefined)) throw firstStuck
-  const dropped: Dropped[] = [
-    ...log.dropped,
-    ...found.unsteady.map(({ line }) => ({ line, reason: 'rise without steady levels around it' })),
-    ...found.refuels
-      .filter((_, i) => checked[i] !== undefined)
-      .map(({ after }) => ({ line: after[0]?.line ?? 0, reason: 'refuel next to a stuck sensor' })),
-  ]
-  const rangeOf = (side: Refuel['before']) => {
-    const rows = side.map(({ line }) => line - origin)
-    return `${Math.min(...rows)}-${Math.max(...rows)}`
-  }
-  const refuels = found.refuels
-    .filter((_, i) => checked[i] === undefined)
-    .map((it) => ({ ...it, rows: `${rangeOf(it.before)},${rangeOf(it.after)}` }))
-  return { ...log, dropped, notes: [...log.notes, ...timeline.notes], refuels, timeOf: timeline.timeOf }
+  const unknown: Dropped[] = []
+  const refuels = found.refuels.flatMap((refuel, i) => {
+    const [first] = refuel.after
+    if (first === undefined) return []
+    const measured = measureRefuel(refuel, evidence)
+    const doubt = measured.doubt && `rise of unknown volume, because ${measured.doubt.why}`
+    const reason = checked[i] === undefined ? doubt : 'refuel next to a stuck sensor'
+    if (reason === undefined) return { ...measured, ...timeline.timeOf(first), rows: rowsOfRefuel(refuel, origin) }
+    unknown.push({ line: first.line, reason })
+    return []
+  })
+  const unsteady = found.unsteady.map(({ line }) => ({ line, reason: 'rise without steady levels around it' }))
+  const own = refuels.flatMap(({ rows, notes }) => notes.map((note) => `rows ${rows}: ${note}`))
+  const notes = [...log.notes, ...timeline.notes, ...own]
+  return { ...log, dropped: [...log.dropped, ...unsteady, ...unknown], notes, refuels, unknown }
+}
+
+/** Returns the value of `--rows` for a refuel. */
+export function rowsOfRefuel({ before, after }: Refuel, origin: number): string {
+  const sides = [before, after].map((side) => side.map(({ line }) => line - origin))
+  return sides.map((rows) => `${Math.min(...rows)}-${Math.max(...rows)}`).join()
 }
 
 /** Returns the line of row 0, which is the first line that is not empty. */
@@ -73,8 +74,3 @@ export function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undef
     over.line,
   )
 }
-
-export const levelsOf = ({ before, after }: Refuel): TankLevels => ({
-  before: before.map(({ level }) => level),
-  after: after.map(({ level }) => level),
-})

@@ -2,6 +2,7 @@ import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/date
 import { decimalMarkOf, readingsWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
+import { DAY_MS } from '../table/zones.js'
 import type { Log, Sample } from './log.js'
 
 /** The times of a log, and the order of its samples. */
@@ -18,13 +19,15 @@ export interface Timeline {
   readonly notes: readonly string[]
   /** Returns the time as it is written, and in ISO 8601 if it is a date with one meaning. */
   timeOf(sample: Sample): { readonly time: string | null; readonly timeText: string | null }
+  /** Returns the longest time without a sample between two samples, unless one has no time or the clock restarts. */
+  longestStepMs(earlier: Sample, later: Sample): number | undefined
 }
 
 const TIME = /\b(?:time|timestamp|date|datetime|seconds|zeit\w*|\w+zeit|datum|sekunden|data|hora|horario|tempo)\b/
 
 /** @throws EtalonError `cli/bad-table` if the rows are not in the order of time */
 export function timelineOf({ table, samples }: Log, stated: DateOrder | undefined): Timeline {
-  const textOf = timeReader(table.header, samples)
+  const { title, textOf } = timeReader(table.header, samples)
   const texts = samples.map(textOf)
   const orders = stated === undefined ? dateOrdersOf(texts) : [stated]
   const [order] = orders
@@ -34,7 +37,8 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   const courses = orders.map((it) => {
     const timeIn = (text: string) =>
       isDated ? readDate(text, it)?.ms : (readingsWith(text, mark)[0] ?? readClock(text))
-    return courseOf(texts.map(timeIn), isDated)
+    const times = texts.map(timeIn)
+    return { times, ...courseOf(times, isDated) }
   })
   const ordered = courses.filter(({ brokenAt }) => brokenAt === undefined)
   const [course] = ordered
@@ -47,7 +51,19 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   if (ordered.some(({ isReversed }) => isReversed !== course.isReversed)) {
     throw badTable(`${ambiguous}, which changes their order`, 'Use --dates dmy or --dates mdy.', samples[0]?.line)
   }
+  const indexes = new Map(samples.map(({ line }, i) => [line, i]))
+  const isClock = !isDated && texts.some((it) => it.includes(':'))
+  const unitMs = isDated || isClock ? 1 : unitMsOf(title, course.times)
   return {
+    longestStepMs(earlier, later) {
+      const [from = 0, to = 0] = [earlier, later].map(({ line }) => indexes.get(line))
+      const steps = ordered.flatMap(({ times }) => {
+        const known = times.slice(Math.min(from, to), Math.max(from, to) + 1).filter((it) => it !== undefined)
+        return known.slice(1).map((it, i) => (it - (known[i] ?? it)) * Math.sign(to - from) * unitMs)
+      })
+      if (steps.length === 0 || (!isClock && steps.some((it) => it < 0))) return undefined
+      return steps.reduce((longest, it) => Math.max(longest, it < 0 ? it + DAY_MS : it), 0)
+    },
     samples: course.isReversed ? samples.toReversed() : samples,
     notes: [
       ...(orders.length > 1 ? [`${ambiguous}, so they are shown as written; use --dates dmy or --dates mdy`] : []),
@@ -60,20 +76,35 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   }
 }
 
+/** Returns the unit of times that are numbers. Without other evidence, they are seconds. */
+function unitMsOf(title: string, times: readonly (number | undefined)[]): number {
+  const known = times.filter((it) => it !== undefined)
+  if (/\b(?:ms|milli\w+)\b/.test(title) || known.every((it) => it > 1e11)) return 1
+  if (/\b(?:s|se[ckg]\w*)\b/.test(title)) return 1_000
+  if (/\bmin(?:ut\w+)?\b/.test(title)) return 60_000
+  if (/\b(?:h|hours|stunden|horas)\b/.test(title)) return 3_600_000
+  // Spreadsheets count days since 1900.
+  return known.every((it) => it > 36_000 && it < 60_000) && !known.every(Number.isInteger) ? DAY_MS : 1_000
+}
+
 const isDate = (cell: string): boolean => (readDate(cell, 'dmy') ?? readDate(cell, 'mdy')) !== undefined
 
-/** Returns a function that finds the time in a row. Date and time of day may have a column each. */
-function timeReader(header: readonly string[], samples: readonly Sample[]): (sample: Sample) => string {
+/** Returns the title of the time, and a function that finds it in a row. Date and time of day may have a column each. */
+function timeReader(
+  header: readonly string[],
+  samples: readonly Sample[],
+): { readonly title: string; textOf(sample: Sample): string } {
   const titled = header.flatMap((title, i) => (TIME.test(plainTitle(title)) ? [i] : []))
   const example = (index: number) => samples[samples.length >> 1]?.cells[index] ?? ''
   const date = [...titled, ...header.keys()].find((i) => isDate(example(i)))
   const clock = titled.find((i) => example(i).includes(':') && readClock(example(i)) !== undefined)
   const indexes = date === undefined ? [clock ?? titled[0]] : example(date).includes(':') ? [date] : [date, clock]
-  return ({ cells }) =>
+  const textOf = ({ cells }: Sample): string =>
     indexes
       .map((i) => cells[i ?? -1] ?? '')
       .join(' ')
       .trim()
+  return { title: plainTitle(header[indexes[0] ?? -1] ?? ''), textOf }
 }
 
 /** Returns the direction of times. Those without a date restart with each trip or day, so they are never broken. */

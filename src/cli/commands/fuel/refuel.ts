@@ -12,12 +12,13 @@ import {
 import { nativeSuite } from '../../../crypto/native.js'
 import { readSecretFile, readSecretText, writeSecretFile } from '../../../node/keystore.js'
 import { readTableText } from '../../../readers/table/records.js'
+import { badLevels } from '../../../readers/tank/json-levels.js'
+import { inTank, readLevels } from '../../../readers/tank/levels.js'
 import { submitting } from '../../command.js'
 import { refuseExisting } from '../../files.js'
 import { readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
-import { badLevels, inTank, readLevels } from './levels.js'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 
@@ -36,7 +37,7 @@ export const commit = submitting('commit')
   .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
   .option('--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first')
   .option('--gallon <kind>', 'us or imperial: the gallon of the levels, if the header does not say which')
-  .option('--distance <column>', 'column of the table with the distance in km, to notice a stuck sensor')
+  .option('--distance <column>', 'column of the table with the distance in km, to notice driving and a stuck sensor')
   .requiredOption('--vehicle-key <file>', 'key file of the vehicle (its pseudonym)')
   .requiredOption('--opening <file>', 'file for the secret opening, needed by `etalon fuel reveal`')
   .option('--moving', 'the vehicle was moving, so the measurement does not count')
@@ -45,6 +46,8 @@ export const commit = submitting('commit')
     const { identity } = submitterOf({ key: options.vehicleKey })
     if (!('signer' in identity)) throw usage('the vehicle has no key', 'Use --vehicle-key FILE.')
     const levels = readLevels(options.levels, await readTableText(options.levels, options), options)
+    for (const note of levels.notes) say(note)
+    if (levels.isMoving) say('the samples are those of a moving vehicle, so the measurement does not count')
     const known = await readerOf(options).client.query('fuel', 'vehicle', { vehicle })
     const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')
@@ -53,7 +56,7 @@ export const commit = submitting('commit')
       dispenser,
       sequence: known.sequence + 1,
       ...measured,
-      stationary: options.moving !== true,
+      stationary: options.moving !== true && !levels.isMoving,
     })
     writeSecretFile(options.opening, { format: OPENING_FORMAT, ...opening })
     say(`opening saved to ${options.opening}; keep it secret until the dispenser has declared its volume`)

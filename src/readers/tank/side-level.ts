@@ -1,0 +1,89 @@
+/** The level at the pump, from the samples on one side of a refuel. While fuel is burnt, their median is not that level. */
+
+/** Share of the tank by which a sample differs from its neighbours if it is a spike. */
+const SPIKE_SHARE = 0.02
+/** Standard errors from which a slope is consumption and not noise. */
+const SIGNIFICANT = 3
+/** Parts of a side between which the vehicle may start or stop. */
+const PARTS = 8
+
+export interface SideLevel {
+  readonly level: number
+  /** Standard error of the level, from the noise of the sensor. */
+  readonly error: number
+  /** Mean change from one sample to the next. It is 0 if the level is the median, or is at rest next to the pump. */
+  readonly step: number
+}
+
+export function median(values: readonly number[]): number {
+  const sorted = values.toSorted((a, b) => a - b)
+  return ((sorted[(sorted.length - 1) >> 1] ?? 0) + (sorted[sorted.length >> 1] ?? 0)) / 2
+}
+
+const mean = (values: readonly number[]): number => values.reduce((sum, it) => sum + it, 0) / values.length
+
+/**
+ * Returns the level of the first sample without its noise.
+ * @param samples the one next to the refuel first, and with the sign that makes them grow with consumption
+ * @param kilometres distance of each sample from the first, if the vehicle is known to have moved
+ */
+export function sideLevel(samples: readonly number[], full: number, kilometres?: readonly number[]): SideLevel {
+  const count = samples.length
+  const levels = samples.map((level, i) => {
+    const from = Math.max(0, Math.min(i - 1, count - 3))
+    const usual = median(samples.slice(from, from + 3))
+    return Math.abs(level - usual) > SPIKE_SHARE * full ? usual : level
+  })
+  const [first = 0] = levels
+  const centre = mean(levels)
+  // The median of normal noise scatters a quarter more than its mean.
+  const error = 1.25 * Math.sqrt(mean(levels.map((it) => (it - centre) ** 2)) / count)
+  const atRest = { level: median(samples), error, step: 0 }
+  if (count < 3) return atRest
+  if (levels.every((level, i) => level >= (levels[i - 1] ?? level))) {
+    const isResting = levels[2] === first
+    const step = isResting ? 0 : ((levels.at(-1) ?? 0) - first) / (count - 1)
+    // A sensor at rest flickers between two values.
+    return isResting || new Set(levels).size > 2 ? { level: first, error: 0, step } : atRest
+  }
+  const fit = bestFit(levels, kilometres)
+  // An odometer that runs is evidence of consumption by itself.
+  return fit !== undefined && fit.significance > (kilometres === undefined ? SIGNIFICANT : 1) ? fit : atRest
+}
+
+interface Fit extends SideLevel {
+  readonly significance: number
+  readonly squares: number
+}
+
+/** Tries a fall with the distance, a steady fall, and one that begins or ends within the side. */
+function bestFit(levels: readonly number[], kilometres: readonly number[] | undefined): Fit | undefined {
+  const count = levels.length
+  const fits = kilometres === undefined ? [] : [lineThrough(kilometres, levels, 0)]
+  for (let from = 0; from < PARTS; from += 1) {
+    for (let to = from + 1; to <= PARTS; to += 1) {
+      const way = levels.map((_, i) => Math.max(0, Math.min((i * PARTS) / (count - 1), to) - from))
+      const bends = Number(from > 0) + Number(to < PARTS)
+      if (count >= PARTS * bends) fits.push(lineThrough(way, levels, bends))
+    }
+  }
+  return fits.sort((a, b) => a.squares - b.squares)[0]
+}
+
+/** Fits a line by least squares. Each bend must pay for itself, because it also fits noise. */
+function lineThrough(way: readonly number[], levels: readonly number[], bends: number): Fit {
+  const count = levels.length
+  const [x, y] = [mean(way), mean(levels)]
+  const spread = mean(way.map((it) => (it - x) ** 2))
+  const slope = mean(way.map((it, i) => (it - x) * ((levels[i] ?? 0) - y))) / spread
+  const level = y - slope * x
+  const squares = mean(way.map((it, i) => ((levels[i] ?? 0) - level - slope * it) ** 2))
+  const variance = squares / (count - 2)
+  return {
+    level,
+    error: Math.sqrt(variance * (1 + x ** 2 / spread)),
+    step: way[2] === 0 ? 0 : (slope * (way.at(-1) ?? 0)) / (count - 1),
+    significance: slope / Math.sqrt(variance / spread) - bends / 2,
+    squares: squares * (1 + 5 / count) ** bends,
+  }
+}
