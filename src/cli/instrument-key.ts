@@ -1,5 +1,5 @@
 import { isAscii } from 'node:buffer'
-import { createPrivateKey, createPublicKey, type KeyObject, sign, X509Certificate } from 'node:crypto'
+import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
 import { toBase64 } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { newerText, refuseNewer } from '../base/formats.js'
@@ -9,6 +9,7 @@ import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../formats/containers/key-tex
 import { isProblem, type Problem } from '../formats/frozen/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../formats/frozen/public-key.js'
 import { readSecretText } from '../node/keystore.js'
+import { certifiedKey } from '../readers/lists/certified-key.js'
 import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
 
 /**
@@ -68,15 +69,6 @@ export function readInstrumentPublicKey(
   const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
   if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
   return binary
-}
-
-/** Returns the SubjectPublicKeyInfo of a certificate. Its signature and its dates are not checked. */
-export function certifiedKey(certificate: Buffer | string): string | undefined {
-  try {
-    return new X509Certificate(certificate).publicKey.export({ type: 'spki', format: 'der' }).toString('hex')
-  } catch {
-    return undefined
-  }
 }
 
 function invalid(path: string, problem: string): EtalonError {

@@ -140,7 +140,7 @@ describe('meter import', () => {
     )
     const foreseen = {
       ...{ 2: 'list/conflict', 3: 'list/duplicate', 5: 'list/duplicate', 6: 'list/duplicate', 7: 'list/duplicate' },
-      ...{ 10: 'pki/unknown-organization', 11: 'pki/bad-possession' },
+      ...{ 9: 'pki/key-in-use', 10: 'pki/unknown-organization', 11: 'pki/bad-possession' },
     }
     const args = ['import', list, ...TYPE, '--curve', 'p256']
     expect(codesOf(await net.json('maker', ...args, '--dry-run'))).toEqual(foreseen)
@@ -153,12 +153,12 @@ describe('meter import', () => {
       refused: 8,
       dropped: [{ reason: 'repeated row', lines: [8] }],
     })
-    expect(codesOf(result)).toEqual({ ...foreseen, 9: 'pki/key-in-use' })
+    expect(codesOf(result)).toEqual(foreseen)
     expect(net.submissions()).toBe(before + 3)
   })
 
   it.each([
-    ['m 1,KEY,,', 'instrument: expected a string'],
+    ['m 1,KEY,,', 'has the character " "; an id has letters'],
     ['m-1,04ab,,', 'public-key: the key is not a point of p256'],
     ['m-1,,,', 'public-key is empty'],
     ['m-1,KEY,1.23457E+11,', 'a spreadsheet has rounded'],
@@ -293,6 +293,33 @@ describe('events for a list', () => {
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, rows: 2, done: 2 })
     expect(await net.json(by, ...args)).toMatchObject({ exit: 0, already: 2 })
     expect((await net.shown(`${name}-0`)).status).toBe(status)
+  })
+
+  it('refuses in a dry run what the real run refuses', async () => {
+    const ids = await active('r')
+    await active('s')
+    const [past, future] = ['2020-01-01T00:00:00Z', '2999-01-01T00:00:00Z']
+    const fresh = ['import', listOf(meters('v', 1)), ...TYPE]
+    const exchanges = file('Alter Zähler;Neuer Zähler', 'r-0;s-0', 'r-1;s-0', 's-1;nobody')
+    const runs: [string, string[], object][] = [
+      ['maker', [...fresh, '--valid-until', past], { 'pki/bad-validity': 1 }],
+      ['maker', [...fresh, '--valid-until', '20201231235959', '--zone', 'UTC'], { 'pki/bad-validity': 1 }],
+      ['stranger', fresh, {}],
+      ['nmi', ['revoke', '--list', ids, '--reason', 'r', '--since', future], { 'pki/invalid-since-in-future': 2 }],
+      ['utility', ['transfer', '--list', ids, '--to', 'org2'], { 'pki/other-operator': 2 }],
+      ['nmi', ['correct-serial', '--list', file('id,serial', 'r-0,42.0'), '--reason', 'r'], { 'list/bad-row': 1 }],
+      [
+        'maker',
+        ['exchange', '--list', exchanges, '--at', past],
+        { 'pki/bad-exchange': 1, 'pki/unknown-instrument': 1 },
+      ],
+    ]
+    for (const [by, args, codes] of runs) {
+      const before = net.submissions()
+      const dry = await net.json(by, ...args, '--dry-run')
+      expect([dry, net.submissions()]).toMatchObject([{ exit: 1, codes }, before])
+      expect(codesOf(await net.json(by, ...args))).toEqual(codesOf(dry))
+    }
   })
 
   it('does not count a row as done that is so only in part', async () => {

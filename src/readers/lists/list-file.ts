@@ -3,6 +3,7 @@ import { unmarked } from '../../formats/spreadsheet.js'
 import { badTable, HEAD_LINES_MAX, type PartOptions, quoted, type Row } from '../table/records.js'
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../table/table.js'
 import { TableFile } from '../table/table-file.js'
+import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
 
 /** A list of instruments: a table whose columns have the names of the options of the single commands. */
 
@@ -40,6 +41,34 @@ const TITLES = {
 
 export type Field = keyof typeof TITLES
 
+/** Titles that count if a field has none of those above, as `looseTitle` returns them. Most are German or Portuguese. */
+const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
+  instrument:
+    /^(?:(?:zahler|(?:mess)?gerate?)(?:id|nummer|nr|kennung)?|alterzahler|meter(?:id|number|no)|(?:evse|device|instrument)id|(?:(?:id|numero)do)?medidor|instrumento)$/,
+  'public-key': /^(?:(?:offentl(?:icher)?)?schlussel|chave(?:publica)?|publickey)$/,
+  curve: /^(?:kurve|curva)$/,
+  possession: /^besitznachweis$/,
+  type: /^(?:(?:zahler|gerate)?typ|bauart|tipo)$/,
+  operator: /^(?:(?:messstellen)?betreiber|operador)$/,
+  approval: /^(?:(?:bauart)?zulassung(?:snummer|snr)?|baumusterprufbescheinigung|aprovacao(?:demodelo)?)$/,
+  serial: /^(?:(?:serien|fabrik)(?:nummer|nr)|serial(?:number|no|nr)|n(?:umer)?odeserie)$/,
+  seal: /^(?:plomben?(?:nummer|nr)?|siegel|lacres?)$/,
+  usage: /^schlusselverwendung$/,
+  'valid-until': /^(?:gultigbis|ablaufdatum|valid(?:until|to)|validoate|validade)$/,
+  'key-number': /^schlussel(?:nummer|nr)$/,
+  reason: /^(?:grund|begrundung|motivo)$/,
+  since: /^(?:seit|desde)$/,
+  to: /^(?:neuer(?:messstellen)?betreiber|novooperador)$/,
+  successor: /^(?:neuerzahler|nachfolger|novomedidor)$/,
+  at: /^(?:(?:wechsel|tausch)datum|(?:gewechselt|getauscht)am|datadatroca)$/,
+}
+
+/** Returns a plain title without spaces, without the form of a key, and with `a` for `ae`. */
+const looseTitle = (plain: string): string => plain.replace(/ |\((?:pem|hex|base64)\)|(?<=[ao]|(?<!e)u)e/g, '')
+
+/** Values of the options, for the rows whose cell is empty. Times are ISO 8601. */
+export type Defaults = Readonly<Partial<Record<Field, string | undefined>>>
+
 /** The fields that a command reads. */
 export interface Fields {
   /** Found by their titles. */
@@ -54,6 +83,8 @@ export interface ListFile {
   readonly titles: readonly string[]
   /** Index of the column of each field that the list has. */
   readonly columns: ReadonlyMap<Field, number>
+  /** Fields whose first rows show that no spreadsheet has rounded their long numbers. */
+  readonly keepsDigits: ReadonlySet<Field>
   /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   rows(onDropped?: (dropped: Dropped) => void): AsyncGenerator<Row>
 }
@@ -75,16 +106,19 @@ export async function openList(
   for await (const row of file.rows()) if (head.push(row) === HEAD_LINES_MAX) break
   const header = headerOf(head, fields, given)
   const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
+  const columns = columnsOf(titles, fields, given)
+  const exact = [...columns].filter(([, i]) => head.some(({ cells }) => hasAllDigits(unmarked(cells[i] ?? ''))))
   return {
     path,
     separator: file.separator,
     titles,
-    columns: columnsOf(titles, fields, given),
+    columns,
+    keepsDigits: new Set(exact.map(([field]) => field)),
     async *rows(onDropped) {
       let count = 0
       for await (const row of file.rows()) {
         if (row.line === header?.line) continue
-        const reason = whyNoData(row, header)
+        const reason = whyNoRow(row, header, columns)
         if (reason !== undefined) onDropped?.({ line: row.line, reason })
         else if (++count > LIST_ROWS_MAX)
           throw badTable(`the list has more than ${LIST_ROWS_MAX} rows`, 'Split the file.')
@@ -93,6 +127,30 @@ export async function openList(
       if (count === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
     },
   }
+}
+
+/** A damaged row is no comment, and a row with a key is no sum, even if its operator is called `total`. */
+function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
+  const reason = whyNoData(row, header)
+  const isDamaged =
+    isErrorCell(row.cells[0] ?? '') && (widthOf(row) > 1 || header === undefined || widthOf(header) === 1)
+  const hasKey = /\S{32}/.test(row.cells[columns.get('public-key') ?? -1] ?? '')
+  return (reason === 'comment' && isDamaged) || (reason === 'summary' && hasKey) ? undefined : reason
+}
+
+/** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
+export function demandFields(
+  { path, columns, titles }: ListFile,
+  { needs, fields }: { readonly needs: readonly Field[]; readonly fields: Fields },
+  defaults: Defaults,
+): void {
+  const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
+  if (field === undefined) return
+  const option = field in defaults ? `, or give all rows one value with --${field}` : ''
+  const remedy = `Name its column with --column ${field}=TITLE${option}.`
+  if (fields.named?.includes(field))
+    throw usage(`${field} is your own statement, so no column gives it unasked`, remedy)
+  throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
 }
 
 function readMapping(mapping: string, { found, named = [] }: Fields): readonly [Field, string] {
@@ -104,11 +162,18 @@ function readMapping(mapping: string, { found, named = [] }: Fields): readonly [
 
 /** Returns the indexes of the cells that are titles of a field. Its own name wins over other titles. */
 function matches(cells: readonly string[], field: Field, title: string | undefined): readonly number[] {
-  const plain = cells.map((cell) => plainTitle(cell.replace(/^#|[:*]$/g, '')))
+  const plain = cells.map((cell) =>
+    plainTitle(
+      cell
+        .replace(/\s/g, ' ')
+        .replace(INVISIBLE, '')
+        .replace(/^#|[:*]$/g, ''),
+    ),
+  )
   const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
   if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
-  const own = among([plainTitle(field)])
-  return own.length > 0 ? own : among(TITLES[field])
+  const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
+  return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
 }
 
 /** Returns the first row with the most titles of fields, or nothing for a bare column of ids. */

@@ -1,12 +1,12 @@
 import { ECDH } from 'node:crypto'
 import { toHex } from '../../base/bytes.js'
-import { certifiedKey } from '../../cli/instrument-key.js'
 import { ECDSA_CURVES, type EcdsaCurve } from '../../crypto/curve-names.js'
 import { CURVES } from '../../crypto/curves.js'
 import { parseKeyText } from '../../formats/containers/key-text.js'
 import { fromBase58 } from '../../formats/frozen/base58.js'
 import { isProblem, type Problem } from '../../formats/frozen/problem.js'
 import { type CurveKey, type KeyCurve, publicKeyOf } from '../../formats/frozen/public-key.js'
+import { certifiedKey } from './certified-key.js'
 
 /** Reads the public key in a cell, in every form that a file of `--public-key` can have as text. */
 export function readListKey(cell: string, curve: KeyCurve | undefined): CurveKey | Problem {

@@ -1,6 +1,7 @@
 import { timeText } from '../../../base/time-text.js'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
+import { expandedDate } from '../../../readers/lists/times.js'
 import { collect, submitting, submittingAs } from '../../command.js'
 import { say, usage } from '../../output.js'
 import { readTime } from '../../times.js'
@@ -80,8 +81,10 @@ async function submitEvents(method: EventMethod | LifeMethod, path: string, opti
   await submitList(path, { ...KEY_ACTIONS, ...LIFE_ACTIONS }[method], defaults, options)
 }
 
-const isoTime = (option: string, text: string | undefined): string | undefined =>
-  text === undefined ? undefined : timeText(readTime(option, text))
+/** A compact date such as 20341231 is read as in a cell, and not as milliseconds. */
+function isoTime(option: string, text: string | undefined): string | undefined {
+  return text === undefined || expandedDate(text) !== undefined ? text : timeText(readTime(option, text))
+}
 
 /** Begins a command for one instrument or for a list of them. */
 export const forOneOrList = (name: string) =>

@@ -35,8 +35,6 @@ export interface Action<Args = object> {
   read(cells: Cells): Request<Args>
   /** @param organization that of the submitter */
   plan(request: Request<Args>, record: InstrumentRecord | null, organization: string): Plan
-  /** Makes checks that are too costly for a real run, in which the network makes them anyway. */
-  rehearse?(request: Request<Args>, organization: string): Refusal | undefined
 }
 
 export const conflict = (reason: string): Refusal => ({ code: 'list/conflict', reason })

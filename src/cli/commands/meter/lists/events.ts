@@ -9,6 +9,7 @@ import {
   standingOf,
 } from '../../../../domain/pki/key-status.js'
 import type { Cells } from '../../../../readers/lists/cells.js'
+import { conversionOf } from '../../../../readers/lists/damage.js'
 import { defined } from '../options.js'
 import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
 
@@ -53,7 +54,10 @@ export function event(
     }),
     plan({ args, key }, record, organization) {
       const { instrument } = args
-      if (record === null) return refusal('pki/unknown-instrument', `${instrument} is not registered`)
+      if (record === null) {
+        const why = conversionOf(instrument, false)
+        return refusal('pki/unknown-instrument', `${instrument} is not registered${why ? `, and ${why}` : ''}`)
+      }
       if (args.key !== undefined && keyOf(record, args.key) === undefined) {
         return refusal('pki/unknown-key', `${instrument} has no key ${args.key}`)
       }

@@ -7,6 +7,7 @@ export interface ListOptions extends SubmitOptions {
   readonly report?: string
   readonly column?: readonly string[]
   readonly part?: string
+  readonly verbatim?: readonly string[]
   readonly zone?: string
   readonly timeout?: string
 }
@@ -16,6 +17,11 @@ export const LIST_OPTIONS = {
   report: ['--report <file>', 'write the refused rows to a CSV file, which can be corrected and passed again'],
   column: ['--column <field=title>', 'read a field from the column with this title, may be repeated', collect],
   part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
+  verbatim: [
+    '--verbatim <field>',
+    'accept new values of instrument, serial or seal that look like converted numbers or dates, may be repeated',
+    collect,
+  ],
   zone: ['--zone <zone>', 'time zone of times in the list that have no offset, such as Europe/Berlin or +01:00'],
   timeout: ['--timeout <duration>', 'stop if the network answers no row for this long (default: 1m)'],
 } as const

@@ -5,6 +5,7 @@ import type { Row } from '../../../../readers/table/records.js'
 import { remedyOf } from '../../../submit-call.js'
 import type { Action, Refusal, Request } from './action.js'
 import type { Registry } from './registry.js'
+import { Rehearsal } from './rehearsal.js'
 import { type Delivery, IN_FLIGHT_MAX, type Sender } from './sender.js'
 import { type Outcome, type Tally, UNKNOWN } from './tally.js'
 
@@ -21,6 +22,12 @@ const OF_SUBMITTER =
 /** Refusals of a row that was done after its look-up: by another run, or by a transaction whose answer was lost. */
 const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
 
+/** Causes that the contract leaves to the code of its refusal. */
+const CAUSES: Readonly<Record<string, string>> = {
+  'pki/bad-validity': 'valid-until has passed; ',
+  'pki/invalid-since-in-future': 'the time is in the future; ',
+}
+
 export interface ReadRow {
   readonly row: Row
   readonly read: Request | Refusal
@@ -30,8 +37,7 @@ export interface RunModules {
   readonly action: Action
   readonly organization: string
   readonly registry: Registry
-  /** Absent in a dry run. */
-  readonly sender: Sender | undefined
+  readonly sender: Sender | Rehearsal
   readonly tally: Tally
   /** Aborted with the error that ends the run early. */
   readonly stop: AbortController
@@ -90,8 +96,10 @@ async function runRow(request: Request, record: InstrumentRecord | null, modules
   if (plan === 'already' || 'code' in plan) return plan
   const missing = await registry.missing(plan.send)
   if (missing !== undefined) return missing
-  if (sender === undefined) return action.rehearse?.(request, organization) ?? 'done'
-  const delivery = await sender.deliver(plan.send, (it) => stopIfBarred(it, stop))
+  const delivery = await (sender instanceof Rehearsal
+    ? sender.deliver(plan.send, request.args.instrument, record)
+    : sender.deliver(plan.send, (it) => stopIfBarred(it, stop)))
+  stopIfBarred(delivery, stop)
   if (delivery.kind === 'unsent') return 'unsent'
   if (delivery.kind === 'unknown') {
     const { id, validUntilMs } = delivery.transaction
@@ -103,8 +111,8 @@ async function runRow(request: Request, record: InstrumentRecord | null, modules
   const { code, detail } = delivery
   if (code === '') return 'done'
   if (OF_SUBMITTER.test(code)) return 'unsent'
-  const refusal = { code, reason: refusalText(detail) }
-  if (delivery.kind === 'rejected' || !OVERTAKEN.test(code)) return refusal
+  const refusal = { code, reason: `${CAUSES[code] ?? ''}${refusalText(detail)}` }
+  if (delivery.kind !== 'final' || !OVERTAKEN.test(code)) return refusal
   const [now] = await registry.records([request.args.instrument], delivery.height).catch(() => [])
   const again = now === undefined ? refusal : action.plan(request, now, organization)
   return again === 'already' || 'code' in again ? again : refusal

@@ -1,25 +1,14 @@
 import { EtalonError } from '../../../../base/errors.js'
 import { timeText } from '../../../../base/time-text.js'
-import { nativeSuite } from '../../../../crypto/native.js'
-import { readAnyRecord } from '../../../../domain/pki/any-record.js'
 import type { InstrumentRecord } from '../../../../domain/pki/key-status.js'
-import { type BareRecord, checkRecord, checkText } from '../../../../domain/pki/signed-record.js'
-import { possessionStatement } from '../../../../domain/pki/statements.js'
-import { isProblem } from '../../../../formats/frozen/problem.js'
+import type { BareRecord } from '../../../../domain/pki/signed-record.js'
 import { BadRow, type Cells } from '../../../../readers/lists/cells.js'
+import { type ListedMeter, METER_FIELDS, meterOf } from '../../../../readers/lists/meter.js'
 import { fieldRecords } from '../field-records.js'
 import { defined } from '../options.js'
 import { type Action, conflict, type Request } from './action.js'
 
-export interface Registration {
-  readonly type: string
-  readonly operator?: string
-  readonly approval?: string
-  readonly serial?: string
-  readonly seals?: readonly string[]
-  readonly usages?: readonly string[]
-  readonly validUntilMs?: number
-  readonly possession?: string
+export interface Registration extends ListedMeter {
   readonly record?: BareRecord
 }
 
@@ -27,63 +16,20 @@ export interface Registration {
 export const register: Action<Registration> = {
   method: 'propose',
   done: 'registered',
-  fields: {
-    found: [
-      'instrument',
-      'public-key',
-      'curve',
-      'possession',
-      'record',
-      'format',
-      'type',
-      'operator',
-      'approval',
-      'serial',
-      'seal',
-      'usage',
-      'valid-until',
-    ],
-  },
+  fields: METER_FIELDS,
   needs: ['public-key', 'type'],
 
   read(cells) {
-    const instrument = cells.required('instrument')
-    const key = cells.key()
-    if (key === undefined) throw new BadRow('public-key is empty')
-    const optional = defined({
-      operator: cells.text('operator'),
-      approval: cells.text('approval'),
-      serial: cells.text('serial'),
-      seals: cells.several('seal'),
-      usages: cells.several('usage'),
-      validUntilMs: cells.time('valid-until'),
-      possession: cells.text('possession'),
-      record: recordOf(cells),
-    })
-    if (optional.possession !== undefined && optional.record !== undefined)
-      throw new BadRow('possession excludes record')
-    return {
-      args: { instrument, type: cells.required('type'), publicKey: key.key, curve: key.curve, ...optional },
-      key,
-    }
+    const { meter, key } = meterOf(cells)
+    const record = recordOf(cells)
+    if (meter.possession !== undefined && record !== undefined) throw new BadRow('possession excludes record')
+    return { args: { ...meter, ...defined({ record }) }, key }
   },
 
   plan(request, record, organization) {
     if (record === null) return { send: request.args }
     const difference = differenceOf(request, record, organization)
     return difference === undefined ? 'already' : conflict(`${record.instrument} is registered ${difference}`)
-  },
-
-  rehearse({ args: { instrument, possession, record }, key }, organization) {
-    const refusal = (verdict: string) =>
-      verdict === 'good' ? undefined : { code: 'pki/bad-possession', reason: `the proof of possession is ${verdict}` }
-    if (key === undefined) return undefined
-    if (possession !== undefined) {
-      return refusal(checkText(nativeSuite, key, possessionStatement(organization, instrument, key.key), possession))
-    }
-    if (record === undefined) return undefined
-    const signed = readAnyRecord(key.curve, { ...record, instrument })
-    return refusal(isProblem(signed) ? `malformed: ${signed.problem}` : checkRecord(nativeSuite, key, signed))
   },
 }
 

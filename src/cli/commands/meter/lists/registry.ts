@@ -66,11 +66,15 @@ export class Registry {
     return { code: 'pki/unknown-approval', reason: `there is no type approval ${approval}` }
   }
 
+  /** Returns the proven value of a key of the state. */
+  async value(key: string): Promise<unknown> {
+    return (await this.#retrying(() => this.#client.state(key, { minHeight: this.#height }))).value
+  }
+
   #has(key: string): Promise<boolean> | true {
     const known = this.#exists.get(key)
     if (known !== undefined || this.#exists.size >= REMEMBERED_MAX) return known ?? true
-    const read = this.#retrying(() => this.#client.state(key, { minHeight: this.#height }))
-    const exists = read.then(({ value }) => value !== undefined)
+    const exists = this.value(key).then((value) => value !== undefined)
     this.#exists.set(key, exists)
     return exists
   }

@@ -17,6 +17,8 @@ export type Delivery =
   | { readonly kind: 'final'; readonly code: string; readonly detail: string; readonly height: Height }
   /** The replica did not order the call. */
   | { readonly kind: 'rejected'; readonly code: string; readonly detail: string }
+  /** The answer in a dry run. The code is empty if the call would be accepted. */
+  | { readonly kind: 'rehearsed'; readonly code: string; readonly detail: string }
   /** The run stopped without an answer to this transaction. */
   | { readonly kind: 'unknown'; readonly transaction: EncodedTransaction }
   | { readonly kind: 'unsent' }

@@ -5,11 +5,10 @@ import { explain } from '../../../../contracts/engine/schema.js'
 import { pki } from '../../../../contracts/pki/contract.js'
 import { changes } from '../../../../contracts/pki/v2-2/contract.js'
 import { nativeSuite } from '../../../../crypto/native.js'
-import { BadRow, Cells, type Defaults } from '../../../../readers/lists/cells.js'
-import { type ListFile, openList } from '../../../../readers/lists/list-file.js'
+import { BadRow, type Cells, cellsReader } from '../../../../readers/lists/cells.js'
+import { type Defaults, demandFields, type ListFile, openList } from '../../../../readers/lists/list-file.js'
 import { inFile, quoted, type Row } from '../../../../readers/table/records.js'
 import { titleList } from '../../../../readers/table/table.js'
-import { type Zone, zoneNamed } from '../../../../readers/table/zones.js'
 import { refuseExisting } from '../../../files.js'
 import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../../output.js'
 import { readerOf, submittingClient } from '../../../submit-call.js'
@@ -18,6 +17,7 @@ import { Duplicates } from './duplicates.js'
 import type { ListOptions } from './list-options.js'
 import { type ReadRow, runList } from './list-run.js'
 import { Registry } from './registry.js'
+import { Rehearsal } from './rehearsal.js'
 import { REPORT_TITLES, Report } from './report.js'
 import { Sender } from './sender.js'
 import { grouped, Tally } from './tally.js'
@@ -39,12 +39,12 @@ export async function submitList(
   options: ListOptions,
 ): Promise<void> {
   const timeoutMs = readDuration(options.timeout ?? '1m')
-  const zone = zoneOf(options.zone)
   const submitting = submittingClient(options)
   const { organization } = submitting.submitter.identity
   refuseExisting(options.report)
   const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
   demandFields(list, action, defaults)
+  const read = readerFor(action, cellsReader(list, defaults, options))
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]
   const { client } = readerOf(options, submitting.submitter)
@@ -57,11 +57,13 @@ export async function submitList(
 
   const isDry = options.dryRun === true
   const tally = new Tally(action.done, isDry)
-  const read = readerFor(list, action, defaults, zone)
   const duplicates = await survey(list, read, tally).catch(inFile(path))
+  const sender = isDry
+    ? await Rehearsal.of(submitting.client, submitting.genesis, action.method, registry)
+    : senderOf(submitting, action, stop.signal, abandon.signal)
+  const sending = sender instanceof Sender ? sender : undefined
   const report = options.report === undefined ? undefined : new Report(options.report, list)
-  const sender = isDry ? undefined : senderOf(submitting, action, stop.signal, abandon.signal)
-  const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sender?.obstacle })
+  const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
   await runList(rowsToRun(list, read, duplicates), {
     ...{ action, organization, registry, sender, tally, stop },
     onRefused(rows) {
@@ -70,29 +72,13 @@ export async function submitList(
     },
   })
   unwatch()
-  sender?.close()
+  sending?.close()
 
   const { json, text } = tally.result(path, report?.close(), stop.signal.reason)
   printResult(options.json, json, text)
   if (stop.signal.aborted) sayError(stop.signal.reason)
   if (tally.unknown > 0) throw new CheckFailed(EXIT.unknown)
   if (tally.done + tally.already < tally.rows) throw new CheckFailed()
-}
-
-function zoneOf(name: string | undefined): Zone | undefined {
-  const zone = name === undefined ? undefined : zoneNamed(name)
-  if (name === undefined || zone !== undefined) return zone
-  throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
-}
-
-function demandFields({ path, columns, titles }: ListFile, { needs, fields }: Action, defaults: Defaults): void {
-  const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
-  if (field === undefined) return
-  const option = field in defaults ? `, or give all rows one value with --${field}` : ''
-  const remedy = `Name its column with --column ${field}=TITLE${option}.`
-  if (fields.named?.includes(field))
-    throw usage(`${field} is your own statement, so no column gives it unasked`, remedy)
-  throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
 }
 
 /** Most of a registration cannot be corrected, so the user must see which columns count. */
@@ -105,12 +91,12 @@ function sayColumns({ columns, titles }: ListFile): void {
   say(`columns: ${used.join(', ')}${ignored.length === 0 ? '' : `; ignored: ${titleList(ignored)}`}`)
 }
 
-function readerFor(list: ListFile, action: Action, defaults: Defaults, zone: Zone | undefined): Reader {
+function readerFor(action: Action, cellsOf: (row: Row) => Cells): Reader {
   const schema = METHODS[action.method].args
   const validator = Compile(schema)
   return (row) => {
     try {
-      const request = action.read(new Cells(list, row, defaults, zone))
+      const request = action.read(cellsOf(row))
       const { args } = request
       if (validator.Check(args)) return request
       throw new BadRow(explain(schema, args) ?? 'the values do not fit the method')
