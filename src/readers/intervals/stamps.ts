@@ -2,24 +2,14 @@ import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/date
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, type Table } from '../table/table.js'
 import { DAY_MS, offsetIn } from '../table/zones.js'
+import { numberedColumn, numberedTimes } from './numbered.js'
+import type { Settings } from './options.js'
+import { decodedTime, isCodedTime, isUnixTime } from './time-codes.js'
+import type { Edge, Stamp, TimedRow } from './timeline.js'
+import { unitIn } from './units.js'
+import { END, START, says, TIME } from './words.js'
 
 /** The times of interval data as they are written: in one column, as a date and a time of day, or as a pair. */
-
-export type Edge = 'start' | 'end'
-
-export interface Stamp {
-  readonly text: string
-  /** Local time, ms. */
-  readonly local: number
-  /** Offset from UTC in ms, if the cell or its title states one. */
-  readonly offset: number | undefined
-}
-
-export interface TimedRow extends Row {
-  readonly time: Stamp
-  /** End of the interval, if the table has both edges. */
-  readonly end: Stamp | undefined
-}
 
 export interface Stamps {
   readonly rows: readonly TimedRow[]
@@ -27,13 +17,13 @@ export interface Stamps {
   readonly columns: readonly number[]
   /** Edge that `time` marks, if the table says so. */
   readonly edge: Edge | undefined
+  /** Whether the times are Unix times, which follow no clock. Their local time is that of the zone. */
+  readonly isUnix: boolean
 }
 
 /** Rows by which the kind of a column is judged. */
 const SAMPLE_ROWS = 8
 
-const START = /start|begin|anfang|\b(?:from|von|ab|inicio|inicial|desde)\b|^de$/
-const END = /ende\b|^endz|^endd|\b(?:end|ending|to|until|bis|fim|final|ate|termino)\b/
 const RANGE = /^(.*\d:\d\d(?: ?[ap]m)?)( ?[-–] ?| (?:bis|to|às|a) )(.*\d:\d\d.*)$/i
 
 interface Column {
@@ -43,13 +33,14 @@ interface Column {
   /** Whether its cells name both edges, as `00:00 - 00:15` does. */
   readonly isRange: boolean
   readonly varies: boolean
+  readonly isCoded: boolean
   readonly offset: number | undefined
 }
 
 const anyDate = (cell: string) => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
 
 /** Returns whether a cell begins with a date or a time of day. */
-export const isTime = (cell: string): boolean => kindOf(partOf(cell, 1)) !== undefined
+export const isTime = (cell: string): boolean => /\d\D+\d/.test(cell) && kindOf(partOf(cell, 1)) !== undefined
 
 function kindOf(cell: string): Column['kind'] | undefined {
   const date = anyDate(cell)
@@ -69,25 +60,30 @@ function isRange(cell: string): boolean {
   return !/\dT\d/.test(from) && length > 0 && length <= 3_600_000
 }
 
-function columnsOf({ header, rows }: Table): Column[] {
+const offsetOfTitle = (title: string): number | undefined => offsetIn(/(?<![a-z])(?:UTC|GMT)(?: ?[+-][\d:]+)?(?![a-z])/i.exec(title.replace('−', '-'))?.[0] ?? '')
+
+function columnsOf(table: Table): Column[] {
+  const { header, rows } = table
   const sample = rows.slice(0, SAMPLE_ROWS)
   const found = header.flatMap((title, index) => {
-    const cells = sample.map((row) => row.cells[index] ?? '')
+    const written = sample.map((row) => row.cells[index] ?? '')
+    // The number of a meter or a reading may look like a time.
+    const isCoded = written.some(isCodedTime) && (says(TIME, title) || (index === 0 && new Set(written).size > 2)) && unitIn(title) === undefined
+    const cells = isCoded ? written.map(decodedTime) : written
     const hasRanges = cells.filter(isRange).length * 2 > cells.length
     const starts = hasRanges ? cells.map((cell) => partOf(cell, 1)) : cells
     const kinds = starts.map(kindOf)
     const kind = (['moment', 'date', 'clock'] as const).find((it) => kinds.includes(it))
-    if (kind === undefined) return []
+    // A spreadsheet turns single numbers into dates.
+    if (kind === undefined || kinds.filter((it) => it !== undefined).length * 2 < cells.filter((it) => it !== '').length) return []
     const plain = plainTitle(title)
     const edge = hasRanges || START.test(plain) ? 'start' : END.test(plain) ? 'end' : undefined
-    const offset = offsetIn(/(?<![a-z])(?:UTC|GMT)(?: ?[+-][\d:]+)?(?![a-z])/i.exec(title.replace('−', '-'))?.[0] ?? '')
-    const isMidnight = starts.every(
-      (cell) => anyDate(cell)?.ms === anyDate(starts[0] ?? '')?.ms && /\b0?0:00(?::00)?$/.test(cell),
-    )
-    return [{ index, kind, edge, isRange: hasRanges, varies: new Set(cells).size > 1, offset, isMidnight } as const]
+    const offset = offsetOfTitle(title)
+    const isMidnight = starts.every((cell) => /[T ]0?0:00(?::00)?$/.test(cell))
+    return [{ index, kind, edge, isRange: hasRanges, varies: rows.some((row) => row.cells[index] !== written[0]), isCoded, offset, isMidnight } as const]
   })
   // Spreadsheets add 00:00 to a date, although the time of day has its own column.
-  const hasClock = found.some(({ kind }) => kind === 'clock')
+  const hasClock = found.some(({ kind }) => kind === 'clock') || numberedColumn(table) >= 0
   return found.map((it) => (hasClock && it.kind === 'moment' && it.isMidnight ? { ...it, kind: 'date' } : it))
 }
 
@@ -102,7 +98,7 @@ function choose(table: Table, all: readonly Column[], named: string | undefined)
   }
   const usable = prefer(timed, ({ varies }) => varies)
   const only = (edges: readonly (Edge | undefined)[]): Column | undefined => {
-    const fitting = usable.filter(({ edge }) => edges.includes(edge))
+    const fitting = prefer(usable, ({ isCoded }) => !isCoded).filter(({ edge }) => edges.includes(edge))
     const best = prefer(
       prefer(fitting, ({ edge }) => edge !== undefined),
       ({ offset }) => offset !== undefined,
@@ -125,22 +121,43 @@ export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): 
   return items.some(isBetter) ? items.filter(isBetter) : items
 }
 
+/** Returns the indexes of all columns that have dates or times. */
+export const timeColumnsOf = (table: Table): number[] => [...columnsOf(table).map(({ index }) => index), numberedColumn(table)]
+
+const cellOf = ({ cells }: Row, { index, isCoded }: Column): string => (isCoded ? decodedTime(cells[index] ?? '') : (cells[index] ?? ''))
+
+function numberedStamps(table: Table, date: Column, index: number, { order, zone }: Settings): Stamps {
+  const texts = table.rows.map((row) => cellOf(row, date))
+  const settled = order ?? orderOf(table.rows, texts)
+  const offset = date.offset ?? offsetOfTitle(table.header[index] ?? '')
+  const days = table.rows.map(({ line }, i) => stampOf(texts[i] ?? '', settled, offset, line))
+  const { times, edge } = numberedTimes(table, index, days, zone)
+  const rows = table.rows.map((row, i) => ({ ...row, time: times[i] as Stamp, end: undefined }))
+  return { rows, columns: [date.index, index], edge, isUnix: false }
+}
+
 /** @throws EtalonError `cli/bad-table`, `cli/usage` */
-export function stampsOf(table: Table, order: DateOrder | undefined, named: string | undefined): Stamps {
+export function stampsOf(table: Table, settings: Settings): Stamps {
+  const { order, timeColumn: named, zone } = settings
   const all = columnsOf(table)
-  const [main, end] = choose(table, all, named)
   const dates = all.filter(({ kind }) => kind === 'date')
+  const numbered = numberedColumn(table)
+  const isNumbered = named === undefined ? all.every((it) => it.kind === 'date' || !it.varies) : columnNamed(table.header, named) === numbered
+  if (isNumbered && numbered >= 0) return numberedStamps(table, dateColumn(table, dates, { index: numbered, edge: undefined }), numbered, settings)
+  const [main, end] = choose(table, all, named)
+  const isUnix = main.isCoded && isUnixTime(table.rows[0]?.cells[main.index] ?? '')
   const date = main.kind === 'clock' ? dateColumn(table, dates, main) : undefined
   const endDate = end?.kind === 'clock' ? dates.find(({ edge }) => edge === 'end') : undefined
-  const textOf = ({ cells }: Row, column: Column, part: 1 | 3, day: Column | undefined): string => {
-    const cell = cells[column.index] ?? ''
+  const textOf = (row: Row, column: Column, part: 1 | 3, day: Column | undefined): string => {
+    const cell = cellOf(row, column)
     const own = column.isRange ? partOf(cell, part) : cell
-    return day === undefined ? own : `${(cells[day.index] ?? '').replace(/[T ]0?0:00(?::00)?$/, '')} ${own}`
+    return day === undefined ? own : `${cellOf(row, day).replace(/[T ]0?0:00(?::00)?$/, '')} ${own}`
   }
   const texts = table.rows.map((row) => textOf(row, main, 1, date))
   const settled = order ?? orderOf(table.rows, texts)
   const rows = table.rows.map((row, i) => {
-    const time = stampOf(texts[i] ?? '', settled, main.offset ?? date?.offset, row.line)
+    const read = stampOf(texts[i] ?? '', settled, main.offset ?? date?.offset, row.line)
+    const time = isUnix && zone !== undefined ? { ...read, local: read.local + zone(read.local), offset: zone(read.local) } : read
     if (end === undefined) return { line: row.line, cells: row.cells, time, end }
     const text = textOf(row, end, 3, endDate)
     return {
@@ -151,10 +168,11 @@ export function stampsOf(table: Table, order: DateOrder | undefined, named: stri
     }
   })
   const columns = [...new Set([date, main, endDate, end])].flatMap((it) => it?.index ?? [])
-  return { rows, columns, edge: end === undefined ? main.edge : 'start' }
+  const edge = main.edge ?? (texts.some((it) => /[T ]24:00/.test(it)) && !texts.some((it) => /[T ]0?0:00/.test(it)) ? 'end' : undefined)
+  return { rows, columns, edge: end === undefined ? edge : 'start', isUnix }
 }
 
-function dateColumn(table: Table, dates: readonly Column[], clock: Column): Column {
+function dateColumn(table: Table, dates: readonly Column[], clock: Pick<Column, 'index' | 'edge'>): Column {
   const fitting = prefer(dates, ({ edge }) => edge === clock.edge)
   const date = fitting.findLast(({ index }) => index < clock.index) ?? fitting[0]
   if (date !== undefined) return date
@@ -164,6 +182,12 @@ function dateColumn(table: Table, dates: readonly Column[], clock: Column): Colu
 function orderOf(rows: readonly Row[], texts: readonly string[]): DateOrder {
   const [order, other] = dateOrdersOf(texts)
   if (order !== undefined && other === undefined) return order
+  // In the wrong order, consecutive days are a month apart.
+  const daily = [order, other].filter((it) => {
+    const days = [...new Set(texts.flatMap((text) => (it && readDate(text, it)?.iso.slice(0, 10)) ?? []))].sort()
+    return days.length > 1 && Date.parse(days.at(-1) ?? '') - Date.parse(days[0] ?? '') < days.length * DAY_MS
+  })
+  if (daily.length === 1 && daily[0] !== undefined) return daily[0]
   const at = texts.findIndex((text) => readDate(text, 'dmy')?.ms !== readDate(text, 'mdy')?.ms)
   const why =
     order === undefined

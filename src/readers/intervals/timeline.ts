@@ -1,16 +1,37 @@
-import { badTable, quoted } from '../table/records.js'
+import { badTable, quoted, type Row } from '../table/records.js'
 import { DAY_MS, instantsOf, type Zone } from '../table/zones.js'
-import type { Edge, Stamp, TimedRow } from './stamps.js'
 
 /** From times as they are written to consecutive intervals in UTC. */
 
+export type Edge = 'start' | 'end'
+
+export interface Stamp {
+  readonly text: string
+  /** Local time, ms. */
+  readonly local: number
+  /** Offset from UTC in ms, if the cell or its title states one. */
+  readonly offset: number | undefined
+}
+
+export interface TimedRow extends Row {
+  readonly time: Stamp
+  /** End of the interval, if the table has both edges. */
+  readonly end: Stamp | undefined
+}
+
 export const MINUTE_MS = 60_000
-export const INTERVAL_MINUTES = [15, 30, 60] as const
-export type IntervalMinutes = (typeof INTERVAL_MINUTES)[number]
+export const STEP_MINUTES: readonly number[] = [1, 5, 10, 15, 30, 60]
+
+/** Returns the shortest interval of the contract that consists of whole steps. */
+export const intervalMinutesOf = (step: number): 15 | 30 | 60 => (15 % step === 0 ? 15 : 30 % step === 0 ? 30 : 60)
 
 export const isoTime = (ms: number): string => new Date(ms).toISOString().replace('.000', '')
 
 const roughly = ({ local, offset }: Stamp): number => local - (offset ?? 0)
+
+/** Returns whether a row covers whole days, as the sums between the intervals of some exports do. */
+export const isSum = ({ time, end }: TimedRow): boolean =>
+  end !== undefined && end.local > time.local && time.local % DAY_MS === 0 && end.local % DAY_MS === 0
 
 /** Returns whether most rows are older than the row above them. */
 export function isNewestFirst(rows: readonly TimedRow[]): boolean {
@@ -18,29 +39,36 @@ export function isNewestFirst(rows: readonly TimedRow[]): boolean {
 }
 
 /** Returns the most common length of an interval, or the most common step between rows. */
-export function intervalOf(rows: readonly TimedRow[]): IntervalMinutes {
+export function stepOf(rows: readonly TimedRow[]): number {
   const counts = new Map<number, number>()
   for (const [i, { time, end }] of rows.entries()) {
     const ms = roughly(end ?? rows[i + 1]?.time ?? time) - roughly(time)
     // Some utilities end a quarter hour at 00:14 or 00:14:59.
-    const minutes = end === undefined ? ms / MINUTE_MS : Math.ceil(ms / (5 * MINUTE_MS)) * 5
+    const minutes = end === undefined || ms === MINUTE_MS ? ms / MINUTE_MS : Math.ceil(ms / (5 * MINUTE_MS)) * 5
     if (minutes > 0) counts.set(minutes, (counts.get(minutes) ?? 0) + 1)
   }
   const [minutes] = [...counts].sort((a, b) => b[1] - a[1] || a[0] - b[0])[0] ?? []
-  const known = INTERVAL_MINUTES.find((it) => it === minutes)
+  const known = STEP_MINUTES.find((it) => it === minutes)
   if (known !== undefined) return known
   const line = rows[0]?.line
   if (minutes === undefined) throw badTable('one time does not show the length of an interval', 'Use --minutes.', line)
-  throw badTable(`the intervals last ${minutes} minutes`, 'Export intervals of 15, 30 or 60 minutes.', line)
+  throw badTable(`the intervals last ${minutes} minutes`, 'Export intervals of 5, 15, 30 or 60 minutes.', line)
 }
 
-/** Exports cover whole days, so the first and last times show which edge they mark. */
-export function edgeOf(rows: readonly TimedRow[], stepMs: number): Edge {
-  const [first, last] = [rows[0], rows.at(-1)].map((row) => (row?.time.local ?? 0) % DAY_MS)
-  if (first === 0 && (rows.length === 1 || last !== 0)) return 'start'
-  if (first === stepMs && last === 0) return 'end'
-  const why = `${quoted(rows[0]?.time.text ?? '')} may be the start or the end of its interval`
-  throw badTable(why, 'Use --times start or --times end.', rows[0]?.line)
+/**
+ * Exports cover whole days, so the first and last times show which edge they mark. Times in UTC may cover the days of
+ * the zone. Unix times may cover those of the zone or of UTC, so the two must not disagree.
+ */
+export function edgeOf(rows: readonly TimedRow[], stepMs: number, zone: Zone | undefined, isUnix: boolean): Edge | undefined {
+  const by = (clock: (time: Stamp) => number): Edge | undefined => {
+    const [first, last] = [rows[0], rows.at(-1)].map((row) => row && clock(row.time) % DAY_MS)
+    if (first === 0 && (rows.length === 1 || last !== 0)) return 'start'
+    return first === stepMs && last === 0 ? 'end' : undefined
+  }
+  const written = by(({ local }) => local)
+  if (zone === undefined || rows[0]?.time.offset === undefined) return written
+  const other = by((time) => roughly(time) + (isUnix ? 0 : zone(roughly(time))))
+  return isUnix && written !== undefined && other !== undefined && written !== other ? undefined : (written ?? other)
 }
 
 export interface Grid {

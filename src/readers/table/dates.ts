@@ -18,6 +18,8 @@ const MONTHS = 'jan fe[bv] m(?:ar|är|rz) a[pb]r ma[yi] jun jul a(?:ug|go) se[pt
   .map((start) => new RegExp(`^${start}`, 'i'))
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
+/** Denmark and Finland write `13.45` after a date. A cell with only `13.45` is a number, so `readClock` does not take it. */
+const DOTTED_CLOCK = /(?<=\d\d )(?<!^1970-01-01 )\d\d?\.\d\d(?:\.\d\d)?$/
 const OFFSET = /^ ?(?:(?:GMT|UTC)?([+-]\d\d)(?::?(\d\d))?|Z|GMT|UTC)/
 const WEEKDAY = /^(?:mon|tue|wed|thu|fri|sat|sun)[a-z]*,? /i
 const DATES = [
@@ -31,7 +33,7 @@ const DATES = [
 /** Returns the moment that a cell names, or `undefined` if it is no date or does not exist in that order. */
 export function readDate(cell: string, order: DateOrder): Moment | undefined {
   if (cell.length > VALUE_LENGTH_MAX) return undefined
-  const text = cell.replace(/\s+/g, ' ').replace(WEEKDAY, '')
+  const text = cell.replace(/\s+/g, ' ').replace(WEEKDAY, '').replace(DOTTED_CLOCK, (it) => it.replaceAll('.', ':'))
   const clock = CLOCK.exec(text)
   const rest = clock === null ? '' : text.slice(clock.index + clock[0].length)
   const offset = OFFSET.exec(rest)

@@ -1,0 +1,57 @@
+import { badTable, quoted } from '../table/records.js'
+import type { Table } from '../table/table.js'
+import { DAY_MS, instantsOf, type Zone } from '../table/zones.js'
+import type { Edge, Stamp } from './timeline.js'
+import { END, HOUR, START, says } from './words.js'
+
+/** Intervals that have a date and a number, such as the hours from 1 to 24. */
+
+const PERIOD = /period|interval|slot|viertelstunde|quarter/
+const numberIn = (cell = ''): number | undefined => (/^\d{1,3}$/.test(cell) ? Number(cell) : undefined)
+
+/** Returns the index of the column that counts the intervals of each day, or -1. */
+export function numberedColumn({ header, rows }: Table): number {
+  return header.findIndex((title, i) => {
+    if (!says(HOUR, title) && !says(PERIOD, title)) return false
+    const numbers = [...new Set(rows.flatMap(({ cells }) => numberIn(cells[i]) ?? []))]
+    return numbers.length > (says(HOUR, title) ? 1 : 22) && numbers.every((it) => it <= 300)
+  })
+}
+
+/**
+ * Returns the time of each row, and the edge that it marks if the numbers show it.
+ * @param days midnight of each row
+ * @throws EtalonError `cli/bad-table`
+ */
+export function numberedTimes(
+  { header, rows }: Table,
+  index: number,
+  days: readonly Stamp[],
+  zone: Zone | undefined,
+): { readonly times: readonly Stamp[]; readonly edge: Edge | undefined } {
+  const title = header[index] ?? ''
+  const lastOfDay = new Map<number | undefined, number>()
+  const numbers = rows.map(({ cells, line }, i) => {
+    const number = numberIn(cells[index])
+    if (number === undefined) throw badTable(`${quoted(cells[index] ?? '')} is not the number of an interval`, 'Correct the row.', line)
+    lastOfDay.set(days[i]?.local, Math.max(number, lastOfDay.get(days[i]?.local) ?? 0))
+    return number
+  })
+  const highest = numbers.reduce((a, b) => Math.max(a, b))
+  const perHour = says(HOUR, title) && highest <= 25 ? 1 : [1, 2, 4, 12].find((it) => highest >= 23 * it && highest <= 25 * it)
+  if (perHour === undefined) throw badTable(`the numbers in ${quoted(title)} do not cover a day`, 'Export whole days.', rows[0]?.line)
+  const stepMs = 3_600_000 / perHour
+  let countsFromOne = highest >= 24 * perHour
+  const times = days.map(({ text, local, offset }, i): Stamp => {
+    const sinceMs = (numbers[i] ?? 0) * stepMs
+    const byClock = { text: `${text} ${numbers[i]}`, local: local + sinceMs, offset }
+    if (zone === undefined || offset !== undefined) return byClock
+    const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
+    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || numbers.includes(0)) return byClock
+    // On a day on which clocks change, the intervals are counted through, to 23 or 25 hours.
+    countsFromOne = true
+    return { ...byClock, local: start + sinceMs + zone(start + sinceMs), offset: zone(start + sinceMs) }
+  })
+  const titled = says(END, title) ? 'end' : says(START, title) ? 'start' : undefined
+  return { times, edge: titled ?? (numbers.includes(0) ? 'start' : countsFromOne ? 'end' : undefined) }
+}

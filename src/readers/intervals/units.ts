@@ -1,0 +1,48 @@
+/** The units of interval data, as titles and cells write them. */
+
+/** A unit of energy, or of the mean power in an interval. */
+export type Unit = 'Wh' | 'kWh' | 'MWh' | 'W' | 'kW' | 'MW'
+
+/** Watts or watt hours in each unit. */
+export const FACTORS: Readonly<Record<Unit, number>> = { Wh: 1, kWh: 1_000, MWh: 1_000_000, W: 1, kW: 1_000, MW: 1_000_000 }
+export const UNITS = Object.keys(FACTORS) as readonly Unit[]
+
+export const isPower = (unit: Unit): boolean => !unit.endsWith('h')
+
+const ANY_UNIT = /(?<![\p{L}\d])(?:[kmg]?(?:wh?|varh?|vah?)|therms?|ccf|m3|m³|gal|[mg]j)(?![\p{L}\d])(?:\/[\p{L}\d²]+)?|(?<=[[(])(?:k?[av]|hz|°[cf]|%|l)(?=[\])])/iu
+const FACTOR = /(?:[x×*/] ?|[[(]|\bin )(?:10{1,9}|1[.,]000|0[.,]0{0,9}1)(?![\d.,])(?! ?min)|(?<![\w.,])(?:10{2,9}|1[.,]000|0[.,]0{0,9}1) ?[km]?w|\b(?:kilo|mega|milli)\b/i
+const PRICE = /(?:[$€£¢]|\b(?:ct|cent|eur|usd|chf|rp|p|g|kg)) ?\/ ?[km]wh/gi
+const PREFIXES: Readonly<Record<string, string>> = { kilo: 'k', mega: 'M', milli: 'm' }
+
+/** Writes units by their symbols. The parts of `kW h` or `kWh/h` would be other units. */
+const withSymbols = (text: string): string =>
+  text
+    .replace(
+      /(?<!\p{L})(kilo|mega|milli)?[ -]?watts?([ _-]?(?:hours?|stunden?|heures?|horas?|uur))?(?!\p{L})/giu,
+      (_, prefix: string | undefined, hours: string | undefined) => ` ${PREFIXES[prefix?.toLowerCase() ?? ''] ?? ''}W${hours ? 'h' : ''}`,
+    )
+    .replace(/(?<!\p{L})(?:([kmg])[\s_.-])?([kmg]?w)(?:[\s_.·*-]?(h))?(?!\p{L})/giu, '$1$2$3')
+    .replace(/(?<=w)h ?\/ ?h\b|(?<=wh) ?\/ ?(?:\d+ ?min|hh\b|interval+)/gi, '')
+    .trim()
+
+/** Only the letter case tells mega from milli. */
+export function unitNamed(text: string): Unit | undefined {
+  const symbol = withSymbols(text)
+  return symbol.startsWith('m') ? undefined : UNITS.find((it) => it.toLowerCase() === symbol.toLowerCase())
+}
+
+/** Returns the unit in a text, which may be one that `unitNamed` does not know. */
+export function unitIn(text: string): string | undefined {
+  const words = withSymbols(text.replace(PRICE, '').replace(/(?<=[a-z]{3})(?<!k)(?=[kKM]?W)/, ' '))
+  const found = words.match(new RegExp(ANY_UNIT, 'giu')) ?? []
+  // Beside another unit, a single W is rather the name of a flat or a direction.
+  const units = new Set(found.filter((it) => found.length === 1 || it.length > 1))
+  // Neither `kWh x 1000` nor `kW or kWh` is a known unit.
+  return units.size > 1 || (units.size === 1 && FACTOR.test(words)) ? text : ([...units][0] ?? found[0])
+}
+
+/** Splits a cell such as `0,25 kWh`. */
+export function splitUnit(cell: string): { readonly text: string; readonly unit: string | undefined } {
+  const [, text = cell, unit] = /^(.{0,63}\d)\s?([a-z]{1,6})$/i.exec(cell) ?? []
+  return { text: text.replace('−', '-'), unit }
+}
