@@ -1,7 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { readSeries, type SeriesOptions } from '../../src/readers/intervals/series.js'
+import { intervalsOf } from '../../src/readers/intervals/intervals.js'
+import type { IntervalOptions } from '../../src/readers/intervals/options.js'
 
 const BERLIN = { zone: 'Europe/Berlin' } as const
 const lines = (...all: readonly string[]): string => `${all.join('\n')}\n`
@@ -17,9 +18,9 @@ const plain = table('Start,Energy (kWh)', (at, it) => `2026-03-13 ${at},${it}`)
 const hourly = (header: string, day: string, ...hours: readonly string[]) =>
   lines(header, ...hours.map((hour, i) => `${day} ${hour}:00;${9 - i}`))
 
-function outcome(text: string, options: SeriesOptions): string {
+function outcome(text: string, options: IntervalOptions): string {
   try {
-    const { startMs, intervalMinutes, energyWattHour } = readSeries(text, options).energy
+    const { startMs, intervalMinutes, energyWattHour } = intervalsOf(text, options).energy
     return `${new Date(startMs).toISOString().slice(0, 16)} ${intervalMinutes} ${energyWattHour}`
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
@@ -28,7 +29,7 @@ function outcome(text: string, options: SeriesOptions): string {
 }
 
 describe('interval data', () => {
-  it.each<[string, string, SeriesOptions?]>([
+  it.each<[string, string, IntervalOptions?]>([
     ['one column of times', plain],
     ['a unit in two words', plain.replace('kWh', 'kW h')],
     ['a prefix apart from its unit', plain.replace('Energy (kWh)', 'energy_k_wh')],
@@ -88,7 +89,7 @@ describe('interval data', () => {
     expect(outcome(text, BERLIN)).toBe(expected)
   })
 
-  it.each<[RegExp, string, SeriesOptions?]>([
+  it.each<[RegExp, string, IntervalOptions?]>([
     [/line 2: .* has no time zone.*--zone/, plain, { zone: undefined }],
     [/--zone cannot be "BST"/, plain, { zone: 'BST' }],
     [/--zone cannot be "Europe\/Bonn"/, plain, { zone: 'Europe/Bonn' }],
@@ -136,7 +137,7 @@ describe('interval data', () => {
 
   it('covers the longest month, and names the options for a longer table', () => {
     const rows = Array.from({ length: 2_981 }, (_, i) => `${new Date(i * 900_000).toISOString()},${i % 7}`)
-    expect(readSeries(lines('Start,Wh', ...rows.slice(1)), {}).energy.energyWattHour).toHaveLength(2_980)
+    expect(intervalsOf(lines('Start,Wh', ...rows.slice(1)), {}).energy.energyWattHour).toHaveLength(2_980)
     expect(outcome(lines('Start,Wh', ...rows), {})).toMatch(/line 2982: .* 2981 intervals.*--from/)
   })
 
@@ -172,7 +173,7 @@ describe('interval data', () => {
           return [...times, number.format(it / 1_000)].join(';')
         })
         const text = lines(`${header};kWh`, ...(isReversed ? rows.reverse() : rows))
-        expect(readSeries(text, { zone, dates, values: 'intervals' }).energy).toEqual({
+        expect(intervalsOf(text, { zone, dates, values: 'intervals' }).energy).toEqual({
           startMs,
           intervalMinutes,
           energyWattHour,

@@ -1,7 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { EtalonError } from '../../src/base/errors.js'
-import { readSeries } from '../../src/readers/intervals/series.js'
+import { intervalsOf } from '../../src/readers/intervals/intervals.js'
 import { readDate } from '../../src/readers/table/dates.js'
 import { exactReadings, readingsOf } from '../../src/readers/table/numbers.js'
 import { rowsOf, tableText } from '../../src/readers/table/records.js'
@@ -79,7 +79,7 @@ const SAMPLES = [
 describe.each<[string, (text: string) => unknown]>([
   ['a table', (text) => parseTable(text, () => false)],
   ['a log of levels', (text) => readTankLog(text, {}, 50_000_000)],
-  ['interval data', (text) => readSeries(text, { zone: 'Europe/Berlin' })],
+  ['interval data', (text) => intervalsOf(text, { zone: 'Europe/Berlin' })],
 ])('the reader of %s', (_, read) => {
   const outcomeOf = (text: string): string => {
     try {

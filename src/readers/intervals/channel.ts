@@ -6,7 +6,17 @@ import type { Settings } from './options.js'
 import { prefer } from './stamps.js'
 import { describingColumns, rowStatements, sampleOf } from './statements.js'
 import { splitUnit, unitIn } from './units.js'
-import { type Direction, directionsIn, ENERGY, isNotActive, isRegisterText, LABELS, NOT_METERED, POWER, says } from './words.js'
+import {
+  type Direction,
+  directionsIn,
+  ENERGY,
+  isNotActive,
+  isRegisterText,
+  LABELS,
+  NOT_METERED,
+  POWER,
+  says,
+} from './words.js'
 
 /** Selects the columns and the rows that have the wanted energy, in a table that may have several. */
 
@@ -35,7 +45,11 @@ export function channelOf(all: Layout, times: readonly number[], settings: Setti
   const describing = describingColumns(table, columns[0] ?? 0).filter((i) => !times.includes(i) && !columns.includes(i))
   const kinds = describing.filter((i) => ![LABELS.remark, LABELS.status].some((it) => says(it, table.header[i] ?? '')))
   const saying = (fits: (text: string) => boolean): ((row: Row) => boolean) => {
-    const texts = new Set(rowStatements(table.header, table.rows, kinds).map((it) => it.text).filter(fits))
+    const texts = new Set(
+      rowStatements(table.header, table.rows, kinds)
+        .map((it) => it.text)
+        .filter(fits),
+    )
     // A column that says the same in every row tells no rows apart.
     const varying = kinds.filter((i) => !table.rows.every(({ cells }) => texts.has(cells[i] ?? '')))
     return ({ cells }) => varying.some((i) => texts.has(cells[i] ?? ''))
@@ -45,7 +59,8 @@ export function channelOf(all: Layout, times: readonly number[], settings: Setti
   const inRows = table.rows.some(isWanted) && table.rows.some(isOther)
   if (inRows) table = without(table, isOther, DIRECTION_NAMES[other])
   const unread = candidates.filter(({ index, isNumeric }) => isNumeric && !columns.includes(index))
-  const inColumns = columns.every((i) => isOnly(wanted, table.header[i] ?? '')) && unread.some(({ title }) => isOnly(other, title))
+  const inColumns =
+    columns.every((i) => isOnly(wanted, table.header[i] ?? '')) && unread.some(({ title }) => isOnly(other, title))
   if (inRows || inColumns) notes.push(`the table also has ${DIRECTION_NAMES[other]}, which --direction ${other} reads`)
   const rest = unread.filter(({ title }) => !inColumns || !isOnly(other, title)).map(({ title }) => title)
   if (rest.length > 0) notes.push(`the energy does not include ${titleList(rest)}`)
@@ -58,7 +73,9 @@ const isOnly = (direction: Direction, text: string): boolean => directionsIn(tex
 function without(table: Layout, isDropped: (row: Row) => boolean, reason: string): Layout {
   const rows = table.rows.filter((it) => !isDropped(it))
   const lines = new Set(table.rows.filter(isDropped).map(({ line }) => line))
-  return rows.length === 0 ? table : { ...table, rows, dropped: [...table.dropped, ...[...lines].map((line) => ({ line, reason }))] }
+  return rows.length === 0
+    ? table
+    : { ...table, rows, dropped: [...table.dropped, ...[...lines].map((line) => ({ line, reason }))] }
 }
 
 function withRowsWhere(table: Layout, [name, text]: readonly [string, string]): Layout {
@@ -89,17 +106,23 @@ function candidatesOf({ header, rows }: Layout, times: readonly number[]): reado
     const unit = unitIn(title) ?? numbers.map((it) => unitIn(splitUnit(it).unit ?? '')).find((it) => it !== undefined)
     const isText = sample.length > 0 && numbers.length === 0
     const isLabel = [LABELS.meter, LABELS.factor, LABELS.direction, LABELS.status].some((it) => says(it, title))
-    return times.includes(index) || (unit === undefined && (isText || isLabel)) ? [] : [{ index, title, unit, isNumeric: numbers.length > 0 }]
+    return times.includes(index) || (unit === undefined && (isText || isLabel))
+      ? []
+      : [{ index, title, unit, isNumeric: numbers.length > 0 }]
   })
   const titled = columns.filter(({ title, unit }) =>
-    unit === undefined ? says(ENERGY, title) || says(POWER, title) || isRegisterText(title) || directionsIn(title).length > 0 : /w/i.test(unit),
+    unit === undefined
+      ? says(ENERGY, title) || says(POWER, title) || isRegisterText(title) || directionsIn(title).length > 0
+      : /w(?!h?\/m)/i.test(unit),
   )
   return titled.length > 0 ? titled : columns.filter(({ isNumeric }) => isNumeric)
 }
 
 function bestColumn({ header, headerLine }: Layout, candidates: readonly Candidate[], wanted: Direction): number {
   const other = wanted === 'import' ? 'export' : 'import'
-  const metered = prefer(candidates, ({ title }) => !isNotActive(title)).filter(({ title }) => !says(NOT_METERED, title))
+  const metered = prefer(candidates, ({ title }) => !isNotActive(title)).filter(
+    ({ title }) => !says(NOT_METERED, title),
+  )
   const own = metered.filter(({ title }) => !isOnly(other, title))
   const preferences: readonly ((it: Candidate) => boolean)[] = [
     ({ title }) => (wanted === 'export' ? isOnly(wanted, title) : directionsIn(title).length < 2),
@@ -108,13 +131,25 @@ function bestColumn({ header, headerLine }: Layout, candidates: readonly Candida
     ({ title }) => !isRegisterText(title),
   ]
   // A title such as "Usage" may stand above rows of both directions.
-  const fitting = own.length === 0 && wanted === 'export' && metered.length === 1 ? metered : preferences.reduce<readonly Candidate[]>(prefer, own)
+  const fitting =
+    own.length === 0 && wanted === 'export' && metered.length === 1
+      ? metered
+      : preferences.reduce<readonly Candidate[]>(prefer, own)
   const [best, second] = fitting
   if (best === undefined) {
     const why = `no column is named as the ${wanted === 'import' ? 'consumed' : 'fed-in'} energy`
-    if (metered.length === 0) throw badTable(`${why}; the table has ${titleList(header)}`, 'If one has metered energy, choose it with --column.', headerLine || undefined)
+    if (metered.length === 0)
+      throw badTable(
+        `${why}; the table has ${titleList(header)}`,
+        'If one has metered energy, choose it with --column.',
+        headerLine || undefined,
+      )
     const name = DIRECTION_NAMES[other]
-    throw badTable(`${why}; the table has ${name} in ${titleList(metered.map((it) => it.title))}`, `Use --direction ${other} to read the ${name}.`, headerLine)
+    throw badTable(
+      `${why}; the table has ${name} in ${titleList(metered.map((it) => it.title))}`,
+      `Use --direction ${other} to read the ${name}.`,
+      headerLine,
+    )
   }
   if (second === undefined) return best.index
   throw badTable(

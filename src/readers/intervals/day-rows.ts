@@ -27,19 +27,23 @@ function slotsOf(titles: readonly string[]): Slot[] {
 export function isDayHeader({ cells }: Row): boolean {
   const slots = slotsOf(cells)
   const first = Number(slots[0]?.time)
-  return slots.length >= 23 && slots.every(({ time }, i) => time.includes(':') || (first <= 1 && Number(time) === first + i))
+  return (
+    slots.length >= 23 && slots.every(({ time }, i) => time.includes(':') || (first <= 1 && Number(time) === first + i))
+  )
 }
 
 /** Returns the table with a row for each filled cell. Cells are empty in the hour that clocks skip. */
 export function withRowPerInterval(table: Table): Table {
   const slots = slotsOf(table.header)
   const words = [...new Set(slots.map((it) => it.words))].join(' ')
-  if (slots.length * table.rows.length > TABLE_LINES_MAX) throw badTable(`the table has more than ${TABLE_LINES_MAX} values`, 'Split the file.')
+  if (slots.length * table.rows.length > TABLE_LINES_MAX)
+    throw badTable(`the table has more than ${TABLE_LINES_MAX} values`, 'Split the file.')
   // A sum of the day is no interval.
   const kept = table.header.flatMap((title, i) => {
     const isSum = /total|sum|gesamt/i.test(title) || unitIn(title) !== undefined
     const isNumeric = table.rows.some(({ cells }) => readingsOf(cells[i] ?? '').length > 0)
-    if (isNumeric && title === `column ${i + 1}`) throw badTable('a row is longer than the header', 'Give every column a title.', table.headerLine)
+    if (isNumeric && title === `column ${i + 1}`)
+      throw badTable('a row is longer than the header', 'Give every column a title.', table.headerLine)
     return slots.some(({ index }) => index === i) || (isSum && isNumeric) ? [] : [i]
   })
   const isEnd = /^0?0:00|^12:00 ?am/i.test(slots.at(-1)?.time ?? '')

@@ -1,4 +1,14 @@
-import { addDecimals, type Decimal, decimalOf, divideRounded, formatDecimal, multiplyDecimals, parseDecimal, subtractDecimals, tenTo } from '../../formats/frozen/decimal.js'
+import {
+  addDecimals,
+  type Decimal,
+  decimalOf,
+  divideRounded,
+  formatDecimal,
+  multiplyDecimals,
+  parseDecimal,
+  subtractDecimals,
+  tenTo,
+} from '../../formats/frozen/decimal.js'
 import { type DecimalMark, decimalMarkOf, exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import type { Channel } from './channel.js'
@@ -28,8 +38,14 @@ const CORRECT = 'Correct the row, or choose a part with --from and --until.'
  * @param isExport whether they are feed-in, which may be negative throughout
  * @throws EtalonError `cli/bad-table`
  */
-export function valuesOf({ table, columns }: Channel, rows: readonly Row[], given: DecimalMark | undefined, isExport: boolean): Value[] {
-  const textsOf = ({ cells }: Row): string[] => columns.map((i) => splitUnit(cells[i] ?? '').text).filter((it) => !isBlank(it))
+export function valuesOf(
+  { table, columns }: Channel,
+  rows: readonly Row[],
+  given: DecimalMark | undefined,
+  isExport: boolean,
+): Value[] {
+  const textsOf = ({ cells }: Row): string[] =>
+    columns.map((i) => splitUnit(cells[i] ?? '').text).filter((it) => !isBlank(it))
   const mark = given ?? decimalMarkOf(table.rows.flatMap(textsOf))
   const values = rows.map((row) => {
     const [texts, { line }] = [textsOf(row), row]
@@ -41,16 +57,26 @@ export function valuesOf({ table, columns }: Channel, rows: readonly Row[], give
   if (isExport && values.every(({ amount }) => amount.unscaled <= 0n)) {
     return values.map((it) => ({ ...it, amount: subtractDecimals(decimalOf(0), it.amount) }))
   }
-  throw badTable(`the value ${negative.text} is negative`, 'Export consumption and feed-in apart, and not their balance.', negative.line)
+  throw badTable(
+    `the value ${negative.text} is negative`,
+    'Export consumption and feed-in apart, and not their balance.',
+    negative.line,
+  )
 }
 
 function amountOf(text: string, mark: DecimalMark | undefined, line: number): Decimal {
   const [exact = '', other] = exactReadings(text, mark)
-  if (other !== undefined) throw badTable(`${text} may mean ${exact} or ${other}`, 'Use --decimal point or --decimal comma.', line)
+  if (other !== undefined)
+    throw badTable(`${text} may mean ${exact} or ${other}`, 'Use --decimal point or --decimal comma.', line)
   const amount = parseDecimal(exact)
   if (amount !== undefined) return amount
-  if (!isSpreadsheetError(text) && !isTime(text)) throw badTable(`${quoted(text)} is not a number`, 'Check the row, --column and --decimal.', line)
-  throw badTable(`${quoted(text)} is not a number: a spreadsheet has replaced it`, 'Use the file as it was exported.', line)
+  if (!isSpreadsheetError(text) && !isTime(text))
+    throw badTable(`${quoted(text)} is not a number`, 'Check the row, --column and --decimal.', line)
+  throw badTable(
+    `${quoted(text)} is not a number: a spreadsheet has replaced it`,
+    'Use the file as it was exported.',
+    line,
+  )
 }
 
 export const READ_PARTS = 'If the meter was exchanged or the reading is faulty, read each part with --from and --until.'
@@ -68,7 +94,13 @@ export function differences(readings: readonly Value[]): Value[] {
  * running total is rounded, so the errors do not add up.
  * @throws EtalonError `cli/bad-table`
  */
-export function wattHoursOf(values: readonly Value[], unit: Unit, minutes: number, settings: Settings, notes: string[]): number[] {
+export function wattHoursOf(
+  values: readonly Value[],
+  unit: Unit,
+  minutes: number,
+  settings: Settings,
+  notes: string[],
+): number[] {
   const { round, factor = decimalOf(1) } = settings
   const perInterval = intervalMinutesOf(minutes) / minutes
   if (isPower(unit)) notes.push(`each value in ${unit} is taken as the mean power of its interval`)
@@ -82,10 +114,19 @@ export function wattHoursOf(values: readonly Value[], unit: Unit, minutes: numbe
     if ((i + 1) % perInterval !== 0) return []
     const divisor = 60n * tenTo(total.places)
     if (!round && total.unscaled % divisor !== 0n) {
-      throw badTable(`${text} ${unit} is not a whole number of Wh`, 'Use --round. The contract takes whole Wh.', line || undefined)
+      throw badTable(
+        `${text} ${unit} is not a whole number of Wh`,
+        'Use --round. The contract takes whole Wh.',
+        line || undefined,
+      )
     }
     const energy = divideRounded(total.unscaled, divisor, 'half-even') - before
-    if (energy > WATT_HOURS_MAX) throw badTable(`${text} ${unit} is more than 1 GWh`, 'Check --unit and --decimal.', line || undefined)
+    if (energy > WATT_HOURS_MAX)
+      throw badTable(
+        `${text} ${unit} is more than 1 GWh`,
+        'The contract takes no more for one interval. Check the value and its unit.',
+        line || undefined,
+      )
     before += energy
     return [Number(energy)]
   })

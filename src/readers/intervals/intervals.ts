@@ -17,7 +17,11 @@ import { type Direction, isRegisterText, LABELS, says } from './words.js'
 /** Interval data, and how they were understood. */
 export interface Intervals {
   /** The raw data of the algorithm `energy-1`: consecutive intervals without gaps. */
-  readonly energy: { readonly startMs: number; readonly intervalMinutes: 15 | 30 | 60; readonly energyWattHour: number[] }
+  readonly energy: {
+    readonly startMs: number
+    readonly intervalMinutes: 15 | 30 | 60
+    readonly energyWattHour: number[]
+  }
   /** Title of the column with the values, or the register of a series. */
   readonly column: string
   readonly unit: Unit
@@ -78,7 +82,8 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
     const why = `${quoted(ordered[0]?.time.text ?? '')} may be the start or the end of its interval`
     throw badTable(why, 'Use --times start or --times end.', ordered[0]?.line)
   }
-  if (stated === undefined) notes.push(`each time is taken as the ${edge} of its interval, so that the table begins at midnight`)
+  if (stated === undefined)
+    notes.push(`each time is taken as the ${edge} of its interval, so that the table begins at midnight`)
 
   const values = isRegister ? differences(read) : read
   if (direction === null) checkUndirected(values, rows, settings, notes)
@@ -93,9 +98,15 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
   }
 }
 
-function evidenceOf({ table, columns, describing }: Channel, rows: readonly TimedRow[], remarks: readonly Statement[]): Evidence {
+function evidenceOf(
+  { table, columns, describing }: Channel,
+  rows: readonly TimedRow[],
+  remarks: readonly Statement[],
+): Evidence {
   const { header, headerLine } = table
-  const suffixes = rows.flatMap(({ line, cells }) => columns.map((i) => ({ line, cells: [splitUnit(cells[i] ?? '').unit ?? ''] })))
+  const suffixes = rows.flatMap(({ line, cells }) =>
+    columns.map((i) => ({ line, cells: [splitUnit(cells[i] ?? '').unit ?? ''] })),
+  )
   // Some exports fill a column in their first row only, which may lie outside the period.
   const described = [...table.rows.slice(0, 1), ...rows]
   const said = describing.flatMap((i) => rowStatements(header, rows[0]?.cells[i] ? rows : described, [i]))
@@ -111,26 +122,50 @@ function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, 
   if (isPower(unit)) throw badTable(`a register cannot be in ${unit}`, ask, readings[0]?.line)
   const fall = firstFall(readings)
   if (fall !== undefined) {
-    throw badTable(`the register falls to ${fall.text}`, looksLikeRegister(readings, unit, minutes) ? READ_PARTS : `${READ_PARTS} ${ask}`, fall.line)
+    throw badTable(
+      `the register falls to ${fall.text}`,
+      looksLikeRegister(readings, unit, minutes) ? READ_PARTS : `${READ_PARTS} ${ask}`,
+      fall.line,
+    )
   }
   const next = rows.find(({ label }, i) => rows[i - 1]?.label === label && says(LABELS.meter, label))
-  if (next !== undefined) throw badTable(`the register continues with another meter, ${quoted(next.text)}`, READ_PARTS, next.line)
+  if (next !== undefined)
+    throw badTable(`the register continues with another meter, ${quoted(next.text)}`, READ_PARTS, next.line)
 }
 
 /** Refuses to add up what may be the readings of a register. */
 function refuseRegister(values: readonly Value[], unit: Unit, minutes: number, { rows, remarks }: Evidence): void {
   const fall = firstFall(values)
   // Exports of intervals name registers too, but their values fall.
-  const named = fall === undefined ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', ''))) : undefined
+  const named =
+    fall === undefined
+      ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', '')))
+      : undefined
   if (named === undefined && !looksLikeRegister(values, unit, minutes)) return
   const remedy = 'State their kind with --values, such as --values register.'
-  if (fall !== undefined) throw badTable(`the values look like readings of a register, but the register falls to ${fall.text}`, `${remedy} ${READ_PARTS}`, fall.line)
+  if (fall !== undefined)
+    throw badTable(
+      `the values look like readings of a register, but the register falls to ${fall.text}`,
+      `${remedy} ${READ_PARTS}`,
+      fall.line,
+    )
   const why = `the values never fall${named === undefined ? '' : ` and ${cited(named)}`}, so they may be readings of a register`
   throw badTable(why, remedy, values[0]?.line)
 }
 
-function checkUndirected(values: readonly Value[], rows: readonly TimedRow[], { zone }: Settings, notes: string[]): void {
-  const locals = rows.map(({ time: { local, offset } }) => (offset === undefined || zone === undefined ? local : local - offset + zone(local - offset)))
-  if (looksLikeSolar(values, locals)) throw badTable('the values may be consumption or feed-in: they follow the sun, and no direction is named', ASK_DIRECTION)
+function checkUndirected(
+  values: readonly Value[],
+  rows: readonly TimedRow[],
+  { zone }: Settings,
+  notes: string[],
+): void {
+  const locals = rows.map(({ time: { local, offset } }) =>
+    offset === undefined || zone === undefined ? local : local - offset + zone(local - offset),
+  )
+  if (looksLikeSolar(values, locals))
+    throw badTable(
+      'the values may be consumption or feed-in: they follow the sun, and no direction is named',
+      ASK_DIRECTION,
+    )
   notes.push('the file does not say whether this is consumption or feed-in; --direction states it')
 }

@@ -38,6 +38,15 @@ export function layoutOf(text: string): Layout {
     if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
   }
   if (rows.length === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
+  const second = remarks.find(
+    (row) =>
+      row.line > (rows[0]?.line ?? 0) &&
+      row.line < (rows.at(-1)?.line ?? 0) &&
+      filled(row) >= filled(top ?? row) &&
+      !row.cells[0]?.startsWith('#'),
+  )
+  if (second !== undefined)
+    throw badTable('a second table begins', 'Save each table as a file of its own.', second.line)
   if (top !== undefined && days === undefined) refuseShifted(top, rows)
   const width = rows.reduce((most, row) => Math.max(most, widthOf(row)), top === undefined ? 0 : widthOf(top))
   if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
@@ -59,15 +68,24 @@ const COLUMNS_MAX = 2_000
 function isRemark({ cells }: Row): boolean {
   const [first = ''] = cells
   if (/^\d/.test(first)) return false
-  return /^\p{L}.*:$/u.test(first) || !cells.some(isValue) || (/^(?:total|summe|gesamt|max|min)/i.test(first) && !cells.some(isTime))
+  return (
+    /^\p{L}.*:$/u.test(first) ||
+    !cells.some(isValue) ||
+    (/^(?:total|summe|gesamt|max|min)/i.test(first) && !cells.some(isTime))
+  )
 }
 
 /** Returns the row with the titles, and the rows next to it that continue them, such as one of units. */
 function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readonly parts: readonly Row[] } {
   const shapes = head.map(({ cells }) => cells.map((it) => (isAnyTime(it) ? 't' : isNumber(it) ? 'n' : ' ')).join(''))
-  const shape = mostCommon(shapes.filter((it) => it.replaceAll(' ', '').length > 1)) ?? mostCommon(shapes.filter((it) => it.trim())) ?? ''
+  const shape =
+    mostCommon(shapes.filter((it) => it.replaceAll(' ', '').length > 1)) ??
+    mostCommon(shapes.filter((it) => it.trim())) ??
+    ''
   const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
-  const first = shapes.findIndex((it) => it === shape || (/t/.test(it) && /n/.test(it) && timesOf(it) === timesOf(shape)))
+  const first = shapes.findIndex(
+    (it) => it === shape || (/t/.test(it) && /n/.test(it) && timesOf(it) === timesOf(shape)),
+  )
   const above = first < 0 ? head : head.slice(0, first)
   const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
   const namesTime = (row: Row): boolean =>
@@ -76,8 +94,13 @@ function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readon
     row.cells.some((it, i) => shape[i] === 't' && says(TIME, it) && !says(LABELS.zone, it))
   const nearest = above.findLast(isText)
   const named = above.findLast(namesTime)
-  const continues = (row: Row): boolean => isText(row) && row.cells.some((it) => unitIn(it) !== undefined || directionsIn(it).length > 0)
-  const top = named !== undefined && (nearest === undefined || (nearest.line <= named.line + 2 && widthOf(nearest) <= widthOf(named))) ? named : nearest
+  const continues = (row: Row): boolean =>
+    isText(row) && row.cells.some((it) => unitIn(it) !== undefined || directionsIn(it).length > 0)
+  const top =
+    named !== undefined &&
+    (nearest === undefined || (nearest.line <= named.line + 2 && widthOf(nearest) <= widthOf(named)))
+      ? named
+      : nearest
   if (top === undefined) return { top, parts: [] }
   const parts = above.filter((row) => row.line > top.line && continues(row))
   for (const row of above.slice(0, above.indexOf(top)).reverse()) {
@@ -106,25 +129,36 @@ function refuseShifted(top: Row, rows: readonly Row[]): void {
   const remarkAt = top.cells.findIndex((it) => says(LABELS.remark, it))
   const long = rows.find((row) => {
     const { cells } = row
-    const isFraction = (_: unknown, i: number): boolean => /^\d+$/.test(cells[i] ?? '') && /^-?\d+$/.test(cells[i - 1] ?? '')
+    const isFraction = (_: unknown, i: number): boolean =>
+      /^\d+$/.test(cells[i] ?? '') && /^-?\d+$/.test(cells[i - 1] ?? '')
     return widthOf(row) > width ? cells.slice(width).some(isValue) || cells.some(isFraction) : isFraction(row, remarkAt)
   })
   if (long !== undefined) {
     throw badTable(
-      widthOf(long) > width ? `the row is longer than the header (${widthOf(long)} cells, not ${width})` : 'a number seems to continue in the column of remarks',
+      widthOf(long) > width
+        ? `the row is longer than the header (${widthOf(long)} cells, not ${width})`
+        : 'a number seems to continue in the column of remarks',
       'Give every column a title. Put numbers that contain the separator in quotes, or export with semicolons.',
       long.line,
     )
   }
   const longest = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0)
-  if (top.cells.slice(longest).some((it) => unitIn(it) !== undefined || says(ENERGY, it) || directionsIn(it).length > 0)) {
+  if (
+    top.cells.slice(longest).some((it) => unitIn(it) !== undefined || says(ENERGY, it) || directionsIn(it).length > 0)
+  ) {
     throw badTable(
       `all rows are shorter than the header (${longest} cells, not ${width})`,
       'Remove the titles that have no column, and put titles that contain the separator in quotes.',
       rows[0]?.line,
     )
   }
-  const needed = mostCommon(rows.slice(0, HEAD_LINES_MAX).map(({ cells }) => cells.findLastIndex((it) => !isBlank(it) && isValue(it))).reverse()) ?? 0
+  const needed =
+    mostCommon(
+      rows
+        .slice(0, HEAD_LINES_MAX)
+        .map(({ cells }) => cells.findLastIndex((it) => !isBlank(it) && isValue(it)))
+        .reverse(),
+    ) ?? 0
   const cut = rows.find(({ cells }) => cells.length <= needed)
   if (cut !== undefined) throw badTable('the row is incomplete', 'Complete or remove the row.', cut.line)
 }

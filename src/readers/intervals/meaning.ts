@@ -24,29 +24,47 @@ const labelled = (all: readonly Statement[], ...roles: readonly RegExp[]): State
 /** Returns the unit that a text gives to the values. In `Limit: 30 kW`, it belongs to another number. */
 function unitStated({ label, text }: Statement): string | undefined {
   if (says(LABELS.unit, label)) return unitIn(text) ?? (/\d/.test(text) ? undefined : text)
-  if (says(LABELS.status, label) || /\d ?[km]?[wv]|[km]?wh?[\])]? -?[\d.,]+$|\bKW ?\d/i.test(text.replace(/\d\.\d+\.\d\b/, ''))) return undefined
+  if (
+    says(LABELS.status, label) ||
+    /\d ?[km]?[wv]|[km]?wh?[\])]? -?[\d.,]+$|\bKW ?\d/i.test(text.replace(/\d\.\d+\.\d\b/, ''))
+  )
+    return undefined
   const unit = unitIn(text)
   // A single W is also a status, and a part of an address.
-  return unit === undefined || /^(?:[km]w|wh|[km]var|m[3³])/i.test(unit) || /[[(]W[\])]|\bin W\b|watt/i.test(text) ? unit : undefined
+  return unit === undefined || /^(?:[km]w|wh|[km]var|m[3³])/i.test(unit) || /[[(]W[\])]|\bin W\b|watt/i.test(text)
+    ? unit
+    : undefined
 }
 
 /** @throws EtalonError `cli/bad-table` */
 export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefined): Unit {
-  const found = (all: readonly Statement[], read = unitStated): Statement[] => all.flatMap((it) => ({ ...it, text: read(it) ?? '' })).filter(({ text }) => text !== '')
+  const found = (all: readonly Statement[], read = unitStated): Statement[] =>
+    all.flatMap((it) => ({ ...it, text: read(it) ?? '' })).filter(({ text }) => text !== '')
   const firm = [...found(titles, ({ text }) => unitIn(text)), ...found([...rows, ...labelled(remarks, LABELS.unit)])]
   const stated = firm.length > 0 ? firm : found(remarks)
   const [first] = stated
   const unit = first === undefined ? given : unitNamed(first.text)
   for (const { line, text } of stated) {
     const own = unitNamed(text)
-    if (own === undefined) throw badTable(`the unit ${quoted(text)} is not known`, `Export the values in one of ${UNITS.join(', ')}, or check --column.`, line)
-    if (own !== unit) throw badTable(`the unit is ${own}, not ${unit} as in line ${first?.line}`, 'Find out which unit is right, and correct the file.', line)
+    if (own === undefined)
+      throw badTable(
+        `the unit ${quoted(text)} is not known`,
+        `Export the values in one of ${UNITS.join(', ')}, or check --column.`,
+        line,
+      )
+    if (own !== unit)
+      throw badTable(
+        `the unit is ${own}, not ${unit} as in line ${first?.line}`,
+        'Find out which unit is right, and correct the file.',
+        line,
+      )
     if (own !== (given ?? own)) throw badTable(`the unit is ${own}, not ${given}`, 'Leave out --unit.', line)
   }
   const kinds = [...titles, ...labelled([...rows, ...remarks], LABELS.kind)]
   const power = kinds.find(({ text }) => says(POWER, text) && !/energ|arbeit|usage|consum/i.test(text))
   if (unit !== undefined && (first !== undefined || power === undefined || isPower(unit))) return unit
-  if (unit !== undefined && power !== undefined) throw badTable(`${cited(power)}, which is a power and cannot be in ${unit}`, 'Check --unit.')
+  if (unit !== undefined && power !== undefined)
+    throw badTable(`${cited(power)}, which is a power and cannot be in ${unit}`, 'Check --unit.')
   throw badTable(
     `the column ${quoted(titles[0]?.text ?? '')} names no unit`,
     `Ask the issuer of the file for the unit, and state it with --unit: ${power === undefined ? 'Wh, kWh or MWh for energy, and ' : ''}W, kW or MW for mean power.`,
@@ -58,11 +76,16 @@ export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefi
 export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { factor }: Settings): void {
   const isActiveToo = (text: string): boolean => /\bac?tiv|wirk/i.test(text)
   const above = titles.some(({ text }) => unitIn(text) !== undefined) ? labelled(remarks, LABELS.kind) : remarks
-  const other = [...titles, ...rows, ...above].find(({ text }) => isNotActive(text) && !isActiveToo(text) && !/\d ?kva/i.test(text))
+  const other = [...titles, ...rows, ...above].find(
+    ({ text }) => isNotActive(text) && !isActiveToo(text) && !/\d ?kva/i.test(text),
+  )
   if (other !== undefined) throw badTable(`${cited(other)}, which is no active energy`, 'Export the active energy.')
-  const stated = labelled([...rows, ...remarks], LABELS.factor).find(({ text }) => /\d/.test(text) && !readingsOf(text).includes(1))
+  const stated = labelled([...rows, ...remarks], LABELS.factor).find(
+    ({ text }) => /\d/.test(text) && !readingsOf(text).includes(1),
+  )
   if (stated === undefined || factor !== undefined) return
-  const remedy = 'Ask the issuer of the file. State with --factor by what the values must still be multiplied, which may be 1.'
+  const remedy =
+    'Ask the issuer of the file. State with --factor by what the values must still be multiplied, which may be 1.'
   throw badTable(`the values may or may not include the factor ${quoted(stated.text)}`, remedy, stated.line)
 }
 
@@ -73,38 +96,57 @@ const OF_THE_FILE = /\w*(?:export|import|generated|generad|gerad|erzeugt|produce
  * Returns the direction, or `null` if neither the file nor an option states it.
  * @throws EtalonError `cli/bad-table`
  */
-export function directionOf({ titles, rows, remarks }: Evidence, { direction: given, column }: Settings): Direction | null {
+export function directionOf(
+  { titles, rows, remarks }: Evidence,
+  { direction: given, column }: Settings,
+): Direction | null {
   const firm = new Set([...titles, ...labelled([...rows, ...remarks], LABELS.direction, LABELS.kind)])
-  const isOfEnergy = (text: string): boolean => (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
+  const isOfEnergy = (text: string): boolean =>
+    (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
   const stated = [...titles, ...rows.filter(({ label }) => !says(LABELS.status, label)), ...remarks].flatMap((it) => {
     const isLoose = it.label === '' && !firm.has(it) && !isOfEnergy(it.text)
     return directionsIn(isLoose ? it.text.replace(OF_THE_FILE, '') : it.text).map((direction) => ({ it, direction }))
   })
-  const [imported, exported] = (['import', 'export'] as const).map((own) => stated.find(({ direction }) => direction === own)?.it)
+  const [imported, exported] = (['import', 'export'] as const).map(
+    (own) => stated.find(({ direction }) => direction === own)?.it,
+  )
   if (given !== undefined) {
     const against = stated.find(({ it, direction }) => direction !== given && firm.has(it))
     const isMixed = new Set(titles.map(({ text }) => directionsIn(text).join())).size > 1
     if (against === undefined || (imported !== undefined && exported !== undefined && !isMixed)) return given
-    throw badTable(`${cited(against.it)}, which is no ${DIRECTION_NAMES[given]}`, 'Check the file, --column and --direction.')
+    throw badTable(
+      `${cited(against.it)}, which is no ${DIRECTION_NAMES[given]}`,
+      'Check the file, --column and --direction.',
+    )
   }
   if (column !== undefined && titles.every(({ text }) => directionsIn(text).join() === 'export')) return 'export'
-  if (exported !== undefined && imported === undefined) {
-    throw badTable(`the values are feed-in and no consumption: ${cited(exported)}`, 'Use --direction export to read the feed-in.')
+  if (exported !== undefined && firm.has(exported) && imported === undefined) {
+    throw badTable(
+      `the values are feed-in and no consumption: ${cited(exported)}`,
+      'Use --direction export to read the feed-in.',
+    )
   }
   const unknown = labelled([...rows, ...remarks], LABELS.direction).find(({ text }) => directionsIn(text).length === 0)
-  if (exported === undefined && (unknown === undefined || imported !== undefined)) return imported === undefined ? null : 'import'
+  if (exported === undefined && (unknown === undefined || imported !== undefined))
+    return imported === undefined ? null : 'import'
   const sides = [...new Set([imported, exported ?? unknown])].flatMap((it) => (it === undefined ? [] : cited(it)))
   throw badTable(`the values may be consumption or feed-in: ${sides.join(', and ')}`, ASK_DIRECTION)
 }
 
-export const ASK_DIRECTION = 'Find out which they are, and state it with --direction: import for consumption, export for feed-in.'
+export const ASK_DIRECTION =
+  'Find out which they are, and state it with --direction: import for consumption, export for feed-in.'
 
 const ZONE = /\b(?:(?:UTC|GMT)(?: ?[+-][\d:]+)?(?=[.)\]]*$)|[A-Z][a-z]+\/[A-Z][\w/-]+)/
 const OF_THE_TIMES = /\btimes\b|time ?stamp|zeiten|zeitstempel|zeitangabe|horodat|tijden/
 
 /** Returns what the file says about its times, as in `All times in UTC` or `Timestamp: end of interval`. */
-export function clockOf(all: readonly Statement[], notes: string[]): { readonly zone: Zone | undefined; readonly edge: Edge | undefined } {
-  const about = all.filter(({ label, text }) => says(LABELS.zone, label) || (says(OF_THE_TIMES, text) && !/\d{4}/.test(text)))
+export function clockOf(
+  all: readonly Statement[],
+  notes: string[],
+): { readonly zone: Zone | undefined; readonly edge: Edge | undefined } {
+  const about = all.filter(
+    ({ label, text }) => says(LABELS.zone, label) || (says(OF_THE_TIMES, text) && !/\d{4}/.test(text)),
+  )
   const zones = about.flatMap((it) => {
     const zone = zoneNamed(ZONE.exec(it.text)?.[0] ?? '')
     return zone === undefined ? [] : [{ it, zone }]
@@ -113,5 +155,8 @@ export function clockOf(all: readonly Statement[], notes: string[]): { readonly 
   const [only] = zones.length === 1 ? zones : []
   if (only !== undefined) notes.push(`the time zone is that of the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')
-  return { zone: only?.zone, edge: START.test(words) === END.test(words) ? undefined : END.test(words) ? 'end' : 'start' }
+  return {
+    zone: only?.zone,
+    edge: START.test(words) === END.test(words) ? undefined : END.test(words) ? 'end' : 'start',
+  }
 }

@@ -33,13 +33,16 @@ export function numberedTimes(
   const lastOfDay = new Map<number | undefined, number>()
   const numbers = rows.map(({ cells, line }, i) => {
     const number = numberIn(cells[index])
-    if (number === undefined) throw badTable(`${quoted(cells[index] ?? '')} is not the number of an interval`, 'Correct the row.', line)
+    if (number === undefined)
+      throw badTable(`${quoted(cells[index] ?? '')} is not the number of an interval`, 'Correct the row.', line)
     lastOfDay.set(days[i]?.local, Math.max(number, lastOfDay.get(days[i]?.local) ?? 0))
     return number
   })
   const highest = numbers.reduce((a, b) => Math.max(a, b))
-  const perHour = says(HOUR, title) && highest <= 25 ? 1 : [1, 2, 4, 12].find((it) => highest >= 23 * it && highest <= 25 * it)
-  if (perHour === undefined) throw badTable(`the numbers in ${quoted(title)} do not cover a day`, 'Export whole days.', rows[0]?.line)
+  const perHour =
+    says(HOUR, title) && highest <= 25 ? 1 : [1, 2, 4, 12].find((it) => highest >= 23 * it && highest <= 25 * it)
+  if (perHour === undefined)
+    throw badTable(`the numbers in ${quoted(title)} do not cover a day`, 'Export whole days.', rows[0]?.line)
   const stepMs = 3_600_000 / perHour
   let countsFromOne = highest >= 24 * perHour
   const times = days.map(({ text, local, offset }, i): Stamp => {
@@ -47,7 +50,8 @@ export function numberedTimes(
     const byClock = { text: `${text} ${numbers[i]}`, local: local + sinceMs, offset }
     if (zone === undefined || offset !== undefined) return byClock
     const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
-    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || numbers.includes(0)) return byClock
+    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || numbers.includes(0))
+      return byClock
     // On a day on which clocks change, the intervals are counted through, to 23 or 25 hours.
     countsFromOne = true
     return { ...byClock, local: start + sinceMs + zone(start + sinceMs), offset: zone(start + sinceMs) }

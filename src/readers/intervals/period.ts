@@ -7,17 +7,29 @@ import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type Ti
 /** The rows between `--from` and `--until`, as consecutive intervals that one result can cover. */
 
 /** @param edge `reading` for a register, which has one row more than it has intervals */
-export function rowsInPeriod(all: readonly TimedRow[], edge: Edge | 'reading', minutes: number, { from, until }: Settings): TimedRow[] {
+export function rowsInPeriod(
+  all: readonly TimedRow[],
+  edge: Edge | 'reading',
+  minutes: number,
+  { from, until }: Settings,
+): TimedRow[] {
   const shift = edge === 'end' ? minutes * MINUTE_MS : 0
   const end = (until ?? Number.POSITIVE_INFINITY) + (edge === 'reading' ? minutes * MINUTE_MS : 0)
   return all.filter(({ time }) => time.local - shift >= (from ?? Number.NEGATIVE_INFINITY) && time.local - shift < end)
 }
 
 /** Checks that the rows follow each other, and returns the start of the first interval. @throws EtalonError `cli/bad-table` */
-export function startOf(rows: readonly TimedRow[], edge: Edge | 'reading', minutes: number, { zone, from, until }: Settings, notes: string[]): number {
+export function startOf(
+  rows: readonly TimedRow[],
+  edge: Edge | 'reading',
+  minutes: number,
+  { zone, from, until }: Settings,
+  notes: string[],
+): number {
   const [first, ...others] = rows
   const steps = rows.length - (edge === 'reading' ? 1 : 0)
-  if (first === undefined || steps === 0) throw badTable('the table has no interval in the period', 'Check the file, --from and --until.')
+  if (first === undefined || steps === 0)
+    throw badTable('the table has no interval in the period', 'Check the file, --from and --until.')
   const stepMs = minutes * MINUTE_MS
   const shift = edge === 'end' ? stepMs : 0
   refuseCount(steps, minutes, rows.at((INTERVALS_MAX * intervalMinutesOf(minutes)) / minutes - steps)?.line)
@@ -48,13 +60,14 @@ export function refusePartial(startMs: number, steps: number, minutes: number): 
 /** Refuses a table that has the same times for several meters or kinds, and names the column that tells them apart. */
 export function refuseSeveral(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))
-  // The hour that clocks repeat is a small part of a day.
-  if (firsts.size > rows.length * 0.9) return
   const repeated = rows.filter((row) => firsts.get(row.time.text) !== row)
+  // Clocks repeat one hour in a year.
+  if (new Set(repeated.map(({ time }) => Math.floor(time.local / 3_600_000) % 24)).size <= 2) return
   for (const [i, title] of header.entries()) {
-    if (values.includes(i) || repeated.some(({ time, cells }) => firsts.get(time.text)?.cells[i] === cells[i])) continue
+    const apart = repeated.filter(({ time, cells }) => firsts.get(time.text)?.cells[i] !== cells[i])
+    if (values.includes(i) || apart.length < repeated.length * 0.9) continue
     const texts = [...new Set(rows.map(({ cells }) => cells[i] ?? ''))]
-    if (texts.length * 3 > rows.length || firsts.size < 13) continue
+    if (texts.length * 3 > rows.length) continue
     const why = `the times are repeated, because the column ${quoted(title)} has ${titleList(texts.slice(0, 10))}`
     throw badTable(why, `Choose the rows of one of them with --where ${i + 1}=TEXT.`, repeated[0]?.line)
   }

@@ -28,27 +28,44 @@ export async function seriesIntervals(text: string, genesis: Genesis, options: I
   const [fromMs, toMs] = [settings.from, settings.until].map((local) => {
     const [instant, second] = local === undefined || zone === undefined ? [] : instantsOf(local, zone, false)
     if (local === undefined || (instant !== undefined && second === undefined)) return instant
-    throw usage('--from and --until need a zone in which each of them occurs once', 'Use --zone with a name or an offset.')
+    throw usage(
+      '--from and --until need a zone in which each of them occurs once',
+      'Use --zone with a name or an offset.',
+    )
   })
   const register = column ?? (wanted === 'export' ? '2.8.0' : undefined)
   const verdict = await readSeries(new LightClient(genesis, nativeSuite), nativeSuite, text, { fromMs, toMs, register })
   const { energy } = verdict
   const findings = [...new Set(verdict.findings.map(({ code }) => code))].join(', ')
-  if (!verdict.complete) throw badTable(`the series is ${verdict.valid ? 'incomplete' : 'not valid'}: ${findings}`, VERIFY)
-  if (energy === null) throw badTable(`no single register fits; the series has ${verdict.registers.map((it) => it.register).join(', ') || 'none'}`, 'Choose one with --column.')
+  if (!verdict.complete)
+    throw badTable(`the series is ${verdict.valid ? 'incomplete' : 'not valid'}: ${findings}`, VERIFY)
+  if (energy === null)
+    throw badTable(
+      `no single register fits; the series has ${verdict.registers.map((it) => it.register).join(', ') || 'none'}`,
+      'Choose one with --column.',
+    )
   if (energy.basis === 'transactions') throw badTable('the series has transactions, and no intervals', VERIFY)
-  if (energy.first === null) throw badTable(`the series does not decide the energy: ${energy.undecided ?? 'it has no interval'}`, VERIFY)
+  if (energy.first === null)
+    throw badTable(`the series does not decide the energy: ${energy.undecided ?? 'it has no interval'}`, VERIFY)
   const [direction = wanted ?? null] = directionsIn(energy.register)
   if (direction !== null && direction !== (wanted ?? (column === undefined ? 'import' : direction))) {
-    throw badTable(`the register ${energy.register} has ${DIRECTION_NAMES[direction]}`, `Use --direction ${direction} to read it.`)
+    throw badTable(
+      `the register ${energy.register} has ${DIRECTION_NAMES[direction]}`,
+      `Use --direction ${direction} to read it.`,
+    )
   }
   const startMs = energy.first.timeMs
   const minutes = ((energy.steps[0]?.[0] ?? 0) - startMs) / MINUTE_MS
-  const off = energy.steps.find(([timeMs], i) => !STEP_MINUTES.includes(minutes) || timeMs !== startMs + (i + 1) * minutes * MINUTE_MS)
-  if (off !== undefined) throw badTable(`the reading of ${isoTime(off[0])} does not end a regular interval of at most an hour`, VERIFY)
+  const off = energy.steps.find(
+    ([timeMs], i) => !STEP_MINUTES.includes(minutes) || timeMs !== startMs + (i + 1) * minutes * MINUTE_MS,
+  )
+  if (off !== undefined)
+    throw badTable(`the reading of ${isoTime(off[0])} does not end a regular interval of at most an hour`, VERIFY)
   refuseCount(energy.steps.length, minutes)
   refusePartial(startMs, energy.steps.length, minutes)
-  const notes = [`the series of ${verdict.instrument} is valid and complete${findings && `, with the findings ${findings}`}`]
+  const notes = [
+    `the series of ${verdict.instrument} is valid and complete${findings && `, with the findings ${findings}`}`,
+  ]
   const values = energy.steps.map(([, kWh]) => ({ line: 0, text: kWh, amount: parseDecimal(kWh) ?? decimalOf(0) }))
   const energyWattHour = wattHoursOf(values, 'kWh', minutes, settings, notes)
   return {

@@ -37,7 +37,7 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
 export function looksLikeSolar(values: readonly Value[], locals: readonly number[]): boolean {
   const numbers = kilosOf(values, 'kWh')
   const between = (from: number, to: number): number[] =>
-    numbers.filter((_, i) => ((((locals[i] ?? 0) % DAY_MS) / 3_600_000 + 24 - from) % 24) < (to + 24 - from) % 24)
+    numbers.filter((_, i) => (((locals[i] ?? 0) % DAY_MS) / 3_600_000 + 24 - from) % 24 < (to + 24 - from) % 24)
   const [night, noon] = [between(22, 4), between(10, 15)]
   const isLit = noon.filter((it) => it > 0).length > noon.length * 0.8 && new Set(noon).size > 2
   return isLit && night.length >= 4 && night.every((it) => it === 0)
@@ -50,7 +50,13 @@ const JUMP = { times: 20, notedKw: 30, refusedKw: 400 } as const
  * Looks for single energies far above all others: an exchanged meter, a lost decimal mark, or a code such as 99999.
  * @throws EtalonError `cli/bad-table`
  */
-export function checkJumps(values: readonly Value[], unit: Unit, minutes: number, mayRefuse: boolean, notes: string[]): void {
+export function checkJumps(
+  values: readonly Value[],
+  unit: Unit,
+  minutes: number,
+  mayRefuse: boolean,
+  notes: string[],
+): void {
   const powers = kilosOf(values, unit).map((it) => (isPower(unit) ? it : (it * 60) / minutes))
   const highest = powers.toSorted((a, b) => b - a).slice(0, 2 + Math.floor(powers.length / 20))
   const power = highest.find((it, i) => it > JUMP.notedKw && it > JUMP.times * (highest[i + 1] ?? it))
@@ -58,5 +64,10 @@ export function checkJumps(values: readonly Value[], unit: Unit, minutes: number
   if (power === undefined || jump === undefined) return
   const why = `the jump of ${jump.text} ${unit} in one interval is more than ${JUMP.times} times the others`
   if (!mayRefuse || power <= JUMP.refusedKw) notes.push(`line ${jump.line}: ${why}`)
-  else throw badTable(why, 'Check the value. If the meter was exchanged, read each part with --from and --until.', jump.line)
+  else
+    throw badTable(
+      why,
+      'Check the value. If the meter was exchanged, read each part with --from and --until.',
+      jump.line,
+    )
 }

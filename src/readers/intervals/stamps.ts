@@ -60,7 +60,8 @@ function isRange(cell: string): boolean {
   return !/\dT\d/.test(from) && length > 0 && length <= 3_600_000
 }
 
-const offsetOfTitle = (title: string): number | undefined => offsetIn(/(?<![a-z])(?:UTC|GMT)(?: ?[+-][\d:]+)?(?![a-z])/i.exec(title.replace('−', '-'))?.[0] ?? '')
+const offsetOfTitle = (title: string): number | undefined =>
+  offsetIn(/(?<![a-z])(?:UTC|GMT)(?: ?[+-][\d:]+)?(?![a-z])/i.exec(title.replace('−', '-'))?.[0] ?? '')
 
 function columnsOf(table: Table): Column[] {
   const { header, rows } = table
@@ -68,19 +69,37 @@ function columnsOf(table: Table): Column[] {
   const found = header.flatMap((title, index) => {
     const written = sample.map((row) => row.cells[index] ?? '')
     // The number of a meter or a reading may look like a time.
-    const isCoded = written.some(isCodedTime) && (says(TIME, title) || (index === 0 && new Set(written).size > 2)) && unitIn(title) === undefined
+    const isCoded =
+      written.some(isCodedTime) &&
+      (says(TIME, title) || (index === 0 && new Set(written).size > 2)) &&
+      unitIn(title) === undefined
     const cells = isCoded ? written.map(decodedTime) : written
     const hasRanges = cells.filter(isRange).length * 2 > cells.length
     const starts = hasRanges ? cells.map((cell) => partOf(cell, 1)) : cells
     const kinds = starts.map(kindOf)
     const kind = (['moment', 'date', 'clock'] as const).find((it) => kinds.includes(it))
     // A spreadsheet turns single numbers into dates.
-    if (kind === undefined || kinds.filter((it) => it !== undefined).length * 2 < cells.filter((it) => it !== '').length) return []
+    if (
+      kind === undefined ||
+      kinds.filter((it) => it !== undefined).length * 2 < cells.filter((it) => it !== '').length
+    )
+      return []
     const plain = plainTitle(title)
     const edge = hasRanges || START.test(plain) ? 'start' : END.test(plain) ? 'end' : undefined
     const offset = offsetOfTitle(title)
     const isMidnight = starts.every((cell) => /[T ]0?0:00(?::00)?$/.test(cell))
-    return [{ index, kind, edge, isRange: hasRanges, varies: rows.some((row) => row.cells[index] !== written[0]), isCoded, offset, isMidnight } as const]
+    return [
+      {
+        index,
+        kind,
+        edge,
+        isRange: hasRanges,
+        varies: rows.some((row) => row.cells[index] !== written[0]),
+        isCoded,
+        offset,
+        isMidnight,
+      } as const,
+    ]
   })
   // Spreadsheets add 00:00 to a date, although the time of day has its own column.
   const hasClock = found.some(({ kind }) => kind === 'clock') || numberedColumn(table) >= 0
@@ -110,8 +129,12 @@ function choose(table: Table, all: readonly Column[], named: string | undefined)
   const [start, end] = [only(['start', undefined]), only(['end'])]
   if (start !== undefined) return [start, start.isRange ? start : end]
   if (end !== undefined) return [end, undefined]
-  const remedy = 'Export intervals of 15, 30 or 60 minutes with times such as 2026-03-01 00:15.'
-  throw badTable('no column has a time of day', remedy, table.rows[0]?.line)
+  throw noTimes(table)
+}
+
+function noTimes(table: Table): Error {
+  const remedy = 'Export intervals of 5, 15, 30 or 60 minutes with times such as 2026-03-01 00:15.'
+  return badTable('no column has a time of day', remedy, table.rows[0]?.line)
 }
 
 const OTHER_COLUMN = 'Choose the column with --time-column.'
@@ -121,10 +144,15 @@ export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): 
   return items.some(isBetter) ? items.filter(isBetter) : items
 }
 
-/** Returns the indexes of all columns that have dates or times. */
-export const timeColumnsOf = (table: Table): number[] => [...columnsOf(table).map(({ index }) => index), numberedColumn(table)]
+/** Returns the indexes of all columns that have dates or times. @throws EtalonError `cli/bad-table` */
+export function timeColumnsOf(table: Table): number[] {
+  const [all, numbered] = [columnsOf(table), numberedColumn(table)]
+  if (numbered < 0 && all.every(({ kind }) => kind === 'date')) throw noTimes(table)
+  return [...all.map(({ index }) => index), numbered]
+}
 
-const cellOf = ({ cells }: Row, { index, isCoded }: Column): string => (isCoded ? decodedTime(cells[index] ?? '') : (cells[index] ?? ''))
+const cellOf = ({ cells }: Row, { index, isCoded }: Column): string =>
+  isCoded ? decodedTime(cells[index] ?? '') : (cells[index] ?? '')
 
 function numberedStamps(table: Table, date: Column, index: number, { order, zone }: Settings): Stamps {
   const texts = table.rows.map((row) => cellOf(row, date))
@@ -142,8 +170,12 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
   const all = columnsOf(table)
   const dates = all.filter(({ kind }) => kind === 'date')
   const numbered = numberedColumn(table)
-  const isNumbered = named === undefined ? all.every((it) => it.kind === 'date' || !it.varies) : columnNamed(table.header, named) === numbered
-  if (isNumbered && numbered >= 0) return numberedStamps(table, dateColumn(table, dates, { index: numbered, edge: undefined }), numbered, settings)
+  const isNumbered =
+    named === undefined
+      ? all.every((it) => it.kind === 'date' || !it.varies)
+      : columnNamed(table.header, named) === numbered
+  if (isNumbered && numbered >= 0)
+    return numberedStamps(table, dateColumn(table, dates, { index: numbered, edge: undefined }), numbered, settings)
   const [main, end] = choose(table, all, named)
   const isUnix = main.isCoded && isUnixTime(table.rows[0]?.cells[main.index] ?? '')
   const date = main.kind === 'clock' ? dateColumn(table, dates, main) : undefined
@@ -157,7 +189,8 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
   const settled = order ?? orderOf(table.rows, texts)
   const rows = table.rows.map((row, i) => {
     const read = stampOf(texts[i] ?? '', settled, main.offset ?? date?.offset, row.line)
-    const time = isUnix && zone !== undefined ? { ...read, local: read.local + zone(read.local), offset: zone(read.local) } : read
+    const time =
+      isUnix && zone !== undefined ? { ...read, local: read.local + zone(read.local), offset: zone(read.local) } : read
     if (end === undefined) return { line: row.line, cells: row.cells, time, end }
     const text = textOf(row, end, 3, endDate)
     return {
@@ -168,7 +201,9 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
     }
   })
   const columns = [...new Set([date, main, endDate, end])].flatMap((it) => it?.index ?? [])
-  const edge = main.edge ?? (texts.some((it) => /[T ]24:00/.test(it)) && !texts.some((it) => /[T ]0?0:00/.test(it)) ? 'end' : undefined)
+  const edge =
+    main.edge ??
+    (texts.some((it) => /[T ]24:00/.test(it)) && !texts.some((it) => /[T ]0?0:00/.test(it)) ? 'end' : undefined)
   return { rows, columns, edge: end === undefined ? edge : 'start', isUnix }
 }
 

@@ -27,9 +27,14 @@ export function remarkStatements({ remarks }: Layout): Statement[] {
   const statements = remarks.flatMap((row, at): Statement[] => {
     const { line } = row
     if (isLabels(row, remarks[at + 1])) return []
-    if (isLabels(remarks[at - 1], row)) return row.cells.map((text, i) => ({ line, label: remarks[at - 1]?.cells[i] ?? '', text }))
-    const cells = row.cells.flatMap((it) => it.replace(/^#+ */, '').split(/(?<=[\p{L})\]]) ?[:=] */u)).filter((it) => it !== '')
-    const pairs = cells.flatMap((label, i) => (isLabel(label) && i + 1 < cells.length ? [{ line, label, text: cells[i + 1] ?? '' }] : []))
+    if (isLabels(remarks[at - 1], row))
+      return row.cells.map((text, i) => ({ line, label: remarks[at - 1]?.cells[i] ?? '', text }))
+    const cells = row.cells
+      .flatMap((it) => it.replace(/^#+ */, '').split(/(?<=[\p{L})\]]) ?[:=] */u))
+      .filter((it) => it !== '')
+    const pairs = cells.flatMap((label, i) =>
+      isLabel(label) && i + 1 < cells.length ? [{ line, label, text: cells[i + 1] ?? '' }] : [],
+    )
     const rest = cells.filter((it) => !pairs.some(({ label, text }) => it === label || it === text))
     return [...pairs, { line, label: '', text: rest.join(' ') }]
   })
@@ -60,7 +65,11 @@ export function describingColumns({ header, rows }: Layout, value: number): numb
 }
 
 /** Returns each text of some columns once, with the line on which it first occurs. */
-export function rowStatements(header: readonly string[], rows: readonly Row[], columns: readonly number[]): Statement[] {
+export function rowStatements(
+  header: readonly string[],
+  rows: readonly Row[],
+  columns: readonly number[],
+): Statement[] {
   return columns.flatMap((i) => {
     const lines = new Map(rows.toReversed().map(({ cells, line }) => [cells[i] ?? '', line]))
     const all = [...lines].map(([text, line]) => ({ line, label: header[i] ?? '', text }))

@@ -14,7 +14,11 @@ export interface MarkedValues {
 }
 
 const WORST_FIRST = ['missing', 'substitute', 'measured', 'unknown'] as const
-const MARKS = { missing: 'marked as missing or faulty', substitute: 'marked as substitute or estimated', unknown: 'of an unknown status' } as const
+const MARKS = {
+  missing: 'marked as missing or faulty',
+  substitute: 'marked as substitute or estimated',
+  unknown: 'of an unknown status',
+} as const
 
 /** Returns the reader of a column of statuses, of flags such as "Estimated", or of any other text. */
 function readerOf(title: string): (cell: string) => Status | undefined {
@@ -32,17 +36,28 @@ function readerOf(title: string): (cell: string) => Status | undefined {
 }
 
 /** Counts the marked values, and adds a note for each status. */
-export function markedValues(header: readonly string[], rows: readonly Row[], columns: readonly number[], notes: string[]): MarkedValues[] {
+export function markedValues(
+  header: readonly string[],
+  rows: readonly Row[],
+  columns: readonly number[],
+  notes: string[],
+): MarkedValues[] {
   const readers = columns.map((index) => ({ index, read: readerOf(header[index] ?? '') }))
   const marks = rows.flatMap(({ line, cells }) => {
-    const own = readers.map(({ index, read }) => ({ line, text: cells[index] ?? '', reason: read(cells[index] ?? '') ?? '' }))
+    const own = readers.map(({ index, read }) => ({
+      line,
+      text: cells[index] ?? '',
+      reason: read(cells[index] ?? '') ?? '',
+    }))
     return WORST_FIRST.flatMap((status) => own.filter(({ reason }) => reason === status)).slice(0, 1)
   })
   return (['substitute', 'missing', 'unknown'] as const).flatMap((status) => {
     const own = marks.filter(({ reason }) => reason === status)
     return byReason(own).map(({ count, lines }) => {
       const texts = titleList([...new Set(own.map(({ text }) => text))].slice(0, 5))
-      notes.push(`the energy includes ${count} ${count === 1 ? 'value' : 'values'} ${MARKS[status]} (${texts}), first in line ${lines[0]}`)
+      notes.push(
+        `the energy includes ${count} ${count === 1 ? 'value' : 'values'} ${MARKS[status]} (${texts}), first in line ${lines[0]}`,
+      )
       return { status, count, lines }
     })
   })

@@ -59,7 +59,12 @@ export function stepOf(rows: readonly TimedRow[]): number {
  * Exports cover whole days, so the first and last times show which edge they mark. Times in UTC may cover the days of
  * the zone. Unix times may cover those of the zone or of UTC, so the two must not disagree.
  */
-export function edgeOf(rows: readonly TimedRow[], stepMs: number, zone: Zone | undefined, isUnix: boolean): Edge | undefined {
+export function edgeOf(
+  rows: readonly TimedRow[],
+  stepMs: number,
+  zone: Zone | undefined,
+  isUnix: boolean,
+): Edge | undefined {
   const by = (clock: (time: Stamp) => number): Edge | undefined => {
     const [first, last] = [rows[0], rows.at(-1)].map((row) => row && clock(row.time) % DAY_MS)
     if (first === 0 && (rows.length === 1 || last !== 0)) return 'start'

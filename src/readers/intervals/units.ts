@@ -4,13 +4,22 @@
 export type Unit = 'Wh' | 'kWh' | 'MWh' | 'W' | 'kW' | 'MW'
 
 /** Watts or watt hours in each unit. */
-export const FACTORS: Readonly<Record<Unit, number>> = { Wh: 1, kWh: 1_000, MWh: 1_000_000, W: 1, kW: 1_000, MW: 1_000_000 }
+export const FACTORS: Readonly<Record<Unit, number>> = {
+  Wh: 1,
+  kWh: 1_000,
+  MWh: 1_000_000,
+  W: 1,
+  kW: 1_000,
+  MW: 1_000_000,
+}
 export const UNITS = Object.keys(FACTORS) as readonly Unit[]
 
 export const isPower = (unit: Unit): boolean => !unit.endsWith('h')
 
-const ANY_UNIT = /(?<![\p{L}\d])(?:[kmg]?(?:wh?|varh?|vah?)|therms?|ccf|m3|m³|gal|[mg]j)(?![\p{L}\d])(?:\/[\p{L}\d²]+)?|(?<=[[(])(?:k?[av]|hz|°[cf]|%|l)(?=[\])])/iu
-const FACTOR = /(?:[x×*/] ?|[[(]|\bin )(?:10{1,9}|1[.,]000|0[.,]0{0,9}1)(?![\d.,])(?! ?min)|(?<![\w.,])(?:10{2,9}|1[.,]000|0[.,]0{0,9}1) ?[km]?w|\b(?:kilo|mega|milli)\b/i
+const ANY_UNIT =
+  /(?<![\p{L}\d])(?:[kmg]?(?:wh?|varh?|vah?)|therms?|ccf|m3|m³|gal|[mg]j)(?![\p{L}\d])(?:\/[\p{L}\d²]+)?|(?<=[[(])(?:k?[av]|hz|°[cf]|%|l)(?=[\])])/iu
+const FACTOR =
+  /(?:[x×*/] ?|[[(]|\bin )(?:10{1,9}|1[.,]000|0[.,]0{0,9}1)(?![\d.,])(?! ?min)|(?<![\w.,])(?:10{2,9}|1[.,]000|0[.,]0{0,9}1) ?[km]?w|\b(?:kilo|mega|milli)\b/i
 const PRICE = /(?:[$€£¢]|\b(?:ct|cent|eur|usd|chf|rp|p|g|kg)) ?\/ ?[km]wh/gi
 const PREFIXES: Readonly<Record<string, string>> = { kilo: 'k', mega: 'M', milli: 'm' }
 
@@ -19,7 +28,8 @@ const withSymbols = (text: string): string =>
   text
     .replace(
       /(?<!\p{L})(kilo|mega|milli)?[ -]?watts?([ _-]?(?:hours?|stunden?|heures?|horas?|uur))?(?!\p{L})/giu,
-      (_, prefix: string | undefined, hours: string | undefined) => ` ${PREFIXES[prefix?.toLowerCase() ?? ''] ?? ''}W${hours ? 'h' : ''}`,
+      (_, prefix: string | undefined, hours: string | undefined) =>
+        ` ${PREFIXES[prefix?.toLowerCase() ?? ''] ?? ''}W${hours ? 'h' : ''}`,
     )
     .replace(/(?<!\p{L})(?:([kmg])[\s_.-])?([kmg]?w)(?:[\s_.·*-]?(h))?(?!\p{L})/giu, '$1$2$3')
     .replace(/(?<=w)h ?\/ ?h\b|(?<=wh) ?\/ ?(?:\d+ ?min|hh\b|interval+)/gi, '')

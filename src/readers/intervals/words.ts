@@ -11,15 +11,21 @@ const anyOf = (list: string): RegExp =>
 
 export const says = (words: RegExp, text: string): boolean => words.test(plainTitle(text))
 
-export const START = anyOf(`start begin anfang debut inizio <(?:from|von|ab|inicio|inicial|desde|van|fra|fran|dal|dalle|od)> ^de$ alku`)
-export const END = anyOf(`ende> ^end[zdt] <eind <slut loppu <(?:end|ending|to|until|bis|fim|fin|fine|final|ate|termino|hasta|tot|till?)>`)
+export const START = anyOf(
+  `start begin anfang debut inizio <(?:from|von|ab|inicio|inicial|desde|van|fra|fran|dal|dalle|od)> ^de$ alku`,
+)
+export const END = anyOf(
+  `ende> ^end[zdt] <eind <slut loppu <(?:end|ending|to|until|bis|fim|fin|fine|final|ate|termino|hasta|tot|till?)>`,
+)
 export const HOUR = anyOf('<(?:hour|hr|he|hora|ora|heure|stunde|uur|time|timme|tunti|godzina)>')
 export const TIME = anyOf(`${START.source} ${END.source} ${HOUR.source}
   time zeit tijd <tid <dat[aeou] datum date> horodat fecha <(?:day|tag|dia|jour|giorno|dag|ts|utc)> period interval epoch unix aika czas`)
 
-const IMPORT = anyOf(`usage <used> consum consom verbrauch bezug bezogen entnahme import(?!e>|o>) deliver offtake afname verbruik
+const IMPORT =
+  anyOf(`usage <used> consum consom verbrauch bezug bezogen entnahme import(?!e>|o>) deliver offtake afname verbruik
   levering soutir prelev preliev forbru[gk] kulutus pobor pobran zuzycie odber spotreb purchas`)
-const EXPORT = anyOf(`export feed <fed> einspeis eingespeis rue?ckspeis lieferung abgabe erzeug ertrag ue?berschuss gener(?:at|ac|ad)
+const EXPORT =
+  anyOf(`export feed <fed> einspeis eingespeis rue?ckspeis lieferung abgabe erzeug (?<!v|ue?b)ertrag ue?berschuss gener(?:at|ac|ad)
   solar <pv> photovolt fotovolt receiv inje[ckt] inyec gerac gerad produ(?:c[ei]|[ck]ti|[ck][acs]|z|it) prodott yield surplus excess
   exced vertid immess immiss cedut terug_?(?:ge)?lever invoed opwek opgewekt return <sold> inn?mat tuotan myynti oddan vyrob dodavk
   outflow outgoing reverse`)
@@ -47,24 +53,31 @@ export function directionsIn(text: string): Direction[] {
 }
 
 export const POWER = anyOf('leistung> <power> potencia potenza puissance vermogen <effekt> <demand>')
-export const ENERGY = anyOf(`energ arbeit lastgang
+export const ENERGY = anyOf(`energ electri arbeit lastgang
   <(?:value|wert|messwert|valor|valore|valeur|waarde|menge|mængde|quantity|volume?|reading)>`)
 
-const NOT_ACTIVE = anyOf('rea[ckt]?ti[vfe] blind(?!e) scheinl scheina ap?parent indu[ck]ti [ck]apa[cz]iti <[km]?va(?:r|rh|h)>')
+const NOT_ACTIVE = anyOf(
+  'rea[ckt]?ti[vfe] blind(?!e) scheinl scheina ap?parent indu[ck]ti [ck]apa[cz]iti <[km]?va(?:r|rh|h)>',
+)
 /** Returns whether a text names a quantity other than active energy or power. */
-export const isNotActive = (text: string): boolean => says(NOT_ACTIVE, text) || ((obisIn(text)[0] ?? 0) > 2 && (obisIn(text)[0] ?? 0) < 15)
+export const isNotActive = (text: string): boolean =>
+  says(NOT_ACTIVE, text) || ((obisIn(text)[0] ?? 0) > 2 && (obisIn(text)[0] ?? 0) < 15)
 
 /** Titles of numbers that are no metered energy, even beside its unit. */
-export const NOT_METERED = anyOf(`cost price kosten preis preco precio prix prijs custo [$€£] forecast prognos vorjahr <co2>
+export const NOT_METERED =
+  anyOf(`cost price kosten preis preco precio prix prijs custo [$€£] forecast prognos vorjahr <co2>
   eigenverbrauch self_?consum auto_?cons <(?:eur|usd|brl|max\\w*|peak|demand|status)>`)
 
-const REGISTER = anyOf(`za?e?hlerstand meterstand <stand> (?:meter|register)_read <register> cumul kumul leitura lectura lettura
+const REGISTER =
+  anyOf(`za?e?hlerstand meterstand <stand> (?:meter|register)_read <register> cumul kumul leitura lectura lettura
   <index> <counter> lifetime`)
 export const isRegisterText = (text: string): boolean => says(REGISTER, text) || obisIn(text)[1] === 8
 
 /** Titles of columns, and labels above the header, by what their values tell. */
 export const LABELS = {
-  unit: anyOf('^(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^uom$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost'),
+  unit: anyOf(
+    '^(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^uom$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost',
+  ),
   direction: anyOf('direction richtung richting retning riktning <sens> sentido direzione <flow>'),
   kind: anyOf('<typ type> tipo art> register obis kennzahl channel kanal grandeur quantity messgro'),
   factor: anyOf('^(?:meter_|ct_|scal\\w+_|wandler|zahler)?(?:fa[ck]?tor|facteur|multipli\\w+|[ck]onstante?|ratio)$'),
@@ -72,7 +85,9 @@ export const LABELS = {
   zone: anyOf('time_?zone zeitzone tijdzone fuseau <fuso> zona_hor ^tz$'),
   meter: anyOf('^(?:meter|za?e?hler|gerate?|compteur|contador|medidor|device)_?(?:id|no|nr|num\\w+)?$ seri[ae]'),
   remark: anyOf('^notes?$ remark comment bemerk anmerk kommentar hinweis observa opmerk ^column_\\d+$'),
-  party: anyOf('add?res anschrift morada customer kunde client company firma supplier lieferant gemeinschaft disclaimer <plan>'),
+  party: anyOf(
+    'add?res anschrift morada customer kunde client company firma supplier lieferant gemeinschaft disclaimer <plan>',
+  ),
 } as const
 
 /** What a status says of a value. */
@@ -80,13 +95,22 @@ export type Status = 'measured' | 'substitute' | 'missing' | 'unknown'
 
 /** The worst status comes first, because "not valid" contains "valid". */
 const STATUS_WORDS = [
-  ['missing', anyOf(`missing fehl(?!erfrei) kein\\w*_(?:wert|dat|mess) no_(?:data|read|value) manqu ausente <falta ontbre geen_gegevens mancant
-    mangl puuttu invalid ungue?ltig gestoe?rt fault> error`)],
-  ['substitute', anyOf(`ersatz subst sustit estim <stimat schae?tz geschat interpol extrapol berechnet errechnet rechnerisch calcul beregn
-    arvio vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`)],
+  [
+    'missing',
+    anyOf(`missing fehl(?!erfrei) kein\\w*_(?:wert|dat|mess) no_(?:data|read|value) manqu ausente <falta ontbre geen_gegevens mancant
+    mangl puuttu invalid ungue?ltig gestoe?rt fault> error`),
+  ],
+  [
+    'substitute',
+    anyOf(`ersatz subst sustit estim <stimat schae?tz geschat interpol extrapol berechnet errechnet rechnerisch calcul beregn
+    arvio vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`),
+  ],
   ['unknown', anyOf('<(?:not|nicht|non|nao|niet|ikke)>')],
-  ['measured', anyOf(`<wahr echtwert <gemessen <gue?ltig <measured <actual <valid <reale?> <reel <mesure <medid <gemeten <uitgelezen
-    <gevalideerd <malt> <mitattu ^(?:ok|good|read|[wargm0]|l1|val|220)$`)],
+  [
+    'measured',
+    anyOf(`<wahr echtwert <gemessen <gue?ltig <measured <actual <valid <reale?> <reel <mesure <medid <gemeten <uitgelezen
+    <gevalideerd <malt> <mitattu ^(?:ok|good|read|[wargm0]|l1|val|220)$`),
+  ],
 ] as const
 
 const SUBSTITUTE_CODE = /^(?:[es]\d{0,2}|l[23]|est|67)$/i

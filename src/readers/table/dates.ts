@@ -33,7 +33,10 @@ const DATES = [
 /** Returns the moment that a cell names, or `undefined` if it is no date or does not exist in that order. */
 export function readDate(cell: string, order: DateOrder): Moment | undefined {
   if (cell.length > VALUE_LENGTH_MAX) return undefined
-  const text = cell.replace(/\s+/g, ' ').replace(WEEKDAY, '').replace(DOTTED_CLOCK, (it) => it.replaceAll('.', ':'))
+  const text = cell
+    .replace(/\s+/g, ' ')
+    .replace(WEEKDAY, '')
+    .replace(DOTTED_CLOCK, (it) => it.replaceAll('.', ':'))
   const clock = CLOCK.exec(text)
   const rest = clock === null ? '' : text.slice(clock.index + clock[0].length)
   const offset = OFFSET.exec(rest)

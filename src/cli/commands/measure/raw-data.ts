@@ -1,18 +1,23 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { decimalOf, formatDecimal } from '../../../formats/frozen/decimal.js'
-import { readSeries, type Series, type SeriesOptions } from '../../../readers/intervals/series.js'
+import { DIRECTION_NAMES } from '../../../readers/intervals/channel.js'
+import { isSeries, readIntervals } from '../../../readers/intervals/index.js'
+import type { Intervals } from '../../../readers/intervals/intervals.js'
+import type { IntervalOptions } from '../../../readers/intervals/options.js'
 import { isoTime, MINUTE_MS } from '../../../readers/intervals/timeline.js'
-import { byReason, droppedFields } from '../../../readers/table/dropped.js'
-import { naming, type PartOptions, quoted, readTableText } from '../../../readers/table/records.js'
+import { droppedFields } from '../../../readers/table/dropped.js'
+import { inFile, type PartOptions, quoted, readTableText } from '../../../readers/table/records.js'
 import { parseArguments } from '../../arguments.js'
-import { command } from '../../command.js'
+import { checking, type NetworkOptions } from '../../command.js'
 import { writeNewFile } from '../../files.js'
+import { genesisOf } from '../../network.js'
 import { printResult, say, usage } from '../../output.js'
 import { card } from '../../table.js'
 
-/** The raw data of a measurement: JSON, or a table of interval data. */
+/** The raw data of a measurement: JSON, a table of interval data, or a series. */
 
-export const RAW_DATA = 'raw data as JSON, or interval data as a table (CSV); @FILE reads a file, - standard input'
+export const RAW_DATA =
+  'raw data as JSON, interval data as a table (CSV, xlsx, ZIP), or a series; @FILE reads a file, - standard input'
 
 /** The options that settle what a table leaves open. */
 const TABLE_OPTIONS = {
@@ -20,28 +25,40 @@ const TABLE_OPTIONS = {
   zone: ['--zone <zone>', 'time zone of a table whose times have no offset, such as Europe/Berlin or +01:00'],
   dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
   decimal: ['--decimal <mark>', 'point or comma: the decimal mark, if the values do not show it'],
-  column: ['--column <column>', 'title or number of the column with the energy (default: found by its title)'],
+  column: [
+    '--column <column>',
+    'title or number of the column with the energy, 2+3 for a sum, or the register of a series (default: found by its title)',
+  ],
   timeColumn: ['--time-column <column>', 'title or number of the column with the time (default: found by its cells)'],
+  where: ['--where <column=text>', 'read only these rows, such as those of one meter'],
+  direction: [
+    '--direction <direction>',
+    'import for consumption, or export for feed-in (default: feed-in is not read)',
+  ],
+  factor: ['--factor <number>', 'multiply the values, such as by the ratio of a transformer'],
   unit: ['--unit <unit>', 'Wh, kWh or MWh, or W, kW or MW for mean power, if the table names no unit'],
   times: ['--times <edge>', 'start or end: what a time marks of its interval'],
   values: ['--values <kind>', 'intervals, or register for readings that add up'],
-  minutes: ['--minutes <length>', '15, 30 or 60: the length of an interval (default: that of most rows)'],
+  minutes: ['--minutes <length>', '1, 5, 10, 15, 30 or 60: the length of an interval (default: that of most rows)'],
   from: ['--from <time>', 'start of the period, such as 2026-03-01, by the clock of the table'],
   until: ['--until <time>', 'end of the period, such as 2026-04-01, which is not part of it'],
   round: ['--round', 'round to whole Wh, so that the total is off by at most half a Wh'],
-} as const satisfies Record<keyof (SeriesOptions & PartOptions), readonly [string, string]>
+} as const satisfies Record<keyof (IntervalOptions & PartOptions), readonly [string, string]>
 
 /** Adds the options for tables. Their type is stated, because the compiler cannot infer it for a generic command. */
 export function withTableOptions<Args extends unknown[], Options extends OptionValues>(
   to: Command<Args, Options>,
-): Command<Args, Options & SeriesOptions & PartOptions> {
+): Command<Args, Options & Readonly<IntervalOptions & PartOptions>> {
   const untyped = to as unknown as { option(flags: string, description: string): unknown }
   for (const [flags, description] of Object.values(TABLE_OPTIONS)) untyped.option(flags, description)
-  return to as unknown as Command<Args, Options & SeriesOptions & PartOptions>
+  return to as unknown as Command<Args, Options & Readonly<IntervalOptions & PartOptions>>
 }
 
 const pathOf = (argument: string): string | 0 => (argument === '-' ? 0 : argument.replace(/^@/, ''))
 const nameOf = (argument: string): string => (argument === '-' ? 'standard input' : argument.replace(/^@/, ''))
+
+const intervalsIn = (source: string, text: string, options: IntervalOptions & NetworkOptions): Promise<Intervals> =>
+  readIntervals(text, options, isSeries(text) ? genesisOf(options) : undefined).catch(inFile(source))
 
 /**
  * Reads raw data. For a table, it says on standard error what it understood.
@@ -49,15 +66,15 @@ const nameOf = (argument: string): string => (argument === '-' ? 'standard input
  */
 export async function readRawData(
   argument: string,
-  options: SeriesOptions & PartOptions,
+  options: IntervalOptions & PartOptions & NetworkOptions,
 ): Promise<Readonly<Record<string, unknown>>> {
   const isFile = /^-$|^@|\.(?:csv|tsv|txt|xlsx?|ods|zip)$/i.test(argument)
   const source = isFile ? nameOf(argument) : 'the arguments'
   const text = isFile ? await readTableText(pathOf(argument), options) : argument
-  if (isFile && !/^(?:\{|\[\s*[\d[\]{"])/.test(text.trimStart()) && /[\r\n]/.test(text.trim())) {
-    const series = naming(source, () => readSeries(text, options))
-    for (const line of seriesText(source, series).split('\n')) say(line)
-    return { energy: series.energy }
+  if (isSeries(text) || (isFile && !/^(?:\{|\[\s*[\d[\]{"])/.test(text.trimStart()) && /[\r\n]/.test(text.trim()))) {
+    const intervals = await intervalsIn(source, text, options)
+    for (const line of intervalsText(source, intervals).split('\n')) say(line)
+    return { energy: intervals.energy }
   }
   if (Object.keys(options).some((name) => name in TABLE_OPTIONS)) {
     throw usage(`${source}: the options for tables need a table with a header and rows`, 'Leave them out for JSON.')
@@ -66,21 +83,24 @@ export async function readRawData(
 }
 
 export const read = withTableOptions(
-  command('read')
-    .description('show how a table of interval data is understood, without a network')
-    .argument('<table>', 'interval data (CSV) as a utility exports it; - reads standard input')
+  checking('read')
+    .description('show how a table of interval data or a series is understood, without a network')
+    .argument(
+      '<table>',
+      'interval data as a utility exports them (CSV, xlsx, ZIP), or a series; - reads standard input',
+    )
     .option('--out <file>', 'write the raw data as JSON, as `etalon measure run` would send them'),
 ).action(async (argument, options) => {
   const source = nameOf(argument)
   const text = await readTableText(pathOf(argument), options)
-  const series = naming(source, () => readSeries(text, options))
-  const { energy, dropped, ...understood } = series
+  const intervals = await intervalsIn(source, text, options)
+  const { energy, ...understood } = intervals
   if (options.out !== undefined) writeNewFile(options.out, `${JSON.stringify({ energy })}\n`)
-  const report = { ...understood, ...totalsOf(series), dropped: byReason(dropped), inputs: { energy } }
-  printResult(options.json, report, seriesText(source, series))
+  const report = { ...understood, ...totalsOf(intervals), inputs: { energy } }
+  printResult(options.json, report, intervalsText(source, intervals))
 })
 
-function totalsOf({ energy: { startMs, intervalMinutes, energyWattHour } }: Series) {
+function totalsOf({ energy: { startMs, intervalMinutes, energyWattHour } }: Intervals) {
   return {
     from: isoTime(startMs),
     until: isoTime(startMs + energyWattHour.length * intervalMinutes * MINUTE_MS),
@@ -90,15 +110,18 @@ function totalsOf({ energy: { startMs, intervalMinutes, energyWattHour } }: Seri
 
 const TIMES = { start: 'start of each interval', end: 'end of each interval', reading: 'readings of a register' }
 
-function seriesText(source: string, series: Series): string {
-  const { energy, column, unit, timeColumns, times, dropped, notes } = series
-  const { from, until, totalWattHour } = totalsOf(series)
+function intervalsText(source: string, intervals: Intervals): string {
+  const { energy, column, unit, direction, timeColumns, times, dropped, notes } = intervals
+  const { from, until, totalWattHour } = totalsOf(intervals)
   return card(source, [
     ['column', `${quoted(column)} in ${unit}`],
     ['times', `${timeColumns.map(quoted).join(', ')}: ${TIMES[times]}`],
     ['intervals', `${energy.energyWattHour.length} of ${energy.intervalMinutes} minutes, from ${from} until ${until}`],
-    ['energy', `${formatDecimal(decimalOf(totalWattHour, 3))} kWh`],
-    ...droppedFields(byReason(dropped)),
+    [
+      'energy',
+      `${formatDecimal(decimalOf(totalWattHour, 3))} kWh${direction === null ? '' : ` of ${DIRECTION_NAMES[direction]}`}`,
+    ],
+    ...droppedFields(dropped),
     ...notes.map((note) => ['note', note] as const),
   ])
 }
