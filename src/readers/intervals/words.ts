@@ -7,7 +7,13 @@ export type Direction = 'import' | 'export'
 
 /** Returns a pattern for the result of `plainTitle`. In a list, `_` stands for a space, and `<` and `>` for the edges of a word. */
 const anyOf = (list: string): RegExp =>
-  new RegExp(list.trim().replace(/\s+/g, '|').replaceAll('_', ' ').replace(/[<>]/g, '\\b'))
+  new RegExp(
+    list
+      .trim()
+      .replace(/\s+/g, '|')
+      .replaceAll('_', ' ')
+      .replace(/<(?!!)|>/g, '\\b'),
+  )
 
 export const says = (words: RegExp, text: string): boolean => words.test(plainTitle(text))
 
