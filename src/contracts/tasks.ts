@@ -1,12 +1,13 @@
 import type { Contract, Task } from './engine/contract.js'
 import { isCommitSigned, judgeDeclaration } from './fuel/tasks.js'
 import { evaluateMeasurement } from './measuring/evaluation.js'
-import { examineAnyRecord, examineKey, examineRecord } from './pki/tasks.js'
+import { examineAnyRecord, examineIsoTimedRecord, examineKey, examineRecord } from './pki/tasks.js'
 
 /** They are apart from their contracts, which a worker would need much longer to load. */
 const BUILT_IN_TASKS: readonly Task[] = [
   examineRecord,
   examineAnyRecord,
+  examineIsoTimedRecord,
   examineKey,
   isCommitSigned,
   judgeDeclaration,

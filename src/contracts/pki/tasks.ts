@@ -1,5 +1,5 @@
 import type { CryptoSuite } from '../../crypto/suite.js'
-import { readAnyRecord } from '../../domain/pki/any-record.js'
+import { readAnyRecord, readIsoTimedRecord } from '../../domain/pki/any-record.js'
 import type { InstrumentKey, KeyPossession } from '../../domain/pki/key-status.js'
 import {
   type BareRecord,
@@ -43,6 +43,8 @@ const examining =
 export const examineRecord = examining(readRecord)
 /** Reads and verifies a record of any format. */
 export const examineAnyRecord = examining(readAnyRecord)
+/** Reads and verifies a record, as pki 2.2.0 does. */
+export const examineIsoTimedRecord = examining(readIsoTimedRecord)
 
 /** The arguments of every method that brings a key. */
 interface OfferedKey {

@@ -1,5 +1,6 @@
 import { CLOCK_STATES } from '../../formats/frozen/reading.js'
 import { METER_FORMAT_NAMES, readMeterRecord } from '../../formats/frozen/records/formats.js'
+import { readWithIsoTimes } from '../../formats/frozen/records/iso-times.js'
 import type { MeterFormatName } from '../../formats/frozen/records/record.js'
 import {
   type BareRecord,
@@ -21,8 +22,10 @@ export const anyRecordReader =
     return isMeterFormat(format) ? withReadings(input, readMeter(format, message)) : readRecord(curve, input)
   }
 
-/** Reads a record in any format as the contract does. Offline verdicts use `readCorrectedRecord`. */
+/** Reads a record in any format as pki 2.1.0 does. Offline verdicts use `readCorrectedRecord`. */
 export const readAnyRecord: RecordReader = anyRecordReader(readMeterRecord)
+/** Reads a record in any format as pki 2.2.0 does. */
+export const readIsoTimedRecord: RecordReader = anyRecordReader(readWithIsoTimes)
 
 const isMeterFormat = (format: RecordFormat): format is MeterFormatName =>
   METER_FORMAT_NAMES.some((name) => name === format)

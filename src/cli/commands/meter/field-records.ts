@@ -1,5 +1,5 @@
 import { EtalonError } from '../../../base/errors.js'
-import { readAnyRecord } from '../../../domain/pki/any-record.js'
+import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { CONTRACT_FORMATS, type RecordFormat } from '../../../domain/pki/signed-record.js'
 import { readContainer } from '../../../formats/containers/container.js'
 import { isProblem } from '../../../formats/frozen/problem.js'
@@ -28,7 +28,7 @@ export function fieldRecords(text: string): readonly [FieldRecord, ...FieldRecor
   const counted = contained.map(({ text: message }, index) => {
     const format = formatOf(message)
     if (format === undefined) throw invalid(`record ${index + 1} is in no supported format`)
-    const read = readAnyRecord('p256', { instrument: '', format, message })
+    const read = readCorrectedRecord('p256', { instrument: '', format, message })
     if (isProblem(read)) throw invalid(`record ${index + 1}: ${read.problem}`)
     return { format, message, counter: read.counter ?? 0, timeMs: read.timeMs ?? 0 }
   })

@@ -17,14 +17,18 @@ import { examineAnyRecord, signingKey } from '../tasks.js'
 import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { RECORD } from './arguments.js'
 
-export const anchorIn = (openSeries: OpenSeries, more: MoreFindings = (findings) => findings) =>
+export const anchorIn = (
+  openSeries: OpenSeries,
+  more: MoreFindings = (findings) => findings,
+  examine: typeof examineAnyRecord = examineAnyRecord,
+) =>
   defineMethod({
     summary:
       'Anchors one signed record of an instrument. Counters must increase. Gaps are reported and replays are refused.',
     args: object({ instrument: Instrument, key: Type.Optional(KeyNumber), ...RECORD }),
     roles: 'any',
     cost: SIGNATURE_COST,
-    ahead: { task: examineAnyRecord, ...RECORD_AHEAD },
+    ahead: { task: examine, ...RECORD_AHEAD },
     events: ['pki/anchored'],
     refusals: [
       'pki/unknown-instrument',
@@ -40,7 +44,7 @@ export const anchorIn = (openSeries: OpenSeries, more: MoreFindings = (findings)
     handler(ctx, { key: wanted, instrument, format }) {
       const record = loadInstrument(ctx, instrument)
       const key = loadKey(ctx, record, wanted)
-      const examined = ctx.run(examineAnyRecord, signingKey(key))
+      const examined = ctx.run(examine, signingKey(key))
       if (isProblem(examined)) return ctx.refuse('pki/bad-record', examined.problem)
       const { signed, cryptographic, messageHash } = examined
       if (signed.unchecked !== undefined) return ctx.refuse('pki/bad-record', signed.unchecked)

@@ -4,7 +4,7 @@ import { assess, findingsIn, isNew } from '../../../domain/pki/findings/findings
 import type { MoreFindings } from '../../../domain/pki/findings/verification.js'
 import { NOW_KNOWN } from '../../../domain/pki/key-status.js'
 import { judgeRecord } from '../../../domain/pki/record-verdict.js'
-import type { RecordInput } from '../../../domain/pki/signed-record.js'
+import type { RecordInput, RecordReader } from '../../../domain/pki/signed-record.js'
 import { isProblem } from '../../../formats/frozen/problem.js'
 import { HeightArgument } from '../../engine/argument-types.js'
 import { defineQuery } from '../../engine/contract.js'
@@ -16,7 +16,7 @@ import { qualityOf, quantityOf, readingsOf } from '../verdicts.js'
 import { Format, RECORD } from './arguments.js'
 import { seriesInChain } from './series.js'
 
-export const verifyWith = (more: MoreFindings = (findings) => findings) =>
+export const verifyWith = (more: MoreFindings = (findings) => findings, read: RecordReader = readAnyRecord) =>
   defineQuery({
     summary: 'Verifies a signed record. Returns separate cryptographic, legal and quality verdicts.',
     args: object({
@@ -35,7 +35,7 @@ export const verifyWith = (more: MoreFindings = (findings) => findings) =>
       // A time that the record does not sign is only the time for which the caller asks, not a part of the record.
       const input: RecordInput = { ...given, format, ...(format === 'etalon-2' ? { timeMs } : {}) }
       if (number !== undefined) pick(ctx, record, number)
-      const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, readAnyRecord)
+      const judged = judgeRecord(ctx.crypto, record, input, { number, timeMs, knownAtHeight }, read)
       if (isProblem(judged)) return ctx.refuse('pki/bad-record', judged.problem)
       const { key, signed, cryptographic } = judged
       const last = seriesInChain(ctx.state, record.instrument, key.number).counters[signed.stream]

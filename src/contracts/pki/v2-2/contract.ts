@@ -1,7 +1,9 @@
+import { readIsoTimedRecord } from '../../../domain/pki/any-record.js'
 import { withVerification } from '../../../domain/pki/findings/verification.js'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { anchorBatchIn } from '../methods/anchor.js'
 import type { PkiRefusal } from '../refusals.js'
+import { examineIsoTimedRecord } from '../tasks.js'
 import { anchorIn } from '../v2-1/anchor.js'
 import { changes as before, pki21 } from '../v2-1/contract.js'
 import { verifyWith } from '../v2-1/verify.js'
@@ -23,7 +25,7 @@ export const changes = {
     addKey: keepingExpiry(before.methods.addKey, ofAddedKey),
     rotate: keepingExpiry(before.methods.rotate, ofReplacedKey),
     emergencyRotate: keepingExpiry(before.methods.emergencyRotate, ofReplacedKey),
-    anchor: anchorIn(seriesInBoth, withVerification),
+    anchor: anchorIn(seriesInBoth, withVerification, examineIsoTimedRecord),
     anchorBatch: anchorBatchIn(seriesInBoth),
     openArchive,
     closeArchive,
@@ -33,7 +35,7 @@ export const changes = {
     correctSerial,
     correctEndorsement,
   },
-  queries: { verify: verifyWith(withVerification), bySerial, ...archiveQueries },
+  queries: { verify: verifyWith(withVerification, readIsoTimedRecord), bySerial, ...archiveQueries },
   events: { ...archiveEvents, ...lifeEvents },
   refusals,
 } satisfies ContractChanges<PkiRefusal | keyof typeof refusals>

@@ -25,7 +25,10 @@ _ALGORITHM = re.compile(f"ECDSA-({'|'.join(_CURVES)})-SHA(256|384|512)")
 _SEAL_DEFAULTS = {"SA": "ECDSA-secp256r1-SHA256", "SE": "hex", "SM": "application/x-der"}
 _PAGE = re.compile("[TF](0|[1-9][0-9]{0,15})")
 _TIME_WITH_CLOCK = re.compile("([^ ]*) [IRS]")
-_TIME = re.compile(r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d),(\d{3})([+-])(0\d|1[0-4]):?([0-5]\d)", re.ASCII)
+_TIME = re.compile(
+    r"(\d{4})-(\d\d)-(\d\d)T(\d\d):(\d\d):(\d\d)(?:[.,](\d{1,9}))?(?:Z|([+-])(0\d|1[0-4])(?::?([0-5]\d))?)",
+    re.ASCII,
+)
 
 
 def read_ocmf(message: str) -> Reading:
@@ -73,8 +76,10 @@ def time_of(text: str) -> int | None:
     time = _TIME.fullmatch(text)
     if time is None:
         return None
-    year, month, day, hour, minute, second, ms = map(int, time.groups()[:7])
-    offset = timedelta(hours=int(time[8] + time[9]), minutes=int(time[8] + time[10]))
+    year, month, day, hour, minute, second = map(int, time.groups()[:6])
+    decimals, sign, hours, minutes = time.groups("0")[6:]
+    ms = int(decimals.ljust(3, "0")[:3])
+    offset = timedelta(hours=int(sign + hours), minutes=int(sign + minutes))
     try:
         moment = datetime(year, month, day, hour, minute, second, ms * 1000, timezone(offset))
     except ValueError:

@@ -1,0 +1,21 @@
+import { parseOcmfTime } from '../civil-time.js'
+import type { OcmfDialect } from '../ocmf-readings.js'
+import type { Problem } from '../problem.js'
+import { readMeterRecord } from './formats.js'
+import { FIELD_OCMF, readOcmf } from './ocmf.js'
+import { type MeterFormatName, type MeterRecord, RECORD_LENGTH_MAX } from './record.js'
+
+/** OCMF has `10:00:00,000+0100`. Stations also write a point, other or no decimals, and `+01:00`, `+01` or `Z`. */
+const ISO_TIME = /^(.{19})(?:[.,](\d{1,9}))?(?:Z|([+-]\d\d)(?::?(\d\d))?)$/
+
+const OCMF: OcmfDialect = {
+  ...FIELD_OCMF,
+  parseTime(text) {
+    const [, local = '', decimals = '', hours = '+00', minutes = '00'] = ISO_TIME.exec(text) ?? []
+    return parseOcmfTime(`${local},${decimals.padEnd(3, '0').slice(0, 3)}${hours}${minutes}`)
+  },
+}
+
+/** Reads a record as pki 2.2.0 does, with all times of OCMF in ISO 8601 that have a zone. Never throws. */
+export const readWithIsoTimes = (format: MeterFormatName, text: string): MeterRecord | Problem =>
+  format === 'ocmf' && text.length <= RECORD_LENGTH_MAX ? readOcmf(text, OCMF) : readMeterRecord(format, text)
