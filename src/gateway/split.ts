@@ -1,7 +1,12 @@
 import { parseExactJson } from '../base/exact-json.js'
 import { isBareRecord } from '../domain/pki/any-record.js'
 import { captureRecords } from '../formats/containers/capture.js'
-import { CONTAINER_DEPTH_MAX, CONTAINER_RECORDS_MAX, readContainer } from '../formats/containers/container.js'
+import {
+  CONTAINER_DEPTH_MAX,
+  CONTAINER_RECORDS_MAX,
+  isTooLarge,
+  readContainer,
+} from '../formats/containers/container.js'
 import { encodedContents } from '../formats/containers/encoded.js'
 import type { Found } from '../formats/containers/found.js'
 import { textRecords } from '../formats/containers/text.js'
@@ -24,10 +29,6 @@ export interface Piece {
   /** Key that the container stated for it. */
   readonly publicKey?: string | undefined
 }
-
-/** Returns whether `readContainer` refused a text only for its size. */
-export const isTooLarge = (read: ReturnType<typeof readContainer>): boolean =>
-  read !== undefined && isProblem(read) && /more than \d+ (?:records|characters|elements)$/.test(read.problem)
 
 /** Yields the pieces of a text in their order, and last a problem if some of it is damaged. */
 export function* split(text: string): Generator<Piece | Problem> {

@@ -1,11 +1,11 @@
 import { readCorrectedRecord } from '../client/corrected-record.js'
 import { isBareRecord } from '../domain/pki/any-record.js'
 import type { BareRecord, SignedRecord } from '../domain/pki/signed-record.js'
-import { readContainer } from '../formats/containers/container.js'
+import { isTooLarge, readContainer } from '../formats/containers/container.js'
 import { isProblem, type Problem } from '../formats/frozen/problem.js'
 import { RECORD_LENGTH_MAX } from '../formats/frozen/records/record.js'
 import { formatOf } from '../verify/records.js'
-import { isTooLarge, jsonRecords, parseJson, split } from './split.js'
+import { jsonRecords, parseJson, split } from './split.js'
 import type { Delivery } from './store/rows.js'
 
 /**

@@ -79,7 +79,7 @@ export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceK
   if (text.trim() === '') throw unknownKind(name, 'it is empty')
   // Only these files need the readers of all formats of records.
   const { recordsProblem } = await import('./record-file.js')
-  const problem = recordsProblem(bytes)
+  const problem = recordsProblem(bytes, name)
   if (problem === undefined) return 'records'
   throw unknownKind(name, problem)
 }

@@ -1,5 +1,6 @@
+import { EtalonError } from '../base/errors.js'
 import { parseBilled } from '../client/series/bill.js'
-import { readContainer } from '../formats/containers/container.js'
+import { isTooLarge, readContainer } from '../formats/containers/container.js'
 import { recordFileText } from '../formats/containers/file-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import {
@@ -21,12 +22,16 @@ export interface RecordsVerdict {
   readonly chargeDetails?: readonly ChargeDetailVerdict[]
 }
 
-/** Returns why a file is not one of signed records. */
-export function recordsProblem(bytes: Uint8Array): string | undefined {
+/** Returns why a file is not one of signed records. @throws EtalonError `receipt/not-a-receipt` beyond a limit */
+export function recordsProblem(bytes: Uint8Array, name: string): string | undefined {
   const text = recordFileText(bytes)
   const contained = readContainer(text)
   if (contained !== undefined && !isProblem(contained)) return undefined
   if (formatOf(text) !== undefined) return undefined
+  if (isTooLarge(contained)) {
+    const remedy = 'Split the file, and keep the records of each transaction together.'
+    throw new EtalonError('receipt/not-a-receipt', `${name} is too large: ${contained?.problem}`, { remedy })
+  }
   return contained?.problem ?? 'no reader recognizes its content'
 }
 

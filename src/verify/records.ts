@@ -9,10 +9,10 @@ import {
 } from '../domain/pki/signed-record.js'
 import type { ChargeDetail } from '../formats/containers/charge-detail.js'
 import { type ContainedRecord, readContainer } from '../formats/containers/container.js'
-import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import type { KeyCurve, PublicKey } from '../formats/frozen/public-key.js'
 import { meterFormatOf } from '../formats/frozen/records/formats.js'
+import { LooseKeys, parseKey } from './loose-keys.js'
 import { type CheckedRecord, qualitiesOf } from './series.js'
 
 /** The verdict on a record by a public key alone, without a network. */
@@ -67,7 +67,11 @@ function checkContainer(text: string, given: GivenKey | undefined): readonly Che
   const records = readContainer(text)
   if (records === undefined) return undefined
   if (isProblem(records)) return [unread('container', 'malformed', records.problem)]
-  return records.map((record) => ({ ...checkContained(record, given), chargeDetail: record.chargeDetail }))
+  const loose = new LooseKeys(
+    text,
+    records.every(({ publicKey }) => publicKey === undefined),
+  )
+  return records.map((record) => ({ ...checkContained(record, given, loose), chargeDetail: record.chargeDetail }))
 }
 
 /** Checks the signatures in a container, or that of a single record. */
@@ -96,17 +100,26 @@ export function withQuality(checked: readonly Checked[]): readonly OfflineVerdic
   })
 }
 
-function checkContained({ format: name, text, publicKey }: ContainedRecord, given: GivenKey | undefined): Checked {
+function checkContained(
+  { format: name, text, publicKey }: ContainedRecord,
+  given: GivenKey | undefined,
+  loose: LooseKeys,
+): Checked {
   const format = formatOf(text)
   if (format === undefined) {
     const stated = name === '' ? '' : `; the container names the format ${name.slice(0, 32)}`
     return unread(name, 'not-checked', `the content is in no supported format${stated}`)
   }
-  return check({ format, message: text }, given, publicKey)
+  return check({ format, message: text }, given, publicKey, loose)
 }
 
 /** @param contained key that the container states for the record */
-function check(record: BareRecord, given: GivenKey | undefined, contained: string | undefined): Checked {
+function check(
+  record: BareRecord,
+  given: GivenKey | undefined,
+  contained: string | undefined,
+  loose?: LooseKeys,
+): Checked {
   const { format } = record
   if (isPlain(format) && record.signature === undefined) {
     return unread('unknown', 'malformed', 'it is in no known format, and no signature is given for it')
@@ -117,7 +130,8 @@ function check(record: BareRecord, given: GivenKey | undefined, contained: strin
   const curve = isPlain(format) ? undefined : curveOf(first)
   const statedText = contained ?? first.publicKey
   const stated = statedText === undefined ? undefined : parseKey(statedText, curve)
-  const key = first.unchecked === undefined ? (given?.(curve) ?? stated) : undefined
+  const hasSigned = (key: PublicKey): boolean => checkRecord(nativeSuite, key, first) === 'good'
+  const key = first.unchecked === undefined ? (given?.(curve) ?? stated ?? loose?.find(curve, hasSigned)) : undefined
   // Formats without an own signature scheme use that of the key.
   const signed = key === undefined ? first : readCorrectedRecord(key.curve, input)
   if (isProblem(signed)) return unread(format, 'malformed', signed.problem)
@@ -162,13 +176,6 @@ function curveOf({ seals }: SignedRecord): KeyCurve | undefined {
 
 /** Reads a key that a record or its container states. */
 export const statedKey = (text: string, record: SignedRecord): PublicKey | undefined => parseKey(text, curveOf(record))
-
-/** Reads a key that may be only a point. */
-function parseKey(text: string, curve: KeyCurve | undefined): PublicKey | undefined {
-  const own = parseKeyText(text)
-  const key = isProblem(own) ? parseKeyText(text, curve) : own
-  return isProblem(key) ? undefined : key
-}
 
 const UNKNOWN = { verdict: 'not-checked' } as const
 

@@ -52,6 +52,10 @@ export function readContainer(container: string): readonly ContainedRecord[] | P
   return records.map(({ doubt: _, ...record }) => record)
 }
 
+/** Returns whether `readContainer` refused a text only for its size. */
+export const isTooLarge = (read: ReturnType<typeof readContainer>): boolean =>
+  read !== undefined && isProblem(read) && /more than \d+ (?:records|characters|elements)$/.test(read.problem)
+
 /** Tells an empty container and a broken one from a text that is none. */
 function withoutRecords(text: string): readonly [] | Problem | undefined {
   if (/^[[{]\s*(?:["[{]|\d+\s*,)/.test(text) && !jsonSpan(text, 0).isClosed) {

@@ -32,6 +32,8 @@ function unmarkedEncoding(bytes: Uint8Array): FileEncoding | undefined {
 /** Files that may have records within them, by their first bytes in hexadecimal. */
 const WRAPPERS: readonly (readonly [RegExp, string])[] = [
   [/^504b0304/, 'a ZIP archive or an office document; unpack it, or save it as text'],
+  [/^d0cf11e0a1b11ae1/, 'an old or encrypted office document; save it as text'],
+  [/^377abcaf271c|^526172211a07/, 'a 7z or RAR archive; unpack it'],
   [/^1f8b08/, 'compressed with gzip; unpack it'],
   [/^425a683\d314159/, 'compressed with bzip2; unpack it'],
   [/^[\da-f]{514}7573746172/, 'a tar archive; unpack it'],

@@ -1,7 +1,9 @@
 import { fromBase64, fromUtf8 } from '../../base/bytes.js'
+import type { Problem } from '../frozen/problem.js'
 import { chargeDetailOf } from './charge-detail.js'
 import { chargeItRecord } from './charge-it.js'
 import { type Content, type Found, guess, unnamed } from './found.js'
+import { joinedOcmf } from './split-ocmf.js'
 
 /**
  * Messages of charging stations and operators in JSON, with signed records anywhere in them: `signedMeterData` of OCPP
@@ -47,13 +49,14 @@ function recordsOf(members: Members, publicKey: string | undefined): Found | und
     return [{ format: nameOf(format), text: message, publicKey }]
   }
   if (!Array.isArray(values)) return chargeItRecord(members)
-  return values.map((item: Members | null): Content => {
-    const signed = item?.signed_data
-    return { format: nameOf(encoding), text: typeof signed === 'string' ? signed : '', publicKey }
+  return values.map((item: Members | null): Content | Problem => {
+    const text = joinedOcmf(textOf(item?.plain_data), textOf(item?.signed_data), publicKey)
+    return typeof text === 'string' ? { format: nameOf(encoding), text, publicKey } : text
   })
 }
 
-const nameOf = (format: unknown): string => (typeof format === 'string' ? format.toLowerCase() : '')
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
+const nameOf = (format: unknown): string => textOf(format).toLowerCase()
 
 const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
 /** Length of the shortest key, a compressed point of 25 bytes in base64. */

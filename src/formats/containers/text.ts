@@ -84,10 +84,13 @@ function damagedLength(rest: string): number {
   return seal === null ? record.length : seal.index + seal[0].length
 }
 
+const ESCAPED = /^OCMF\|\s*\{(?:\s|\\[nrt])*["\\]"\w/
+
 /** Reads a record whose quotes are escaped, as in a string of JSON or a cell of CSV. */
 function quotedOcmf(text: string, start: number): Piece | undefined {
-  if (text[start - 1] !== '"') return undefined
-  const rest = text.slice(start - 1, start + 2 * RECORD_LENGTH_MAX)
+  // Blanks or a label may lie between the opening quote and the record.
+  if (text[start - 1] !== '"' && !ESCAPED.test(text.slice(start, start + CONTENT_LENGTH_MIN))) return undefined
+  const rest = `"${text.slice(start, start + 2 * RECORD_LENGTH_MAX)}`
   const cell = /^"OCMF\|\s*\{\s*""(?:[^"]|"")*"/.exec(rest)?.[0]
   const quoted = cell ?? rest.slice(0, jsonSpan(rest, 0).end)
   const record = cell?.slice(1, -1).replaceAll('""', '"') ?? (quoted.includes('\\"') ? parseJson(quoted) : undefined)
