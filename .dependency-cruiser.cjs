@@ -8,7 +8,7 @@ const FLOORS = [
   ['consensus', 'contracts', 'ledger', 'p2p'],
   ['replica'],
   ['client', 'api', 'node', 'sim'],
-  ['format-2', 'postgres'],
+  ['format-2', 'postgres', 'wrappers'],
   ['verify', 'demo', 'gateway', 'tables', 'readers'],
   ['cli'],
 ]

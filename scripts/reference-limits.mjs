@@ -25,7 +25,7 @@ const SECTIONS = [
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(formats|sealed|crypto|domain)\//],
   ['Calibration certificates', /^verify\/dcc\//],
-  ['Files and tables of the command line', /^(cli|readers|tables|verify\/bill)\//],
+  ['Files and tables of the command line', /^(cli|readers|wrappers|tables|verify\/bill)\//],
 ]
 
 /** Comments for constants of src/sealed, whose files never change. */

@@ -384,6 +384,11 @@ const TEXTS = {
   ],
   signedText: ['Signed text', 'Unterschriebener Text', 'Texto assinado'],
   notProvenTitle: ['What this does not prove', 'Was das nicht beweist', 'O que isto não prova'],
+  packedFile: [
+    '{name} is a PDF or a ZIP archive, which this page does not open. Save the file that it contains, and choose that one.',
+    '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Speichern Sie die enthaltene Datei und wählen Sie diese.',
+    '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Guarde o ficheiro que contém e escolha esse.',
+  ],
   otherFile: [
     '{name} is no receipt, no record of a batch, no series of readings, no proof of an instrument and no genesis document.',
     '{name} ist weder ein Beleg noch ein Datensatz eines Stapels noch eine Reihe von Messwerten, weder ein Beweis zu einem Messgerät noch ein Genesis-Dokument.',

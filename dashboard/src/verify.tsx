@@ -40,6 +40,8 @@ async function readFile(file: File): Promise<ReadFile> {
   }
   // A folder can be dropped, but not read.
   const text = fileText(new Uint8Array(await file.arrayBuffer().catch(() => new ArrayBuffer(0))))
+  if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
+    return { name, kind: 'problem', text: t('packedFile', { name }) }
   const kind = KINDS.get(formatOf(text))
   return kind === undefined ? { name, kind: 'problem', text: t('otherFile', { name }) } : { name, kind, text }
 }

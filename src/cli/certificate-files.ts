@@ -1,10 +1,12 @@
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../verify/dcc/size.js'
 import type { NamedBytes } from '../verify/dcc/verdict.js'
 import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
+import { readUnwrapped } from './wrapped-file.js'
 
-/** Reads a calibration certificate. @throws EtalonError `cli/unreadable`, `dcc/too-large` */
-export const readCertificateBytes = (path: string): Buffer =>
-  readBinaryFile(path, CERTIFICATE_BYTES_MAX, certificateTooLarge)
+/** Reads a calibration certificate, also in a wrapper. @throws EtalonError `cli/unreadable`, `dcc/too-large`, `dcc/not-a-dcc` */
+export const readCertificateBytes = async (path: string, part?: string): Promise<Uint8Array> =>
+  (await readUnwrapped(path, { code: 'dcc/not-a-dcc', part, bytesMax: CERTIFICATE_BYTES_MAX }, certificateTooLarge))
+    .bytes
 
 /** Reads the files of `--trust` or `--crl`. @throws EtalonError `cli/unreadable` */
 export const readTrustFiles = (paths: readonly string[] | undefined): readonly NamedBytes[] | undefined =>

@@ -6,18 +6,19 @@ import { isProblem } from '../formats/frozen/problem.js'
 import { formatOf } from '../verify/records.js'
 import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
 import { say } from './output.js'
+import { readUnwrapped } from './wrapped-file.js'
 
 /**
  * Reads a record: a file, or the record itself. Files may have an `@` before their name, as in other commands.
  * @param hasSignature whether the signature is given separately. Any text can then be the message.
  * @throws EtalonError `cli/unreadable`, also for a missing file whose name has an extension or a folder
  */
-export function recordText(text: string, hasSignature = false): string {
-  const read = hasSignature ? messageOfFile : recordsOfFile
-  if (text.startsWith('@')) return read(text.slice(1))
+export async function recordText(text: string, part?: string, hasSignature = false): Promise<string> {
+  const read = hasSignature ? messageOfFile : (path: string) => recordsOfFile(path, part)
+  if (text.startsWith('@')) return await read(text.slice(1))
   if (text.length >= PATH_LENGTH_MAX) return text
   const isFile = existsSync(text) || (!hasSignature && isFileName(text))
-  return isFile ? read(text) : text
+  return isFile ? await read(text) : text
 }
 
 /** Length from which an argument cannot be the name of a file. */
@@ -28,8 +29,9 @@ const MESSAGE_BYTES_MAX = Math.floor(FILE_BYTES_MAX.text / 2)
 const isFileName = (text: string): boolean =>
   /\.[a-z]\w{0,7}$|^\.{0,2}\//i.test(text) && !/[|;{<\n]/.test(text) && formatOf(text) === undefined
 
-function recordsOfFile(path: string): string {
-  const text = recordFileText(readBinaryFile(path, FILE_BYTES_MAX.record))
+async function recordsOfFile(path: string, part: string | undefined): Promise<string> {
+  const { bytes } = await readUnwrapped(path, { code: 'records/invalid', part, bytesMax: FILE_BYTES_MAX.record })
+  const text = recordFileText(bytes)
   if (text.trim() === '') say(`${path} is empty`)
   for (const [name, mark] of EDITS) {
     if (!mark.test(text) || !payloadsOf(text).some((it) => mark.test(it))) continue

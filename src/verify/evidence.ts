@@ -18,6 +18,8 @@ import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import type { KeyCurve } from '../formats/frozen/public-key.js'
 import type { Genesis } from '../types/index.js'
+import { WRAPPER_BYTES_MAX } from '../wrappers/part.js'
+import { unwrap, type Wrapper } from '../wrappers/unwrap.js'
 import { type ExportSummary, verifyExport } from './block-export.js'
 import type { CertificateVerdict, NamedBytes } from './dcc/verdict.js'
 import { type EvidenceKind, KINDS, kindOf } from './kind.js'
@@ -47,6 +49,8 @@ export interface EvidenceOptions {
   readonly toMs?: number | undefined
   /** OBIS code of the billed register of a series. By default the only one, or the total of imported energy. */
   readonly register?: string | undefined
+  /** File of a ZIP archive, attachment of a PDF document or sheet of a workbook. It is needed if there are several. */
+  readonly part?: string | undefined
 }
 
 /** The kind of a file, whether it is valid, and what it contains. */
@@ -64,7 +68,7 @@ export type EvidenceVerdict =
 /**
  * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
  * cannot be read, or whose proof fails, has no content to report, and causes an error. `valid` says nothing about a bill:
- * see `complete`, `bill` and `chargeDetails`.
+ * see `complete`, `bill` and `chargeDetails`. Of a ZIP archive or a PDF document, it covers only one part: see `wrappers`.
  * @param file content of the file. Pass the bytes of a certificate, because its hash covers its encoding.
  * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `verify/bad-option`, `release/newer`,
  * `keys/invalid`, `log/not-proven`, and the codes of `receipt/`, `proof/` and `dcc/`
@@ -85,9 +89,19 @@ export type EvidenceVerdict =
 export async function verifyEvidence(
   file: Uint8Array | string,
   options: EvidenceOptions = {},
-): Promise<EvidenceVerdict> {
-  const bytes = bytesOf(file)
-  const kind = await kindOf(bytes, 'the file')
+): Promise<EvidenceVerdict & { readonly wrappers?: readonly Wrapper[] }> {
+  const { part, ...others } = options
+  const { bytes, wrappers } = await unwrap(bytesOf(file), {
+    name: 'the file',
+    code: 'receipt/not-a-receipt',
+    part,
+    bytesMax: WRAPPER_BYTES_MAX,
+  })
+  const verdict = await verifyKind(await kindOf(bytes, wrappers.at(-1)?.part ?? 'the file'), bytes, others)
+  return wrappers.length === 0 ? verdict : { ...verdict, wrappers }
+}
+
+async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: EvidenceOptions): Promise<EvidenceVerdict> {
   const { name, options: allowed } = KINDS[kind]
   const [other] =
     Object.entries(options).find(([key, it]) => it !== undefined && !allowed.some((own) => own === key)) ?? []

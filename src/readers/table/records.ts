@@ -1,7 +1,9 @@
 import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf } from '../../base/file-text.js'
+import { recordFileText, wrapperOf } from '../../formats/containers/file-text.js'
 import { readBounded, unreadable } from '../../node/bounded-file.js'
+import { unwrap } from '../../wrappers/unwrap.js'
 import { readingsOf } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
@@ -48,18 +50,45 @@ export type PartOptions = {
   readonly part?: string | undefined
 }
 
-/** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable` */
-export async function readTableText(path: string | 0, options: PartOptions = {}): Promise<string> {
+/** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+export async function readTableText(path: string | 0, { part }: PartOptions = {}): Promise<string> {
+  return tableText(await unwrapTable(readWhole(path, TABLE_BYTES_MAX), nameOf(path), part, TABLE_BYTES_MAX))
+}
+
+/**
+ * Returns the delimited text of a table, which may be a sheet of a workbook (xlsx) or in a ZIP archive. The lines of a
+ * sheet have the numbers of its rows.
+ * @throws EtalonError `cli/bad-table`
+ */
+export async function tableTextOf(bytes: Uint8Array, { part }: PartOptions = {}): Promise<string> {
+  return tableText(await unwrapTable(bytes, 'the file', part, TABLE_BYTES_MAX))
+}
+
+const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : path)
+
+/** @throws EtalonError `cli/unreadable` */
+export function readWhole(path: string | 0, bytesMax: number): Uint8Array {
   try {
-    return await tableTextOf(readBounded(path, TABLE_BYTES_MAX), options)
+    return readBounded(path, bytesMax)
   } catch (error) {
-    throw unreadable(path === 0 ? 'standard input' : path, error)
+    throw unreadable(nameOf(path), error)
   }
 }
 
-/** Returns the delimited text of a table. */
-export async function tableTextOf(bytes: Uint8Array, _options: PartOptions = {}): Promise<string> {
-  return tableText(bytes)
+/** Stands for a line break in a cell of a sheet, so that each row remains one line. */
+const CELL_BREAK = '\u2028'
+
+/** Returns the table in a wrapper, or else the file itself. @throws EtalonError `cli/bad-table` */
+export async function unwrapTable(
+  file: Uint8Array,
+  name: string,
+  part: string | undefined,
+  bytesMax: number,
+): Promise<Uint8Array> {
+  const { bytes } = await unwrap(file, { name, code: 'cli/bad-table', part, bytesMax, cellBreak: CELL_BREAK })
+  const other = wrapperOf(recordFileText(bytes.subarray(0, 512)))
+  if (other !== undefined) throw badTable(`${name}: it is ${other}`, 'Use CSV, xlsx or ZIP.')
+  return bytes
 }
 
 /** Decodes UTF-8, UTF-16 or Windows-1252. */
@@ -94,7 +123,12 @@ export const CSV_DIALECT = {
 
 /** Returns the row of a record that has a filled cell. @param last line on which the record ends */
 export function rowOf(record: readonly string[], last: number): Row | undefined {
-  const cells = record.map((cell) => cell.trim().replace(/^"(.*)"$/, '$1'))
+  const cells = record.map((cell) =>
+    cell
+      .trim()
+      .replaceAll(CELL_BREAK, '\n')
+      .replace(/^"(.*)"$/, '$1'),
+  )
   const breaks = record.join('').split('\n').length - 1
   return cells.some((cell) => cell !== '') ? { line: last - breaks, cells } : undefined
 }
@@ -174,5 +208,6 @@ export const inFile =
   (path: string) =>
   (error: unknown): never => {
     if (!(error instanceof EtalonError) || !error.code.startsWith('cli/bad-')) throw error
+    if (error.message.startsWith(`${path}: `)) throw error
     throw new EtalonError(error.code, `${path}: ${error.message}`, error.remedy, { cause: error })
   }

@@ -2,6 +2,8 @@ import { createReadStream, type Stats, statSync } from 'node:fs'
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
 import { unreadable } from '../../node/bounded-file.js'
+import { isWrapperFile } from '../../wrappers/file.js'
+import { WRAPPER_BYTES_MAX } from '../../wrappers/part.js'
 import {
   badQuotes,
   badTable,
@@ -11,9 +13,11 @@ import {
   LINE_LENGTH_MAX,
   type PartOptions,
   type Row,
+  readWhole,
   refuseBinary,
   rowOf,
   separatorOf,
+  unwrapTable,
 } from './records.js'
 
 /** A table of any size, which is read from its file in pieces as often as needed. Its rows are those of `rowsOf`. */
@@ -25,6 +29,8 @@ const LINE_BREAKS = new RegExp(LINE_BREAK, 'g')
 export class TableFile {
   readonly path: string
   readonly #stats: Stats
+  /** The table of a workbook or a ZIP archive, which stays in memory. */
+  #unwrapped: Uint8Array | undefined
   #encoding = 'utf-8'
   #separator = ','
 
@@ -34,8 +40,11 @@ export class TableFile {
   }
 
   /** Finds the encoding and the separator. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
-  static async open(path: string, _options: PartOptions = {}): Promise<TableFile> {
+  static async open(path: string, { part }: PartOptions = {}): Promise<TableFile> {
     const file = new TableFile(path, statsOf(path))
+    if (part !== undefined || isWrapperFile(path)) {
+      file.#unwrapped = await unwrapTable(readWhole(path, WRAPPER_BYTES_MAX), path, part, WRAPPER_BYTES_MAX)
+    }
     file.#encoding = await file.#findEncoding()
     for await (const text of file.#texts()) {
       refuseBinary(text)
@@ -99,7 +108,11 @@ export class TableFile {
 
   /** What an earlier pass has checked must still hold, so the file must not change. */
   async *#pieces(): AsyncGenerator<Uint8Array> {
-    const { path } = this
+    const [path, table] = [this.path, this.#unwrapped]
+    if (table !== undefined) {
+      for (let at = 0; at < table.length; at += PIECE_BYTES) yield table.subarray(at, at + PIECE_BYTES)
+      return
+    }
     try {
       for await (const bytes of createReadStream(path, { highWaterMark: PIECE_BYTES })) {
         const { size, mtimeMs } = statSync(path)

@@ -20,6 +20,7 @@ import { failUnless, printResult, say } from '../../output.js'
 import { certificateRows, signatureRows } from '../../signature-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
+import { PART } from '../../wrapped-file.js'
 
 /** State in the record for each finding on the signature. */
 const SIGNATURE_STATES = {
@@ -34,11 +35,12 @@ const ITEMS_LENGTH_MAX = 40_000
 
 const register = submitting('register')
   .description('register a certificate with the hash of its file')
-  .argument('<file>', 'XML file of the certificate, or signed container with it (.p7m)')
+  .argument('<file>', 'XML file of the certificate, or signed container (.p7m), PDF or ZIP with it')
+  .option(...PART)
   .option('--supersedes <identifier>', 'certificate that it replaces (default: the one named in the file)')
   .option('--unverified', 'register a certificate whose signature does not hold; the record says so')
   .action(async (file, options) => {
-    const { certificate, signature } = readCertificateFile(readCertificateBytes(file))
+    const { certificate, signature } = readCertificateFile(await readCertificateBytes(file, options.part))
     const { replaces, foreignUnits, items, ...fields } = certificate
     if (signature.state === 'invalid' && options.unverified !== true) {
       throw new EtalonError('dcc/bad-signature', `${file}: ${signature.why}`)
@@ -80,13 +82,14 @@ const revoke = submitting('revoke')
 /** Reads the records with proof and judges them here, without trusting a replica. */
 const check = reading('check')
   .description('check whether a certificate is valid, superseded, revoked, altered or unknown, and check its signature')
-  .argument('<file>', 'XML file of the certificate, or signed container with it (.p7m)')
+  .argument('<file>', 'XML file of the certificate, or signed container (.p7m), PDF or ZIP with it')
+  .option(...PART)
   .option('--issuer <organization>', 'organization that must have registered it (default: any)')
   .option('--trust <file>', 'trust anchors for the signer, X.509 in PEM or DER, may be repeated', collect)
   .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
   .option('--schema <file>', 'XML schema that the file must match, followed by those that it imports', collect)
   .action(async (file, options) => {
-    const { certificate, signature: finding, xml } = readCertificateFile(readCertificateBytes(file))
+    const { certificate, signature: finding, xml } = readCertificateFile(await readCertificateBytes(file, options.part))
     const mismatch = await mismatchOf(xml, options.schema)
     const store = trustStoreOf(readTrustFiles(options.trust), readTrustFiles(options.crl))
     const { client } = readerOf(options)

@@ -10,6 +10,7 @@ import { recordText } from '../../record-file.js'
 import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 import { optionalTime, readTime } from '../../times.js'
+import { PART } from '../../wrapped-file.js'
 import { explainingFormat, fieldRecords } from './field-records.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
 import { defined, INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
@@ -31,6 +32,7 @@ const withNewKey = (name: string) =>
     .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
     .option('--possession <base64>', 'signature over the text of `etalon meter statement possession`')
     .option('--record <file>', 'record that the instrument signed with the key, if it can sign nothing else')
+    .option(...PART)
     .option('--format <format>', 'format of this record, if its content does not show it', 'ocmf')
     .option('--valid-until <time>', 'end of the validity of the key')
 
@@ -39,8 +41,8 @@ interface NewKeyOptions extends OptionsOf<ReturnType<typeof withNewKey>> {
 }
 
 /** Returns a new key with a proof of possession, if there is one: signed here, signed elsewhere, or a record. */
-function newKeyOf(instrument: string, options: NewKeyOptions) {
-  const { instrumentKey, publicKey: path, curve, possession, record, format, validUntil, usage: usages } = options
+async function newKeyOf(instrument: string, options: NewKeyOptions) {
+  const { instrumentKey, publicKey: path, curve, possession, record, validUntil, usage: usages } = options
   const more = defined({ validUntilMs: optionalTime('--valid-until', validUntil), usages })
   if (instrumentKey !== undefined) {
     if (path !== undefined || possession !== undefined || record !== undefined)
@@ -58,12 +60,15 @@ function newKeyOf(instrument: string, options: NewKeyOptions) {
   if (path === undefined) throw usage('no key given', CHOICE)
   if (possession !== undefined && record !== undefined) throw usage('--possession excludes --record', CHOICE)
   const key = registrable(readInstrumentPublicKey(path, curve as KeyCurve | undefined))
-  const proof = record === undefined ? defined({ possession }) : { record: firstRecord(record, format) }
+  const proof = record === undefined ? defined({ possession }) : { record: await firstRecord(record, options) }
   return { publicKey: key.key, curve: key.curve, ...proof, ...more }
 }
 
-function firstRecord(path: string, format: string): { readonly format: string; readonly message: string } {
-  const message = recordText(`@${path}`)
+async function firstRecord(
+  path: string,
+  { format, part }: NewKeyOptions,
+): Promise<{ readonly format: string; readonly message: string }> {
+  const message = await recordText(`@${path}`, part)
   return fieldRecords(message)?.[0] ?? { format, message }
 }
 
@@ -102,7 +107,7 @@ export const propose = withNewKey('propose')
     const args = {
       instrument,
       type,
-      ...newKeyOf(instrument, options),
+      ...(await newKeyOf(instrument, options)),
       ...defined({ operator, approval, serial, seals }),
     }
     noteUnproven(args)
@@ -113,7 +118,7 @@ export const addKey = withNewKey('add-key')
   .description('propose another key for a registered instrument')
   .option(...USAGE)
   .action(async (instrument, options) => {
-    const args = { instrument, ...newKeyOf(instrument, options) }
+    const args = { instrument, ...(await newKeyOf(instrument, options)) }
     noteUnproven(args)
     await submitKey('addKey', args, options)
   })
@@ -190,7 +195,7 @@ export const rotate = withNewKey('rotate')
   .option('--old-key <file>', 'old private key (PEM), to sign the new one')
   .option('--co-signature <base64>', 'signature by the old key over the text of `etalon meter statement rotation`')
   .action(async (instrument, options) => {
-    const fresh = newKeyOf(instrument, options)
+    const fresh = await newKeyOf(instrument, options)
     const args = { instrument, ...fresh, coSignature: coSignatureOf(instrument, fresh.publicKey, options) }
     await submitKey('rotate', { ...args, ...defined({ key: keyNumber(options.number) }) }, options)
   })
@@ -217,7 +222,7 @@ export const emergencyRotate = withNewKey('emergency-rotate')
     const { since, reason, number, attest: attested } = options
     const more = defined({ key: keyNumber(number), attested })
     const given = { reason, invalidSinceMs: readTime('--since', since), ...more }
-    await submitKey('emergencyRotate', { instrument, ...newKeyOf(instrument, options), ...given }, options)
+    await submitKey('emergencyRotate', { instrument, ...(await newKeyOf(instrument, options)), ...given }, options)
   })
 
 export const renewSeal = submitting('renew-seal')

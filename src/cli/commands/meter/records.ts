@@ -14,6 +14,7 @@ import { READABLE_MESSAGE } from '../../receipt-text.js'
 import { recordText } from '../../record-file.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { optionalTime } from '../../times.js'
+import { PART } from '../../wrapped-file.js'
 import { explainingFormat, fieldRecords } from './field-records.js'
 import { type Defined, defined, INSTRUMENT, keyNumber, NUMBER, wholeNumber } from './options.js'
 import { printOffline } from './verify-offline.js'
@@ -41,6 +42,7 @@ const withRecord = <Options extends OptionValues>(command: Command<[], Options>)
       '<message>',
       'message, or @FILE; the whole record or a container of records, if they contain their signatures',
     )
+    .option(...PART)
     .option(...FORMAT)
     .option(...COUNTER)
     .option(...TIME)
@@ -51,11 +53,15 @@ const withRecord = <Options extends OptionValues>(command: Command<[], Options>)
 type RecordOptions = OptionsOf<ReturnType<typeof withRecord<Record<never, never>>>>
 
 /** Reads the records that an argument holds or names. Only a container has several. */
-function recordsOf(instrument: string, message: string, options: RecordOptions): readonly [Given, ...Given[]] {
+async function recordsOf(
+  instrument: string,
+  message: string,
+  options: RecordOptions,
+): Promise<readonly [Given, ...Given[]]> {
   if (hasSignature(options)) {
     return [recordWith(instrument, message.startsWith('@') ? readTextFile(message.slice(1)) : message, options)]
   }
-  const text = recordText(message)
+  const text = await recordText(message, options.part)
   const [first, ...rest] = fieldRecords(text) ?? [{ format: options.format, message: text }]
   const given = ({ format, message }: typeof first): Given => recordWith(instrument, message, { ...options, format })
   return [given(first), ...rest.map(given)]
@@ -100,7 +106,7 @@ An anchored record stays for ever. Programs can read the quantity of a message s
 The unit is one of the D-SI. Any other text is anchored as well, but only as text.`,
   )
   .action(async (instrument, message, options) => {
-    const records = recordsOf(instrument, message, options)
+    const records = await recordsOf(instrument, message, options)
     if (records.length > 1 && options.out !== undefined) {
       const remedy = 'Omit --out, and fetch each receipt with `etalon tx ID --out FILE`.'
       throw usage(`--out takes one receipt, and the file has ${records.length} records`, remedy)
@@ -137,14 +143,17 @@ function warnOfUsers(records: readonly Given[]): void {
 /** Signs a record and prints it as one line of a file of records. */
 export const signRecord = withRecord(command('sign'))
   .description('sign a record, and print it as a line for a file of records')
-  .action((instrument, message, options) => {
-    for (const record of recordsOf(instrument, message, options)) printJson(record)
+  .action(async (instrument, message, options) => {
+    for (const record of await recordsOf(instrument, message, options)) printJson(record)
   })
 
 /** Reads a record to be verified offline. Its content shows the format, unless its signature is given separately. */
-function offlineRecord(record: string, options: RecordOptions & { readonly publicKey?: string | undefined }): Given {
+async function offlineRecord(
+  record: string,
+  options: RecordOptions & { readonly publicKey?: string | undefined },
+): Promise<Given> {
   const isSigned = hasSignature(options)
-  const text = recordText(record, isSigned)
+  const text = await recordText(record, options.part, isSigned)
   const format = isSigned ? undefined : formatOf(text)
   if (format === undefined && !isContainer(text)) {
     if (options.publicKey === undefined) {
@@ -168,6 +177,7 @@ export const verifyRecord = reading('verify')
   .argument('[message]', 'message, or @FILE; the whole record, if it contains its signature')
   .option('--public-key <file>', 'verify offline with this public key (default: the key that the record states)')
   .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
+  .option(...PART)
   .option(...FORMAT)
   .option(...COUNTER)
   .option(...TIME)
@@ -179,7 +189,7 @@ export const verifyRecord = reading('verify')
   .action(async (instrument, message, options) => {
     const { publicKey, curve } = options
     if (message === undefined) {
-      const record = offlineRecord(instrument, options)
+      const record = await offlineRecord(instrument, options)
       const file = publicKey === undefined ? undefined : { path: publicKey, curve: curve as KeyCurve | undefined }
       printOffline(file, record, options.json)
       return
@@ -187,7 +197,7 @@ export const verifyRecord = reading('verify')
     if (publicKey !== undefined) throw usage('--public-key excludes an instrument', 'Pass the record only.')
     const { client } = readerOf(options)
     const known = defined({ knownAtHeight: wholeNumber('--known-at', options.knownAt) })
-    const [record, ...others] = recordsOf(instrument, message, options)
+    const [record, ...others] = await recordsOf(instrument, message, options)
     if (others.length > 0) {
       const remedy = 'Verify them offline: `etalon meter verify FILE --public-key KEY`.'
       throw usage(`a replica verifies one record, and the file has ${others.length + 1}`, remedy)

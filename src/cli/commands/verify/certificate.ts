@@ -3,10 +3,14 @@ import { readTrustFiles } from '../../certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
 import { certificateRows, signatureRows } from '../../signature-text.js'
 import { card } from '../../table.js'
+import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 
 /** Verifies the signature and the signer of a calibration certificate, and prints the verdict. */
-export function printCertificate(bytes: Uint8Array, { trust, crl, json }: VerifyOptions): void {
+export function printCertificate(
+  { bytes, wrappers }: Extract<Evidence, { kind: 'certificate' }>,
+  { trust, crl, json }: VerifyOptions,
+): void {
   const verdict = verifyCertificate(bytes, trustStoreOf(readTrustFiles(trust), readTrustFiles(crl)))
   const { certificate, signature, valid } = verdict
   const text = card(`${titleOf(verdict)}: certificate ${certificate.identifier}`, [
@@ -14,7 +18,7 @@ export function printCertificate(bytes: Uint8Array, { trust, crl, json }: Verify
     ...certificateRows(certificate),
     ['not checked', 'whether it is registered, superseded or revoked; see `etalon log dcc check`'],
   ])
-  printResult(json, { kind: 'certificate', ...verdict }, text)
+  printResult(json, { kind: 'certificate', ...verdict, wrappers }, text)
   failUnless(valid)
 }
 

@@ -1,51 +1,56 @@
-import { closeSync, existsSync, openSync, readSync, statSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { encodingOf, fileText } from '../../../base/file-text.js'
 import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../verify/kind.js'
+import { headOf, isWrapperFile } from '../../../wrappers/file.js'
+import type { Wrapper } from '../../../wrappers/unwrap.js'
 import { readCertificateBytes } from '../../certificate-files.js'
 import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
+import { readUnwrapped } from '../../wrapped-file.js'
 
 /** A file whose kind is known. An export of blocks may be larger than the memory, so it is read line by line later. */
 export type Evidence =
   | { readonly kind: 'ledger'; readonly data: string }
   | { readonly kind: 'block-export'; readonly bytes?: undefined }
-  | { readonly [Kind in EvidenceKind]: { readonly kind: Kind; readonly bytes: Uint8Array } }[EvidenceKind]
+  | {
+      readonly [Kind in EvidenceKind]: {
+        readonly kind: Kind
+        readonly bytes: Uint8Array
+        readonly wrappers?: readonly Wrapper[]
+      }
+    }[EvidenceKind]
 
 /**
  * Finds out what a path is. The first bytes of a file decide which limit applies before the rest is read.
  * @throws EtalonError `cli/unreadable`, `dcc/too-large`, `proof/too-large`, and those of `kindOf`
  */
-export async function openEvidence(path: string): Promise<Evidence> {
+export async function openEvidence(path: string, part?: string): Promise<Evidence> {
   if (existsSync(join(path, 'ledger', 'CURRENT'))) return { kind: 'ledger', data: path }
   if (existsSync(join(path, 'CURRENT')) && basename(resolve(path)) === 'ledger')
     return { kind: 'ledger', data: dirname(resolve(path)) }
-  const head = headOf(path)
-  const kind = head && kindOfHead(head)
+  const head = headOf(path, HEAD_BYTES)
+  if (head === undefined || part !== undefined || isWrapperFile(path)) {
+    const { bytes, wrappers } = await readUnwrapped(path, {
+      code: 'receipt/not-a-receipt',
+      part,
+      bytesMax: FILE_BYTES_MAX.text,
+    })
+    return {
+      kind: await kindOf(bytes, wrappers.at(-1)?.part ?? path),
+      bytes,
+      ...(wrappers.length > 0 ? { wrappers } : {}),
+    }
+  }
+  const kind = kindOfHead(head)
   if (kind === 'block-export') return { kind }
-  if (kind === 'certificate') return { kind, bytes: readCertificateBytes(path) }
-  if (head !== undefined && kind === 'series') {
+  if (kind === 'certificate') return { kind, bytes: await readCertificateBytes(path) }
+  if (kind === 'series') {
     const { SERIES_LENGTH_MAX, tooLarge } = await import('../../../client/series/file.js')
     const bytesMax = SERIES_LENGTH_MAX * (encodingOf(head) === 'utf-8' ? 1 : 2)
     return { kind, bytes: readBinaryFile(path, bytesMax, () => tooLarge(`in ${path} has more than ${bytesMax} bytes`)) }
   }
   // Only the JSON files of etalon may be larger than a file of records.
-  const mayBeJson = head === undefined || /^\s*(?:\{|$)/.test(fileText(head))
+  const mayBeJson = /^\s*(?:\{|$)/.test(fileText(head))
   const bytes = readBinaryFile(path, mayBeJson ? FILE_BYTES_MAX.text : FILE_BYTES_MAX.record)
   return { kind: await kindOf(bytes, path), bytes }
-}
-
-/** Returns the first bytes of a regular file. A pipe can be read only once. */
-function headOf(path: string): Uint8Array | undefined {
-  let descriptor: number | undefined
-  try {
-    if (!statSync(path).isFile()) return undefined
-    descriptor = openSync(path, 'r')
-    const head = new Uint8Array(HEAD_BYTES)
-    return head.subarray(0, readSync(descriptor, head, 0, HEAD_BYTES, 0))
-  } catch {
-    // The attempt to read the whole file reports the cause.
-    return undefined
-  } finally {
-    if (descriptor !== undefined) closeSync(descriptor)
-  }
 }

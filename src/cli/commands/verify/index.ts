@@ -9,7 +9,7 @@ import { declared, type VerifyOptions } from './options.js'
 /** Finds out what a file is, and verifies it without a network. */
 export const verify = declared.action(async (path, options) => {
   try {
-    const evidence = await openEvidence(path)
+    const evidence = await openEvidence(path, options.part)
     refuseOthers(path, evidence.kind, options)
     const failed = await print(evidence, path, options).catch((error: unknown) => {
       if (error instanceof CheckFailed) return error
@@ -39,7 +39,7 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
 }
 
 /** Refuses an option that does not apply, because its user would believe in a check that was not made. */
-function refuseOthers(path: string, kind: Evidence['kind'], { json: _, ...options }: VerifyOptions): void {
+function refuseOthers(path: string, kind: Evidence['kind'], { json: _, part: __, ...options }: VerifyOptions): void {
   const { name, options: allowed } = ALL_KINDS[kind]
   const other = Object.keys(options).find((key) => !allowed.some((own) => own === (APPLIES_LIKE[key] ?? key)))
   if (other === undefined) return
@@ -54,9 +54,9 @@ function refuseOthers(path: string, kind: Evidence['kind'], { json: _, ...option
 async function print(evidence: Evidence, path: string, options: VerifyOptions): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':
-      return (await import('./certificate.js')).printCertificate(evidence.bytes, options)
+      return (await import('./certificate.js')).printCertificate(evidence, options)
     case 'records':
-      return (await import('./records.js')).printRecords(evidence.bytes, options)
+      return (await import('./records.js')).printRecords(evidence, options)
     case 'series':
       return await (await import('./series.js')).printSeries(genesisOf(options), fileText(evidence.bytes), options)
     case 'ledger': {

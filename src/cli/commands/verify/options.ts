@@ -1,7 +1,9 @@
 import { checking, collect, type OptionsOf } from '../../command.js'
+import { PART } from '../../wrapped-file.js'
 
 export const declared = checking('verify')
   .argument('<file>', 'receipt, proof, export, series, signed meter records, calibration certificate, or data folder')
+  .option(...PART)
   .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
   .option(
     '--page <file>',

@@ -4,18 +4,22 @@ import type { GivenKey } from '../../../verify/records.js'
 import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
+import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 import { billCard, chargeDetailCard } from './records-bill.js'
 
 /** Verifies a signed record or a container of them, and prints the verdicts. */
-export function printRecords(bytes: Uint8Array, options: VerifyOptions): void {
+export function printRecords(
+  { bytes, wrappers }: Extract<Evidence, { kind: 'records' }>,
+  options: VerifyOptions,
+): void {
   const verdict = verifyRecords(bytes, givenKey(options), options.billed)
   const { valid, records, bill, chargeDetails = [] } = verdict
   const bills = [...(bill === undefined ? [] : [billCard(bill)]), ...chargeDetails.map(chargeDetailCard)]
   const text = records.map((record) => textOf(record, options.publicKey)).join('\n')
   printResult(
     options.json,
-    { kind: 'records', ...verdict },
+    { kind: 'records', ...verdict, wrappers },
     [...bills, text || 'the container has no records'].join('\n'),
   )
   const isAsBilled = bill === undefined || bill.verdict === 'matches'

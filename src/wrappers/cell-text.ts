@@ -1,0 +1,69 @@
+import { format, getFormatDateInfo, getFormatInfo, isValidFormat, tokenize } from 'numfmt'
+
+/** Numbers of a workbook as text that has one meaning in every language. The format tells what a number is, but never rounds it. */
+
+export type NumberText = (value: number) => string
+
+const DAY_MS = 86_400_000
+/** Day 0 of both date systems. That of 1900 holds from March 1900 on, because it counts a 29 February. */
+const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
+const END_MS = Date.UTC(10_000, 0, 1)
+
+/** Returns the writer for a number format, such as `0.00` or `dd.mm.yyyy`. */
+export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
+  if (!isValidFormat(pattern)) return () => '#UNKNOWN_FORMAT!'
+  const { isDate, isPercent, scale } = getFormatInfo(pattern)
+  if (isDate) return timeText(pattern, EPOCH_MS[epoch])
+  const tokens = tokenize(pattern)
+  const end = tokens.findIndex(({ type }) => type === 'BREAK')
+  const positive = end === -1 ? tokens : tokens.slice(0, end)
+  const has = (...types: readonly string[]): boolean => positive.some(({ type }) => types.includes(type))
+  // Formats such as `00000000` and `"SN-"0000` are part of an id.
+  const isMask = has('ZERO') && !has('POINT', 'GROUP', 'COMMA', 'SCALE', 'EXP', 'PERCENT')
+  const literals = positive.filter(({ type }) => ['STRING', 'ESCAPED', 'CHAR'].includes(type))
+  const label = isPercent
+    ? '%'
+    : literals
+        .map(({ value }) => value)
+        .join('')
+        .trim()
+  const unit = /[\p{L}%]/u.test(label) ? ` ${label}` : ''
+  // A condition chooses the unit or the scale, such as kWh or MWh.
+  if (unit !== '' && has('CONDITION')) return () => '#UNKNOWN_FORMAT!'
+  return (value) =>
+    isMask && Number.isInteger(value) && value > 0 && value < EXACT_END
+      ? format(pattern, value)
+      : decimalText(value * scale) + unit
+}
+
+/** A spreadsheet keeps 15 digits. */
+const EXACT_END = 1e15
+/** The difference of two readings of a register has binary noise beyond this place. */
+const PLACES = 9
+
+function decimalText(value: number): string {
+  // The exponent shows readers that digits are lost.
+  if (Math.abs(value) >= EXACT_END) return value.toExponential(14).toUpperCase()
+  const text = String(Number(Number(value.toFixed(PLACES)).toPrecision(15)))
+  // The point of 1.234 could also group thousands.
+  return /^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ? `${text}0` : text
+}
+
+function timeText(pattern: string, epochMs: number): NumberText {
+  const { year, month, day, hours, minutes } = getFormatDateInfo(pattern)
+  const isDuration = tokenize(pattern).some(({ type }) => type === 'DURATION')
+  const stepMs = /s\]?\.0/i.test(pattern) ? 1 : 1_000
+  // A zone can only be literal text of the format.
+  const zone = /(?:Z|(?:UTC|GMT)?[+-]\d\d:?\d\d|UTC|GMT)$/.exec(pattern.replaceAll(/["\\]|;@$/g, ''))?.[0] ?? ''
+  return (days) => {
+    const ms = Math.round((days * DAY_MS) / stepMs) * stepMs
+    if (ms < 0 || epochMs + ms >= END_MS) return '########'
+    const [date = '', time = ''] = new Date(epochMs + ms)
+      .toISOString()
+      .replace(/(?:\.000)?Z/, '')
+      .split('T')
+    if (isDuration) return `${Math.floor(ms / 3_600_000)}`.padStart(2, '0') + time.slice(2)
+    if (!(year || month || day) || ms < DAY_MS) return time + zone
+    return hours || minutes || ms % DAY_MS !== 0 ? `${date} ${time}${zone}` : date
+  }
+}

@@ -1,0 +1,24 @@
+import { closeSync, openSync, readSync, statSync } from 'node:fs'
+import { wrapperFormatOf } from './unwrap.js'
+
+/** Returns whether a file begins like a wrapper, which has a higher limit than its content. */
+export function isWrapperFile(path: string): boolean {
+  const head = headOf(path, 64)
+  return head !== undefined && wrapperFormatOf(head) !== undefined
+}
+
+/** Returns the first bytes of a regular file. A pipe can be read only once. */
+export function headOf(path: string, length: number): Uint8Array | undefined {
+  let descriptor: number | undefined
+  try {
+    if (!statSync(path).isFile()) return undefined
+    descriptor = openSync(path, 'r')
+    const head = new Uint8Array(length)
+    return head.subarray(0, readSync(descriptor, head, 0, length, 0))
+  } catch {
+    // The attempt to read the whole file reports the cause.
+    return undefined
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor)
+  }
+}

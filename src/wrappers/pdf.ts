@@ -1,0 +1,123 @@
+import { inflateSync } from 'node:zlib'
+import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef, PdfStream } from '@libpdf/core'
+import { type Budget, beyond, bufferOf, encrypted, PARTS_MAX, type Part, Refusal } from './part.js'
+
+/**
+ * Objects of a PDF document, in all its revisions.
+ * @limit objects: The file is refused.
+ */
+const PDF_OBJECTS_MAX = 1_000_000
+
+interface Attached {
+  readonly parts: readonly Part[]
+  /** The document has a signature of its own. */
+  readonly isSigned: boolean
+}
+
+/** Returns the files that are attached to the newest revision of a document, or to its pages. */
+export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attached> {
+  const pdf = await load(bytes, budget)
+  if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
+  return bounded(budget, () => attachedTo(pdf, budget))
+}
+
+async function load(bytes: Uint8Array, budget: Budget): Promise<PDF> {
+  try {
+    // `PDF.load` parses before it returns. If a limit throws first, nothing awaits the promise, so it must not reject.
+    const pdf = await bounded(budget, () => PDF.load(bytes).catch((error: Error) => error))
+    if (pdf instanceof Error) throw pdf
+    return pdf
+  } catch (error) {
+    // Without the password, compressed objects look damaged.
+    throw !(error instanceof Refusal) && bufferOf(bytes).includes('/Encrypt') ? encrypted() : error
+  }
+}
+
+/** Entries that lead from the catalog to attachments and signatures (ISO 32000-2, 7.11.4, 12.5.6.15, 12.8 and 14.13). */
+const PATHS = ['Names', 'EmbeddedFiles', 'Kids', 'AF', 'Pages', 'Annots', 'FS', 'AcroForm', 'Fields', 'V']
+
+function attachedTo(pdf: PDF, budget: Budget): Attached {
+  const resolve = (ref: PdfRef): PdfObject | null => pdf.getObject(ref)
+  const parts = new Map<PdfStream, Part>()
+  let isSigned = false
+  // The loop also visits what it adds, and each object only once.
+  const objects = new Set<PdfObject | undefined>([pdf.getCatalog()])
+  for (const object of objects) {
+    if (objects.size > PDF_OBJECTS_MAX) throw beyond(PDF_OBJECTS_MAX, 'objects')
+    if (object instanceof PdfArray) for (let i = 0; i < object.length; i++) objects.add(object.at(i, resolve))
+    if (!(object instanceof PdfDict)) continue
+    for (const key of PATHS) objects.add(object.get(key, resolve))
+    isSigned ||= object.has('ByteRange')
+    const files = object.getDict('EF', resolve)
+    if (files === undefined) continue
+    const name = (object.getString('UF', resolve) ?? object.getString('F', resolve))?.asString() ?? 'attachment'
+    const stream = files.get('UF', resolve) ?? files.get('F', resolve)
+    if (!(stream instanceof PdfStream)) throw new Error(`the attachment ${name} has no content`)
+    parts.set(stream, { name, read: async () => bounded(budget, () => stream.getDecodedData()) })
+    if (parts.size > PARTS_MAX) throw beyond(PARTS_MAX, 'attachments')
+  }
+  return { parts: [...parts.values()], isSigned }
+}
+
+const { getDecodedData } = PdfStream.prototype
+
+/**
+ * Runs a synchronous call of the library within the limits. The library has none, and returns a part of a damaged
+ * stream. So each stream is checked before the library decodes it, and package.json pins the version.
+ */
+function bounded<Result>(budget: Budget, call: () => Result): Result {
+  let failure: unknown
+  let objects = 0
+  PdfStream.prototype.getDecodedData = function (this: PdfStream): Uint8Array {
+    try {
+      if (failure !== undefined) throw failure
+      objects += objectsListedBy(this)
+      if (objects > PDF_OBJECTS_MAX) throw beyond(PDF_OBJECTS_MAX, 'objects')
+      measure(this, budget)
+    } catch (error) {
+      failure = error
+      throw error
+    }
+    return getDecodedData.call(this)
+  }
+  try {
+    const result = call()
+    // The library may have caught the error, and gone on without the stream.
+    if (failure !== undefined) throw failure
+    return result
+  } finally {
+    PdfStream.prototype.getDecodedData = getDecodedData
+  }
+}
+
+/** Returns the number of entries of a stream of objects or of cross-references. */
+function objectsListedBy(stream: PdfStream): number {
+  const index = stream.getArray('Index')
+  const counts = index ? [...index].filter((_, i) => i % 2 === 1) : [stream.get('Size')]
+  return [...counts, stream.get('N')].reduce((sum, it) => sum + (it instanceof PdfNumber ? Math.abs(it.value) : 0), 0)
+}
+
+function measure(stream: PdfStream, budget: Budget): void {
+  const filters = stream.get('Filter')
+  let { data } = stream
+  for (const filter of filters instanceof PdfArray ? filters : filters ? [filters] : []) {
+    const name = filter instanceof PdfName ? filter.value : filter.type
+    if (name === 'FlateDecode') data = inflated(data, budget)
+    else if (name.startsWith('ASCII')) data = getDecodedData.call(new PdfStream([['Filter', filter]], data))
+    else throw new Refusal(`it uses the filter ${name}, which is not read`, 'Save the attachment with a PDF viewer.')
+    budget.spend(data.length)
+    // A predictor between two filters would change what the second one unpacks.
+    if (name === 'FlateDecode' && filters instanceof PdfArray && [...filters].indexOf(filter) < filters.length - 1) {
+      throw new Refusal('it has a stream that is packed twice', 'Save the attachment with a PDF viewer.')
+    }
+  }
+}
+
+function inflated(data: Uint8Array, budget: Budget): Uint8Array {
+  try {
+    return inflateSync(data, { maxOutputLength: budget.left })
+  } catch (error) {
+    if (error instanceof RangeError) budget.spend(budget.left)
+    throw error
+  }
+}

@@ -1,0 +1,79 @@
+import { type NumberText, numberText } from './cell-text.js'
+import { beyond } from './part.js'
+import { type Element, eachElement } from './xml-elements.js'
+
+/** One sheet of a workbook as CSV with semicolons. Empty rows stay, so that a line has the number of its row. */
+
+export interface SheetOptions {
+  /** Limit of the text. */
+  readonly bytesMax: number
+  /** Stands for a line break within a cell. */
+  readonly cellBreak?: string
+}
+
+interface Book {
+  readonly strings: readonly string[]
+  readonly styles: readonly NumberText[]
+  /** A program wrote the workbook without computing its formulas. Such programs store 0 as their result. */
+  readonly isUncalculated: boolean
+}
+
+interface Cell {
+  value: string
+  isFormula: boolean
+}
+
+/** The format has no more rows. */
+const LAST_ROW = 1_048_576
+const GENERAL = numberText('General', 1900)
+
+/** Returns whether an element is text of a cell, and not a guide to its pronunciation. */
+export const isTextRun = ({ name, parent }: Element): boolean => name === 't' && parent?.name !== 'rPh'
+
+export function sheetText(xml: Uint8Array, book: Book, { bytesMax, cellBreak = '\n' }: SheetOptions): string {
+  const rows: { readonly text: string; readonly width: number }[] = []
+  let cells: string[] = []
+  let cell: Cell = { value: '', isFormula: false }
+  let [row, column, width, length] = [0, 0, 0, 0]
+  eachElement(xml, (element) => {
+    const { name, attributes } = element
+    if (name === 'v' || isTextRun(element)) cell.value += element.text
+    else if (name === 'f') cell.isFormula = true
+    else if (name === 'c') {
+      column = after(column, attributes.r === undefined ? undefined : columnOf(attributes.r))
+      const text = cellText(cell, attributes, book).replaceAll(/\r*\n|\r/g, cellBreak)
+      if (text !== '') cells[column - 1] = /[\t\n;|,"]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
+      length += text.length
+      width = Math.max(width, cells.length)
+      cell = { value: '', isFormula: false }
+    } else if (name === 'row' && element.parent?.name === 'sheetData') {
+      row = after(row, attributes.r === undefined ? undefined : Number(attributes.r))
+      if (cells.length > 0) rows[row - 1] = { text: cells.join(';'), width: cells.length }
+      cells = []
+      column = 0
+    }
+    if (length + rows.length * width > bytesMax) throw beyond(bytesMax, 'bytes as text')
+  })
+  return Array.from(rows, (it) => (it === undefined ? '\n' : `${it.text}${';'.repeat(width - it.width)}\n`)).join('')
+}
+
+/** Returns the number of the next row or column. Otherwise a later cell could replace an earlier one. */
+function after(last: number, next: number = last + 1): number {
+  if (Number.isInteger(next) && next > last && next <= LAST_ROW) return next
+  throw new Error('its cells are out of order')
+}
+
+/** Returns 28 for `AB7`. */
+const columnOf = (reference: string): number =>
+  [...(/^[A-Z]{1,3}(?=\d)/.exec(reference)?.[0] ?? '')].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0)
+
+function cellText({ value, isFormula }: Cell, { t: type = 'n', s: style }: Element['attributes'], book: Book): string {
+  if (isFormula && type === 'n' && (value === '' || (book.isUncalculated && Number(value) === 0)))
+    return '#NOT_CALCULATED!'
+  if (value.trim() === '') return ''
+  if (type === 'b') return value === '0' ? 'FALSE' : 'TRUE'
+  if (type === 'n' && Number.isFinite(Number(value))) return (book.styles[Number(style ?? 0)] ?? GENERAL)(Number(value))
+  const text = type === 's' ? book.strings[Number(value)] : value
+  if (text === undefined) throw new Error('a cell refers to a text that is missing')
+  return text.replaceAll(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
+}

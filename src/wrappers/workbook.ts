@@ -1,0 +1,92 @@
+import { posix } from 'node:path'
+import { getFormatFromId } from 'numfmt'
+import { type NumberText, numberText } from './cell-text.js'
+import { beyond, bufferOf, PARTS_MAX, type Part } from './part.js'
+import { isTextRun, type SheetOptions, sheetText } from './sheet.js'
+import { eachElement } from './xml-elements.js'
+
+/** The sheets of a workbook in the format xlsx (ECMA-376, part 1, section 18). */
+
+/**
+ * Cell styles of a workbook.
+ * @limit styles: The file is refused.
+ */
+const STYLES_MAX = 65_536
+
+const isTrue = (flag: string | undefined): boolean => flag === '1' || flag === 'true'
+const VALUE = /<(?:\w{1,32}:)?(?:v|is|f)[\s>]/
+
+/**
+ * Returns the sheets that have a value, also hidden ones. Each is read as CSV.
+ * @param wanted name of a sheet. If it exists, the others are not unpacked.
+ */
+export async function sheetParts(
+  files: readonly Part[],
+  wanted: string | undefined,
+  options: SheetOptions,
+): Promise<readonly Part[]> {
+  const read = async (target: string): Promise<Uint8Array> => {
+    const path = posix.resolve('/xl', target).slice(1).toLowerCase()
+    const [file, twin] = files.filter(({ name }) => name.toLowerCase() === path)
+    if (file === undefined || twin !== undefined) throw new Error(`it needs exactly one ${path}`)
+    return await file.read()
+  }
+  const targets = new Map<string | undefined, string>()
+  eachElement(await read('_rels/workbook.xml.rels'), ({ attributes: { Id, Type = '', Target = '' } }) => {
+    if (targets.size > 2 * PARTS_MAX) throw beyond(PARTS_MAX, 'parts')
+    targets.set(Id, Target).set(`type ${posix.basename(Type)}`, Target)
+  })
+  const sheets: { readonly name: string; readonly target: string }[] = []
+  let epoch: 1900 | 1904 = 1900
+  let isUncalculated = false
+  eachElement(await read('workbook.xml'), ({ name, attributes }) => {
+    if (name === 'workbookPr' && isTrue(attributes.date1904)) epoch = 1904
+    if (name === 'calcPr') isUncalculated = isTrue(attributes.fullCalcOnLoad)
+    if (name === 'sheet') sheets.push({ name: attributes.name ?? '', target: targets.get(attributes.id) ?? '' })
+    if (sheets.length > PARTS_MAX) throw beyond(PARTS_MAX, 'sheets')
+  })
+  const [strings, styles] = [targets.get('type sharedStrings'), targets.get('type styles')]
+  const book = {
+    strings: strings === undefined ? [] : stringsOf(await read(strings)),
+    styles: styles === undefined ? [] : stylesOf(await read(styles), epoch),
+    isUncalculated,
+  }
+  const isNamed = sheets.some(({ name }) => name === wanted)
+  const parts: Part[] = []
+  for (const { name, target } of sheets) {
+    const xml = isNamed ? undefined : await read(target)
+    if (xml !== undefined && !VALUE.test(bufferOf(xml).toString('latin1').replaceAll('\0', ''))) continue
+    parts.push({ name, read: async () => Buffer.from(sheetText(xml ?? (await read(target)), book, options)) })
+  }
+  return parts
+}
+
+function stringsOf(xml: Uint8Array): readonly string[] {
+  const strings: string[] = []
+  let text = ''
+  eachElement(xml, (element) => {
+    if (isTextRun(element)) text += element.text
+    if (element.name !== 'si') return
+    strings.push(text)
+    text = ''
+  })
+  return strings
+}
+
+function stylesOf(xml: Uint8Array, epoch: 1900 | 1904): readonly NumberText[] {
+  const patterns = new Map<string, string>()
+  const ids: string[] = []
+  eachElement(xml, ({ name, parent, attributes: { numFmtId = '0', formatCode = '' } }) => {
+    // No spreadsheet allows a longer format.
+    if (parent?.name === 'numFmts') patterns.set(numFmtId, formatCode.slice(0, 255))
+    if (name === 'xf' && parent?.name === 'cellXfs') ids.push(numFmtId)
+    if (Math.max(ids.length, patterns.size) > STYLES_MAX) throw beyond(STYLES_MAX, 'styles')
+  })
+  return ids.map((id) => {
+    let write: NumberText | undefined
+    return (value) => {
+      write ??= numberText((patterns.get(id) ?? getFormatFromId(Number(id))) || 'General', epoch)
+      return write(value)
+    }
+  })
+}
