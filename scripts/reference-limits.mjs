@@ -23,7 +23,7 @@ const SECTIONS = [
   ['PostgreSQL', /^postgres\//],
   ['Any contract', /^contracts\/engine\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
-  ['Formats', /^(formats|sealed|crypto|domain)\//],
+  ['Formats', /^(formats|sealed|crypto|domain)\/|^verify\/loose-keys/],
   ['Calibration certificates', /^verify\/dcc\//],
   ['Files and tables of the command line', /^(cli|readers|wrappers|tables|verify\/bill)\//],
 ]
