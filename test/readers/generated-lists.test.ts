@@ -32,6 +32,8 @@ const DAMAGES = (
     ['added decimals', NAMES, '12345678.0 12345678,00'],
     ['thousands', NAMES, "12.345.678 12,345,678 12'345'678"],
     ['a date', NAMES, '12-Mar Okt-24 01.02.2024 3/4/2024'],
+    ['missing value', NAMES, 'inf undefined'],
+    ['full-width', NAMES, '４５'],
     ['formula', NAMES, 'WAHR =A1'],
     ['invisible', [0, 1, 2, 3, 4, 5, 6], '45\u200b \u200e45 4\u00ad5 4\u00a05 4\u20605 4\ufeff5 45\u3164 4\t5'],
     ['encoding', [0, 1, 2, 3], 'ZÃ¤hler 4\ufffd5 45â€‹'],

@@ -32,8 +32,9 @@ const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
   [/^(?:[0-3]?\d([./])[0-3]?\d\1(?:19|20)?\d\d|(?:19|20)\d\d-[01]\d-[0-3]\d)(?:[ T][\d:]+)?$/, 'a date'],
   [new RegExp(String.raw`^(?:\d\d?[-./] ?${MONTH}(?:[- /]\d\d)?|${MONTH}[- /]\d\d)$`, 'i'), 'a date'],
   [/^(?:[=']|#\p{L}+$|(?:true|false|wahr|falsch|verdadeiro|falso)$)/iu, 'the remainder of a formula'],
-  [/^(?:undefined|<NA>|\(null\)|\\N|\[object Object\])$/, 'a missing value'],
+  [/^(?:undefined|-?inf|-?Infinity|<NA>|\(null\)|\\N|\[object Object\])$/, 'a missing value'],
   [/[\u2010-\u2015\u2212]/, 'a text in which a dash has replaced a hyphen'],
+  [/[\uFF01-\uFF5E]/, 'a text that was typed in full-width characters'],
 ]
 
 /** Returns whether a cell is a number with more digits than the 15 that a spreadsheet keeps. */
