@@ -136,6 +136,11 @@ it('a generated list gives its known meters, and the true cause for a damaged ro
   }
 })
 
+it('a damaged row of the operator `total` is not dropped as a sum', async () => {
+  const rows = await rowsIn('operator;id;key\ntotal;m-1;#REF!\nTotal;;', { type: 't' })
+  expect(rows).toEqual([{ line: 2, problem: expect.stringContaining('#REF!') }])
+})
+
 it('a name that looks converted is read if an option or its column shows that it is right', async () => {
   const read = async (serials: readonly string[], verbatim: readonly string[]) => {
     const text = ['id;key;serial', ...serials.map((it) => `m;${KEYS[0]?.forms[0]};${it}`)].join('\n')

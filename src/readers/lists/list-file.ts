@@ -129,13 +129,15 @@ export async function openList(
   }
 }
 
-/** A damaged row is no comment, and a row with a key is no sum, even if its operator is called `total`. */
+/** A damaged row is no comment, and the row of a meter is no sum, even if its operator is called `total`. */
 function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
   const reason = whyNoData(row, header)
   const isDamaged =
     isErrorCell(row.cells[0] ?? '') && (widthOf(row) > 1 || header === undefined || widthOf(header) === 1)
+  const hasId =
+    (columns.get('operator') === 0 || columns.get('to') === 0) && row.cells[columns.get('instrument') ?? 0] !== ''
   const hasKey = /\S{32}/.test(row.cells[columns.get('public-key') ?? -1] ?? '')
-  return (reason === 'comment' && isDamaged) || (reason === 'summary' && hasKey) ? undefined : reason
+  return (reason === 'comment' && isDamaged) || (reason === 'summary' && (hasId || hasKey)) ? undefined : reason
 }
 
 /** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
