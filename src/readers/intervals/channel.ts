@@ -105,7 +105,9 @@ function candidatesOf({ header, rows }: Layout, times: readonly number[]): reado
     const numbers = sample.filter(isNumber)
     const unit = unitIn(title) ?? numbers.map((it) => unitIn(splitUnit(it).unit ?? '')).find((it) => it !== undefined)
     const isText = sample.length > 0 && numbers.length === 0
-    const isLabel = [LABELS.meter, LABELS.factor, LABELS.direction, LABELS.status].some((it) => says(it, title))
+    const isLabel = [LABELS.meter, LABELS.factor, LABELS.direction, LABELS.status, /\bid$/].some((it) =>
+      says(it, title),
+    )
     return times.includes(index) || (unit === undefined && (isText || isLabel))
       ? []
       : [{ index, title, unit, isNumeric: numbers.length > 0 }]
@@ -113,7 +115,7 @@ function candidatesOf({ header, rows }: Layout, times: readonly number[]): reado
   const titled = columns.filter(({ title, unit }) =>
     unit === undefined
       ? says(ENERGY, title) || says(POWER, title) || isRegisterText(title) || directionsIn(title).length > 0
-      : /w(?!h?\/m)/i.test(unit),
+      : /w(?!h?\/m)|va/i.test(unit),
   )
   return titled.length > 0 ? titled : columns.filter(({ isNumeric }) => isNumeric)
 }

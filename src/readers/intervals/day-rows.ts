@@ -17,7 +17,7 @@ interface Slot {
   readonly words: string
 }
 
-function slotsOf(titles: readonly string[]): Slot[] {
+export function slotsOf(titles: readonly string[]): Slot[] {
   return titles.flatMap((title, index) => {
     const [, before, time, after] = SLOT.exec(title) ?? []
     return time === undefined || before === 'column ' ? [] : [{ index, time, words: `${before} ${after}`.trim() }]

@@ -5,7 +5,7 @@ import { differences, READ_PARTS, type Value, valuesOf, wattHoursOf } from './en
 import { layoutOf } from './layout.js'
 import { ASK_DIRECTION, clockOf, directionOf, type Evidence, refuseOtherQuantity, unitOf } from './meaning.js'
 import { type IntervalOptions, type Settings, settingsOf } from './options.js'
-import { refuseSeveral, rowsInPeriod, startOf } from './period.js'
+import { refusePartial, refuseSeveral, rowsInPeriod, startOf } from './period.js'
 import { checkJumps, firstFall, looksLikeRegister, looksLikeSolar } from './shape.js'
 import { stampsOf, timeColumnsOf } from './stamps.js'
 import { cited, remarkStatements, rowStatements, type Statement } from './statements.js'
@@ -86,6 +86,7 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
     notes.push(`each time is taken as the ${edge} of its interval, so that the table begins at midnight`)
 
   const values = isRegister ? differences(read) : read
+  refusePartial(startMs, values.length, minutes)
   if (direction === null) checkUndirected(values, rows, settings, notes)
   const energyWattHour = wattHoursOf(values, unit, minutes, settings, notes)
   checkJumps(values, unit, minutes, settings.values !== 'intervals', notes)
@@ -142,7 +143,8 @@ function refuseRegister(values: readonly Value[], unit: Unit, minutes: number, {
       ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', '')))
       : undefined
   if (named === undefined && !looksLikeRegister(values, unit, minutes)) return
-  const remedy = 'State their kind with --values, such as --values register.'
+  const remedy =
+    'Find out their kind, and state it: --values register if they are readings, or "intervals" if each is the energy of its own interval.'
   if (fall !== undefined)
     throw badTable(
       `the values look like readings of a register, but the register falls to ${fall.text}`,

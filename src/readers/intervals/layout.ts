@@ -1,7 +1,7 @@
 import { exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
 import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
-import { isDayHeader, withRowPerInterval } from './day-rows.js'
+import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
 import { isTime } from './stamps.js'
 import { isCodedTime } from './time-codes.js'
 import { splitUnit, unitIn } from './units.js'
@@ -38,11 +38,12 @@ export function layoutOf(text: string): Layout {
     if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
   }
   if (rows.length === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
+  const titles = top === undefined ? 0 : filled(top)
   const second = remarks.find(
     (row) =>
       row.line > (rows[0]?.line ?? 0) &&
       row.line < (rows.at(-1)?.line ?? 0) &&
-      filled(row) >= filled(top ?? row) &&
+      filled(row) >= titles &&
       !row.cells[0]?.startsWith('#'),
   )
   if (second !== undefined)
@@ -50,6 +51,10 @@ export function layoutOf(text: string): Layout {
   if (top !== undefined && days === undefined) refuseShifted(top, rows)
   const width = rows.reduce((most, row) => Math.max(most, widthOf(row)), top === undefined ? 0 : widthOf(top))
   if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
+  // Short rows and rows of days unfold into more cells than the file has.
+  const slots = days === undefined ? 1 : slotsOf(days.cells).length
+  if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
+    throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
   const header = Array.from({ length: width }, (_, i) => {
     const more = parts.flatMap(({ cells }) => cells[i]?.replace(/[()[\]]/g, '') || [])
     return [top?.cells[i] || `column ${i + 1}`, ...more.map((it) => `(${it})`)].join(' ')
@@ -63,6 +68,11 @@ export function layoutOf(text: string): Layout {
  * @limit columns: `cli/bad-table`
  */
 const COLUMNS_MAX = 2_000
+/**
+ * Columns of interval data times their rows, with one row for each interval.
+ * @limit cells: `cli/bad-table`
+ */
+const CELLS_MAX = 32_000_000
 
 /** A line that begins with a digit may be a row that was cut off. */
 function isRemark({ cells }: Row): boolean {
@@ -83,11 +93,18 @@ function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readon
     mostCommon(shapes.filter((it) => it.trim())) ??
     ''
   const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
+  const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
+  // The values of a wide preamble, such as a date and a power, stand alone between its labels and the header.
+  const isPreamble = ([row, next]: readonly Row[]): boolean =>
+    next !== undefined &&
+    isText(next) &&
+    next.cells.some((it, i) => shape[i] === 't' && says(TIME, it)) &&
+    !row?.cells.some((it) => it.includes(':') || isCodedTime(it))
   const first = shapes.findIndex(
-    (it) => it === shape || (/t/.test(it) && /n/.test(it) && timesOf(it) === timesOf(shape)),
+    (it, i) =>
+      (it === shape || (/t/.test(it) && /n/.test(it) && timesOf(it) === timesOf(shape))) && !isPreamble(head.slice(i)),
   )
   const above = first < 0 ? head : head.slice(0, first)
-  const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
   const namesTime = (row: Row): boolean =>
     widthOf(row) > Math.max(1, shape.indexOf('n')) &&
     !row.cells.some(isTime) &&

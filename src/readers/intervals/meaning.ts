@@ -90,7 +90,7 @@ export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { facto
 }
 
 /** Above the header, these words mostly speak of the file, as in "Exported on". */
-const OF_THE_FILE = /\w*(?:export|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
+const OF_THE_FILE = /\w{0,30}(?:[eë]xport|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
 
 /**
  * Returns the direction, or `null` if neither the file nor an option states it.
@@ -105,7 +105,15 @@ export function directionOf(
     (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
   const stated = [...titles, ...rows.filter(({ label }) => !says(LABELS.status, label)), ...remarks].flatMap((it) => {
     const isLoose = it.label === '' && !firm.has(it) && !isOfEnergy(it.text)
-    return directionsIn(isLoose ? it.text.replace(OF_THE_FILE, '') : it.text).map((direction) => ({ it, direction }))
+    // "Annual consumption: 3500 kWh" may also stand above feed-in.
+    const isFigure =
+      it.label === '' &&
+      !firm.has(it) &&
+      /\d ?[km]?wh?\b|^(?:jahres|annual)/i.test(it.text) &&
+      !/1\.\d+\.\d\b/.test(it.text)
+    return directionsIn(isLoose ? it.text.replace(OF_THE_FILE, '') : it.text)
+      .filter((direction) => !isFigure || direction === 'export')
+      .map((direction) => ({ it, direction }))
   })
   const [imported, exported] = (['import', 'export'] as const).map(
     (own) => stated.find(({ direction }) => direction === own)?.it,

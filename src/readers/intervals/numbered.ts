@@ -44,18 +44,18 @@ export function numberedTimes(
   if (perHour === undefined)
     throw badTable(`the numbers in ${quoted(title)} do not cover a day`, 'Export whole days.', rows[0]?.line)
   const stepMs = 3_600_000 / perHour
+  const hasZero = numbers.includes(0)
   let countsFromOne = highest >= 24 * perHour
   const times = days.map(({ text, local, offset }, i): Stamp => {
     const sinceMs = (numbers[i] ?? 0) * stepMs
     const byClock = { text: `${text} ${numbers[i]}`, local: local + sinceMs, offset }
     if (zone === undefined || offset !== undefined) return byClock
     const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
-    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || numbers.includes(0))
-      return byClock
+    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || hasZero) return byClock
     // On a day on which clocks change, the intervals are counted through, to 23 or 25 hours.
     countsFromOne = true
     return { ...byClock, local: start + sinceMs + zone(start + sinceMs), offset: zone(start + sinceMs) }
   })
   const titled = says(END, title) ? 'end' : says(START, title) ? 'start' : undefined
-  return { times, edge: titled ?? (numbers.includes(0) ? 'start' : countsFromOne ? 'end' : undefined) }
+  return { times, edge: titled ?? (hasZero ? 'start' : countsFromOne ? 'end' : undefined) }
 }

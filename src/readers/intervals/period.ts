@@ -35,7 +35,6 @@ export function startOf(
   refuseCount(steps, minutes, rows.at((INTERVALS_MAX * intervalMinutesOf(minutes)) / minutes - steps)?.line)
   const startMs = firstInstant([first, ...others], { zone, stepMs, edge: edge === 'end' ? edge : 'start' }) - shift
   if (startMs < 0) throw badTable('the time is before 1970', 'Correct the date.', first.line)
-  refusePartial(startMs, steps, minutes)
   const lastLocal = (others.at(-1) ?? first).time.local + (edge === 'start' ? stepMs : 0)
   if (from !== undefined && first.time.local - shift > from) notes.push('the table lacks the start of the period')
   if (until !== undefined && lastLocal < until) notes.push('the table lacks the end of the period')

@@ -27,6 +27,9 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 10 !== 0)
   const steady = steps.filter((step, i) => isSmall(step, i) && isHigh(levels[i])).length
   const days = Math.floor((values.length * minutes) / 1_440)
+  // A steady load falls a little about as often as it rises, and by more than the last digit of a register flickers.
+  const sags = steps.filter((step, i) => isSmall(step, i) && -step * 2_000 > (levels[i] ?? 0)).length
+  if (sags >= 4 && sags * 5 >= steps.length && new Set(levels).size > 3) return false
   if (steady > 0 && steady * 3 >= steps.length * 2) return true
   if (steady >= 3 && falls <= 2) return true
   if (falls > 0) return rises >= 12 && rises >= 7 * falls && falls <= 2 + days

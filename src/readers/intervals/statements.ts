@@ -3,7 +3,8 @@ import { HEAD_LINES_MAX, quoted, type Row } from '../table/records.js'
 import { widthOf } from '../table/table.js'
 import { isNumber, type Layout } from './layout.js'
 import { isTime } from './stamps.js'
-import { LABELS, says } from './words.js'
+import { unitIn } from './units.js'
+import { directionsIn, LABELS, says } from './words.js'
 
 /** What a file says about its values apart from their title: above the header, and in the other columns. */
 
@@ -18,10 +19,20 @@ export const cited = ({ line, text }: Statement): string => `line ${line} says $
 
 const isLabel = (cell: string): boolean => !/[:=]./.test(cell) && Object.values(LABELS).some((it) => says(it, cell))
 
+/** Two cells are mostly a label and its value, unless the last is a label, or a date or an address stands below the first. */
+function isNarrowLabels(row: Row, { cells: [below = ''] }: Row): boolean {
+  const [first = '', last = ''] = [row.cells[0], row.cells[widthOf(row) - 1]]
+  if (widthOf(row) > 2 && isTime(below)) return !row.cells.some((it) => unitIn(it) !== undefined)
+  if (/[:=]/.test(below) || /[:=]/.test(first)) return false
+  if (/^\p{L}+$/u.test(last) && isLabel(last)) return directionsIn(last).length === 0
+  return !first.includes(' ') && says(LABELS.party, first) && /^\d+ \p{L}/u.test(below)
+}
+
 /** Reads lines such as `Unit;kW`, `Unit: kW` and `Load in kW`, and a line of labels above a line of values. */
 export function remarkStatements({ remarks }: Layout): Statement[] {
   const isLabels = (row: Row | undefined, next: Row | undefined): boolean => {
-    if (row === undefined || next === undefined || widthOf(row) < 3 || widthOf(next) < 3) return false
+    if (row === undefined || next === undefined) return false
+    if ((widthOf(row) < 3 || widthOf(next) < 3) && !isNarrowLabels(row, next)) return false
     return row.cells.some(isLabel) && !row.cells.some((it) => /\d|:$/.test(it)) && !isLabel(next.cells[0] ?? '')
   }
   const statements = remarks.flatMap((row, at): Statement[] => {
@@ -35,7 +46,8 @@ export function remarkStatements({ remarks }: Layout): Statement[] {
     const pairs = cells.flatMap((label, i) =>
       isLabel(label) && i + 1 < cells.length ? [{ line, label, text: cells[i + 1] ?? '' }] : [],
     )
-    const rest = cells.filter((it) => !pairs.some(({ label, text }) => it === label || it === text))
+    const paired = new Set(pairs.flatMap(({ label, text }) => [label, text]))
+    const rest = cells.filter((it) => !paired.has(it))
     return [...pairs, { line, label: '', text: rest.join(' ') }]
   })
   return statements.filter(({ label, text }) => !isBlank(text) && !says(LABELS.party, label))

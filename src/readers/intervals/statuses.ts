@@ -1,3 +1,4 @@
+import { memoize } from '../../base/memoize.js'
 import { byReason } from '../table/dropped.js'
 import { isBlank } from '../table/numbers.js'
 import type { Row } from '../table/records.js'
@@ -42,12 +43,15 @@ export function markedValues(
   columns: readonly number[],
   notes: string[],
 ): MarkedValues[] {
-  const readers = columns.map((index) => ({ index, read: readerOf(header[index] ?? '') }))
+  const readers = columns.map((index) => {
+    const read = readerOf(header[index] ?? '')
+    return { index, read: memoize((cell: string) => read(cell) ?? '') }
+  })
   const marks = rows.flatMap(({ line, cells }) => {
     const own = readers.map(({ index, read }) => ({
       line,
       text: cells[index] ?? '',
-      reason: read(cells[index] ?? '') ?? '',
+      reason: read(cells[index] ?? ''),
     }))
     return WORST_FIRST.flatMap((status) => own.filter(({ reason }) => reason === status)).slice(0, 1)
   })

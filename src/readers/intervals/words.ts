@@ -21,11 +21,13 @@ export const START = anyOf(
   `start begin anfang debut inizio <(?:from|von|ab|inicio|inicial|desde|van|fra|fran|dal|dalle|od)> ^de$ alku`,
 )
 export const END = anyOf(
-  `ende> ^end[zdt] <eind <slut loppu <(?:end|ending|to|until|bis|fim|fin|fine|final|ate|termino|hasta|tot|till?)>`,
+  `ende> ^end[zdt] <eind <slut loppu ^do$ <(?:end|ending|to|until|bis|fim|fin|fine|final|ate|termino|hasta|tot|till?)>`,
 )
-export const HOUR = anyOf('<(?:hour|hr|he|hora|ora|heure|stunde|uur|time|timme|tunti|godzina)>')
+export const HOUR = anyOf(
+  '<(?:hour|hr|he|hora|ora|heure|stunde|uur|time|timme|tunti|godzina)> ^(?:uhrzeit|zeit|tijd|tid|aika)$',
+)
 export const TIME = anyOf(`${START.source} ${END.source} ${HOUR.source}
-  time zeit tijd <tid <dat[aeou] datum date> horodat fecha <(?:day|tag|dia|jour|giorno|dag|ts|utc)> period interval epoch unix aika czas`)
+  time zeit tijd <tid <dat[aeou] datum date> horodat fecha <(?:day|tag|dia|jour|giorno|dag|ts|utc)> period interval epoch unix aika paiva czas`)
 
 const IMPORT =
   anyOf(`usage <used> consum consom verbrauch bezug bezogen entnahme import(?!e>|o>) deliver offtake afname verbruik
@@ -58,9 +60,9 @@ export function directionsIn(text: string): Direction[] {
   return [...(isImport ? (['import'] as const) : []), ...(isExport ? (['export'] as const) : [])]
 }
 
-export const POWER = anyOf('leistung> <power> potencia potenza puissance vermogen <effekt> <demand>')
+export const POWER = anyOf('leistung> <power> potencia potenza puissance vermogen <effekt> <demand> <moc> <teho>')
 export const ENERGY = anyOf(`energ electri arbeit lastgang
-  <(?:value|wert|messwert|valor|valore|valeur|waarde|menge|mængde|quantity|volume?|reading)>`)
+  <(?:value|wert|messwert|valor|valore|valeur|waarde|varde|wartosc|maara|menge|mængde|quantity|volume?|reading)>`)
 
 const NOT_ACTIVE = anyOf(
   'rea[ckt]?ti[vfe] blind(?!e) scheinl scheina ap?parent indu[ck]ti [ck]apa[cz]iti <[km]?va(?:r|rh|h)>',
@@ -76,7 +78,7 @@ export const NOT_METERED =
 
 const REGISTER =
   anyOf(`za?e?hlerstand meterstand <stand> (?:meter|register)_read <register> cumul kumul leitura lectura lettura
-  <index> <counter> lifetime`)
+  <index> <counter> lifetime stan_licznika matarstallning malerstand lukema`)
 export const isRegisterText = (text: string): boolean => says(REGISTER, text) || obisIn(text)[1] === 8
 
 /** Titles of columns, and labels above the header, by what their values tell. */
@@ -84,7 +86,7 @@ export const LABELS = {
   unit: anyOf(
     '^(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^uom$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost',
   ),
-  direction: anyOf('direction richtung richting retning riktning <sens> sentido direzione <flow>'),
+  direction: anyOf('direction richtung richting retning riktning <sens> sentido direzione <flow> kierunek suunta'),
   kind: anyOf('<typ type> tipo art> register obis kennzahl channel kanal grandeur quantity messgro'),
   factor: anyOf('^(?:meter_|ct_|scal\\w+_|wandler|zahler)?(?:fa[ck]?tor|facteur|multipli\\w+|[ck]onstante?|ratio)$'),
   status: anyOf('statu[st] qual[ie] [kc][vw]?alit estado <stato> <flag valid metodo laatu'),
@@ -92,7 +94,7 @@ export const LABELS = {
   meter: anyOf('^(?:meter|za?e?hler|gerate?|compteur|contador|medidor|device)_?(?:id|no|nr|num\\w+)?$ seri[ae]'),
   remark: anyOf('^notes?$ remark comment bemerk anmerk kommentar hinweis observa opmerk ^column_\\d+$'),
   party: anyOf(
-    'add?res anschrift morada customer kunde client company firma supplier lieferant gemeinschaft disclaimer <plan>',
+    'add?res anschrift morada indirizzo osoite customer kunde client company firma supplier lieferant gemeinschaft disclaimer <plan>',
   ),
 } as const
 
@@ -104,18 +106,18 @@ const STATUS_WORDS = [
   [
     'missing',
     anyOf(`missing fehl(?!erfrei) kein\\w*_(?:wert|dat|mess) no_(?:data|read|value) manqu ausente <falta ontbre geen_gegevens mancant
-    mangl puuttu invalid ungue?ltig gestoe?rt fault> error`),
+    mangl puuttu saknas <brak> <s(?:in|em)_da[td]os invalid ungue?ltig gestoe?rt fault> error`),
   ],
   [
     'substitute',
     anyOf(`ersatz subst sustit estim <stimat schae?tz geschat interpol extrapol berechnet errechnet rechnerisch calcul beregn
-    arvio vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`),
+    arvio berakn uppskatt szacow vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`),
   ],
   ['unknown', anyOf('<(?:not|nicht|non|nao|niet|ikke)>')],
   [
     'measured',
     anyOf(`<wahr echtwert <gemessen <gue?ltig <measured <actual <valid <reale?> <reel <mesure <medid <gemeten <uitgelezen
-    <gevalideerd <malt> <mitattu ^(?:ok|good|read|[wargm0]|l1|val|220)$`),
+    <gevalideerd <malt> <mitattu <uppmatt <rzeczywist ^(?:ok|good|read|[wargm0]|l1|val|220)$`),
   ],
 ] as const
 
