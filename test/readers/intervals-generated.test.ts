@@ -41,13 +41,19 @@ function outcomeOf(file: File, options: IntervalOptions = {}): string {
   }
 }
 
+/** An option is always needed for a file that has only feed-in, or only a day such as 12/02/2026. */
+function isOpen({ plan, text, truth }: File): boolean {
+  if (truth.direction === 'export') return true
+  const last = text.trimEnd().split('\n').at(-1) ?? ''
+  return plan.times !== 'days' && /\b(?:0\d|1[0-2])[/-](?:0\d|1[0-2])[/-]2026/.test(last)
+}
+
 it('reads generated interval data rightly, or names the true cause', () => {
   const results = Array.from({ length: FILES }, (_, seed) => {
     const file = intervalFile(seed)
-    return { seed, damage: file.plan.damage, direction: file.truth.direction, outcome: outcomeOf(file) }
+    return { seed, damage: file.plan.damage, isOpen: isOpen(file), outcome: outcomeOf(file) }
   })
   expect(results.filter((it) => !['read', 'advised', 'refused'].includes(it.outcome))).toEqual([])
-  // A file that has only feed-in is never read without --direction.
-  const undamaged = results.filter((it) => it.damage === undefined && it.direction !== 'export')
+  const undamaged = results.filter((it) => it.damage === undefined && !it.isOpen)
   expect(undamaged.filter((it) => it.outcome === 'read').length / undamaged.length).toBeGreaterThanOrEqual(0.9)
 }, 600_000)

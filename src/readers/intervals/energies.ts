@@ -54,7 +54,9 @@ export function valuesOf(
   })
   const negative = values.find(({ amount }) => amount.unscaled < 0n)
   if (negative === undefined) return values
-  if (isExport && values.every(({ amount }) => amount.unscaled <= 0n)) {
+  // One negative value among zeros may be a code, such as -1.
+  const isAlone = values.length > 1 && negative === values.findLast(({ amount }) => amount.unscaled < 0n)
+  if (isExport && !isAlone && values.every(({ amount }) => amount.unscaled <= 0n)) {
     return values.map((it) => ({ ...it, amount: subtractDecimals(decimalOf(0), it.amount) }))
   }
   throw badTable(

@@ -109,7 +109,7 @@ export function directionOf(
     const isFigure =
       it.label === '' &&
       !firm.has(it) &&
-      /\d ?[km]?wh?\b|^(?:jahres|annual)/i.test(it.text) &&
+      /\d ?[km]?wh?\b|\b(?:jahres|annual)/i.test(it.text) &&
       !/1\.\d+\.\d\b/.test(it.text)
     return directionsIn(isLoose ? it.text.replace(OF_THE_FILE, '') : it.text)
       .filter((direction) => !isFigure || direction === 'export')

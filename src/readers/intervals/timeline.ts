@@ -136,7 +136,8 @@ function misfit({ time, end, line }: TimedRow, expected: number, { zone, stepMs,
     return badTable(`${text} is not ${minutes} minutes after the row before it`, `Correct the time, ${part}`, line)
   }
   const clocks = 'If clocks changed on that day, check --zone.'
-  if (ahead > 0) {
+  // In the hour that clocks repeat, a repeated row also fits a later instant.
+  if (ahead > 0 && !instants.includes(expected - stepMs)) {
     const why = `there is a gap of ${ahead / MINUTE_MS} minutes before ${text}`
     return badTable(why, `Add the missing rows, ${part} ${clocks}`, line)
   }
