@@ -9,7 +9,7 @@ const FLOORS = [
   ['replica'],
   ['client', 'api', 'node', 'sim'],
   ['format-2', 'postgres', 'wrappers'],
-  ['verify', 'demo', 'gateway', 'tables', 'readers'],
+  ['verify', 'demo', 'gateway', 'tables', 'readers', 'timestamp'],
   ['cli'],
 ]
 
@@ -31,6 +31,7 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 const NEIGHBOURS_ALLOWED = {
   node: ['api'],
   gateway: ['verify'],
+  timestamp: ['verify'],
   crypto: ['types'],
   codec: ['types', 'crypto'],
   formats: ['types', 'crypto'],
@@ -76,7 +77,7 @@ module.exports = {
     {
       name: 'only-the-stores-know-level',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(ledger|gateway/store)/' },
+      from: { path: '^src/', pathNot: '^src/(ledger|gateway/store)/|^src/timestamp/folder' },
       to: { path: 'node_modules/(level|classic-level|memory-level|abstract-level)/' },
     },
     {

@@ -4,6 +4,7 @@ import { metricsOf } from '../dist/src/api/metrics.js'
 import { registerRoutes } from '../dist/src/api/routes.js'
 import { GATEWAY_METRICS } from '../dist/src/gateway/metrics.js'
 import { FEED_METRICS } from '../dist/src/tables/postgres/metrics.js'
+import { TIMESTAMP_METRICS } from '../dist/src/timestamp/metrics.js'
 
 const HTTP_HEADER = `# HTTP API
 
@@ -51,6 +52,13 @@ const FEED_HEADER = `
 
 `
 
+const TIMESTAMP_HEADER = `
+## Time stamps
+
+[\`etalon timestamp --metrics-port PORT\`](../how-to/prove-the-age.md) serves these, also with the default metrics of the process.
+
+`
+
 /** Routes and metrics use the modules of a replica only when they are called. */
 const NO_MODULES = {}
 
@@ -79,5 +87,5 @@ export async function metricsPage() {
     return `| \`${name}\` | ${type} | ${help}${label === undefined ? '' : ` By \`${label}\`.`} |`
   }
   const table = (lines) => `| metric | type | meaning |\n|---|---|---|\n${lines.join('\n')}\n`
-  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(GATEWAY_METRICS.map(rowOf))}${FEED_HEADER}${table(FEED_METRICS.map(rowOf))}`
+  return `${METRICS_HEADER}${table(rows)}${GATEWAY_HEADER}${table(GATEWAY_METRICS.map(rowOf))}${FEED_HEADER}${table(FEED_METRICS.map(rowOf))}${TIMESTAMP_HEADER}${table(TIMESTAMP_METRICS.map(rowOf))}`
 }

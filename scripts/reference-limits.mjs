@@ -25,6 +25,7 @@ const SECTIONS = [
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(formats|sealed|crypto|domain)\/|^verify\/loose-keys/],
   ['Calibration certificates', /^verify\/dcc\//],
+  ['Signers and time stamps', /^(timestamp|verify\/(age|x509))\//],
   ['Files and tables of the command line', /^(cli|readers|wrappers|tables|verify\/bill)\//],
 ]
 

@@ -504,6 +504,15 @@ export const ERROR_GROUPS = {
         title: 'The proof is invalid or was changed',
         remedy: 'Do not rely on it. Request it from a replica again.',
       },
+      'proof/bad-time-stamp': {
+        title: 'The time stamps do not prove the age of the file',
+        remedy:
+          'Check --tsa-trust, and that the files are unchanged and belong to this evidence. If a certificate has expired, ask for renewed ones.',
+      },
+      'proof/not-stamped-in-time': {
+        title: 'Nothing proves that the file is older than the time after which keys are distrusted',
+        remedy: 'Do not rely on the file, unless someone has an earlier time stamp for it.',
+      },
       'proof/too-large': {
         status: 400,
         title: 'The series is larger than a verifier reads',
@@ -650,6 +659,44 @@ export const ERROR_GROUPS = {
       'confidential/not-proven': {
         title: 'The disclosed fields do not match the published document',
         remedy: 'Do not rely on them.',
+      },
+    },
+  },
+  timestamp: {
+    title: 'Time stamps',
+    intro:
+      'Errors of [`etalon timestamp`](../how-to/prove-the-age.md). While it runs, it logs a task that fails, and tries it again.',
+    errors: {
+      'timestamp/no-stamp': {
+        title: 'An authority gave no usable time stamp',
+        remedy:
+          'Check its address, --tsa-trust and the clock of this machine. Add another authority with --tsa if this one does not recover.',
+      },
+      'timestamp/no-list': {
+        title: 'A renewal waits for a revocation list, until 7 days before the expiry',
+        remedy:
+          'Let this machine download the list, or pass it with --crl. `etalon timestamp renew --all` does not wait.',
+      },
+      'timestamp/not-stamped': {
+        title: 'A block of the file has no time stamp',
+        remedy:
+          'Try again after the next stamp. If the block was pruned before this folder got it, ask another organization.',
+      },
+      'timestamp/forked': {
+        title: 'The network has other final blocks than the folder, although no recovery replaced them',
+        remedy: 'A quorum of keys has signed two histories. Keep the folder as evidence, and tell the organizations.',
+      },
+      'timestamp/other-folder': {
+        title: 'The folder does not have the time stamps of this network',
+        remedy: 'Check --data and the genesis. A new folder must be missing or empty.',
+      },
+      'timestamp/locked': {
+        title: 'Another process writes to the folder',
+        remedy: 'Stop `etalon timestamp` first. Only `attach` works while it runs.',
+      },
+      'timestamp/damaged': {
+        title: 'A file of the folder is missing or damaged',
+        remedy: 'Restore that file from a backup.',
       },
     },
   },

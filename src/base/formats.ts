@@ -35,8 +35,10 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   series: 1,
   // A snapshot of format 1 has no name. Later ones begin with a line of JSON that names their format.
   snapshot: 1,
+  'stamped-header': 1,
   state: 1,
   tables: 1,
+  timestamps: 1,
   unproven: 1,
   view: 1,
 }

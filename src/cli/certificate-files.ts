@@ -1,5 +1,5 @@
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../verify/dcc/size.js'
-import type { NamedBytes } from '../verify/dcc/verdict.js'
+import type { NamedBytes } from '../verify/x509/trust.js'
 import { FILE_BYTES_MAX, readBinaryFile } from './files.js'
 import { readUnwrapped } from './wrapped-file.js'
 

@@ -2,7 +2,7 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
-import { replaceFile } from '../node/keystore.js'
+import { replaceFile } from '../node/replace-file.js'
 import { readTextFile } from './files.js'
 
 /** A named network, and who submits there. Paths are absolute. */

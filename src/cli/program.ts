@@ -105,6 +105,10 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     description: 'follow the network into the tables of a PostgreSQL database',
     load: async () => (await import('./commands/feed.js')).feed,
   },
+  timestamp: {
+    description: 'have final blocks time-stamped by authorities, so that evidence outlives the keys of the network',
+    load: async () => (await import('./commands/timestamp/index.js')).timestamp,
+  },
   measure: {
     description: 'approved measuring software, measuring systems and their results',
     load: async () => (await import('./commands/measure/index.js')).measure,

@@ -1,17 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import {
-  chmodSync,
-  closeSync,
-  existsSync,
-  fsyncSync,
-  openSync,
-  renameSync,
-  rmSync,
-  type Stats,
-  statSync,
-  writeFileSync,
-} from 'node:fs'
-import { dirname } from 'node:path'
+import { chmodSync, existsSync, type Stats, statSync, writeFileSync } from 'node:fs'
 import Type from 'typebox'
 import { Compile } from 'typebox/compile'
 import { fromHex, toHex } from '../base/bytes.js'
@@ -21,6 +9,7 @@ import { newerFormat, newerText, refuseNewer } from '../base/formats.js'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from './bounded-file.js'
 import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
 import { readPassphrase } from './passphrase.js'
+import { replaceFile } from './replace-file.js'
 
 /** The secrets of a replica: the keys that sign its votes, and the key that identifies it to peers. */
 export interface ReplicaKeys {
@@ -97,17 +86,6 @@ function keyDocument({ consensusSeeds, transportSeed, erased, unused = [], start
     ...(unused.length === 0 ? {} : { unused }),
     ...(started ? { started } : {}),
   }
-}
-
-/** Replaces a file atomically and synced, with mode 0600. */
-export function replaceFile(path: string, text: string): void {
-  const temporary = `${path}.new`
-  rmSync(temporary, { force: true })
-  writeFileSync(temporary, text, { mode: 0o600, flush: true })
-  renameSync(temporary, path)
-  const folder = openSync(dirname(path), 'r')
-  fsyncSync(folder)
-  closeSync(folder)
 }
 
 /** Writes JSON with mode 0600. Never overwrites a file. @throws EtalonError `keys/exists` */

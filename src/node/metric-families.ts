@@ -9,7 +9,7 @@ export interface MetricFamily<Observed> {
   readonly read: (observed: Observed) => number | Readonly<Record<string, number>> | Promise<number>
 }
 
-/** Creates the metrics of a gateway or a feed, and those of its process. */
+/** Creates the metrics of a service, and those of its process. */
 export function registryOfFamilies<Observed>(
   families: readonly MetricFamily<Observed>[],
   observed: Observed,

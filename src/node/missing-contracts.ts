@@ -6,7 +6,7 @@ import { contractVersions } from '../contracts/governance/records.js'
 import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../ports.js'
 import { CONTRACT_NAME, CONTRACT_VERSION, CONTRACT_VERSIONS_MAX, type ContractVersion } from '../types/index.js'
-import { replaceFile } from './keystore.js'
+import { replaceFile } from './replace-file.js'
 
 /**
  * A header has only the hash of its contracts. To name one that is missing, this module looks at the state, and at a note

@@ -3,7 +3,8 @@ import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { parseTime } from '../base/time-text.js'
 import type { NodeConfig } from './config.js'
-import { type ReplicaKeys, replaceFile, replaceReplicaKeys } from './keystore.js'
+import { type ReplicaKeys, replaceReplicaKeys } from './keystore.js'
+import { replaceFile } from './replace-file.js'
 
 /**
  * Determines whether the data folder is the one that this key last voted with. Starts and orderly stops are counted in

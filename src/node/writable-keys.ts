@@ -2,7 +2,8 @@ import { accessSync, constants, existsSync, mkdirSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import type { NodeConfig } from './config.js'
-import { readSecretText, replaceFile } from './keystore.js'
+import { readSecretText } from './keystore.js'
+import { replaceFile } from './replace-file.js'
 
 /** Returns the path of the key file that a replica uses once it has started. */
 export const keyFileOf = ({ keys, stateDir }: NodeConfig): string =>

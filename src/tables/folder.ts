@@ -1,17 +1,8 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  writeFileSync,
-} from 'node:fs'
-import { dirname, join } from 'node:path'
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
+import { replaceFile } from '../node/replace-file.js'
 import type { Height } from '../types/index.js'
 import { csvFile } from './csv.js'
 import { lock } from './lock.js'
@@ -178,14 +169,4 @@ function writePart(folder: string, table: TableName, from: Height, format: FileF
 const bytesOf = (row: Row): number =>
   row.reduce<number>((sum, cell) => sum + CELL_BYTES + (typeof cell === 'string' ? cell.length : 0), 0)
 
-/** Creates or replaces a file atomically, and syncs it. */
-function writeWhole(path: string, content: string | Uint8Array): void {
-  writeFileSync(path + UNFINISHED, content, { flush: true })
-  renameSync(path + UNFINISHED, path)
-  const folder = openSync(dirname(path), 'r')
-  try {
-    fsyncSync(folder)
-  } finally {
-    closeSync(folder)
-  }
-}
+const writeWhole = (path: string, content: string | Uint8Array): void => replaceFile(path, content, 0o666, UNFINISHED)

@@ -1,4 +1,4 @@
-import { EtalonError } from '../base/errors.js'
+import { EtalonError, usage } from '../base/errors.js'
 import { fileText, withoutMark } from '../base/file-text.js'
 import { outcomeOf } from '../client/batch-record.js'
 import {
@@ -17,16 +17,19 @@ import { nativeSuite } from '../crypto/native.js'
 import { parseKeyText } from '../formats/containers/key-text.js'
 import { isProblem } from '../formats/frozen/problem.js'
 import type { KeyCurve } from '../formats/frozen/public-key.js'
-import type { Genesis } from '../types/index.js'
+import type { Digest, Genesis, Height } from '../types/index.js'
 import { WRAPPER_BYTES_MAX } from '../wrappers/part.js'
 import { unwrap, type Wrapper } from '../wrappers/unwrap.js'
+import { NotingClient } from './age/noting-client.js'
+import type { Age } from './age/report.js'
 import { type ExportSummary, verifyExport } from './block-export.js'
-import type { CertificateVerdict, NamedBytes } from './dcc/verdict.js'
+import type { CertificateVerdict } from './dcc/verdict.js'
 import { type EvidenceKind, KINDS, kindOf } from './kind.js'
 import { verifyLogExport } from './log-export.js'
 import { type ReceiptVerdict, verifyReceipt } from './receipt.js'
 import { type RecordsVerdict, verifyRecords } from './record-file.js'
 import type { GivenKey } from './records.js'
+import type { NamedBytes, TrustStore } from './x509/trust.js'
 
 /** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
 export interface EvidenceOptions {
@@ -42,6 +45,12 @@ export interface EvidenceOptions {
   readonly trust?: readonly (Uint8Array | string)[] | undefined
   /** Certificate revocation lists, in PEM or DER. */
   readonly crl?: readonly (Uint8Array | string)[] | undefined
+  /** The files of `etalon timestamp attach`, by their names. The verdict then has `existedBy`. */
+  readonly timestamps?: Readonly<Record<string, Uint8Array>> | undefined
+  /** Files of trust anchors for time stamping authorities. Without them, the age is unknown. */
+  readonly tsaTrust?: readonly (Uint8Array | string)[] | undefined
+  /** The keys of the network may have been stolen after this time. A file without an earlier time stamp causes an error. */
+  readonly distrustAfterMs?: number | undefined
   /** The amount on the bill, such as `30 kWh`, for a series or for signed records. See `bill` in the verdict. */
   readonly billed?: string | undefined
   /** The period of the bill, from `fromMs` until just before `toMs`. By default, that of the series. */
@@ -89,7 +98,7 @@ export type EvidenceVerdict =
 export async function verifyEvidence(
   file: Uint8Array | string,
   options: EvidenceOptions = {},
-): Promise<EvidenceVerdict & { readonly wrappers?: readonly Wrapper[] }> {
+): Promise<EvidenceVerdict & Partial<Age> & { readonly wrappers?: readonly Wrapper[] }> {
   const { part, ...others } = options
   const { bytes, wrappers } = await unwrap(bytesOf(file), {
     name: 'the file',
@@ -107,21 +116,68 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
     Object.entries(options).find(([key, it]) => it !== undefined && !allowed.some((own) => own === key)) ?? []
   if (other !== undefined) throw badOption(`the option ${other} does not apply to ${name}`)
   if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options.billed) }
-  if (kind !== 'certificate') return await verifyProven(kind, fileText(bytes), options)
-  // Only certificates need the parsers of XML and ASN.1, which are large.
-  const { trustStoreOf, verifyCertificate } = await import('./dcc/verdict.js')
-  const store = trustStoreOf(named('trust', options.trust), named('crl', options.crl))
-  return { kind, ...verifyCertificate(bytes, store) }
+  if (kind === 'certificate') {
+    // Only certificates and time stamps need the parsers of XML and ASN.1, which are large.
+    const { verifyCertificate } = await import('./dcc/verdict.js')
+    return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
+  }
+  const { genesis, timestamps, tsaTrust, distrustAfterMs, crl } = options
+  if (genesis === undefined) throw badOption(`${name} needs the option genesis`)
+  if (timestamps === undefined && distrustAfterMs === undefined) {
+    if ((tsaTrust ?? crl) !== undefined)
+      throw badOption(`the option ${crl ? 'crl' : 'tsaTrust'} does not apply to ${name} without timestamps`)
+    return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
+  }
+  if (timestamps !== undefined && tsaTrust === undefined && (distrustAfterMs ?? crl) !== undefined) {
+    throw badOption('the options distrustAfterMs and crl need the option tsaTrust')
+  }
+  const light = new NotingClient(genesis, nativeSuite)
+  const verdict = await verifyProven(light, kind, fileText(bytes), options)
+  const { judgeAge } = await import('./age/verdict.js')
+  const trust = await trustOf('tsaTrust', options)
+  return {
+    ...verdict,
+    ...judgeAge({ genesis, headers: light.headers, files: timestamps ?? {}, trust, distrustAfterMs }),
+  }
+}
+
+const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Promise<TrustStore | undefined> =>
+  (await import('./x509/trust.js')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
+
+/**
+ * Verifies a file, and returns the headers on which its verdict rests.
+ * @param proof as in `EvidenceOptions`
+ * @throws EtalonError as `verifyEvidence`, and `cli/usage` for a kind of file that takes no time stamps
+ */
+export async function headersOf(
+  { kind, bytes }: { readonly kind: EvidenceKind | 'ledger'; readonly bytes?: Uint8Array | undefined },
+  genesis: Genesis,
+  proof: string | undefined,
+): Promise<ReadonlyMap<Digest, Height>> {
+  if (
+    bytes === undefined ||
+    kind === 'ledger' ||
+    kind === 'records' ||
+    kind === 'certificate' ||
+    kind === 'block-export'
+  ) {
+    throw usage(
+      'this kind of file takes no time stamps',
+      'Pass a receipt, a proof, a series, or an export of the logbook.',
+    )
+  }
+  const light = new NotingClient(genesis, nativeSuite)
+  await verifyProven(light, kind, fileText(bytes), { proof })
+  return light.headers
 }
 
 /** Verifies a file that a network has signed. */
 async function verifyProven(
+  light: LightClient,
   kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
   text: string,
-  { genesis, proof, billed, fromMs, toMs, register }: EvidenceOptions,
+  { proof, billed, fromMs, toMs, register }: EvidenceOptions,
 ): Promise<EvidenceVerdict> {
-  if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
-  const light = new LightClient(genesis, nativeSuite)
   switch (kind) {
     case 'receipt': {
       const verdict = verifyReceipt(light, text, proof === undefined ? undefined : { name: 'the proof', text: proof })

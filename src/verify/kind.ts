@@ -28,19 +28,23 @@ type OptionName =
   | 'fromMs'
   | 'toMs'
   | 'register'
+  | (typeof AGE)[number]
+
+/** The options for time stamps. */
+const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
 
 /** Each kind in words, and the options that apply to it. */
 export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
   {
-    receipt: { name: 'a receipt', options: ['genesis', 'proof'] },
-    state: { name: 'a proof of the state', options: ['genesis'] },
-    'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof'] },
-    'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof'] },
+    receipt: { name: 'a receipt', options: ['genesis', 'proof', ...AGE] },
+    state: { name: 'a proof of the state', options: ['genesis', ...AGE] },
+    'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof', ...AGE] },
+    'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof', ...AGE] },
     series: {
       name: 'a series of meter records',
-      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register'],
+      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register', ...AGE],
     },
-    'log-export': { name: 'an export of the logbook', options: ['genesis'] },
+    'log-export': { name: 'an export of the logbook', options: ['genesis', ...AGE] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },
     records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', 'billed'] },
     certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },

@@ -3,14 +3,16 @@ import { refuseFormat2 } from '../../codec/format-2.js'
 import { networkIdOf } from '../../codec/genesis.js'
 import { nativeSuite } from '../../crypto/native.js'
 import { createLogger } from '../../node/logger.js'
+import { registryOfFamilies } from '../../node/metric-families.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
-import { Feed, type Progress } from '../../tables/postgres/feed.js'
-import { serveMetrics } from '../../tables/postgres/metrics.js'
+import { Feed } from '../../tables/postgres/feed.js'
+import { FEED_METRICS } from '../../tables/postgres/metrics.js'
 import { BlockReader } from '../block-reader.js'
 import { reading } from '../command.js'
 import { checkDatabase } from '../database-options.js'
+import { serveMetrics } from '../metrics-server.js'
 import { endpointsOf, genesisOf } from '../network.js'
-import { EXIT, printJson, readInteger, say, usage } from '../output.js'
+import { EXIT, printJson, readInteger, say } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { optionalReader } from '../submitter.js'
 
@@ -29,7 +31,7 @@ export const feed = reading('feed')
   .option('--metrics-host <address>', 'address for it', '127.0.0.1')
   .addHelpText('after', '\ndocs/how-to/query-with-sql.md describes the tables and the guarantees.')
   .action(async (url, options) => {
-    const { schema, metricsPort, json } = options
+    const { schema, json } = options
     checkDatabase(url, schema)
     const from =
       options.from === undefined ? undefined : readInteger('--from', options.from, 1, Number.MAX_SAFE_INTEGER)
@@ -40,8 +42,7 @@ export const feed = reading('feed')
     const chain = new BlockReader(genesis, urls, optionalReader(options))
     const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
     const { progress } = running
-    const port = metricsPort === undefined ? undefined : readInteger('--metrics-port', metricsPort, 0, 65_535)
-    const metrics = port === undefined ? null : await listen(progress, options.metricsHost, port)
+    const metrics = await serveMetrics(options, () => registryOfFamilies(FEED_METRICS, progress))
     guardStandardStreams()
     const stopped = handleSignals()()
     if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
@@ -63,9 +64,3 @@ export const feed = reading('feed')
     // PostgreSQL rolls back what is not committed.
     process.exit(isCutShort ? EXIT.failed : EXIT.ok)
   })
-
-function listen(progress: Progress, host: string, port: number): Promise<string> {
-  return serveMetrics(progress, host, port).catch(({ message }: Error) => {
-    throw usage(`the metrics cannot be served: ${message}`, 'Choose another --metrics-port or --metrics-host.')
-  })
-}

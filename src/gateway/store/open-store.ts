@@ -5,7 +5,7 @@ import { Level } from 'level'
 import { EtalonError } from '../../base/errors.js'
 import { newerText, refuseNewer } from '../../base/formats.js'
 import { copyLiveDatabase } from '../../ledger/live-copy.js'
-import { replaceFile } from '../../node/keystore.js'
+import { replaceFile } from '../../node/replace-file.js'
 import { LevelEngine } from './level.js'
 import { Store } from './store.js'
 

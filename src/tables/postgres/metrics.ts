@@ -1,7 +1,4 @@
-import { once } from 'node:events'
-import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { type MetricFamily, registryOfFamilies } from '../../node/metric-families.js'
+import type { MetricFamily } from '../../node/metric-families.js'
 import type { Progress } from './feed.js'
 
 const lagOf = ({ finalized, position }: Progress): number => Math.max(0, finalized - position.height)
@@ -27,14 +24,3 @@ export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
     read: ({ failing }) => ({ network: Number(failing.network), database: Number(failing.database) }),
   },
 ]
-
-/** Serves `GET /metrics` until the process ends. @returns its URL */
-export async function serveMetrics(progress: Progress, host: string, port: number): Promise<string> {
-  const registry = registryOfFamilies(FEED_METRICS, progress)
-  const server = createServer(async ({ url }, response) => {
-    if (url?.split('?')[0] !== '/metrics') return void response.writeHead(404).end()
-    response.writeHead(200, { 'content-type': registry.contentType }).end(await registry.metrics())
-  })
-  await once(server.listen(port, host).unref(), 'listening')
-  return `http://${host.includes(':') ? `[${host}]` : host}:${(server.address() as AddressInfo).port}/metrics`
-}

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto'
+import { openContainer } from '../x509/cms.js'
+import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED } from '../x509/report.js'
+import { judgeTrust, oneLine, type TrustStore } from '../x509/trust.js'
 import { type Certificate, certificateOf } from './certificate.js'
-import { openContainer } from './cms.js'
-import { type SignatureFinding, type SignatureReport, TRUST_NOT_CHECKED } from './report.js'
 import { checkXmlSignature } from './signature.js'
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from './size.js'
-import { judgeTrust, oneLine, type TrustStore } from './trust.js'
 import { readXml } from './xml.js'
 
 /** A certificate with the finding on its signature, from an XML file or a signed container with one. */

@@ -1,8 +1,8 @@
 import { verify, X509Certificate } from 'node:crypto'
 import type { XmlDocument, XmlElement } from 'libxml2-wasm'
+import type { SignatureFinding } from '../x509/report.js'
+import { type CertificateDigest, selectSigner } from '../x509/signer.js'
 import { DCC_NAMESPACE, SI_NAMESPACE } from './certificate.js'
-import type { SignatureFinding } from './report.js'
-import { type CertificateDigest, selectSigner } from './signer.js'
 import { children, only, select, textOf } from './xml.js'
 import { DIGESTS, DS, SIGNATURES } from './xml-algorithms.js'
 import {

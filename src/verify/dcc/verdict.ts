@@ -1,7 +1,7 @@
+import type { SignatureReport } from '../x509/report.js'
+import type { TrustStore } from '../x509/trust.js'
 import type { Certificate } from './certificate.js'
 import { readCertificateFile, reportSignature } from './file.js'
-import type { SignatureReport } from './report.js'
-import { readCertificates, readRevocationLists, type TrustStore } from './trust.js'
 
 /** The verdict on a calibration certificate without its registry, which alone knows whether it was revoked or superseded. */
 export interface CertificateVerdict {
@@ -9,24 +9,6 @@ export interface CertificateVerdict {
   readonly valid: boolean
   readonly certificate: Certificate
   readonly signature: SignatureReport
-}
-
-/** The bytes of a file, and its name in messages. */
-export interface NamedBytes {
-  readonly name: string
-  readonly bytes: Uint8Array
-}
-
-/** Reads trust anchors and revocation lists, if there are any. @throws EtalonError `dcc/bad-trust-file` */
-export function trustStoreOf(
-  anchors: readonly NamedBytes[] | undefined,
-  lists: readonly NamedBytes[] | undefined,
-): TrustStore | undefined {
-  if (anchors === undefined && lists === undefined) return undefined
-  return {
-    anchors: (anchors ?? []).flatMap(({ name, bytes }) => readCertificates(name, bytes)),
-    revocationLists: (lists ?? []).flatMap(({ name, bytes }) => readRevocationLists(name, bytes)),
-  }
 }
 
 /**

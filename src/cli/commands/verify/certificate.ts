@@ -1,4 +1,5 @@
-import { type CertificateVerdict, trustStoreOf, verifyCertificate } from '../../../verify/dcc/verdict.js'
+import { type CertificateVerdict, verifyCertificate } from '../../../verify/dcc/verdict.js'
+import { trustStoreOf } from '../../../verify/x509/trust.js'
 import { readTrustFiles } from '../../certificate-files.js'
 import { failUnless, printResult } from '../../output.js'
 import { certificateRows, signatureRows } from '../../signature-text.js'

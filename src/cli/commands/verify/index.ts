@@ -2,7 +2,7 @@ import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 import { KINDS } from '../../../verify/kind.js'
 import { genesisOf } from '../../network.js'
-import { CheckFailed, errorDocument, failUnless, printJson, say, sayError, usage } from '../../output.js'
+import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../../output.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
 
@@ -11,10 +11,19 @@ export const verify = declared.action(async (path, options) => {
   try {
     const evidence = await openEvidence(path, options.part)
     refuseOthers(path, evidence.kind, options)
-    const failed = await print(evidence, path, options).catch((error: unknown) => {
+    const asksAge = (options.timestamps ?? options.distrustAfter) !== undefined
+    if (!asksAge && evidence.kind !== 'certificate' && (options.tsaTrust ?? options.crl) !== undefined) {
+      throw usage(
+        `${options.crl ? '--crl' : '--tsa-trust'} does not apply to ${path} without --timestamps`,
+        'Add that option, or omit this one.',
+      )
+    }
+    const stamps = asksAge ? await (await import('./age.js')).ageOf(evidence, options) : undefined
+    const failed = await print(evidence, path, options, stamps?.age ?? {}).catch((error: unknown) => {
       if (error instanceof CheckFailed) return error
       throw error
     })
+    if (options.json !== true && stamps !== undefined) printResult(false, undefined, stamps.text)
     if (options.json !== true) say(`${path} was read as ${ALL_KINDS[evidence.kind].name}`)
     failUnless(failed === undefined)
   } catch (error) {
@@ -36,6 +45,7 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
   from: 'fromMs',
   to: 'toMs',
   zone: 'fromMs',
+  distrustAfter: 'distrustAfterMs',
 }
 
 /** Refuses an option that does not apply, because its user would believe in a check that was not made. */
@@ -50,20 +60,25 @@ function refuseOthers(path: string, kind: Evidence['kind'], { json: _, part: __,
   )
 }
 
-/** Loads only what the kind needs, which takes longer than most verifications. */
-async function print(evidence: Evidence, path: string, options: VerifyOptions): Promise<void> {
+/** Loads only what the kind needs, which takes longer than most verifications. @param more further members in JSON */
+async function print(evidence: Evidence, path: string, options: VerifyOptions, more: object): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':
       return (await import('./certificate.js')).printCertificate(evidence, options)
     case 'records':
       return (await import('./records.js')).printRecords(evidence, options)
     case 'series':
-      return await (await import('./series.js')).printSeries(genesisOf(options), fileText(evidence.bytes), options)
+      return await (await import('./series.js')).printSeries(
+        genesisOf(options),
+        fileText(evidence.bytes),
+        options,
+        more,
+      )
     case 'ledger': {
       const { printLedger } = await import('../ledger.js')
       return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))
     }
     default:
-      return await (await import('./proven.js')).printProven(evidence, path, options)
+      return await (await import('./proven.js')).printProven(evidence, path, options, more)
   }
 }

@@ -28,5 +28,11 @@ export const declared = checking('verify')
     collect,
   )
   .option('--crl <file>', 'certificate revocation list in PEM or DER, may be repeated', collect)
+  .option('--timestamps <dir>', 'folder written by `etalon timestamp attach`, to learn by when the file existed')
+  .option('--tsa-trust <file>', 'trust anchors for time stamping authorities, PEM or DER, may be repeated', collect)
+  .option(
+    '--distrust-after <time>',
+    'reject the file unless it was stamped by this time, after which keys may be stolen',
+  )
 
 export type VerifyOptions = OptionsOf<typeof declared>

@@ -22,20 +22,21 @@ export async function printProven(
   { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' | 'series' }>,
   path: string,
   options: VerifyOptions,
+  more: object,
 ): Promise<void> {
   const text = bytes === undefined ? '' : fileText(bytes)
   if (kind === 'batch-record' || kind === 'fleet-record') {
-    return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind })
+    return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind, ...more })
   }
   const light = new LightClient(genesisOf(options), nativeSuite)
   switch (kind) {
     case 'receipt':
-      return printReceipt(light, text, options)
+      return printReceipt(light, text, options, more)
     case 'state':
-      return printState(light, text, options)
+      return printState(light, text, options, more)
     case 'log-export': {
       const { printLogExport } = await import('../log/entries.js')
-      return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true })
+      return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...more })
     }
     case 'block-export': {
       const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
@@ -45,7 +46,12 @@ export async function printProven(
   }
 }
 
-function printReceipt(light: LightClient, text: string, { proof: name, page, json }: VerifyOptions): void {
+function printReceipt(
+  light: LightClient,
+  text: string,
+  { proof: name, page, json }: VerifyOptions,
+  more: object,
+): void {
   const proof = name === undefined ? undefined : { name, text: readTextFile(name) }
   const verdict = verifyReceipt(light, text, proof)
   const { valid, status, reformatted, verdicts } = verdict
@@ -73,7 +79,7 @@ function printReceipt(light: LightClient, text: string, { proof: name, page, jso
     writeNewFile(page, verificationPage(JSON.stringify(light.genesis), text, proof?.text))
     say(`page written to ${page}`)
   }
-  printResult(json, verdict, whole.join('\n'))
+  printResult(json, { ...verdict, ...more }, whole.join('\n'))
   failUnless(valid)
 }
 
@@ -87,10 +93,10 @@ function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, s
 }
 
 /** Prints a value of the state. @throws EtalonError if its proof is invalid */
-function printState(light: LightClient, text: string, { json }: VerifyOptions): void {
+function printState(light: LightClient, text: string, { json }: VerifyOptions, more: object): void {
   const { key, value, height } = readStateFile(light, nativeSuite.sha256, text)
   const present = value !== undefined
   const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
   const shown = present ? `${title}\n${indent(valueText(value))}` : title
-  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height }, shown)
+  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height, ...more }, shown)
 }

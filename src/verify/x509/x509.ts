@@ -23,6 +23,8 @@ export interface Profile {
   readonly maySignLists: boolean
   /** The extended key usage is absent, or allows signatures on documents. */
   readonly isForDocuments: boolean
+  /** The extended key usage is critical, and allows only time stamps (RFC 3161, section 2.3). */
+  readonly isForTimeStamps: boolean
   /** Places at which the issuer itself publishes revocation lists for this certificate. */
   readonly points: readonly Point[]
   /** Why no chain may contain the certificate. It continues "the certificate of X". */
@@ -93,6 +95,9 @@ function readProfile(x509: X509Certificate): Profile {
     maySignCertificates: allows(asn.KeyUsageFlags.keyCertSign),
     maySignLists: allows(asn.KeyUsageFlags.cRLSign),
     isForDocuments: purposes === undefined || DOCUMENT_PURPOSES.some((it) => purposes.includes(it)),
+    isForTimeStamps:
+      purposes?.join() === asn.id_kp_timeStamping &&
+      all.some((it) => it.extnID === asn.id_ce_extKeyUsage && it.critical),
     points: points.flatMap(({ distributionPoint, reasons, cRLIssuer }) =>
       distributionPoint === undefined || cRLIssuer !== undefined
         ? []

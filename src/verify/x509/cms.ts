@@ -2,10 +2,11 @@ import { createHash, timingSafeEqual, verify, X509Certificate } from 'node:crypt
 import { type Attribute, ContentInfo, SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import { Time } from '@peculiar/asn1-x509'
-import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
+import { fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { compareBytes } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { DIGESTS, signatureSchemeOf } from './algorithms.js'
+import { der, membersOf, TAG } from './der.js'
 import type { SignatureFinding } from './report.js'
 import { type CertificateDigest, selectSigner } from './signer.js'
 
@@ -43,8 +44,9 @@ export function openContainer(file: Uint8Array): SignedContainer | undefined {
   }
 }
 
-function openSigned(der: Uint8Array): SignedContainer {
-  const { contentType, content: body } = AsnConvert.parse(der, ContentInfo)
+/** @throws Error if the container cannot be read */
+export function openSigned(bytes: Uint8Array): SignedContainer {
+  const { contentType, content: body } = AsnConvert.parse(bytes, ContentInfo)
   if (contentType !== SIGNED_DATA) throw new Error('it contains no signed data')
   const { encapContentInfo, signerInfos } = AsnConvert.parse(body, SignedData)
   const { single, any } = encapContentInfo.eContent ?? {}
@@ -57,9 +59,6 @@ function openSigned(der: Uint8Array): SignedContainer {
   }
   return { content, signature: verifySigner(signer, content, certificatesOf(body)) }
 }
-
-const membersOf = (value: AsnType | undefined): readonly AsnType[] =>
-  value instanceof Constructed ? value.valueBlock.value : []
 
 /** Returns the certificates with their own bytes, because a new encoding can have another digest. */
 function certificatesOf(signedData: ArrayBuffer): readonly X509Certificate[] {
@@ -130,7 +129,7 @@ function verifySigner(
   return { state: 'valid', ...selected, certificates, algorithm: signatureAlgorithm.algorithm, signingMs }
 }
 
-const attributeOf = (attributes: readonly Attribute[] | undefined, type: string): ArrayBuffer | undefined =>
+export const attributeOf = (attributes: readonly Attribute[] | undefined, type: string): ArrayBuffer | undefined =>
   attributes?.find(({ attrType }) => attrType === type)?.attrValues[0]
 
 function isDigest(encoded: ArrayBuffer | undefined, digest: Buffer): boolean {
@@ -141,8 +140,5 @@ function isDigest(encoded: ArrayBuffer | undefined, digest: Buffer): boolean {
 /** The signature covers the attributes as a SET OF in DER, whose members are sorted (RFC 5652, section 5.4). */
 function encodeSet(attributes: readonly Attribute[]): Buffer {
   const members = attributes.map((it) => new Uint8Array(AsnConvert.serialize(it))).sort(compareBytes)
-  const body = Buffer.concat(members)
-  const size = body.length < 0x80 ? [body.length] : [0x82, body.length >> 8, body.length & 0xff]
-  const short = body.length >= 0x80 && body.length < 0x100 ? [0x81, body.length] : size
-  return Buffer.concat([Buffer.of(0x31, ...short), body])
+  return der(TAG.set, members)
 }

@@ -1,6 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../base/errors.js'
-import { type Chain, chainFlawOf, findChains } from './chain.js'
+import { type Chain, chainFlawOf, findChains, type Purpose } from './chain.js'
 import type { TrustReport } from './report.js'
 import { isSignerRevoked, revocationOf } from './revocation.js'
 import { parseRevocationList, type RevocationList } from './revocation-list.js'
@@ -56,12 +56,31 @@ export function readRevocationLists(path: string, file: Uint8Array): readonly Re
   throw new EtalonError('dcc/bad-trust-file', `${path} contains no certificate revocation list${cause}`)
 }
 
+/** The bytes of a file, and its name in messages. */
+export interface NamedBytes {
+  readonly name: string
+  readonly bytes: Uint8Array
+}
+
+/** Reads trust anchors and revocation lists, if there are any. @throws EtalonError `dcc/bad-trust-file` */
+export function trustStoreOf(
+  anchors: readonly NamedBytes[] | undefined,
+  lists: readonly NamedBytes[] | undefined,
+): TrustStore | undefined {
+  if (anchors === undefined && lists === undefined) return undefined
+  return {
+    anchors: (anchors ?? []).flatMap(({ name, bytes }) => readCertificates(name, bytes)),
+    revocationLists: (lists ?? []).flatMap(({ name, bytes }) => readRevocationLists(name, bytes)),
+  }
+}
+
 /** Judges every chain from the signer to an anchor, and reports the best one. */
 export function judgeTrust(
   signer: X509Certificate,
   others: readonly X509Certificate[],
   { anchors, revocationLists }: TrustStore,
   { claimedMs, provenMs }: SigningTime,
+  purpose: Purpose = 'documents',
 ): TrustReport {
   const atMs = Math.min(claimedMs ?? provenMs, provenMs)
   const at = new Date(atMs).toISOString()
@@ -74,7 +93,7 @@ export function judgeTrust(
   const judge = (chain: Chain): TrustReport => {
     const anchor = chain.at(-1)?.name ?? ''
     const { state: revocation, why: revocationWhy } = revocationOf(chain, revocationLists, times)
-    const flaw = chainFlawOf(chain, atMs) ?? (revocation === 'revoked' ? REVOKED : undefined)
+    const flaw = chainFlawOf(chain, atMs, purpose) ?? (revocation === 'revoked' ? REVOKED : undefined)
     const state = flaw === undefined ? 'trusted' : 'not-trusted'
     return { state, why: flaw ?? `the chain leads to ${anchor}`, anchor, at, revocation, revocationWhy }
   }

@@ -10,7 +10,7 @@ export type Chain = readonly Profile[]
  * Length of a chain.
  * @limit certificates: The signer is not trusted.
  */
-const CHAIN_MAX = 8
+export const CHAIN_MAX = 8
 /**
  * X.509 certificates in a signed container.
  * @limit certificates: Further ones are not used.
@@ -68,7 +68,7 @@ const distinct = (all: readonly X509Certificate[]): readonly X509Certificate[] =
   ...new Map(all.map((it) => [idOf(it), it])).values(),
 ]
 
-function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
+export function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
   try {
     return x509.verify(issuer.x509.publicKey)
   } catch {
@@ -77,11 +77,14 @@ function isSignedBy({ x509 }: Profile, issuer: Profile): boolean {
   }
 }
 
+/** What the signer has signed. */
+export type Purpose = 'documents' | 'time-stamps'
+
 /** Returns why a chain is not valid at a time. The limits that an anchor states for itself apply too. */
-export function chainFlawOf(chain: Chain, atMs: number): string | undefined {
+export function chainFlawOf(chain: Chain, atMs: number, purpose: Purpose): string | undefined {
   for (const [index, certificate] of chain.entries()) {
     const flaw =
-      (index === 0 ? signerFlawOf(certificate) : issuerFlawOf(certificate, chain.slice(1, index))) ??
+      (index === 0 ? signerFlawOf(certificate, purpose) : issuerFlawOf(certificate, chain.slice(1, index))) ??
       certificate.flaw ??
       (index === chain.length - 1 ? undefined : certificate.signatureFlaw) ??
       validityFlawOf(certificate, atMs)
@@ -90,8 +93,9 @@ export function chainFlawOf(chain: Chain, atMs: number): string | undefined {
   return undefined
 }
 
-function signerFlawOf({ maySign, isForDocuments }: Profile): string | undefined {
+function signerFlawOf({ maySign, isForDocuments, isForTimeStamps }: Profile, purpose: Purpose): string | undefined {
   if (!maySign) return 'has a key usage that does not allow signatures'
+  if (purpose === 'time-stamps') return isForTimeStamps ? undefined : 'is not one for time stamps'
   return isForDocuments ? undefined : 'has an extended key usage that does not allow signing documents'
 }
 

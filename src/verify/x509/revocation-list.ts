@@ -8,6 +8,7 @@ import { extensionFlawOf, extensionOf, nameOf, type Profile, pointNamesOf, reaso
 /** Reads a certificate revocation list (RFC 5280, section 5). */
 
 export interface RevocationList {
+  readonly der: Uint8Array
   /** As `nameOf` returns it. */
   readonly issuer: string
   readonly issuedMs: number
@@ -74,6 +75,7 @@ export function parseRevocationList(der: Uint8Array): RevocationList {
   const keeps = extensionOf(all, EXPIRED_CERTS_ON_CRL, asn.Time)
   const { entries, flaw } = entriesOf(body, point.indirectCRL)
   return {
+    der,
     issuer: nameOf(body.issuer),
     issuedMs,
     dueMs: msOf(body.nextUpdate ?? body.thisUpdate),

@@ -1,0 +1,38 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { replaceFile } from '../../../node/replace-file.js'
+import { attachments } from '../../../timestamp/attach.js'
+import { StampFolder } from '../../../timestamp/folder.js'
+import { judgeAge } from '../../../verify/age/verdict.js'
+import { headersOf } from '../../../verify/evidence.js'
+import { checking } from '../../command.js'
+import { readTextFile } from '../../files.js'
+import { genesisOf } from '../../network.js'
+import { printResult, say, sayError, usage } from '../../output.js'
+import { PART } from '../../wrapped-file.js'
+import { openEvidence } from '../verify/evidence-file.js'
+
+export const attach = checking('attach')
+  .description('write what proves the age of a file of evidence: stamped headers, each with its evidence record (.ers)')
+  .argument('<file>', 'receipt, proof of the state, record of a batch, series, or export of the logbook')
+  .requiredOption('--data <dir>', 'folder of `etalon timestamp`, which may run meanwhile; it has the genesis')
+  .requiredOption('--out <dir>', 'folder for the files; it may have those of other evidence')
+  .option('--proof <file>', 'newer file written by `etalon meter proof`, whose age is to be proven too')
+  .option(...PART)
+  .action(async (path, options) => {
+    const { data, out, proof, part, json } = options
+    const folder = new StampFolder(data)
+    const genesis = (options.genesis ?? options.up) === undefined ? folder.genesis : genesisOf(options)
+    const headers = await headersOf(await openEvidence(path, part), genesis, proof && readTextFile(proof))
+    const files = attachments(folder, headers, sayError)
+    judgeAge({ genesis, headers, files, trust: undefined, distrustAfterMs: undefined })
+    const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
+    const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []
+    if (other !== undefined)
+      throw usage(`${other} exists with other content`, 'After a renewal, write into a new folder.')
+    mkdirSync(out, { recursive: true })
+    for (const [name, bytes] of entries) replaceFile(name, bytes, 0o666)
+    const names = entries.map(([name]) => name)
+    printResult(json, { heights: [...headers.values()], files: names }, names.join('\n'))
+    say('these copies are not renewed; attach again before the certificates of their authorities expire')
+  })

@@ -1,0 +1,155 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { timeText } from '../../../base/time-text.js'
+import { refuseFormat2 } from '../../../codec/format-2.js'
+import { createLogger } from '../../../node/logger.js'
+import { registryOfFamilies } from '../../../node/metric-families.js'
+import { guardStandardStreams } from '../../../node/standard-streams.js'
+import { Authority } from '../../../timestamp/authority.js'
+import { StampFolder } from '../../../timestamp/folder.js'
+import { healthOf, TIMESTAMP_METRICS } from '../../../timestamp/metrics.js'
+import { Stamper, type StamperOptions } from '../../../timestamp/stamper.js'
+import { type TrustStore, trustStoreOf } from '../../../verify/x509/trust.js'
+import { BlockReader } from '../../block-reader.js'
+import { readTrustFiles } from '../../certificate-files.js'
+import { collect, command, reading } from '../../command.js'
+import { serveMetrics } from '../../metrics-server.js'
+import { endpointsOf, genesisOf } from '../../network.js'
+import {
+  EXIT,
+  errorDocument,
+  failUnless,
+  printJson,
+  printResult,
+  readDuration,
+  say,
+  sayError,
+  usage,
+} from '../../output.js'
+import { handleSignals } from '../../signals.js'
+import { optionalReader } from '../../submitter.js'
+import { card } from '../../table.js'
+
+/** Time between two looks at the network, ms. Replicas that prune must keep their blocks for longer. */
+const FOLLOW_MS = 60_000
+
+const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const
+const TSA = [
+  '--tsa <url>',
+  'time stamping authority (RFC 3161), may be repeated (or ETALON_TSA, separated by spaces)',
+  collect,
+] as const
+const TRUST = [
+  '--tsa-trust <file>',
+  'accept only stamps under these certificates, PEM or DER, may be repeated',
+  collect,
+] as const
+const CRL = [
+  '--crl <file>',
+  'revocation list to embed, if the certificates name none for HTTP, may be repeated',
+  collect,
+] as const
+const RENEW = ['--renew-before <duration>', 'time before the expiry of a stamp at which it is renewed', '180d'] as const
+
+export const run = reading('timestamp')
+  .option(DATA[0], `${DATA[1]} (required)`)
+  .option(...TSA)
+  .option(...TRUST)
+  .option(...CRL)
+  .option('--every <duration>', 'time between two stamps of an authority', '1d')
+  .option(...RENEW)
+  .option('--once', 'stamp the blocks that are final now, renew what is due, and end')
+  .option('--metrics-port <port>', 'serve GET /metrics and GET /health on this port')
+  .option('--metrics-host <address>', 'address for them', '127.0.0.1')
+  .addHelpText('after', '\ndocs/how-to/prove-the-age.md describes what the stamps prove.')
+  .action(async (flags) => {
+    const { data, json } = flags
+    if (data === undefined)
+      throw usage("required option '--data <dir>' not specified", 'Name a folder for the time stamps.')
+    const options = stamperOptions(flags)
+    const genesis = genesisOf(flags)
+    refuseFormat2(genesis)
+    const network = new BlockReader(
+      genesis,
+      endpointsOf(flags).map(({ url }) => url),
+      optionalReader(flags),
+    )
+    await withStamper(new StampFolder(data, genesis), options, json, async (stamper) => {
+      const metrics = await serveMetrics(
+        flags,
+        () => registryOfFamilies(TIMESTAMP_METRICS, stamper),
+        () => healthOf(stamper),
+      )
+      if (flags.once === true) return await stamper.pass(network, true)
+      guardStandardStreams()
+      // The folder is consistent between any two steps.
+      void handleSignals()().then(() => process.exit(EXIT.ok))
+      if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
+      else say(`stamping into ${data}${metrics === null ? '' : `, metrics at ${metrics}`}`)
+      for (;;) await Promise.all([stamper.pass(network, false), pause(Math.min(FOLLOW_MS, options.everyMs))])
+    })
+  })
+
+export const renew = command('renew')
+  .description('renew the time stamps that expire soon, also if their network has ended')
+  .requiredOption(...DATA)
+  .option(...TSA)
+  .option(...TRUST)
+  .option(...CRL)
+  .option(...RENEW)
+  .option('--all', 'renew all of them, such as before an authority closes')
+  .option('--rehash', 'hash all files and their stamps again with SHA-512, which later stamps then use too')
+  .action(async (flags) => {
+    const kind = flags.rehash === true ? 'rehash' : flags.all === true ? 'all' : 'due'
+    await withStamper(new StampFolder(flags.data), stamperOptions(flags), flags.json, (stamper) => stamper.renew(kind))
+  })
+
+interface Flags extends Partial<Record<'tsa' | 'tsaTrust' | 'crl', readonly string[]>> {
+  readonly every?: string
+  readonly renewBefore: string
+}
+
+function stamperOptions({ tsa, tsaTrust, crl, every = '1d', renewBefore }: Flags): StamperOptions {
+  const authorities = (tsa ?? process.env.ETALON_TSA?.match(/\S+/g) ?? []).map((it) => new Authority(it))
+  if (authorities.length === 0) throw usage('no time stamping authority given', 'Use --tsa URL. There is no default.')
+  if (new Set(authorities.map(({ name }) => name)).size < authorities.length)
+    throw usage('--tsa names an authority twice', 'Name each one once.')
+  const everyMs = readDuration(every)
+  if (everyMs < 100) throw usage(`--every cannot be ${every}`, 'Use a duration such as 1h or 1d.')
+  const trust = (): TrustStore =>
+    trustStoreOf(readTrustFiles(tsaTrust), readTrustFiles(crl)) ?? { anchors: [], revocationLists: [] }
+  // A wrong file ends the command at once.
+  trust()
+  return { authorities, trust, everyMs, renewBeforeMs: readDuration(renewBefore) }
+}
+
+/** Runs a task as the only writer of the folder, and prints where its stamps stand. */
+async function withStamper(
+  folder: StampFolder,
+  options: StamperOptions,
+  json: true | undefined,
+  task: (stamper: Stamper) => Promise<void>,
+): Promise<void> {
+  const lock = await folder.lock()
+  const stamper = new Stamper(options, folder, createLogger('info'))
+  await task(stamper).finally(() => lock.close())
+  const { summary, counts, failures } = stamper
+  const { warnings } = healthOf(stamper)
+  const expires = Number.isFinite(summary.expiresMs) ? timeText(summary.expiresMs) : null
+  const authorities = [...summary.stamped].map(([authority, { height, timeMs }]) => ({
+    authority,
+    height,
+    time: timeText(timeMs),
+  }))
+  const text = card(`rounds: ${counts.stamped} stamped, ${counts.renewed} renewed`, [
+    ...authorities.map((it) => ['stamped', `up to block ${it.height} at ${it.time} by ${it.authority}`] as const),
+    ...(expires === null ? [] : [['first expiry', expires] as const]),
+    ...warnings.map((it) => ['warning', it] as const),
+  ])
+  for (const error of failures.values()) sayError(error)
+  printResult(
+    json,
+    { ...counts, authorities, expires, warnings, errors: [...failures.values()].map(errorDocument) },
+    text,
+  )
+  failUnless(failures.size === 0)
+}

@@ -1,0 +1,18 @@
+/** What time stamps prove about the age of a file of evidence. */
+export interface Age {
+  /** Every block on which the file rests existed by this time, with its certificate. ISO 8601; `null` if that is unknown. */
+  readonly existedBy: string | null
+  readonly timestamps: {
+    /** The blocks, each with its earliest time stamp that counts. */
+    readonly blocks: readonly {
+      readonly height: number
+      readonly hash: string
+      readonly existedBy: string | null
+      readonly authority: string | null
+    }[]
+    /** Whether revocation lists clear the certificates of the authorities. */
+    readonly revocation: 'not-revoked' | 'unknown'
+    /** What was not checked, and the stamps that do not count. */
+    readonly notes: readonly string[]
+  }
+}

@@ -1,0 +1,112 @@
+import type { X509Certificate } from 'node:crypto'
+import { SignedData, type SignerInfo } from '@peculiar/asn1-cms'
+import { AsnConvert } from '@peculiar/asn1-schema'
+import { id_ct_tstInfo, TSTInfo } from '@peculiar/asn1-tsp'
+import { Certificate, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier } from '@peculiar/asn1-x509'
+import { attributeOf, openSigned } from '../x509/cms.js'
+import { bytesOf, der, membersOf, oid, parse, TAG, tagOf, toDer } from '../x509/der.js'
+import { parseRevocationList, type RevocationList } from '../x509/revocation-list.js'
+import { extensionFlawOf, extensionOf, nameOf, type Profile, profileOf } from '../x509/x509.js'
+import { HASH_IDS, type HashName } from './hash-tree.js'
+
+/** A time stamp token (RFC 3161) whose signature matches. Whether its signer can be trusted is a question of its own. */
+export interface Token {
+  readonly timeMs: number
+  /** Returns whether the authority has stamped this hash. */
+  readonly covers: (hash: HashName, value: Buffer) => boolean
+  readonly nonce: Buffer | undefined
+  readonly signer: Profile
+  readonly certificates: readonly X509Certificate[]
+  readonly lists: readonly RevocationList[]
+}
+
+const CONTENT_TYPE = '1.2.840.113549.1.9.3'
+const [CERTIFICATES, LISTS] = [TAG.context, TAG.context + 1]
+
+/** The members of a token that its signature does not cover, so that anyone can add to them (RFC 5652, section 5.1). */
+export interface Embedded {
+  readonly certificates: readonly Buffer[]
+  readonly lists: readonly Buffer[]
+}
+
+/** Returns what a token embeds, and a function that writes it in DER with other members. @throws Error */
+export function openToken(token: Uint8Array): Embedded & { readonly embedding: (embedded: Embedded) => Buffer } {
+  const [type, content] = membersOf(parse(token))
+  const members = membersOf(membersOf(content)[0])
+  // Other choices are attribute certificates and answers of OCSP, which are not read.
+  const under = (tag: number): Buffer[] =>
+    membersOf(members.find((it) => tagOf(it) === tag))
+      .filter((it) => tagOf(it) === TAG.sequence)
+      .map(bytesOf)
+  const setOf = (tag: number, all: readonly Buffer[]): Buffer[] => {
+    const distinct = all.toSorted(Buffer.compare).filter((it, i, sorted) => !sorted[i - 1]?.equals(it))
+    return all.length === 0 ? [] : [der(tag, distinct)]
+  }
+  const embedding = ({ certificates, lists }: Embedded): Buffer => {
+    const before = [der(TAG.integer, [Buffer.of(3)]), ...members.slice(1, 3).map(toDer)]
+    const body = [
+      ...before,
+      ...setOf(CERTIFICATES, certificates),
+      ...setOf(LISTS, lists),
+      ...members.slice(-1).map(toDer),
+    ]
+    return der(TAG.sequence, [bytesOf(type), der(TAG.context, [der(TAG.sequence, body)])])
+  }
+  return { certificates: under(CERTIFICATES), lists: under(LISTS), embedding }
+}
+
+/** Reads a token as `embedding` writes it, and verifies its signature. @throws Error */
+export function readToken(bytes: Uint8Array): Token {
+  const { embedding, certificates, lists } = openToken(bytes)
+  if (!embedding({ certificates, lists }).equals(bytes)) throw new Error('the token is not in DER')
+  // The reader of containers has a limit of values that a revocation list may exceed.
+  const bare = embedding({ certificates, lists: [] })
+  const { content, signature } = openSigned(bare)
+  if (signature.state !== 'valid')
+    throw new Error(
+      `the signature of the token is ${signature.state === 'none' ? 'missing' : `${signature.state}: ${signature.why}`}`,
+    )
+  const { encapContentInfo, digestAlgorithms, signerInfos } = AsnConvert.parse(
+    bytesOf(membersOf(membersOf(parse(bare))[1])[0]),
+    SignedData,
+  )
+  const info = signerInfos[0] as SignerInfo
+  const type = Buffer.from(attributeOf(info.signedAttrs, CONTENT_TYPE) ?? new ArrayBuffer(0))
+  if (encapContentInfo.eContentType !== id_ct_tstInfo || !type.equals(oid(id_ct_tstInfo)))
+    throw new Error('the token has no time stamp')
+  if (!digestAlgorithms.some((it) => it.algorithm === info.digestAlgorithm.algorithm))
+    throw new Error('the token does not list its digest')
+  const signer = profileOf(signature.signer)
+  if (signer === undefined || !signature.isCertificateSigned || !isNamed(signer, info))
+    throw new Error('the token does not name the certificate of its signer')
+  if (!signer.isForTimeStamps) throw new Error(`the certificate of ${signer.name} is not one for time stamps`)
+  const { version, genTime, messageImprint, nonce, extensions = [] } = AsnConvert.parse(content, TSTInfo)
+  const flaw = version === 1 ? extensionFlawOf(extensions, []) : `has the version ${version}`
+  if (flaw !== undefined) throw new Error(`the token ${flaw}`)
+  const timeMs = genTime.getTime()
+  if (!(signer.fromMs <= timeMs && timeMs <= signer.toMs))
+    throw new Error(`the certificate of ${signer.name} was not valid at the time of its stamp`)
+  return {
+    timeMs,
+    covers: (hash, value) =>
+      messageImprint.hashAlgorithm.algorithm === HASH_IDS[hash] &&
+      value.equals(Buffer.from(messageImprint.hashedMessage.buffer)),
+    nonce: nonce && Buffer.from(nonce),
+    signer,
+    certificates: signature.certificates,
+    lists: lists.map(parseRevocationList),
+  }
+}
+
+/** Other validators find the certificate by this identifier, which the signature does not cover. */
+function isNamed({ x509, issuer }: Profile, { sid }: SignerInfo): boolean {
+  const { serialNumber, extensions = [] } = AsnConvert.parse(x509.raw, Certificate).tbsCertificate
+  const isSame = (a?: ArrayBuffer, b?: ArrayBuffer): boolean =>
+    a !== undefined && b !== undefined && Buffer.from(a).equals(Buffer.from(b))
+  const named = sid.issuerAndSerialNumber
+  if (named !== undefined) return nameOf(named.issuer) === issuer && isSame(named.serialNumber, serialNumber)
+  return isSame(
+    sid.subjectKeyIdentifier?.buffer,
+    extensionOf(extensions, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier)?.buffer,
+  )
+}

@@ -1,0 +1,42 @@
+import { type AsnType, Constructed, fromBER, ObjectIdentifier, OctetString } from 'asn1js'
+
+/** Takes DER apart and puts it together without encoding its members again, because hashes cover their bytes. */
+
+export const TAG = { integer: 0x02, octets: 0x04, sequence: 0x30, set: 0x31, context: 0xa0 } as const
+
+/**
+ * ASN.1 values in an evidence record, with its revocation lists.
+ * @limit values: The record is not valid.
+ */
+const VALUES_MAX = 1_000_000
+
+export function der(tag: number, members: readonly Uint8Array[]): Buffer {
+  const length = members.reduce((sum, it) => sum + it.length, 0)
+  const digits: number[] = []
+  for (let rest = length; rest > 0; rest >>>= 8) digits.unshift(rest & 0xff)
+  return Buffer.concat([Buffer.of(tag, ...(length < 0x80 ? [length] : [0x80 + digits.length, ...digits])), ...members])
+}
+
+export const oid = (value: string): Buffer => Buffer.from(new ObjectIdentifier({ value }).toBER())
+
+/** @throws Error unless the bytes are exactly one value */
+export function parse(bytes: Uint8Array): AsnType {
+  const { offset, result } = fromBER(bytes, { maxNodes: VALUES_MAX })
+  if (offset !== bytes.length) throw new Error(`it is not one value of ASN.1${result.error && ` (${result.error})`}`)
+  return result
+}
+
+export const membersOf = (value: AsnType | undefined): readonly AsnType[] =>
+  value instanceof Constructed ? value.valueBlock.value : []
+export const tagOf = (value: AsnType): number => value.valueBeforeDecodeView[0] ?? 0
+export const bytesOf = (value: AsnType | undefined): Buffer => Buffer.from(value?.valueBeforeDecodeView ?? [])
+export const octetsOf = (value: AsnType): Buffer =>
+  Buffer.from(value instanceof OctetString ? value.getValue() : new ArrayBuffer(0))
+
+/** Converts BER, which some authorities send, to DER. Validators hash a token in that form. */
+export function toDer(value: AsnType): Buffer {
+  if (value instanceof OctetString) return der(TAG.octets, [octetsOf(value)])
+  if (!(value instanceof Constructed)) return bytesOf(value)
+  const members = membersOf(value).map(toDer)
+  return der(tagOf(value), tagOf(value) === TAG.set ? members.sort(Buffer.compare) : members)
+}
