@@ -1,5 +1,6 @@
 import { parseTime } from '../base/time-text.js'
 import { SERIES_TIME_MS_MAX } from '../client/series/file.js'
+import { expandedDate } from '../readers/lists/times.js'
 import { DAY_MS, instantsOf, zoneNamed } from '../readers/table/zones.js'
 import { type LocalZone, ownZone } from '../verify/bill/local-time.js'
 import { usage } from './output.js'
@@ -37,7 +38,10 @@ export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
 
 function readBoundary(option: '--from' | '--to', text: string, zone: LocalZone | undefined): number {
   // Shorter numbers are years, dates without hyphens, or seconds.
-  const timeMs = /^\d{12,15}$/.test(text) ? Number(text) : (parseTime(text) ?? readLocal(option, text, zone))
+  const timeMs =
+    /^\d{12,15}$/.test(text) && expandedDate(text) === undefined
+      ? Number(text)
+      : (parseTime(text) ?? readLocal(option, text, zone))
   if (timeMs !== undefined && timeMs >= 0 && timeMs <= SERIES_TIME_MS_MAX) return timeMs
   throw usage(`${option} cannot be ${text}`, `Write it like ${EXACT}, or like 2026-03-01 with --zone.`)
 }

@@ -1,4 +1,5 @@
 import { parseTime } from '../base/time-text.js'
+import { expandedDate } from '../readers/lists/times.js'
 import { usage } from './output.js'
 
 /**
@@ -6,7 +7,8 @@ import { usage } from './output.js'
  * @throws EtalonError `cli/usage`
  */
 export function readTime(option: string, text: string): number {
-  const ms = /^[0-9]{1,15}$/.test(text) ? Number(text) : parseTime(text)
+  // As milliseconds, 20341231235959 would be in the year 2614.
+  const ms = /^[0-9]{1,15}$/.test(text) && expandedDate(text) === undefined ? Number(text) : parseTime(text)
   if (ms !== undefined && ms >= 0) return ms
   throw usage(`${option} cannot be ${text}`, 'Write it like 2026-03-01T12:00:00Z, or as milliseconds since 1970.')
 }

@@ -50,6 +50,15 @@ describe('the evidence in interval data', () => {
     ['rows of reactive energy', null, pairs('Zeit;Wert;Einheit', '0,4;kWh', '3;kvarh')],
     ['two meters', null, METERS, { where: 'meter=B' }],
     ['two tariffs', null, day('Zeit;HT kWh;NT kWh', (i) => (i < 6 ? ';0,4' : '0,4;')), { column: '2+3' }],
+    [
+      'a table of days beside it',
+      null,
+      table(
+        'kWh;;kWh\nFROM;VALUE;FROM;VALUE',
+        24,
+        (i) => `${two(i + 1)}.01.2026 00:00;9,6;14.01.2026 ${two(i)}:00;0,4`,
+      ),
+    ],
     ['a factor', null, FACTOR, { factor: '40' }],
     ['a zone above the header', null, day('Zeitzone;UTC+1\nZeit;kWh', '0,4'), { zone: 'Asia/Tokyo' }],
     ['hours from 1 to 24', 'import', table('Fecha;Hora;Consumo_kWh', 24, (i) => `14/01/2026;${i + 1};0,4`)],
@@ -87,8 +96,9 @@ describe('the evidence in interval data', () => {
     expect(await outcome(text, options)).toMatch(cause)
   })
 
-  it('gives no energy for a register at rest, and the consumption of a file with both directions', async () => {
+  it('gives the increase of a register, and the consumption of a file with both directions', async () => {
     expect(await outcome(AT_REST, { values: 'register' })).toBe('01-13T23:00 0 import')
+    expect(await outcome(day('Zeit;Import kWh', (i) => 8350 + i / 4))).toBe('01-13T23:00 5750 import')
     expect(await outcome(BOTH)).toBe('01-13T23:00 2400 import')
   })
 
@@ -97,6 +107,12 @@ describe('the evidence in interval data', () => {
     ['25/10/2026', 25, '10-24T22:00 250 null'],
   ])('counts the hours of %s through to %i', async (date, hours, expected) => {
     expect(await outcome(table('Fecha;Hora;Wh', hours, (i) => `${date};${i + 1};10`))).toBe(expected)
+  })
+
+  it('separates the two hours that a table sorted by local time has in pairs', async () => {
+    const times = ['01:30', '02:00', '02:00', '02:30', '02:30', '03:00']
+    const { energy } = await read(table('Start;Wh', 6, (i) => `25.10.2026 ${times[i]};${i}`))
+    expect(energy.energyWattHour).toEqual([0, 1, 3, 2, 4, 5])
   })
 
   it('reports the values that are not marked as measured', async () => {

@@ -1,5 +1,7 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { readBillPeriod } from '../../src/cli/bill-period.js'
+import { readTime } from '../../src/cli/times.js'
 import { dateOrdersOf, readDate } from '../../src/readers/table/dates.js'
 import { decimalMarkOf, readingsOf } from '../../src/readers/table/numbers.js'
 import { LINE_LENGTH_MAX, readTableText, TABLE_BYTES_MAX, TABLE_LINES_MAX } from '../../src/readers/table/records.js'
@@ -87,4 +89,10 @@ describe('the table reader', () => {
     const columns = [['04/03/2026'], ['04/03/2026', '13/03/2026'], ['03/13/2026'], ['13/03/2026', '03/13/2026']]
     expect(columns.map(dateOrdersOf)).toEqual([['dmy', 'mdy'], ['dmy'], ['mdy'], []])
   })
+})
+
+it('takes no compact date in an option for milliseconds', () => {
+  expect(readTime('--until', '2051222399000')).toBe(2_051_222_399_000)
+  expect(() => readTime('--until', '20341231235959')).toThrow('--until cannot be')
+  expect(() => readBillPeriod({ to: '20341231235959' })).toThrow('--to cannot be')
 })

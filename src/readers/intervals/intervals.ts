@@ -6,11 +6,11 @@ import { layoutOf } from './layout.js'
 import { ASK_DIRECTION, clockOf, directionOf, type Evidence, refuseOtherQuantity, unitOf } from './meaning.js'
 import { type IntervalOptions, type Settings, settingsOf } from './options.js'
 import { refusePartial, refuseSeveral, rowsInPeriod, startOf } from './period.js'
-import { checkJumps, firstFall, looksLikeRegister, looksLikeSolar } from './shape.js'
+import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './shape.js'
 import { stampsOf, timeColumnsOf } from './stamps.js'
 import { cited, remarkStatements, rowStatements, type Statement } from './statements.js'
 import { type MarkedValues, markedValues } from './statuses.js'
-import { edgeOf, intervalMinutesOf, isNewestFirst, isSum, MINUTE_MS, stepOf, type TimedRow } from './timeline.js'
+import { edgeOf, inOrder, intervalMinutesOf, isSum, MINUTE_MS, stepOf, type TimedRow } from './timeline.js'
 import { isPower, splitUnit, type Unit } from './units.js'
 import { type Direction, isRegisterText, LABELS, says } from './words.js'
 
@@ -40,7 +40,7 @@ export interface Intervals {
 export function intervalsOf(text: string, options: IntervalOptions): Intervals {
   const given = settingsOf(options)
   const notes: string[] = []
-  const layout = layoutOf(text)
+  const layout = layoutOf(text, notes)
   const channel = channelOf(layout, timeColumnsOf(layout), given, notes)
   const { table, columns, describing } = channel
   const { header, headerLine } = table
@@ -50,11 +50,11 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
   const settings = { ...given, zone: clock.zone ?? given.zone }
   const stamps = stampsOf(table, settings)
   const sums = new Set(stamps.rows.every(isSum) ? [] : stamps.rows.filter(isSum))
-  const ordered = stamps.rows.filter((it) => !sums.has(it))
-  if (isNewestFirst(ordered)) {
-    ordered.reverse()
-    notes.push('the newest row comes first, so the table is read from its end')
-  }
+  const ordered = inOrder(
+    stamps.rows.filter((it) => !sums.has(it)),
+    settings.zone,
+    notes,
+  )
   refuseSeveral(header, ordered, columns)
   const minutes = settings.minutes ?? stepOf(ordered)
 
@@ -72,7 +72,16 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
   const direction = channel.selected ?? directionOf(evidence, settings)
   const read = valuesOf(channel, rows, settings.mark, direction === 'export')
   if (isRegister) checkRegister(read, unit, minutes, evidence)
-  else if (settings.values === undefined && !isPower(unit)) refuseRegister(read, unit, minutes, evidence)
+  else if (settings.values === undefined && !isPower(unit)) {
+    if (isSurelyRegister(read, unit)) {
+      const register = intervalsOf(text, { ...options, values: 'register' })
+      return {
+        ...register,
+        notes: ['the values only rise, by small steps, so they are read as a register', ...register.notes],
+      }
+    }
+    refuseRegister(read, unit, minutes, evidence)
+  }
   // These questions come last, because their answers would not help with any of the faults above.
   if (rows[0]?.end !== undefined && edge !== 'start') {
     const why = isRegister ? 'a reading of a register has one time, not two' : 'the table has starts and ends'

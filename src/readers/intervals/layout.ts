@@ -2,6 +2,7 @@ import { exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
 import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
 import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
+import { withoutTableOfDays } from './side-by-side.js'
 import { isTime } from './stamps.js'
 import { isCodedTime } from './time-codes.js'
 import { splitUnit, unitIn } from './units.js'
@@ -20,8 +21,8 @@ const isValue = (cell: string): boolean => isAnyTime(cell) || isNumber(cell) || 
 const filled = ({ cells }: Row): number => cells.filter((it) => it !== '').length
 
 /** @throws EtalonError `cli/bad-table` */
-export function layoutOf(text: string): Layout {
-  const all = rowsOf(text)
+export function layoutOf(text: string, notes: string[]): Layout {
+  const all = withoutTableOfDays(rowsOf(text), notes)
   const head = all.slice(0, HEAD_LINES_MAX)
   if (all.length === 0) throw badTable('the file is empty', 'Use a table with a header and rows.')
   if (head.some(({ cells }, i) => cells[0] === '200' && cells.length > 8 && head[i + 1]?.cells[0] === '300')) {

@@ -4,7 +4,7 @@ import { DAY_MS } from '../table/zones.js'
 import type { Value } from './energies.js'
 import { FACTORS, isPower, type Unit } from './units.js'
 
-/** What the values themselves show. These rules only raise doubts: none of them changes a number. */
+/** What the values themselves show. Except for `isSurelyRegister`, these rules only raise doubts. */
 
 /** Returns the values in kWh or kW. */
 const kilosOf = (values: readonly Value[], unit: Unit): number[] =>
@@ -34,6 +34,13 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   if (steady >= 3 && falls <= 2) return true
   if (falls > 0) return rises >= 12 && rises >= 7 * falls && falls <= 2 + days
   return rises >= (isHigh(levels[0]) || steps.length >= 23 ? 3 : 12) || (rises > 0 && steps.every(isSmall))
+}
+
+/** No large load rises by small steps twenty times without ever falling. */
+export function isSurelyRegister(values: readonly Value[], unit: Unit): boolean {
+  const levels = kilosOf(values, unit)
+  const [steps, first = 0] = [stepsOf(levels), levels[0]]
+  return first > 100 && steps.every((it) => it >= 0 && it * 100 < first) && steps.filter((it) => it > 0).length >= 20
 }
 
 /** Returns whether there is energy in daylight only, and most of it around noon. @param locals local time of each value */

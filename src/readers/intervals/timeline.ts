@@ -34,8 +34,27 @@ export const isSum = ({ time, end }: TimedRow): boolean =>
   end !== undefined && end.local > time.local && time.local % DAY_MS === 0 && end.local % DAY_MS === 0
 
 /** Returns whether most rows are older than the row above them. */
-export function isNewestFirst(rows: readonly TimedRow[]): boolean {
+function isNewestFirst(rows: readonly TimedRow[]): boolean {
   return rows.reduce((sum, { time }, i) => sum + Math.sign(roughly(time) - roughly(rows[i - 1]?.time ?? time)), 0) < 0
+}
+
+/** Returns the rows from the oldest to the newest. A table that is sorted by local time has the repeated hour in pairs. */
+export function inOrder(rows: readonly TimedRow[], zone: Zone | undefined, notes: string[]): readonly TimedRow[] {
+  const ascending = isNewestFirst(rows) ? rows.toReversed() : rows
+  if (ascending !== rows) notes.push('the newest row comes first, so the table is read from its end')
+  const isSecond = (i: number): boolean => {
+    const { time } = ascending[i] ?? {}
+    if (zone === undefined || time === undefined || time.offset !== undefined) return false
+    return time.local === ascending[i - 1]?.time.local && instantsOf(time.local, zone, true).length === 2
+  }
+  const later: TimedRow[] = []
+  return ascending.flatMap((row, i) => {
+    if (!isSecond(i)) return [row]
+    later.push(row)
+    if (isSecond(i + 2)) return []
+    if (later.length > 1) notes.push(`of two equal times up to line ${row.line}, the first is taken as summer time`)
+    return later.splice(0)
+  })
 }
 
 /** Returns the most common length of an interval, or the most common step between rows. */
