@@ -86,6 +86,11 @@ describe('the evidence in interval data', () => {
     [/feed-in.*line 1 says "Einspeisung"/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4')],
     [/which is no consumption/, day('Energierichtung;Einspeisung\nZeit;kWh', '0,4'), { direction: 'import' }],
     [/may be consumption or feed-in: line 2 says "Z7"/, day('Zeit;kWh;Direction', '0,4;Z7')],
+    [/46036,25 is a day number/, 'Zeit;kWh\n46036,25;0,4\n46036,5;0,4'],
+    [
+      /is repeated or follows a gap/,
+      table('Start;Wh', 5, (i) => `25.10.2026 ${['1:30', '2:00', '2:00', '2:30', '3:00'][i]};5`),
+    ],
     [/follow the sun/, day('Zeit;Wh', (i) => Math.max(0, 30 - (i - 12) ** 2))],
     [/the column "Meter" has "A", "B".*--where/, METERS],
     [/line 1: .* the factor "40".*--factor/, FACTOR],

@@ -133,6 +133,14 @@ function choose(table: Table, all: readonly Column[], named: string | undefined)
 }
 
 function noTimes(table: Table): Error {
+  const [row] = table.rows
+  const number = row?.cells.find((it, i) => /^[3-5]\d{4}(?:[.,]\d+)?$/.test(it) && says(TIME, table.header[i] ?? ''))
+  if (number !== undefined)
+    return badTable(
+      `the time ${number} is a day number of a spreadsheet`,
+      'Format the column as a date with a time.',
+      row?.line,
+    )
   const remedy = 'Export intervals of 5, 15, 30 or 60 minutes with times such as 2026-03-01 00:15.'
   return badTable('no column has a time of day', remedy, table.rows[0]?.line)
 }

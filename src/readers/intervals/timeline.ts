@@ -160,6 +160,6 @@ function misfit({ time, end, line }: TimedRow, expected: number, { zone, stepMs,
     const why = `there is a gap of ${ahead / MINUTE_MS} minutes before ${text}`
     return badTable(why, `Add the missing rows, ${part} ${clocks}`, line)
   }
-  const why = `the time ${text} is repeated or out of order`
+  const why = `the time ${text} is repeated or ${ahead > 0 ? 'follows a gap' : 'out of order'}`
   return badTable(why, `Export one meter and one register, sorted by time, ${part} ${clocks}`, line)
 }
