@@ -30,7 +30,7 @@ const RELEASES = 'test/releases/**/*.test.ts'
 /** Repeats the upgrade from an older release. Only the campaigns run it. */
 const OLDER_UPGRADE = 'test/releases/upgrade-older.test.ts'
 
-/** The files of `npm run test:long`, longest first. CONTRIBUTING.md says what covers their behaviour in `npm test`. */
+/** The files of `npm run test:long`, longest first. */
 const LONG = [
   'process/journeys',
   'gateway/in-postgres',

@@ -3,6 +3,13 @@ import { RELEASE } from '../base/release.js'
 import { CheckFailed, EXIT, errorDocument, exitOf, printJson, sayError } from './output.js'
 
 const AFTER_HELP = `
+Your commands (docs/README.md has your pages):
+  customer                verify
+  inspector               verify, meter show, meter readings, fuel ranking, export
+  operator of meters      meter import, gateway, meter series
+  operator of a replica   init, start, status, why, doctor, backup, org
+  programmer              up, contracts, tx, query, state, events
+
 First steps:
   etalon up                                   run four organizations on this machine
   etalon status                               show the state of their replicas

@@ -9,12 +9,15 @@ import { Terminal } from '../support/terminal.js'
 
 /**
  * The journeys of operators: every command in these pages runs against real replica processes, and must print what the
- * page shows. Each page continues with the network of the previous one.
+ * page shows. Each page needs only a newly founded network.
  */
 
 const PAGES = resolve('docs/how-to')
 /** Ports in the pages. */
 const PORTS = /\b[48]00[1-9]\b/g
+
+/** Files and folders that the pages create. */
+const FOUNDED = /^(nmi|notified|maker|utility|lab|safe|genesis)/
 
 const WAIT_MS_MAX = 120_000
 const POLL_MS = 200
@@ -73,14 +76,30 @@ async function expectOutput(command: string, expected: RegExp): Promise<void> {
   expect(await outputOf(withPorts(command), (output) => expected.test(output)), command).toMatch(expected)
 }
 
+/** Replaces the network, whose running replicas have these folders, with a new one. */
+async function foundAgain(running: string): Promise<void> {
+  await terminal.run(`for o in ${running}; do stop $o; done`)
+  for (const name of readdirSync(folder).filter((name) => FOUNDED.test(name))) {
+    rmSync(join(folder, name), { recursive: true })
+  }
+  await follow('found-a-network.md')
+}
+
 it('found a network', () => follow('found-a-network.md'))
 
 it('add, remove and expel', () => follow('change-replicas.md'))
 
-it('rotate and replace keys', () => follow('rotate-keys.md'))
+it('rotate and replace keys', async () => {
+  await foundAgain('nmi notified maker utility')
+  await follow('rotate-keys.md')
+})
 
-it('back up, lose a disk, restore, and move to another machine', () => follow('back-up-and-recover.md'))
+it('back up, lose a disk, restore, and move to another machine', async () => {
+  await foundAgain('nmi notified maker utility-2')
+  await follow('back-up-and-recover.md')
+})
 
+// The page on backups makes no proposal and keeps the view, so its network is as good as a new one.
 it('upgrade', () => follow('upgrade.md'))
 
 it('two processes with one key: all replicas tell it, and neither process votes', async () => {
@@ -105,7 +124,7 @@ it('two processes with one key: all replicas tell it, and neither process votes'
 })
 
 it('a network of one rotates its key', async () => {
-  await terminal.run('stop nmi; stop notified-2; stop maker; stop utility-3')
+  await terminal.run('stop nmi; stop notified-2; stop maker; stop utility-2')
   const run = async (command: string, expected: RegExp) =>
     expect(await terminal.run(withPorts(command))).toMatch(expected)
   const address = '--replica-id 0 --address /ip4/127.0.0.1/tcp/4009 --api-port 8009'
