@@ -196,3 +196,48 @@ tests:
           - exp_labels: { severity: critical, instance: a, kind: missing-records }
             exp_annotations:
               summary: "The archive of the gateway at a has lost data (missing-records). GET /v1/health has the details."
+  - name: time stamps that are late, expire or fail
+    interval: 1m
+    input_series:
+      - { series: 'etalon_timestamp_overdue_seconds{instance="a",authority="t"}', values: "0+60x70" }
+      - { series: 'etalon_timestamp_renewal_overdue_seconds{instance="a"}', values: "0 86400 86460" }
+      - { series: 'etalon_timestamp_expiry_timestamp_seconds{instance="a"}', values: "0 9999999 1209600" }
+      - { series: 'etalon_timestamp_failing{instance="a",task="network"}', values: "0 1x20" }
+      - { series: 'up{instance="a",job="etalon-timestamp"}', values: "1 0x20" }
+    alert_rule_test:
+      - { eval_time: 60m, alertname: EtalonTimestampOverdue, exp_alerts: [] }
+      - eval_time: 61m
+        alertname: EtalonTimestampOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, authority: t }
+            exp_annotations:
+              summary: "The time stamp of t at a is overdue."
+      - { eval_time: 1m, alertname: EtalonTimestampRenewalOverdue, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: EtalonTimestampRenewalOverdue
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a }
+            exp_annotations:
+              summary: "The renewal of the time stamps at a is overdue."
+      - { eval_time: 0m, alertname: EtalonTimestampExpires, exp_alerts: [] }
+      - { eval_time: 1m, alertname: EtalonTimestampExpires, exp_alerts: [] }
+      - eval_time: 2m
+        alertname: EtalonTimestampExpires
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: a }
+            exp_annotations:
+              summary: "A time stamp at a expires within 14 days, and then proves nothing."
+      - { eval_time: 15m, alertname: EtalonTimestampFailing, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: EtalonTimestampFailing
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, task: network }
+            exp_annotations:
+              summary: "The task network of etalon timestamp at a fails. GET /health has the details."
+      - { eval_time: 15m, alertname: EtalonTimestampDown, exp_alerts: [] }
+      - eval_time: 16m
+        alertname: EtalonTimestampDown
+        exp_alerts:
+          - exp_labels: { severity: warning, instance: a, job: etalon-timestamp }
+            exp_annotations:
+              summary: "etalon timestamp at a does not answer. See whether its process runs."

@@ -150,3 +150,32 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The gateway at {{ $labels.instance }} does not answer. See whether its process runs."
+  - name: etalon-timestamp
+    rules:
+      - alert: EtalonTimestampOverdue
+        expr: etalon_timestamp_overdue_seconds > 3600
+        labels: { severity: warning }
+        annotations:
+          summary: "The time stamp of {{ $labels.authority }} at {{ $labels.instance }} is overdue."
+      - alert: EtalonTimestampRenewalOverdue
+        expr: etalon_timestamp_renewal_overdue_seconds > 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The renewal of the time stamps at {{ $labels.instance }} is overdue."
+      - alert: EtalonTimestampExpires
+        expr: (etalon_timestamp_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        labels: { severity: critical }
+        annotations:
+          summary: "A time stamp at {{ $labels.instance }} expires within 14 days, and then proves nothing."
+      - alert: EtalonTimestampFailing
+        expr: etalon_timestamp_failing == 1
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "The task {{ $labels.task }} of etalon timestamp at {{ $labels.instance }} fails. GET /health has the details."
+      - alert: EtalonTimestampDown
+        expr: up{job=~"etalon-timestamp.*"} == 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "etalon timestamp at {{ $labels.instance }} does not answer. See whether its process runs."

@@ -87,6 +87,9 @@ async function errorFacts(build, load, contracts) {
   ])
 }
 
+/** @param {{ name: string, label?: string }} family */
+const familyFact = ({ name, label }) => [`metric ${name}`, label === undefined ? [] : [`label=${label}`]]
+
 /** The position of a column counts, because `SELECT *` and CSV files show it. @param {(path: string) => Promise<any>} load */
 async function tableFacts(load) {
   const { TABLES } = await load('tables/schema.js')
@@ -97,7 +100,7 @@ async function tableFacts(load) {
       [table, [`key=${key}`, ...events.map((event) => `event=${event}`)]],
       ...columns.map(({ name, type }, i) => [`${table} .${name}`, [SQL_TYPES[type], `position=${i + 1}`]]),
     ]),
-    ...FEED_METRICS.map(({ name, label }) => [`metric ${name}`, label === undefined ? [] : [`label=${label}`]]),
+    ...FEED_METRICS.map(familyFact),
   ]
 }
 
@@ -148,6 +151,9 @@ export async function describeBuild(build) {
     metrics: formatFacts(metricFacts(metrics, (await load('api/metrics.js'))?.metricsOf({}).registry)),
     ...(gateway && { gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]) }),
     ...(has('dist/src/tables') && { tables: formatFacts(await tableFacts(load)) }),
+    ...(has('dist/src/timestamp') && {
+      timestamp: formatFacts((await load('timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),
+    }),
     ...(has('clients/python') && { python: describePython(join(build, 'clients/python/src')) }),
   }
 }
