@@ -224,6 +224,16 @@ program
   })
 
 program
+  .command('timestamp')
+  .description('requests, disk space, CPU time and memory of etalon timestamp, with synthetic blocks')
+  .option('--days <n>', 'days of the first run, and days that follow it', number(1, 1_000), 2)
+  .option('--blocks <n>', 'blocks of a day', number(1, 1e7), 86_400)
+  .action(async ({ days, blocks }: Readonly<Record<'days' | 'blocks', number>>) => {
+    const { benchTimestamp } = await import('./timestamp/days.js')
+    printJson(await benchTimestamp(days, blocks, say))
+  })
+
+program
   .command('disk')
   .description('growth of the ledger with anchored readings')
   .option('--readings <n>', 'readings to anchor', number(1, 100_000_000), 5_000)
