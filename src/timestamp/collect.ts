@@ -27,7 +27,8 @@ const SEGMENT_BLOCKS = 2_048
  */
 export async function collect(folder: StampFolder, network: Network, stamped: number, logger: Logger): Promise<void> {
   let number = Math.max(folder.segments.last(), stamped)
-  const open = number === 0 ? undefined : folder.segments.read(number)
+  // The blocks of a damaged segment at the end are read again, into a new one.
+  const [readable, open] = folder.segments.newest(number)
   const last = open?.blocks.at(-1)
   const { oldest, finalized, doubt } = await network.range()
   if (finalized === 0) return
@@ -44,7 +45,8 @@ export async function collect(folder: StampFolder, network: Network, stamped: nu
   if (from > next) logger.error({ from: next, to: from - 1 }, 'skipped blocks that all replicas have pruned')
   const skipped = (open?.skipped ?? 0) + from - next
   let previous = from - 1 === last?.height ? last.hash : undefined
-  const continues = previous !== undefined && number > stamped && (open?.blocks.length ?? 0) < SEGMENT_BLOCKS
+  const continues =
+    previous !== undefined && readable === number && number > stamped && (open?.blocks.length ?? 0) < SEGMENT_BLOCKS
   let blocks = continues ? [...(open?.blocks ?? [])] : []
   if (!continues) number += 1
   try {

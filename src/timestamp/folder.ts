@@ -81,15 +81,29 @@ class Shelf<Content> {
     }
   }
 
+  tryRead(number: number, onDamage: (error: EtalonError) => void): Content | undefined {
+    try {
+      return this.read(number)
+    } catch (error) {
+      return void onDamage(error as EtalonError)
+    }
+  }
+
   /** Yields each file with its number. One that is damaged must not keep the others from being renewed or used. */
   *all(onDamage: (error: EtalonError) => void): Generator<readonly [number, Content]> {
     for (let number = 1, last = this.last(); number <= last; number++) {
-      try {
-        yield [number, this.read(number)]
-      } catch (error) {
-        onDamage(error as EtalonError)
-      }
+      const content = this.tryRead(number, onDamage)
+      if (content !== undefined) yield [number, content]
     }
+  }
+
+  /** Returns the newest file up to a number that can be read, with its own number, or 0. */
+  newest(upTo: number): readonly [number, Content?] {
+    for (let number = upTo; number > 0; number--) {
+      const content = this.tryRead(number, () => undefined)
+      if (content !== undefined) return [number, content]
+    }
+    return [0]
   }
 
   write(number: number, content: Content): void {

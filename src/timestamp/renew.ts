@@ -17,6 +17,9 @@ export type Renewal = 'due' | 'all' | 'rehash'
 /** Until this time before the expiry, a renewal waits for a revocation list that cannot be downloaded, ms. */
 const LAST_CALL_MS = 7 * 86_400_000
 
+/** No renewal is due before this time: an authority whose certificates are short-lived has no newer one right after a stamp. */
+export const halfLifeMs = ({ timeMs, expiresMs }: Prepared['old']): number => (timeMs + expiresMs) / 2
+
 export interface RenewalModules {
   readonly folder: StampFolder
   /** In the order in which they are asked. */
@@ -72,10 +75,9 @@ export async function renew(
     await yieldToEvents()
   }
   logger.info({ rounds, hash, authority: stamp.authority, expires: timeText(stamp.expiresMs) }, 'renewed time stamps')
-  if (rounds < prepared.length)
-    onFailure(
-      new EtalonError('timestamp/no-stamp', `the new time stamp does not prolong ${prepared.length - rounds} rounds`),
-    )
+  const left = prepared.filter((it) => !helps(stamp, it) && (kind !== 'due' || halfLifeMs(it.old) <= Date.now()))
+  if (left.length > 0)
+    onFailure(new EtalonError('timestamp/no-stamp', `the new time stamp does not prolong ${left.length} rounds`))
   return rounds
 }
 

@@ -1,15 +1,15 @@
 import { setImmediate as yieldToEvents } from 'node:timers/promises'
 import { timeText } from '../base/time-text.js'
 import type { Logger } from '../ports.js'
-import type { Height } from '../types/index.js'
 import { type HashName, HashTree } from '../verify/age/hash-tree.js'
 import type { TrustStore } from '../verify/x509/trust.js'
 import type { Authority } from './authority.js'
 import { collect, type Network } from './collect.js'
 import { Embedder } from './embed.js'
-import type { Round, StampFolder, StoredStamp } from './folder.js'
+import type { Round, StampFolder } from './folder.js'
 import { type Renewal, renew } from './renew.js'
 import { encoded, newestStamp, stampsOf, treeOver, unstamped } from './rounds.js'
+import { renewalDueMs, type Summary, summarize } from './summary.js'
 
 /** Decides when blocks are stamped and stamps are renewed. A task that fails does not hold up the others. */
 
@@ -30,17 +30,8 @@ export interface StamperOptions {
 const ROUND_SEGMENTS_MAX = 2_048
 /** The pause after a failed request. It doubles up to `everyMs`, because authorities charge for their answers. */
 const RETRY_MS = 60_000
-
-/** What the rounds in the folder add up to. */
-export interface Summary {
-  /** The newest round that each authority began. */
-  readonly stamped: Map<string, { readonly segment: number; readonly height: Height; readonly timeMs: number }>
-  /** New rounds use SHA-512 once any round does. */
-  hash: HashName
-  /** The earliest of all rounds, or infinity. */
-  expiresMs: number
-  renewalDueMs: number
-}
+/** With a longer pause, a renewal could miss the last days of a stamp. */
+const RETRY_MS_MAX = 86_400_000
 
 export class Stamper {
   readonly options: StamperOptions
@@ -51,6 +42,8 @@ export class Stamper {
   /** Time since which each authority has blocks to stamp. */
   readonly #waitingSinceMs = new Map<string, number>()
   readonly #retries = new Map<string, { readonly atMs: number; readonly pauseMs: number }>()
+  /** Segments that could not be read. Each pass tries them again. */
+  readonly #damaged = new Set<number>()
   readonly #folder: StampFolder
   readonly #logger: Logger
   readonly counts = { stamped: 0, renewed: 0 }
@@ -66,22 +59,24 @@ export class Stamper {
 
   /** Keeps the new blocks, and does what is due. @param now stamps them whatever the time of the last stamp */
   async pass(network: Network, now: boolean): Promise<void> {
-    // A round that cannot be read may cover any segment.
-    const stamped = this.failures.has('folder')
-      ? this.#folder.segments.last()
-      : Math.max(0, ...[...this.summary.stamped.values()].map((it) => it.segment))
-    await this.#attempt('network', () =>
-      collect(this.#folder, network, stamped, this.#logger).finally(() => this.#lookAtSegments()),
-    )
+    await this.#attempt('network', async () => {
+      this.#lookAtSegments()
+      await collect(this.#folder, network, this.summary.sealed, this.#logger).finally(() => this.#lookAtSegments())
+    })
+    if (this.failures.has('folder') || this.#damaged.size > 0) this.summary = this.#summarize()
     const mayTry = (task: string): boolean => now || (this.#retries.get(task)?.atMs ?? 0) <= Date.now()
     for (const authority of this.options.authorities) {
       const { name } = authority
-      if (this.kept.segment <= (this.summary.stamped.get(name)?.segment ?? 0)) continue
+      if (this.#unstamped(name).length === 0) {
+        this.#waitingSinceMs.delete(name)
+        continue
+      }
       if (!this.#waitingSinceMs.has(name)) this.#waitingSinceMs.set(name, Date.now())
       if (now || (this.dueMs(name) <= Date.now() && mayTry(name)))
         await this.#request(name, (embedder) => this.#stamp(authority, embedder))
     }
-    if (this.summary.renewalDueMs <= Date.now() && mayTry('renewal')) await this.renew('due')
+    const isDue = this.summary.renewalDueMs <= Date.now() || this.failures.has('renewal')
+    if (isDue && mayTry('renewal')) await this.renew('due', false)
   }
 
   /** Returns the time at which the next stamp of an authority is due, or infinity if it has stamped all blocks. */
@@ -93,29 +88,32 @@ export class Stamper {
     )
   }
 
-  /** Each authority renews its own stamps if it can, so that their records stay independent. */
-  renew(kind: Renewal): Promise<void> {
+  /**
+   * Each authority renews the rounds that it began if it can, so that their records stay independent.
+   * @param early also asks an authority whose stamps are all in the first half of their life
+   */
+  renew(kind: Renewal, early = true): Promise<void> {
     return this.#request('renewal', async (embedder) => {
       const errors: unknown[] = []
       const onFailure = (error: unknown): void => void errors.push(error)
       const { authorities: all, renewBeforeMs } = this.options
       const groups = new Map<
         string,
-        { readonly hash: HashName; readonly own: Authority | undefined; readonly numbers: number[] }
+        { readonly hash: HashName; readonly own: Authority | undefined; readonly numbers: number[]; isDue: boolean }
       >()
       for (const [number, round] of this.#folder.rounds.all(() => undefined)) {
-        const { authority, expiresMs } = newestStamp(round)
+        const { expiresMs } = newestStamp(round)
         const old = round.chains.at(-1)?.hash ?? 'sha256'
         if (kind === 'due' ? expiresMs - renewBeforeMs > Date.now() : kind === 'rehash' && old === 'sha512') continue
-        const [hash, own] = [
-          kind === 'rehash' ? 'sha512' : old,
-          all.find(({ name }) => name === authority) ?? all[0],
-        ] as const
-        const group = groups.get(`${hash} ${own?.name}`) ?? { hash, own, numbers: [] }
+        const hash = kind === 'rehash' ? 'sha512' : old
+        const [own = all[0]] = stampsOf(round).flatMap((it) => all.filter(({ name }) => name === it.authority))
+        const group = groups.get(`${hash} ${own?.name}`) ?? { hash, own, numbers: [], isDue: early }
         groups.set(`${hash} ${own?.name}`, group)
         group.numbers.push(number)
+        group.isDue ||= renewalDueMs(round, renewBeforeMs) <= Date.now()
       }
-      for (const { hash, own, numbers } of groups.values()) {
+      for (const { hash, own, numbers, isDue } of groups.values()) {
+        if (!isDue) continue
         const authorities = all.toSorted((a, b) => Number(b === own) - Number(a === own))
         const modules = { folder: this.#folder, logger: this.#logger, authorities, embedder, onFailure }
         this.counts.renewed += (await renew(numbers, hash, kind, modules).catch(onFailure)) ?? 0
@@ -124,17 +122,27 @@ export class Stamper {
     })
   }
 
+  /** Returns the segments that an authority has yet to stamp, except the damaged ones. */
+  #unstamped(name: string): number[] {
+    const { segment = 0, gaps = [] } = this.summary.stamped.get(name) ?? {}
+    const newer = Array.from({ length: this.kept.segment - segment }, (_, i) => segment + 1 + i)
+    return [...gaps, ...newer].filter((it) => !this.#damaged.has(it))
+  }
+
   async #stamp(authority: Authority, embedder: Embedder): Promise<void> {
-    const { hash, stamped } = this.summary
-    for (let number = (stamped.get(authority.name)?.segment ?? 0) + 1; number <= this.kept.segment; ) {
+    const { hash } = this.summary
+    const numbers = this.#unstamped(authority.name)
+    while (numbers.length > 0) {
       const segments: Round['segments'][number][] = []
       const roots: Buffer[] = []
-      for (; number <= this.kept.segment && segments.length < ROUND_SEGMENTS_MAX; number++) {
-        const segment = this.#folder.segments.read(number)
+      for (const number of numbers.splice(0, ROUND_SEGMENTS_MAX)) {
+        const segment = this.#folder.segments.tryRead(number, () => this.#damaged.add(number))
+        if (segment === undefined) continue
         segments.push({ number, from: segment.blocks[0]?.height ?? 0, to: segment.blocks.at(-1)?.height ?? 0 })
         roots.push(treeOver(hash, unstamped(segment)).root)
         await yieldToEvents()
       }
+      if (segments.length === 0) continue
       const stamp = await authority.stamp(hash, new HashTree(hash, roots).root, embedder)
       this.#folder.rounds.write(this.#folder.rounds.last() + 1, {
         segments,
@@ -164,7 +172,7 @@ export class Stamper {
       })
     })
     this.summary = this.#summarize()
-    const pauseMs = Math.min(2 * (this.#retries.get(task)?.pauseMs ?? RETRY_MS / 2), this.options.everyMs)
+    const pauseMs = Math.min(2 * (this.#retries.get(task)?.pauseMs ?? RETRY_MS / 2), this.options.everyMs, RETRY_MS_MAX)
     if (this.failures.has(task)) this.#retries.set(task, { pauseMs, atMs: Date.now() + pauseMs })
     else this.#retries.delete(task)
   }
@@ -172,10 +180,14 @@ export class Stamper {
   async #attempt(task: string, run: () => Promise<void>): Promise<void> {
     try {
       await run()
-      if (this.failures.delete(task)) this.#logger.info({ task }, 'succeeded again')
+      this.#succeed(task)
     } catch (error) {
       this.#fail(task, error as Error)
     }
+  }
+
+  #succeed(task: string): void {
+    if (this.failures.delete(task)) this.#logger.info({ task }, 'succeeded again')
   }
 
   #fail(task: string, error: Error & { readonly code?: string; readonly remedy?: string }): void {
@@ -185,32 +197,20 @@ export class Stamper {
   }
 
   #lookAtSegments(): void {
-    const segment = this.#folder.segments.last()
-    const last = segment === 0 ? undefined : this.#folder.segments.read(segment)
+    const highest = Math.max(this.#folder.segments.last(), this.summary.sealed)
+    const [segment, last] = this.#folder.segments.newest(highest)
+    for (let number = segment + 1; number <= highest; number++) this.#damaged.add(number)
     this.kept = { segment, height: last?.blocks.at(-1)?.height ?? 0, skipped: last?.skipped ?? 0 }
   }
 
   #summarize(): Summary {
-    const summary: Summary = {
-      stamped: new Map(),
-      hash: 'sha256',
-      expiresMs: Number.POSITIVE_INFINITY,
-      renewalDueMs: Number.POSITIVE_INFINITY,
-    }
-    this.failures.delete('folder')
-    for (const [, round] of this.#folder.rounds.all((error) => this.#fail('folder', error))) {
-      const first = stampsOf(round)[0] as StoredStamp
-      const { number: segment = 0, to: height = 0 } = round.segments.at(-1) ?? {}
-      summary.stamped.set(first.authority, { segment, height, timeMs: first.timeMs })
-      if (round.chains.some(({ hash }) => hash === 'sha512')) summary.hash = 'sha512'
-      const { timeMs, expiresMs } = newestStamp(round)
-      summary.expiresMs = Math.min(summary.expiresMs, expiresMs)
-      // An authority whose certificates are short-lived has no newer one right after a stamp.
-      summary.renewalDueMs = Math.min(
-        summary.renewalDueMs,
-        Math.max(expiresMs - this.options.renewBeforeMs, (timeMs + expiresMs) / 2),
-      )
-    }
+    const errors: Error[] = []
+    const onDamage = (error: Error): void => void errors.push(error)
+    const summary = summarize(this.#folder, this.options.renewBeforeMs, onDamage)
+    for (const number of this.#damaged)
+      if (this.#folder.segments.tryRead(number, onDamage)) this.#damaged.delete(number)
+    if (errors[0] === undefined) this.#succeed('folder')
+    else this.#fail('folder', errors[0])
     return summary
   }
 }

@@ -1,0 +1,328 @@
+import { X509Certificate } from 'node:crypto'
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { hasFaketime, LocalAuthority } from '../../bench/timestamp/authority.js'
+import { SyntheticNetwork } from '../../bench/timestamp/synthetic-network.js'
+import { EtalonError } from '../../src/base/errors.js'
+import { parseGenesis } from '../../src/codec/genesis.js'
+import { attachments } from '../../src/timestamp/attach.js'
+import { Authority } from '../../src/timestamp/authority.js'
+import { StampFolder } from '../../src/timestamp/folder.js'
+import { healthOf, TIMESTAMP_METRICS } from '../../src/timestamp/metrics.js'
+import { Stamper } from '../../src/timestamp/stamper.js'
+import type { Digest } from '../../src/types/index.js'
+import { RecordVerifier } from '../../src/verify/age/record-age.js'
+import { temporaryFolder } from '../cli/support.js'
+
+const DAY_MS = 86_400_000
+const START_MS = Date.UTC(2030, 0)
+const genesisOf = (release: string) =>
+  parseGenesis(readFileSync(`test/fixtures/${release}/network/genesis.json`, 'utf8'))
+const at = temporaryFolder()
+const setDay = (day: number) => vi.setSystemTime(START_MS + day * DAY_MS)
+
+let a: LocalAuthority
+let b: LocalAuthority
+let network: SyntheticNetwork
+let folder: StampFolder
+let stamper: Stamper
+let log: string[]
+
+function start(authorities = [a], path = folder.path, everyMs = DAY_MS): void {
+  const write = (_: object, message: string) => void log.push(message)
+  const anchors = authorities.map((it) => new X509Certificate(readFileSync(it.rootPath)))
+  const options = { everyMs, renewBeforeMs: 180 * DAY_MS, trust: () => ({ anchors, revocationLists: [] }) }
+  const logger = { debug: write, info: write, warn: write, error: write }
+  folder = new StampFolder(path, genesisOf('33160e8'))
+  stamper = new Stamper({ ...options, authorities: authorities.map(({ url }) => new Authority(url)) }, folder, logger)
+}
+
+function pass(day: number, finalized = network.finalized): Promise<void> {
+  setDay(day)
+  network.finalized = finalized
+  return stamper.pass(network, false)
+}
+
+/** Verifies the records of blocks, and returns for each block the days that they prove. */
+function provenDays(...heights: number[]): number[][] {
+  const files = attachments(
+    folder,
+    new Map(heights.map((it) => [network.hashes.get(it) as Digest, it])),
+    () => undefined,
+  )
+  const verifier = new RecordVerifier()
+  return heights.map((height) =>
+    Object.entries(files)
+      .filter(([name]) => name.startsWith(`block-${height}-`) && name.endsWith('.json'))
+      .map(([name, file]) =>
+        verifier.ageOf(verifier.tokensOf(file, files[`${name}.ers`] as Buffer), stamper.options.trust()),
+      )
+      .map(({ timeMs }) => Math.floor((timeMs - START_MS) / DAY_MS)),
+  )
+}
+
+const metric = (name: string) => TIMESTAMP_METRICS.find((it) => it.name === `etalon_timestamp_${name}`)?.read(stamper)
+const failures = () => Object.fromEntries([...stamper.failures].map(([task, it]) => [task, (it as EtalonError).code]))
+
+/** Returns an authority whose certificate the test may replace. */
+async function ownAuthority(days = 365): Promise<LocalAuthority> {
+  const tsa = await LocalAuthority.start({ name: 'Own', days })
+  onTestFinished(() => tsa.close())
+  start([tsa])
+  return tsa
+}
+
+/** Cuts a file short, and returns a function that restores it. */
+function damage(shelf: 'segments' | 'rounds', number: number): () => void {
+  const path = join(folder[shelf].path, `0000000${number}.json.gz`)
+  const bytes = readFileSync(path)
+  writeFileSync(path, bytes.subarray(0, -9))
+  return () => writeFileSync(path, bytes)
+}
+
+describe.skipIf(!hasFaketime)('the stamper', () => {
+  beforeAll(async () => {
+    setDay(0)
+    a = await LocalAuthority.start({ name: 'A' })
+    b = await LocalAuthority.start({ name: 'B', days: 1_000 })
+  })
+  beforeEach(() => {
+    setDay(0)
+    for (const tsa of [a, b]) Object.assign(tsa, { requests: 0, intercept: undefined })
+    network = new SyntheticNetwork()
+    log = []
+    start([a], mkdtempSync(at('stamps-')))
+  })
+  afterEach(() => void vi.restoreAllMocks())
+  afterAll(async () => {
+    vi.useRealTimers()
+    await Promise.all([a.close(), b.close()])
+  })
+
+  it('covers all history with one request, then stamps daily if there are new blocks', async () => {
+    await pass(0, 0)
+    await pass(0, 2_050)
+    await pass(0.5, 2_051)
+    start()
+    await pass(0.99, 2_052)
+    expect([a.requests, metric('height'), metric('stamped_height')]).toEqual([1, 2_052, { [a.url]: 2_050 }])
+    await pass(1)
+    await pass(5)
+    expect([a.requests, folder.segments.last(), metric('overdue_seconds')]).toEqual([2, 3, { [a.url]: 0 }])
+    expect(provenDays(1, 2_048, 2_049, 2_051, 2_052)).toEqual([[0], [0], [0], [1], [1]])
+    expect(healthOf(stamper)).toEqual({ healthy: true, failures: [], warnings: [] })
+  })
+
+  it('lets a later authority stamp all history while the first one is away', async () => {
+    await pass(0, 2)
+    start([a, b])
+    a.intercept = ({ socket }) => new Promise(() => socket.destroy())
+    await pass(1, 4)
+    for (let minute = 1; minute <= 8; minute++) await pass(1 + (minute * 1.01) / 1_440)
+    // It asked again after 1, 3 and 7 minutes.
+    expect([a.requests, b.requests, failures()]).toEqual([5, 1, { [a.url]: 'timestamp/no-stamp' }])
+    setDay(2)
+    expect(metric('overdue_seconds')).toEqual({ [a.url]: 86_400, [b.url]: 0 })
+    a.intercept = undefined
+    await pass(2)
+    expect([provenDays(1, 4), failures()]).toEqual([
+      [
+        [0, 1],
+        [1, 2],
+      ],
+      {},
+    ])
+  })
+
+  it('stores no answer that is late, a refusal or nonsense', async () => {
+    let earlier: Buffer = Buffer.of()
+    let timeout = new AbortController()
+    vi.spyOn(AbortSignal, 'timeout').mockImplementation(() => timeout.signal)
+    const answers: [string, LocalAuthority['intercept']][] = [
+      ['HTTP status 401', () => 401],
+      ['refused with status 2', () => Buffer.from('30053003020102', 'hex')],
+      ['no usable time stamp', () => Buffer.from('<html>Sign in</html>')],
+      ['more than 1048576 bytes', () => Buffer.alloc(1_048_577)],
+      ['too slow', () => new Promise(() => timeout.abort(new Error('too slow')))],
+      [
+        'its time is 2030-01-02',
+        (_, genuine) => {
+          setDay(1)
+          earlier = genuine()
+          setDay(0)
+          return earlier
+        },
+      ],
+      ['another request', () => earlier],
+    ]
+    network.finalized = 2
+    for (const [why, intercept] of answers) {
+      a.intercept = intercept
+      await stamper.pass(network, true)
+      expect([healthOf(stamper).failures, folder.rounds.last()]).toEqual([[expect.stringContaining(why)], 0])
+      timeout = new AbortController()
+    }
+  })
+
+  it.each([
+    ['stamp', 2, 2, () => pass(2, 4)],
+    ['renewal', 4, 3, () => stamper.renew('all')],
+    ['rehash', 4, 3, () => stamper.renew('rehash')],
+  ] as const)('continues after a stop at each write of a %s', async (kind, writes, lastDay, step) => {
+    await pass(0, 2)
+    await pass(1, 3)
+    const origin = folder.path
+    for (let stopAt = 0; stopAt <= writes; stopAt++) {
+      const path = `${origin}-${stopAt}`
+      cpSync(origin, path, { recursive: true })
+      setDay(2)
+      start([a], path)
+      let count = 0
+      for (const shelf of [folder.segments, folder.rounds]) {
+        const write = shelf.write.bind(shelf)
+        shelf.write = (number: number, content: unknown) => {
+          if (count++ < stopAt) return write(number, content as never)
+          writeFileSync(join(shelf.path, `0000000${number}.json.gz.new`), 'half')
+          throw new Error('stopped')
+        }
+      }
+      await step()
+      expect(healthOf(stamper).failures).toEqual(stopAt < writes ? ['stopped'] : [])
+      start()
+      if (stopAt < writes) await step()
+      expect([provenDays(1, 2, 3), failures()]).toEqual([[[0], [0], [1]], {}])
+      if (kind === 'stamp') expect(provenDays(4)).toEqual([[2]])
+      else
+        for (const n of [1, 2])
+          expect(folder.rounds.read(n).chains[Number(kind === 'rehash')]?.stamps.at(-1)?.timeMs).toBe(Date.now())
+    }
+    await pass(3, 4)
+    expect(provenDays(4)).toEqual([[lastDay]])
+    expect(folder.rounds.read(3).chains[0]?.hash).toBe(kind === 'rehash' ? 'sha512' : 'sha256')
+  })
+
+  it('stamps what it has read before the network failed', async () => {
+    const blocks = network.blocks.bind(network)
+    vi.spyOn(network, 'blocks')
+      .mockImplementationOnce(blocks)
+      .mockImplementationOnce(async function* () {
+        yield* blocks(1, 2)
+        throw new EtalonError('client/unreachable', 'away')
+      })
+    await pass(0, 4)
+    expect(failures()).toEqual({ network: 'client/unreachable' })
+    await pass(1)
+    expect([provenDays(2, 3), failures()]).toEqual([[[0], [1]], {}])
+  })
+
+  it('keeps the stamps of blocks that a recovery left behind, and refuses any other fork', async () => {
+    await pass(0, 5)
+    const left = network.hashes.get(4) as Digest
+    network.recover(2)
+    await pass(1, 4)
+    expect([provenDays(2, 3, 4), failures()]).toEqual([[[0], [1], [1]], {}])
+    expect(log).toContain('a recovery left blocks behind')
+    network.hashes.set(4, left)
+    await pass(2, 5)
+    expect([provenDays(4), failures(), metric('height')]).toEqual([[[0]], { network: 'timestamp/forked' }, 4])
+  })
+
+  it('skips pruned blocks only if all replicas answer, and keeps saying so', async () => {
+    Object.assign(network, { oldest: 4, doubt: new EtalonError('client/unreachable', 'silent') })
+    await pass(0, 5)
+    expect([failures(), metric('height')]).toEqual([{ network: 'client/unreachable' }, 0])
+    network.doubt = undefined
+    await pass(0)
+    start()
+    network.oldest = 8
+    await pass(1, 8)
+    expect([provenDays(4, 8), metric('skipped_blocks')]).toEqual([[[0], [1]], 5])
+    expect(healthOf(stamper)).toMatchObject({ healthy: true, warnings: [expect.stringContaining('5 blocks')] })
+  })
+
+  it('renews all rounds with one request, once the authority has a newer certificate', async () => {
+    const tsa = await ownAuthority()
+    await pass(0, 1)
+    await pass(184, 2)
+    expect(tsa.requests).toBe(2)
+    await pass(186)
+    expect([healthOf(stamper).failures, metric('renewal_overdue_seconds')]).toEqual([
+      [expect.stringContaining('prolongs nothing')],
+      86_400,
+    ])
+    tsa.newCertificate(1_000)
+    await pass(187)
+    await pass(400)
+    expect([tsa.requests, provenDays(1, 2), failures()]).toEqual([4, [[0], [184]], {}])
+  })
+
+  it('takes a fresh stamp under a short-lived certificate for no failed renewal', async () => {
+    const tsa = await ownAuthority(90)
+    await pass(0, 1)
+    setDay(46)
+    tsa.newCertificate(90)
+    await pass(46, 2)
+    await pass(47)
+    expect([tsa.requests, stamper.counts.renewed, failures()]).toEqual([3, 1, {}])
+  })
+
+  it('lets another authority renew, and asks the first one again next time', async () => {
+    await pass(0, 1)
+    start([b, a])
+    await pass(186)
+    await stamper.renew('all')
+    expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url, a.url])
+  })
+
+  it('waits for a revocation list until the last week, also if it stamps rarely', async () => {
+    await pass(0, 1)
+    start([b, a], folder.path, 60 * DAY_MS)
+    a.intercept = () => 503
+    for (let day = 186; day <= 357; day += 9) await pass(day)
+    expect(failures()).toEqual({ renewal: 'timestamp/no-list' })
+    await pass(359)
+    expect(metric('revocation_data_missing')).toMatchObject({ renewal: 1 })
+    setDay(400)
+    expect([provenDays(1), failures()]).toEqual([[[0, 186]], {}])
+  })
+
+  it('stamps the blocks of a damaged round again, and notices its restoration', async () => {
+    await pass(0, 1)
+    await pass(1, 2)
+    const restore = damage('rounds', 1)
+    start()
+    await pass(2, 3)
+    expect([provenDays(1, 2, 3), failures()]).toEqual([[[2], [1], [2]], { folder: 'timestamp/damaged' }])
+    restore()
+    await pass(2)
+    expect([provenDays(1), failures(), log.filter((it) => it === 'failed')]).toEqual([[[0, 2]], {}, ['failed']])
+  })
+
+  it('goes on past damaged and missing segments, and stamps a restored one', async () => {
+    await pass(0, 1)
+    await pass(1, 2)
+    await pass(2, 3)
+    const restore = damage('segments', 1)
+    rmSync(join(folder.segments.path, '00000003.json.gz'))
+    start([a, b])
+    await pass(3, 4)
+    expect([provenDays(2, 3), failures()]).toEqual([
+      [
+        [1, 3],
+        [3, 3],
+      ],
+      { folder: 'timestamp/damaged' },
+    ])
+    restore()
+    await pass(4)
+    expect([provenDays(1), metric('stamped_height')]).toEqual([[[0, 4]], { [a.url]: 4, [b.url]: 4 }])
+  })
+
+  it('refuses the folder of another network, one with other files, and a damaged manifest', () => {
+    expect(() => new StampFolder(folder.path, genesisOf('1e5742b'))).toThrow('another network')
+    expect(() => start([a], at('.'))).toThrow('is no folder of')
+    writeFileSync(join(folder.path, 'timestamps.json'), '{')
+    expect(() => start()).toThrow('cannot read')
+  })
+})
