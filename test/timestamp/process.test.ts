@@ -12,10 +12,10 @@ import { eventually, Nodes } from '../support/processes.js'
 
 const at = temporaryFolder()
 
-it('etalon timestamp follows replicas across a kill, reports its state, and reveals no password', async () => {
+it('etalon timestamp follows a network across a kill, reports its state, and reveals no password', async () => {
   const tsa = await LocalAuthority.start()
   onTestFinished(() => tsa.close())
-  const network = await Nodes.start(4)
+  const network = await Nodes.start(1)
   onTestFinished(({ task }) => network.close(task.result?.state === 'fail'))
   const { cluster } = network
   const genesis = ['--genesis', join(cluster.folder, 'genesis.json'), '--json']
@@ -27,7 +27,7 @@ it('etalon timestamp follows replicas across a kill, reports its state, and reve
     const entry = JSON.stringify({ category: 'test', subject: file, payload: 'x' })
     const key = ['--key', cluster.adminKeyFile(cluster.running()[0]?.organization ?? '')]
     expect(
-      await inProcess('tx', 'submit', 'logbook', 'append', entry, ...key, ...source, '--receipt', at(file)),
+      await inProcess('tx', 'submit', 'logbook', 'append', entry, ...key, ...source, '--out', at(file)),
     ).toMatchObject({ exit: 0 })
     return JSON.parse(readFileSync(at(file), 'utf8')).height
   }

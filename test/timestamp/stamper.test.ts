@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto'
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hasFaketime, LocalAuthority } from '../../bench/timestamp/authority.js'
@@ -135,6 +135,13 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     ])
   })
 
+  it('retries at least daily, also if it stamps rarely', async () => {
+    start([a], folder.path, 60 * DAY_MS)
+    a.intercept = () => 503
+    for (let day = 0; day < 15; day++) await pass(day, 1)
+    expect(a.requests).toBe(15)
+  })
+
   it('stores no answer that is late, a refusal or nonsense', async () => {
     let earlier: Buffer = Buffer.of()
     let timeout = new AbortController()
@@ -165,41 +172,45 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     }
   })
 
-  it.each([
-    ['stamp', 2, 2, () => pass(2, 4)],
-    ['renewal', 4, 3, () => stamper.renew('all')],
-    ['rehash', 4, 3, () => stamper.renew('rehash')],
-  ] as const)('continues after a stop at each write of a %s', async (kind, writes, lastDay, step) => {
-    await pass(0, 2)
-    await pass(1, 3)
-    const origin = folder.path
-    for (let stopAt = 0; stopAt <= writes; stopAt++) {
-      const path = `${origin}-${stopAt}`
-      cpSync(origin, path, { recursive: true })
-      setDay(2)
-      start([a], path)
-      let count = 0
-      for (const shelf of [folder.segments, folder.rounds]) {
-        const write = shelf.write.bind(shelf)
-        shelf.write = (number: number, content: unknown) => {
-          if (count++ < stopAt) return write(number, content as never)
-          writeFileSync(join(shelf.path, `0000000${number}.json.gz.new`), 'half')
-          throw new Error('stopped')
+  it('continues after a stop at each write of a stamp, a renewal and a rehash', async () => {
+    const tsa = await ownAuthority()
+    /** Restarts a step until it succeeds. The first run may write no file, and each later one a single file. */
+    const stopsOf = async (step: () => Promise<void>): Promise<number> => {
+      const lists = new Map([
+        ['/ca.crl', tsa.list('ca')],
+        ['/root.crl', tsa.list('root')],
+      ])
+      tsa.intercept = ({ url = '' }, genuine) => lists.get(url) ?? genuine()
+      for (let stops = 0; ; stops++) {
+        start([tsa])
+        let allowed = Math.min(stops, 1)
+        for (const shelf of [folder.segments, folder.rounds]) {
+          const write = shelf.write.bind(shelf)
+          shelf.write = (number: number, content: unknown) => {
+            if (allowed-- > 0) return write(number, content as never)
+            writeFileSync(join(shelf.path, `0000000${number}.json.gz.new`), 'half')
+            throw new Error('stopped')
+          }
         }
+        await step()
+        if (stamper.failures.size === 0 || stops > 4) return stops
+        expect(healthOf(stamper).failures).toEqual(['stopped'])
       }
-      await step()
-      expect(healthOf(stamper).failures).toEqual(stopAt < writes ? ['stopped'] : [])
-      start()
-      if (stopAt < writes) await step()
-      expect([provenDays(1, 2, 3), failures()]).toEqual([[[0], [0], [1]], {}])
-      if (kind === 'stamp') expect(provenDays(4)).toEqual([[2]])
-      else
-        for (const n of [1, 2])
-          expect(folder.rounds.read(n).chains[Number(kind === 'rehash')]?.stamps.at(-1)?.timeMs).toBe(Date.now())
     }
-    await pass(3, 4)
-    expect(provenDays(4)).toEqual([[lastDay]])
-    expect(folder.rounds.read(3).chains[0]?.hash).toBe(kind === 'rehash' ? 'sha512' : 'sha256')
+    await pass(0, 2)
+    expect(await stopsOf(() => pass(1, 3))).toBe(2)
+    setDay(200)
+    tsa.newCertificate(1_000)
+    expect(await stopsOf(() => pass(200))).toBe(4)
+    setDay(400)
+    expect(await stopsOf(() => stamper.renew('rehash'))).toBe(4)
+    start([tsa])
+    await pass(400, 4)
+    expect(provenDays(1, 2, 3, 4)).toEqual([[0], [0], [1], [400]])
+    const chains = [1, 2, 3].map((it) =>
+      folder.rounds.read(it).chains.map(({ hash, stamps }) => `${stamps.length} ${hash}`),
+    )
+    expect(chains).toEqual([['2 sha256', '1 sha512'], ['2 sha256', '1 sha512'], ['1 sha512']])
   })
 
   it('stamps what it has read before the network failed', async () => {
@@ -275,11 +286,11 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url, a.url])
   })
 
-  it('waits for a revocation list until the last week, also if it stamps rarely', async () => {
+  it('waits for a revocation list until the last week', async () => {
     await pass(0, 1)
-    start([b, a], folder.path, 60 * DAY_MS)
+    start([b, a])
     a.intercept = () => 503
-    for (let day = 186; day <= 357; day += 9) await pass(day)
+    for (const day of [186, 357]) await pass(day)
     expect(failures()).toEqual({ renewal: 'timestamp/no-list' })
     await pass(359)
     expect(metric('revocation_data_missing')).toMatchObject({ renewal: 1 })
