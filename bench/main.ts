@@ -226,7 +226,7 @@ program
 program
   .command('timestamp')
   .description('requests, disk space, CPU time and memory of etalon timestamp, with synthetic blocks')
-  .option('--days <n>', 'days of the first run, and days that follow it', number(1, 1_000), 2)
+  .option('--days <n>', 'days of the first run, and days that follow it', number(1, 1_000), 1)
   .option('--blocks <n>', 'blocks of a day', number(1, 1e7), 86_400)
   .action(async ({ days, blocks }: Readonly<Record<'days' | 'blocks', number>>) => {
     const { benchTimestamp } = await import('./timestamp/days.js')

@@ -32,7 +32,6 @@ export async function benchTimestamp(days: number, blocks: number, say: (text: s
     const network = new SyntheticNetwork()
     const steps: object[] = []
     const measure = async (step: string, run: () => unknown): Promise<void> => {
-      say(step)
       tsa.requests = 0
       const cost = await costOf(run)
       const bytesPerBlock = Math.round(bytesIn(folder.path) / network.finalized)
@@ -40,6 +39,7 @@ export async function benchTimestamp(days: number, blocks: number, say: (text: s
       if (blocks >= 1_000 && bytesPerBlock > BLOCK_BYTES_MAX)
         throw new BenchError(`a block takes ${bytesPerBlock} bytes`)
       steps.push({ step, blocks: network.finalized, requests: tsa.requests, bytesPerBlock, ...cost })
+      say(JSON.stringify(steps.at(-1)))
     }
     for (let day = days; day <= 2 * days; day++) {
       network.finalized = day * blocks
