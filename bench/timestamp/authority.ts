@@ -19,6 +19,8 @@ export interface AuthorityOptions {
   readonly certificateId?: 'sha1' | 'sha256'
   /** Lifetime of the first certificate. */
   readonly days?: number
+  /** Further settings of `openssl ts`, such as `ordering = yes`. */
+  readonly settings?: readonly string[]
 }
 
 /** A body, or a status of HTTP. */
@@ -149,7 +151,7 @@ export class LocalAuthority {
   }
 }
 
-function configuration(origin: string, { certificateId = 'sha256' }: AuthorityOptions): string {
+function configuration(origin: string, { certificateId = 'sha256', settings = [] }: AuthorityOptions): string {
   const isCa = 'basicConstraints = critical,CA:true\nkeyUsage = critical,keyCertSign,cRLSign'
   const under = (issuer: Holder): string =>
     `crlDistributionPoints = URI:${origin}/${issuer}.crl\nauthorityInfoAccess = caIssuers;URI:${origin}/${issuer}.cer`
@@ -185,5 +187,6 @@ signer_digest = sha256
 default_policy = 2.999.1
 digests = sha256,sha512
 ess_cert_id_alg = ${certificateId}
+${settings.join('\n')}
 `
 }

@@ -30,8 +30,8 @@ export class Authority {
     }
     this.name = url.origin + url.pathname
     this.#url = this.name + url.search
-    const login = decodeURIComponent(`${url.username}:${url.password}`)
-    if (login !== ':') this.#headers.authorization = `Basic ${Buffer.from(login).toString('base64')}`
+    const login = `${url.username}:${url.password}`.replace(/%(..)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'))
+    if (login !== ':') this.#headers.authorization = `Basic ${Buffer.from(login, 'latin1').toString('base64')}`
   }
 
   /** Has a hash stamped, checks the answer, and embeds what validates it. @throws EtalonError `timestamp/no-stamp` */

@@ -131,6 +131,8 @@ async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: Eviden
   if (timestamps !== undefined && tsaTrust === undefined && (distrustAfterMs ?? crl) !== undefined) {
     throw badOption('the options distrustAfterMs and crl need the option tsaTrust')
   }
+  if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))
+    throw badOption('the option distrustAfterMs is no time in milliseconds')
   const light = new NotingClient(genesis, nativeSuite)
   const verdict = await verifyProven(light, kind, fileText(bytes), options)
   const { judgeAge } = await import('./age/verdict.js')

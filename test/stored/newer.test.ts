@@ -60,8 +60,10 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['recovery-candidate', 'new', 'recovery draft /new --reason test --out /out G'],
   ['series', 'new', 'verify /new G'],
   ['snapshot', 'new', 'snapshot import /new --config /network/nmi/config.json'],
+  ['stamped-header', 'header', 'verify /receipts/logbook.json --timestamps /. G'],
   ['state', 'new', 'verify /new G'],
   ['tables', 'tables.json', 'export --format csv --out /. --config /network/nmi/config.json'],
+  ['timestamps', 'timestamps.json', 'timestamp attach /receipts/logbook.json --data /. --out /out'],
   ['unproven', 'new', 'export verify /new G'],
   ['view', 'new', 'export verify /new G'],
 ]
@@ -76,6 +78,7 @@ describe('a file of a newer release', () => {
   it.each(KINDS)('says so: %s', async (kind, name, line) => {
     const path = kind === 'contexts' ? `home/${name}` : name
     if (kind === 'contexts') vi.stubEnv('XDG_CONFIG_HOME', at('home'))
+    if (kind === 'stamped-header') writeFileSync(at(`${name}.ers`), '')
     writeFileSync(at(path), newer(kind), { mode: 0o600 })
     expect(await etalon(at, line)).toMatchObject({ exit: 1, json: errorOf('release/newer') })
     rmSync(at(path))

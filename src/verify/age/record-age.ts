@@ -39,12 +39,22 @@ export const trustOf = (
 /** Verifies records. Those of one day share their tokens, so it remembers them. */
 export class RecordVerifier {
   readonly #tokens = new Map<string, Token>()
+  readonly #ages = new Map<string, RecordAge>()
   readonly #nowMs = Date.now()
+  readonly #trust: TrustStore | undefined
 
-  /** Returns the tokens, the oldest first, if each covers the file or what precedes it. @throws Error */
-  tokensOf(file: Uint8Array, record: Uint8Array): readonly Token[] {
+  constructor(trust: TrustStore | undefined) {
+    this.#trust = trust
+  }
+
+  /**
+   * Returns the age of a file, which is unknown without trust anchors.
+   * @throws Error unless each stamp covers the file or what precedes it, and the newest one counts
+   */
+  ageOf(file: Uint8Array, record: Uint8Array): RecordAge | undefined {
     const chains = decodeRecord(record)
     const tokens: Token[] = []
+    let ids = ''
     for (const [c, { hash, stamps }] of chains.entries()) {
       for (const [s, { tree, token: bytes }] of stamps.entries()) {
         const id = digest('sha512', bytes).toString('base64')
@@ -62,9 +72,11 @@ export class RecordVerifier {
           throw new Error(`${stamp} is older than the one that it renews`)
         if (token.timeMs > this.#nowMs + CLOCK_SKEW_MS_MAX) throw new Error(`${stamp} lies in the future`)
         tokens.push(token)
+        ids += id
       }
     }
-    return tokens
+    if (this.#trust !== undefined && !this.#ages.has(ids)) this.#ages.set(ids, this.#judge(tokens, this.#trust))
+    return this.#ages.get(ids)
   }
 
   /**
@@ -72,7 +84,7 @@ export class RecordVerifier {
    * still proves the time of that renewal.
    * @throws Error if not even the newest stamp counts
    */
-  ageOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
+  #judge(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
     const store = { anchors, revocationLists: [...revocationLists, ...tokens.flatMap(({ lists }) => lists)] }
     let age: RecordAge | undefined
     for (const token of tokens.toReversed()) {
@@ -88,7 +100,7 @@ export class RecordVerifier {
         return { ...age, lapse }
       }
       const unchecked = [...(age?.unchecked ?? []), ...(revocation === 'not-checked' ? [revocationWhy] : [])]
-      age = { timeMs: token.timeMs, authority: token.signer.name, unchecked, lapse: undefined }
+      age = { timeMs: token.latestMs, authority: token.signer.name, unchecked, lapse: undefined }
     }
     return age as RecordAge
   }

@@ -1,6 +1,9 @@
 /** What time stamps prove about the age of a file of evidence. */
 export interface Age {
-  /** Every block on which the file rests existed by this time, with its certificate. ISO 8601; `null` if that is unknown. */
+  /**
+   * Every block on which the file rests existed by this time, with a certificate. That need not be the one in the file, so
+   * the time does not cover the signers and recoveries that the file names. ISO 8601; `null` if it is unknown.
+   */
   readonly existedBy: string | null
   readonly timestamps: {
     /** The blocks, each with its earliest time stamp that counts. */

@@ -12,6 +12,8 @@ import { HASH_IDS, type HashName } from './hash-tree.js'
 /** A time stamp token (RFC 3161) whose signature matches. Whether its signer can be trusted is a question of its own. */
 export interface Token {
   readonly timeMs: number
+  /** The time plus the accuracy that the authority states. */
+  readonly latestMs: number
   /** Returns whether the authority has stamped this hash. */
   readonly covers: (hash: HashName, value: Buffer) => boolean
   readonly nonce: Buffer | undefined
@@ -80,14 +82,17 @@ export function readToken(bytes: Uint8Array): Token {
   if (signer === undefined || !signature.isCertificateSigned || !isNamed(signer, info))
     throw new Error('the token does not name the certificate of its signer')
   if (!signer.isForTimeStamps) throw new Error(`the certificate of ${signer.name} is not one for time stamps`)
-  const { version, genTime, messageImprint, nonce, extensions = [] } = AsnConvert.parse(content, TSTInfo)
+  const { version, genTime, accuracy, messageImprint, nonce, extensions = [] } = AsnConvert.parse(content, TSTInfo)
   const flaw = version === 1 ? extensionFlawOf(extensions, []) : `has the version ${version}`
   if (flaw !== undefined) throw new Error(`the token ${flaw}`)
   const timeMs = genTime.getTime()
   if (!(signer.fromMs <= timeMs && timeMs <= signer.toMs))
     throw new Error(`the certificate of ${signer.name} was not valid at the time of its stamp`)
+  const { seconds = 0, millis = 0, micros = 0 } = accuracy ?? {}
+  const accuracyMs = Math.ceil(Math.abs(seconds) * 1_000 + Math.abs(millis) + Math.abs(micros) / 1_000)
   return {
     timeMs,
+    latestMs: timeMs + accuracyMs,
     covers: (hash, value) =>
       messageImprint.hashAlgorithm.algorithm === HASH_IDS[hash] &&
       value.equals(Buffer.from(messageImprint.hashedMessage.buffer)),

@@ -42,6 +42,8 @@ export function judgeAge(question: AgeQuestion): Age {
           `the stamped block ${height} is not the one on which the file rests`,
         )
       if (best === undefined) notes.add(`block ${height} has no time stamp`)
+      if (others.some((it) => it.hash !== hash))
+        notes.add(`another block ${height} is stamped too: one of them is forged, or a recovery replaced it`)
       if (best?.age?.lapse !== undefined) notes.add(best.age.lapse)
       return { height, hash, age: best?.age }
     })
@@ -89,7 +91,7 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
     throw new EtalonError('proof/too-large', `there are more than ${RECORDS_MAX} evidence records`, {
       remedy: 'Use evidence for a shorter period, with a folder of its own.',
     })
-  const verifier = new RecordVerifier()
+  const verifier = new RecordVerifier(trust)
   const stamped = new Map<Height, Stamped[]>()
   const faults: string[] = []
   for (const name of records) {
@@ -99,11 +101,11 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       if (file[0] !== 0x7b || file.indexOf(0x0a) !== file.length - 1 || file.includes(0x0d)) {
         throw new Error('the stamped file has other line breaks or another encoding than it was written with')
       }
-      const tokens = verifier.tokensOf(file, files[name] as Uint8Array)
       const { hash, header } = readStampedFile(genesis, file)
+      const age = verifier.ageOf(file, files[name] as Uint8Array)
       stamped.set(header.height, [
         ...(stamped.get(header.height) ?? []),
-        { hash, age: trust && verifier.ageOf(tokens, trust) },
+        { hash, age },
       ])
     } catch (error) {
       if (error instanceof EtalonError) throw error

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../base/errors.js'
+import { fileText } from '../../base/file-text.js'
 import { type Chain, chainFlawOf, findChains, type Purpose } from './chain.js'
 import type { TrustReport } from './report.js'
 import { isSignerRevoked, revocationOf } from './revocation.js'
@@ -28,7 +29,7 @@ const PEM = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g
 /** Returns the DER documents of a PEM file with one of the labels, or the file itself if it is DER. */
 function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly Buffer[] {
   if (file[0] === 0x30) return [Buffer.from(file)]
-  return [...Buffer.from(file).toString('latin1').matchAll(PEM)]
+  return [...fileText(file).matchAll(PEM)]
     .filter(([, name = '']) => labels.includes(name))
     .map(([, , body = '']) => Buffer.from(body, 'base64'))
 }

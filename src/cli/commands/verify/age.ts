@@ -41,6 +41,7 @@ export async function ageOf(
   const text = card(age.existedBy === null ? 'age UNKNOWN' : `existed by ${age.existedBy}`, [
     ...[...new Set(blocks.flatMap(({ authority }) => authority ?? []))].map((it) => ['stamped by', it] as const),
     ['revocation', revocation === 'unknown' ? revocation : 'no certificate of an authority is revoked'],
+    ['not covered', 'the signers and recoveries that the file names; those in the stamped files count'],
     ...notes.map((it) => ['note', it] as const),
   ])
   return { age, text }
