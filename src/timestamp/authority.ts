@@ -30,7 +30,9 @@ export class Authority {
     }
     this.name = url.origin + url.pathname
     this.#url = this.name + url.search
-    const login = `${url.username}:${url.password}`.replace(/%(..)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'))
+    const login = `${url.username}:${url.password}`.replace(/%(..)/g, (_, hex) =>
+      Buffer.from(hex, 'hex').toString('latin1'),
+    )
     if (login !== ':') this.#headers.authorization = `Basic ${Buffer.from(login, 'latin1').toString('base64')}`
   }
 

@@ -63,8 +63,15 @@ async function verdictOn(text: string, options: EvidenceOptions) {
     ...tsaTrust.flatMap((it) => ['--tsa-trust', saved(it)]),
     ...crl.flatMap((it) => ['--crl', saved(it)]),
   )
-  const summary = (it: Readonly<Record<string, unknown>>) => ({ valid: it.valid, existedBy: it.existedBy, ...(it.timestamps as object) })
-  const verdict = await verifyEvidence(text, options).then((it) => summary({ ...it }), ({ code, message }) => ({ code, message }))
+  const summary = (it: Readonly<Record<string, unknown>>) => ({
+    valid: it.valid,
+    existedBy: it.existedBy,
+    ...(it.timestamps as object),
+  })
+  const verdict = await verifyEvidence(text, options).then(
+    (it) => summary({ ...it }),
+    ({ code, message }) => ({ code, message }),
+  )
   const json = lastJson(outcome)
   expect(json.error ?? summary(json)).toMatchObject(verdict)
   expect(outcome.exit).toBe('code' in verdict ? 1 : 0)
@@ -73,7 +80,13 @@ async function verdictOn(text: string, options: EvidenceOptions) {
 
 const KEYS = [0, 1, 2, 3].map((id) => testSeed(`stolen ${id}`))
 const founded = testGenesis(4)
-const robbed: Genesis = { ...founded, replicas: founded.replicas.map((it, id) => ({ ...it, consensusKey: toHex(ed25519PublicKey(KEYS[id] as Uint8Array)) })) }
+const robbed: Genesis = {
+  ...founded,
+  replicas: founded.replicas.map((it, id) => ({
+    ...it,
+    consensusKey: toHex(ed25519PublicKey(KEYS[id] as Uint8Array)),
+  })),
+}
 
 /** Returns a receipt of January 2025 for a transaction, which some replicas of `robbed` certify. */
 function receiptOf(transaction: string, replicas: readonly number[]): string {
@@ -83,11 +96,23 @@ function receiptOf(transaction: string, replicas: readonly number[]): string {
   const replaced = (bytes: Uint8Array, old: string, now: string) => Buffer.from(toHex(bytes).replace(old, now), 'hex')
   const receiptBytes = replaced(proven.receiptBytes, proven.receipt.transaction, transaction)
   const root = toHex(leafHash(sha256, receiptBytes))
-  const sealed = decodeHeader(sha256, replaced(proven.sealed.bytes, proven.sealed.header.receiptRoot, root)) as SealedHeader
+  const sealed = decodeHeader(
+    sha256,
+    replaced(proven.sealed.bytes, proven.sealed.header.receiptRoot, root),
+  ) as SealedHeader
   const vote = { ...proven.finality.certificate, header: sealed.hash }
-  const signatures = replicas.map((replica) => ({ replica, signature: createSigner(KEYS[replica] as Uint8Array).sign(statementBytes(networkId, vote)) }))
+  const signatures = replicas.map((replica) => ({
+    replica,
+    signature: createSigner(KEYS[replica] as Uint8Array).sign(statementBytes(networkId, vote)),
+  }))
   const finality = { headers: [], certificate: { ...vote, signatures } }
-  return formatProvenReceipt(networkId, { ...proven, receipt: { ...proven.receipt, transaction }, receiptBytes, sealed, finality })
+  return formatProvenReceipt(networkId, {
+    ...proven,
+    receipt: { ...proven.receipt, transaction },
+    receiptBytes,
+    sealed,
+    finality,
+  })
 }
 
 describe.skipIf(!hasFaketime)('the age of evidence', () => {
@@ -117,12 +142,32 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const texts = [text, proof ?? '']
     const stamps = await folderOf(genesis).stamp(authority, texts)
     const out = newPath()
-    const attached = await inProcess('timestamp', 'attach', saved(text), '--data', stamps.path, '--out', out, ...(proof ? ['--proof', saved(proof)] : []))
+    const attached = await inProcess(
+      'timestamp',
+      'attach',
+      saved(text),
+      '--data',
+      stamps.path,
+      '--out',
+      out,
+      ...(proof ? ['--proof', saved(proof)] : []),
+    )
     expect(attached).toMatchObject({ exit: 0 })
     const files = readdirSync(out).map((it) => [it, readFileSync(`${out}/${it}`)] as const)
     const options = { genesis, proof, tsaTrust, distrustAfterMs: dayMs(0), timestamps: Object.fromEntries(files) }
-    const blocks = segmentOf(genesis, texts).blocks.map(({ height, hash }) => ({ height, hash, existedBy: day(0), authority: 'CN=Example TSA' }))
-    expect(await verdictOn(text, options)).toEqual({ valid: true, existedBy: day(0), blocks, revocation: 'not-revoked', notes: [] })
+    const blocks = segmentOf(genesis, texts).blocks.map(({ height, hash }) => ({
+      height,
+      hash,
+      existedBy: day(0),
+      authority: 'CN=Example TSA',
+    }))
+    expect(await verdictOn(text, options)).toEqual({
+      valid: true,
+      existedBy: day(0),
+      blocks,
+      revocation: 'not-revoked',
+      notes: [],
+    })
     for (const { hash, height } of blocks) {
       const timestamps = Object.fromEntries(files.filter(([name]) => !name.includes(hash.slice(0, 8))))
       await expect(verifyEvidence(text, { ...options, timestamps })).rejects.toThrow(`block ${height} `)
@@ -144,7 +189,10 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(() => stamps.filesFor(forged)).toThrow('than the one that was stamped')
     const timestamps = (await stamps.stamp(authority, [forged])).filesFor(genuine, forged)
     expect(await verdictOn(forged, { ...options, timestamps })).toEqual(error('not-stamped-in-time', day(100)))
-    expect(await verdictOn(forged, { genesis: robbed, tsaTrust, timestamps })).toMatchObject({ existedBy: day(100), notes: [expect.stringContaining('one of them is forged')] })
+    expect(await verdictOn(forged, { genesis: robbed, tsaTrust, timestamps })).toMatchObject({
+      existedBy: day(100),
+      notes: [expect.stringContaining('one of them is forged')],
+    })
   })
 
   it('is not proven for a header that was stamped early and signed later', async () => {
@@ -153,7 +201,10 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     const options = { genesis: robbed, tsaTrust, timestamps, distrustAfterMs: dayMs(50) }
     goTo(100)
     expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'proves no final block'))
-    const [name, file] = Object.entries((await folderOf(robbed).stamp(authority, [signed])).filesFor(signed))[0] as [string, Buffer]
+    const [name, file] = Object.entries((await folderOf(robbed).stamp(authority, [signed])).filesFor(signed))[0] as [
+      string,
+      Buffer,
+    ]
     timestamps[name] = file
     expect(await verdictOn(signed, options)).toEqual(error('bad-time-stamp', 'does not cover the file'))
   })
@@ -161,11 +212,17 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
   it('is that of the newest part, which may be forged', async () => {
     const stamps = await folderOf(own).stamp(authority, [series])
     const forged = seriesWith(instrumentAt(2_000))
-    expect(await verdictOn(forged, { ...stamped, timestamps: stamps.filesFor(series) })).toMatchObject({ valid: true, existedBy: null, revocation: 'unknown' })
+    expect(await verdictOn(forged, { ...stamped, timestamps: stamps.filesFor(series) })).toMatchObject({
+      valid: true,
+      existedBy: null,
+      revocation: 'unknown',
+    })
     goTo(100)
     const options = { ...stamped, timestamps: (await stamps.stamp(authority, [forged])).filesFor(forged) }
     expect(await verdictOn(forged, options)).toMatchObject({ existedBy: day(100) })
-    expect(await verdictOn(forged, { ...options, distrustAfterMs: dayMs(50) })).toEqual(error('not-stamped-in-time', 'block 2000'))
+    expect(await verdictOn(forged, { ...options, distrustAfterMs: dayMs(50) })).toEqual(
+      error('not-stamped-in-time', 'block 2000'),
+    )
   })
 
   it.each([
@@ -181,17 +238,26 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     if (holder) first.revoke(holder)
     goTo(40)
     const lists = [first, authority].flatMap((it) => [it.list('ca'), it.list('root')])
-    const by = (stamps: Stamps, crl: readonly Buffer[]) => verdictOn(state, { genesis: own, tsaTrust: anchorsOf(first, authority), crl, timestamps: stamps.filesFor(state) })
+    const by = (stamps: Stamps, crl: readonly Buffer[]) =>
+      verdictOn(state, { genesis: own, tsaTrust: anchorsOf(first, authority), crl, timestamps: stamps.filesFor(state) })
     expect(await by(timely, lists)).toMatchObject({ existedBy: day(0), revocation: 'not-revoked', notes: [] })
     expect(await by(timely, [])).toMatchObject({ existedBy: day(0), revocation: 'unknown' })
     expect(await by(late, lists)).toEqual(error('bad-time-stamp', holder ? 'is revoked' : 'has no renewal'))
     await late.renew(authority)
-    expect(await by(late, [])).toMatchObject({ existedBy: day(40), notes: [expect.stringContaining('was not trusted at its renewal')] })
+    expect(await by(late, [])).toMatchObject({
+      existedBy: day(40),
+      notes: [expect.stringContaining('was not trusted at its renewal')],
+    })
   })
 
   it('needs a trusted authority, whose name is not enough', async () => {
-    expect(await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) })).toEqual(error('bad-time-stamp', 'no chain leads'))
-    expect(await verdictOn(state, { ...stamped, tsaTrust: undefined })).toMatchObject({ existedBy: null, revocation: 'unknown' })
+    expect(
+      await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) }),
+    ).toEqual(error('bad-time-stamp', 'no chain leads'))
+    expect(await verdictOn(state, { ...stamped, tsaTrust: undefined })).toMatchObject({
+      existedBy: null,
+      revocation: 'unknown',
+    })
     for (const wrong of [{ tsaTrust: undefined, distrustAfterMs: dayMs(1) }, { distrustAfterMs: Number.NaN }])
       await expect(verifyEvidence(state, { ...stamped, ...wrong })).rejects.toMatchObject({ code: 'verify/bad-option' })
     goTo(-1)
@@ -210,7 +276,9 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
   it('includes the accuracy that the authority states', async () => {
     const vague = await newAuthority({ settings: ['accuracy = secs:60, millisecs:500, microsecs:100'] })
     const timestamps = (await folderOf(own).stamp(vague, [state])).filesFor(state)
-    expect(await verdictOn(state, { genesis: own, tsaTrust: anchorsOf(vague), timestamps })).toMatchObject({ existedBy: timeText(dayMs(0) + 60_501) })
+    expect(await verdictOn(state, { genesis: own, tsaTrust: anchorsOf(vague), timestamps })).toMatchObject({
+      existedBy: timeText(dayMs(0) + 60_501),
+    })
   })
 
   it.each([
@@ -221,7 +289,9 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     expect(await verdictOn(state, { ...stamped, tsaTrust: tsaTrust.map(save) })).toMatchObject({ existedBy: day(0) })
     const [name = ''] = Object.keys(stamped.timestamps)
     const timestamps = { ...stamped.timestamps, [name]: save(stamped.timestamps[name]) }
-    expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(error('bad-time-stamp', 'other line breaks or another encoding'))
+    expect(await verdictOn(state, { ...stamped, timestamps })).toEqual(
+      error('bad-time-stamp', 'other line breaks or another encoding'),
+    )
   })
 })
 

@@ -10,7 +10,9 @@ const filesIn = (folder: string) => readdirSync(folder).map((it) => [it, sha256O
 
 it('keeps the stamped folder as it was recorded', () => {
   const files = pathsIn(FIXTURE).filter((it) => statSync(it).isFile())
-  expect(sha256Of(Buffer.concat(files.map((it) => readFileSync(it))))).toBe('PIN')
+  expect(sha256Of(Buffer.concat(files.map((it) => readFileSync(it))))).toBe(
+    '24f937336ecfc2efc0d09edc68ed4738415b19ac85827e4acd211eee5567e9d9',
+  )
 })
 
 it('attaches the same bytes from that folder, which verify after the first certificate has expired', async () => {

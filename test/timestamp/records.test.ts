@@ -22,7 +22,8 @@ interface Pair {
 }
 
 const at = temporaryFolder()
-const flipped = (bytes: Buffer, index: number, bit = 0) => Buffer.from(bytes.with(index, (bytes.at(index) ?? 0) ^ (1 << bit)))
+const flipped = (bytes: Buffer, index: number, bit = 0) =>
+  Buffer.from(bytes.with(index, (bytes.at(index) ?? 0) ^ (1 << bit)))
 
 /** Returns the pair with another file, and with a change in each signature and in each tree. */
 function changesOf({ name, file, record }: Pair): readonly Pair[] {
@@ -31,11 +32,20 @@ function changesOf({ name, file, record }: Pair): readonly Pair[] {
     stamps.flatMap(({ tree, token }, s) =>
       [
         { tree, token: flipped(token, -1) },
-        ...tree.slice(-1).map((list) => ({ token, tree: tree.with(-1, list.map((it) => flipped(it, 0))) })),
+        ...tree.slice(-1).map((list) => ({
+          token,
+          tree: tree.with(
+            -1,
+            list.map((it) => flipped(it, 0)),
+          ),
+        })),
       ].map((it) => encodeRecord(chains.with(c, { hash, stamps: stamps.with(s, it) }))),
     ),
   )
-  return [{ name, file: flipped(file, 99), record }, ...records.map((it, i) => ({ name: `${name}, change ${i}`, file, record: it }))]
+  return [
+    { name, file: flipped(file, 99), record },
+    ...records.map((it, i) => ({ name: `${name}, change ${i}`, file, record: it })),
+  ]
 }
 
 describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence records', () => {
@@ -56,7 +66,9 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
     ] as const) {
       const stamps = new Stamps(at(shape), newLight().genesis)
       let height = 0
-      const texts = rounds.map((sizes) => sizes.map((length) => Array.from({ length }, () => stateFile('a/b', {}, ++height, 1))))
+      const texts = rounds.map((sizes) =>
+        sizes.map((length) => Array.from({ length }, () => stateFile('a/b', {}, ++height, 1))),
+      )
       for (const segments of texts) await stamps.stamp(authority, ...segments)
       for (const stage of ['plain', 'renewed', 'renewed twice', 'rehashed', 'rehashed and renewed']) {
         if (stage !== 'plain') await stamps.renew(authority, stage === 'rehashed' ? 'rehash' : 'all')
@@ -80,31 +92,46 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
   })
   afterAll(() => Promise.all(authorities.map((it) => it.close())))
 
-  const changed = () => pairs.filter(({ name }) => shortOrLong(/single 1 plain|tree 1 rehashed and/, / 1 /).test(name)).flatMap(changesOf)
+  const changed = () =>
+    pairs.filter(({ name }) => shortOrLong(/single 1 plain|tree 1 rehashed and/, / 1 /).test(name)).flatMap(changesOf)
 
   it('are valid for etalon, unless they are changed', () => {
-    expect(decodeRecord(named('tree 7 rehashed and renewed').record).map((it) => `${it.hash} ${it.stamps.length}`)).toEqual(['sha256 3', 'sha512 2'])
+    expect(
+      decodeRecord(named('tree 7 rehashed and renewed').record).map((it) => `${it.hash} ${it.stamps.length}`),
+    ).toEqual(['sha256 3', 'sha512 2'])
     for (const pair of pairs) expect(verdictOn(pair), pair.name).toBe('valid')
     for (const pair of changed()) expect(verdictOn(pair), pair.name).toMatch(/does not cover|signature/)
   })
 
-  it.skipIf(JARS === undefined)('get the same verdicts from Bouncy Castle, which rejects no mutation that etalon accepts', () => {
-    const bases = ['single 1 plain', 'tree 1 plain', 'tree 3 renewed', ...shortOrLong([], ['tree 7 rehashed'])].map(named)
-    const choices = fc.noBias(fc.tuple(fc.constantFrom(...bases), fc.nat(), fc.nat(9)))
-    const mutations = fc.sample(choices, { seed: 1, numRuns: shortOrLong(50, 3_000) }).map(([{ name, file, record }, place, kind]) => {
-      const i = place % record.length
-      // The kinds above 7 remove or repeat a byte.
-      const bytes = kind < 8 ? flipped(record, i, kind) : Buffer.concat([record.subarray(0, i + kind - 8), record.subarray(i + 9 - kind)])
-      return { name: `${name}, byte ${i}, kind ${kind}`, file, record: bytes }
-    })
-    const valid = [...pairs, ...mutations.filter((it) => verdictOn(it) === 'valid')]
-    const all = [...valid, ...changed()]
-    const input = all.map(({ file, record }) => `${file.toString('base64')} ${record.toString('base64')}\n`).join('')
-    const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${JARS}/*`, 'test/timestamp/Judge.java']
-    const verdicts = execFileSync('java', args, { input, encoding: 'utf8' }).trim().split('\n')
-    expect(verdicts).toHaveLength(all.length)
-    expect(all.flatMap(({ name }, i) => ((verdicts[i] === 'valid') === i < valid.length ? [] : `${name}: ${verdicts[i]}`))).toEqual([])
-  })
+  it.skipIf(JARS === undefined)(
+    'get the same verdicts from Bouncy Castle, which rejects no mutation that etalon accepts',
+    () => {
+      const bases = ['single 1 plain', 'tree 1 plain', 'tree 3 renewed', ...shortOrLong([], ['tree 7 rehashed'])].map(
+        named,
+      )
+      const choices = fc.noBias(fc.tuple(fc.constantFrom(...bases), fc.nat(), fc.nat(9)))
+      const mutations = fc
+        .sample(choices, { seed: 1, numRuns: shortOrLong(50, 3_000) })
+        .map(([{ name, file, record }, place, kind]) => {
+          const i = place % record.length
+          // The kinds above 7 remove or repeat a byte.
+          const bytes =
+            kind < 8
+              ? flipped(record, i, kind)
+              : Buffer.concat([record.subarray(0, i + kind - 8), record.subarray(i + 9 - kind)])
+          return { name: `${name}, byte ${i}, kind ${kind}`, file, record: bytes }
+        })
+      const valid = [...pairs, ...mutations.filter((it) => verdictOn(it) === 'valid')]
+      const all = [...valid, ...changed()]
+      const input = all.map(({ file, record }) => `${file.toString('base64')} ${record.toString('base64')}\n`).join('')
+      const args = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', `${JARS}/*`, 'test/timestamp/Judge.java']
+      const verdicts = execFileSync('java', args, { input, encoding: 'utf8' }).trim().split('\n')
+      expect(verdicts).toHaveLength(all.length)
+      expect(
+        all.flatMap(({ name }, i) => ((verdicts[i] === 'valid') === i < valid.length ? [] : `${name}: ${verdicts[i]}`)),
+      ).toEqual([])
+    },
+  )
 
   it('can be checked with examples/check-time-stamp.sh', () => {
     const check = ({ file, record }: Pair, anchors = at('anchors.pem')) => {

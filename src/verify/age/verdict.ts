@@ -103,10 +103,7 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
       }
       const { hash, header } = readStampedFile(genesis, file)
       const age = verifier.ageOf(file, files[name] as Uint8Array)
-      stamped.set(header.height, [
-        ...(stamped.get(header.height) ?? []),
-        { hash, age },
-      ])
+      stamped.set(header.height, [...(stamped.get(header.height) ?? []), { hash, age }])
     } catch (error) {
       if (error instanceof EtalonError) throw error
       faults.push(`${name}: ${(error as Error).message}`)
