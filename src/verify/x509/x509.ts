@@ -64,10 +64,14 @@ const DOCUMENT_PURPOSES = [
   '1.2.840.113583.1.1.5',
 ]
 
+/** The same anchors are read for every chain. */
+const profiles = new WeakMap<X509Certificate, Profile>()
+
 /** @returns `undefined` if the certificate, its key or one of its extensions is damaged */
 export function profileOf(x509: X509Certificate): Profile | undefined {
   try {
-    return readProfile(x509)
+    if (!profiles.has(x509)) profiles.set(x509, readProfile(x509))
+    return profiles.get(x509)
   } catch {
     return undefined
   }
