@@ -6,7 +6,7 @@ import { EtalonError, usage } from '../base/errors.js'
 import { timeText } from '../base/time-text.js'
 import { HASH_IDS, type HashName } from '../verify/age/hash-tree.js'
 import { CLOCK_SKEW_MS_MAX } from '../verify/age/record-age.js'
-import { openToken, readToken } from '../verify/age/token.js'
+import { damageOf, openToken, readToken } from '../verify/age/token.js'
 import { bytesOf, membersOf, parse } from '../verify/x509/der.js'
 import { download } from './download.js'
 import type { Embedder } from './embed.js'
@@ -41,7 +41,8 @@ export class Authority {
     try {
       const { token, timeMs } = await this.#ask(hash, root)
       const { bytes, expiresMs, distrust } = await embedder.complete(token)
-      if (distrust !== undefined) throw new Error(distrust)
+      const flaw = distrust ?? damageOf(readToken(bytes))
+      if (flaw !== undefined) throw new Error(flaw)
       return { authority: this.name, timeMs, expiresMs, path: [], token: bytes.toString('base64') }
     } catch (error) {
       throw new EtalonError('timestamp/no-stamp', `${this.name} gave no usable time stamp: ${(error as Error).message}`)

@@ -4,6 +4,7 @@ import * as asn from '@peculiar/asn1-x509'
 import { trustOf } from '../verify/age/record-age.js'
 import { openToken, readToken } from '../verify/age/token.js'
 import { CHAIN_MAX, isSignedBy } from '../verify/x509/chain.js'
+import { isWellFormed, parse } from '../verify/x509/der.js'
 import { revocationOf } from '../verify/x509/revocation.js'
 import type { RevocationList } from '../verify/x509/revocation-list.js'
 import { readRevocationLists, type TrustStore } from '../verify/x509/trust.js'
@@ -53,7 +54,7 @@ export class Embedder {
       lists.push(
         ...newest(
           [...token.lists, ...revocationLists, ...(fetched ?? [])].filter(
-            (it) => it.issuer === certificate.issuer && it.isSignedBy(issuer),
+            (it) => it.issuer === certificate.issuer && it.isSignedBy(issuer) && isIntact(it),
           ),
         ),
       )
@@ -110,6 +111,15 @@ export class Embedder {
       }
     }
     return undefined
+  }
+}
+
+/** A list that the verifier refuses would spoil the token. */
+function isIntact({ der }: RevocationList): boolean {
+  try {
+    return isWellFormed(parse(der))
+  } catch {
+    return false
   }
 }
 

@@ -129,7 +129,7 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
   afterEach(() => void vi.useRealTimers())
   afterAll(() => authority.close())
 
-  it.each<readonly [string, Genesis, string, string?]>([
+  it.each<[string, Genesis, string, string?]>([
     ['a receipt after a view change and a recovery', released, fixture('receipts/after-recovery')],
     ['a receipt with a proof', released, fixture('receipts/pki'), fixture('files/meter.proof')],
     ['a state', released, fixture('files/absent.proof')],

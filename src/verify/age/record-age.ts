@@ -3,7 +3,7 @@ import type { TrustReport } from '../x509/report.js'
 import { judgeTrust, type TrustStore } from '../x509/trust.js'
 import { digest } from './hash-tree.js'
 import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.js'
-import { readToken, type Token } from './token.js'
+import { damageOf, readToken, type Token } from './token.js'
 
 /** What an evidence record proves about the age of its file (RFC 4998, section 5.3). */
 
@@ -59,6 +59,8 @@ export class RecordVerifier {
       for (const [s, { tree, token: bytes }] of stamps.entries()) {
         const id = digest('sha512', bytes).toString('base64')
         const token = this.#tokens.get(id) ?? readToken(bytes)
+        const damage = this.#tokens.has(id) ? undefined : damageOf(token)
+        if (damage !== undefined) throw new Error(damage)
         this.#tokens.set(id, token)
         const root = rootOf(
           hash,

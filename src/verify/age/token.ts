@@ -3,8 +3,9 @@ import { SignedData, type SignerInfo } from '@peculiar/asn1-cms'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import { id_ct_tstInfo, TSTInfo } from '@peculiar/asn1-tsp'
 import { Certificate, id_ce_subjectKeyIdentifier, SubjectKeyIdentifier } from '@peculiar/asn1-x509'
+import { isSignedBy } from '../x509/chain.js'
 import { attributeOf, openSigned } from '../x509/cms.js'
-import { bytesOf, der, membersOf, oid, parse, TAG, tagOf, toDer } from '../x509/der.js'
+import { bytesOf, der, isWellFormed, membersOf, oid, parse, TAG, tagOf, toDer } from '../x509/der.js'
 import { parseRevocationList, type RevocationList } from '../x509/revocation-list.js'
 import { extensionFlawOf, extensionOf, nameOf, type Profile, profileOf } from '../x509/x509.js'
 import { HASH_IDS, type HashName } from './hash-tree.js'
@@ -60,7 +61,8 @@ export function openToken(token: Uint8Array): Embedded & { readonly embedding: (
 /** Reads a token as `embedding` writes it, and verifies its signature. @throws Error */
 export function readToken(bytes: Uint8Array): Token {
   const { embedding, certificates, lists } = openToken(bytes)
-  if (!embedding({ certificates, lists }).equals(bytes)) throw new Error('the token is not in DER')
+  if (!embedding({ certificates, lists }).equals(bytes) || !isWellFormed(parse(bytes)))
+    throw new Error('the token is not in DER')
   // The reader of containers has a limit of values that a revocation list may exceed.
   const bare = embedding({ certificates, lists: [] })
   const { content, signature } = openSigned(bare)
@@ -101,6 +103,16 @@ export function readToken(bytes: Uint8Array): Token {
     certificates: signature.certificates,
     lists: lists.map(parseRevocationList),
   }
+}
+
+/** Returns why other validators may fail to read what a token embeds. Its own signature does not cover that. */
+export function damageOf({ certificates, lists }: Pick<Token, 'certificates' | 'lists'>): string | undefined {
+  const all = certificates.flatMap((it) => profileOf(it) ?? [])
+  const isIntact =
+    all.length === certificates.length &&
+    all.every((it) => it.subject !== it.issuer || all.some((issuer) => isSignedBy(it, issuer))) &&
+    lists.every((it) => all.some((issuer) => issuer.subject === it.issuer && it.isSignedBy(issuer)))
+  return isIntact ? undefined : 'a certificate or a revocation list in the token is damaged'
 }
 
 /** Other validators find the certificate by this identifier, which the signature does not cover. */

@@ -40,3 +40,14 @@ export function toDer(value: AsnType): Buffer {
   const members = membersOf(value).map(toDer)
   return der(tagOf(value), tagOf(value) === TAG.set ? members.sort(Buffer.compare) : members)
 }
+
+/** The universal types that occur in X.509 and CMS. */
+const TYPES = [1, 2, 3, 4, 5, 6, 10, 12, 18, 19, 20, 22, 23, 24, 26, 28, 30, TAG.sequence, TAG.set]
+
+/** Returns whether all types are known and all lengths are exact. The parser forgives both. */
+export function isWellFormed(value: AsnType): boolean {
+  const [tag, members] = [tagOf(value), membersOf(value)]
+  const length = members.reduce((sum, it) => sum + it.valueBeforeDecodeView.length, 0)
+  const isKnown = TYPES.includes(tag) || (tag & 0xc0) === 0x80
+  return isKnown && (!(value instanceof Constructed) || length === value.lenBlock.length) && members.every(isWellFormed)
+}
