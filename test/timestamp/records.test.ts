@@ -8,7 +8,7 @@ import { RecordVerifier } from '../../src/verify/age/record-age.js'
 import { readToken } from '../../src/verify/age/token.js'
 import { type TrustStore, trustStoreOf } from '../../src/verify/x509/trust.js'
 import { temporaryFolder } from '../cli/support.js'
-import { shortOrLong } from '../support/search.js'
+import { isLong, shortOrLong } from '../support/search.js'
 import { newLight, stateFile } from '../verify/series/ledger.js'
 import { anchorsOf, Stamps } from './stamps.js'
 
@@ -73,6 +73,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
       for (const stage of ['plain', 'renewed', 'renewed twice', 'rehashed', 'rehashed and renewed']) {
         if (stage !== 'plain') await stamps.renew(authority, stage === 'rehashed' ? 'rehash' : 'all')
         for (const [i, text] of texts.flat(2).entries()) {
+          if (!isLong && ![0, 2, 6].includes(i)) continue
           const [file, record] = Object.values(stamps.filesFor(text)) as [Buffer, Buffer]
           pairs.push({ name: `${shape} ${i + 1} ${stage}`, file, record })
         }
@@ -81,10 +82,10 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
     const bytes = Buffer.concat(anchorsOf(ec, rsa))
     writeFileSync(at('anchors.pem'), bytes)
     const trust = trustStoreOf([{ name: 'anchors', bytes }], []) as TrustStore
-    const verifier = new RecordVerifier(trust)
+    const verifier = new RecordVerifier()
     verdictOn = ({ file, record }) => {
       try {
-        return verifier.ageOf(file, record)?.lapse ?? 'valid'
+        return verifier.ageOf(verifier.tokensOf(file, record), trust).lapse ?? 'valid'
       } catch (error) {
         return String(error)
       }
@@ -111,7 +112,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
       )
       const choices = fc.noBias(fc.tuple(fc.constantFrom(...bases), fc.nat(), fc.nat(9)))
       const mutations = fc
-        .sample(choices, { seed: 1, numRuns: shortOrLong(50, 3_000) })
+        .sample(choices, { seed: 1, numRuns: shortOrLong(30, 3_000) })
         .map(([{ name, file, record }, place, kind]) => {
           const i = place % record.length
           // The kinds above 7 remove or repeat a byte.

@@ -36,25 +36,18 @@ export const trustOf = (
     'time-stamps',
   )
 
+/** A token with the hash of its bytes. */
+type KnownToken = Token & { readonly id: string }
+
 /** Verifies records. Those of one day share their tokens, so it remembers them. */
 export class RecordVerifier {
   readonly #tokens = new Map<string, Token>()
-  readonly #ages = new Map<string, RecordAge>()
   readonly #nowMs = Date.now()
-  readonly #trust: TrustStore | undefined
 
-  constructor(trust: TrustStore | undefined) {
-    this.#trust = trust
-  }
-
-  /**
-   * Returns the age of a file, which is unknown without trust anchors.
-   * @throws Error unless each stamp covers the file or what precedes it, and the newest one counts
-   */
-  ageOf(file: Uint8Array, record: Uint8Array): RecordAge | undefined {
+  /** Returns the tokens, the oldest first, if each covers the file or what precedes it. @throws Error */
+  tokensOf(file: Uint8Array, record: Uint8Array): readonly KnownToken[] {
     const chains = decodeRecord(record)
-    const tokens: Token[] = []
-    let ids = ''
+    const tokens: KnownToken[] = []
     for (const [c, { hash, stamps }] of chains.entries()) {
       for (const [s, { tree, token: bytes }] of stamps.entries()) {
         const id = digest('sha512', bytes).toString('base64')
@@ -73,12 +66,10 @@ export class RecordVerifier {
         if (token.timeMs < (tokens.at(-1)?.timeMs ?? 0))
           throw new Error(`${stamp} is older than the one that it renews`)
         if (token.timeMs > this.#nowMs + CLOCK_SKEW_MS_MAX) throw new Error(`${stamp} lies in the future`)
-        tokens.push(token)
-        ids += id
+        tokens.push({ ...token, id })
       }
     }
-    if (this.#trust !== undefined && !this.#ages.has(ids)) this.#ages.set(ids, this.#judge(tokens, this.#trust))
-    return this.#ages.get(ids)
+    return tokens
   }
 
   /**
@@ -86,7 +77,7 @@ export class RecordVerifier {
    * still proves the time of that renewal.
    * @throws Error if not even the newest stamp counts
    */
-  #judge(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
+  ageOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
     const store = { anchors, revocationLists: [...revocationLists, ...tokens.flatMap(({ lists }) => lists)] }
     let age: RecordAge | undefined
     for (const token of tokens.toReversed()) {

@@ -91,7 +91,8 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
     throw new EtalonError('proof/too-large', `there are more than ${RECORDS_MAX} evidence records`, {
       remedy: 'Use evidence for a shorter period, with a folder of its own.',
     })
-  const verifier = new RecordVerifier(trust)
+  const verifier = new RecordVerifier()
+  const ages = new Map<string, RecordAge | undefined>()
   const stamped = new Map<Height, Stamped[]>()
   const faults: string[] = []
   for (const name of records) {
@@ -102,7 +103,10 @@ function readRecords({ genesis, files, trust }: AgeQuestion): {
         throw new Error('the stamped file has other line breaks or another encoding than it was written with')
       }
       const { hash, header } = readStampedFile(genesis, file)
-      const age = verifier.ageOf(file, files[name] as Uint8Array)
+      const tokens = verifier.tokensOf(file, files[name] as Uint8Array)
+      const ids = tokens.map(({ id }) => id).join()
+      const age = ages.get(ids) ?? (trust && verifier.ageOf(tokens, trust))
+      ages.set(ids, age)
       stamped.set(header.height, [...(stamped.get(header.height) ?? []), { hash, age }])
     } catch (error) {
       if (error instanceof EtalonError) throw error
