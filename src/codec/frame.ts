@@ -87,6 +87,8 @@ export interface SnapshotRequest {
   /** First and last height of the blocks requested with their receipts; 0 for none. */
   readonly fromHeight: Height
   readonly toHeight: Height
+  /** Requests only receipts of the block `toHeight`, from this one on. The first is 1. */
+  readonly fromReceipt?: number
 }
 
 export interface SnapshotReply {
@@ -396,13 +398,20 @@ function decodeReply(sha256: Sha256, carried: wire.FetchReply.$Properties): Fram
 }
 
 function decodeSnapshotRequest(carried: wire.SnapshotRequest.$Properties): Frame | undefined {
-  const { height = 0, fromHeight = 0, toHeight = 0 } = carried as Record<string, number | undefined>
+  const { height = 0, fromHeight = 0, toHeight = 0, fromReceipt } = carried as Record<string, number | undefined>
   const chunks = carried.chunks ?? []
   if (!isCount(height) || !isCount(fromHeight) || !isCount(toHeight)) return undefined
   if (chunks.length > LIMITS.fetchItemsMax || !chunks.every(isTreePath)) return undefined
   return {
     kind: 'snapshot-request',
-    request: { height, manifest: carried.manifest ?? false, chunks, fromHeight, toHeight },
+    request: {
+      height,
+      manifest: carried.manifest ?? false,
+      chunks,
+      fromHeight,
+      toHeight,
+      ...(fromReceipt ? { fromReceipt } : {}),
+    },
   }
 }
 

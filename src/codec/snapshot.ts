@@ -89,3 +89,28 @@ export function decodeWholeBlock(sha256: Sha256, bytes: Uint8Array): WholeBlock 
   if (carried === undefined || record === undefined || record === null) return undefined
   return { record, receipts: carried.receipts }
 }
+
+/** A block without its receipts, but with their leaves in the tree of receipts. */
+export interface BlockHead {
+  readonly record: BlockRecord
+  readonly leaves: readonly Uint8Array[]
+}
+
+/** A part of a block that exceeds a frame. It has at least one leaf or receipt. */
+export type BlockPart = BlockHead | { readonly receipts: readonly Uint8Array[] }
+
+const LEAF_BYTES = 32
+
+export function encodeBlockPart(part: BlockPart): Uint8Array {
+  if ('receipts' in part) return encodeWire(wire.WholeBlock, { receipts: part.receipts as Uint8Array[] })
+  return encodeWire(wire.WholeBlock, { record: recordToWire(part.record), leaves: part.leaves as Uint8Array[] })
+}
+
+/** Returns nothing for a whole block. */
+export function decodeBlockPart(sha256: Sha256, bytes: Uint8Array): BlockPart | undefined {
+  const { record: carried, leaves = [], receipts = [] } = decodeWire(wire.WholeBlock, bytes, FIELDS_MAX.lists) ?? {}
+  if (!carried) return receipts.length > 0 ? { receipts } : undefined
+  if (leaves.length === 0 || leaves.some(({ length }) => length !== LEAF_BYTES)) return undefined
+  const record = recordFromWire(sha256, carried)
+  return record && { record, leaves }
+}

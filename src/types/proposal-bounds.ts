@@ -5,7 +5,7 @@ import type { ProposalBounds } from './view.js'
 /** The range of each bound of a proposal, in the genesis and in votes alike (rule N1). */
 export const PROPOSAL_BOUND_RANGES = {
   transactionsMax: { minimum: LIMITS.batchTransactionsMax, maximum: 32_768 },
-  // A block and what belongs to it must fit a frame of a transfer, 16 MiB.
+  // The body of a block and the hashes of its receipts must fit a frame of a transfer, 16 MiB.
   bytesMax: { minimum: LIMITS.batchBytesMax, maximum: 8 * 1024 * 1024 },
   costMax: { minimum: 1, maximum: 1_000_000 },
 } as const

@@ -144,6 +144,7 @@ export class InProcessNetwork {
   ignoresOwnVotes = false
   /** For replicas started from now on. */
   snapshots: SnapshotOptions = {}
+  contracts = BUILT_IN_CONTRACTS
   /** Budgets of peers, for replicas started from now on. */
   budgets: Partial<PeerBudgetOptions> = {}
   readonly #databases: Database[]
@@ -198,7 +199,7 @@ export class InProcessNetwork {
     const { genesis } = this
     const info = { id, ...testReplica(id) }
     const context = contextOf(genesis, info, nativeSuite)
-    const runtime = release(createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis }))
+    const runtime = release(createRuntime({ contracts: this.contracts, suite: nativeSuite, genesis }))
     const ledger = await this.openLedger(id)
     const log = await openWriteAheadLog({ path: join(this.folder, `wal-${id}`) })
     const wal = slowSync(log, () => this.logSyncDelayMs)
@@ -253,7 +254,7 @@ export class InProcessNetwork {
   /** Returns the ledger of a stopped replica. */
   async openLedger(id: number): Promise<Ledger> {
     const { genesis } = this
-    const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis })
+    const runtime = createRuntime({ contracts: this.contracts, suite: nativeSuite, genesis })
     return await openLedger({
       database: this.database(id),
       networkId: toHex(networkIdOf(nativeSuite.sha256, genesis)),

@@ -1943,6 +1943,9 @@ export namespace etalon {
         /** SnapshotRequest toHeight. */
         toHeight: number;
 
+        /** SnapshotRequest fromReceipt. */
+        fromReceipt: number;
+
         /**
          * Encodes the specified SnapshotRequest message. Does not implicitly {@link etalon.SnapshotRequest.verify|verify} messages.
          * @param message SnapshotRequest message or plain object to encode
@@ -1981,6 +1984,9 @@ export namespace etalon {
 
             /** SnapshotRequest toHeight */
             toHeight?: (number|null);
+
+            /** SnapshotRequest fromReceipt */
+            fromReceipt?: (number|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];
@@ -3221,6 +3227,9 @@ export namespace etalon {
         /** WholeBlock receipts. */
         receipts: Uint8Array[];
 
+        /** WholeBlock leaves. */
+        leaves: Uint8Array[];
+
         /**
          * Encodes the specified WholeBlock message. Does not implicitly {@link etalon.WholeBlock.verify|verify} messages.
          * @param message WholeBlock message or plain object to encode
@@ -3250,6 +3259,9 @@ export namespace etalon {
 
             /** WholeBlock receipts */
             receipts?: (Uint8Array[]|null);
+
+            /** WholeBlock leaves */
+            leaves?: (Uint8Array[]|null);
 
             /** Unknown fields preserved while decoding when enabled */
             $unknowns?: Uint8Array[];

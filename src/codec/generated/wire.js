@@ -3044,6 +3044,7 @@ export const etalon = $root.etalon = (() => {
         SnapshotRequest.prototype.chunks = $util.emptyArray;
         SnapshotRequest.prototype.fromHeight = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
         SnapshotRequest.prototype.toHeight = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+        SnapshotRequest.prototype.fromReceipt = 0;
 
         SnapshotRequest.encode = function (message, writer, _depth) {
             if (!writer)
@@ -3063,6 +3064,8 @@ export const etalon = $root.etalon = (() => {
                 writer.uint32(32).uint64(message.fromHeight);
             if (message.toHeight != null && $Object.hasOwnProperty.call(message, "toHeight") && (typeof message.toHeight === "object" ? message.toHeight.low || message.toHeight.high : message.toHeight !== 0))
                 writer.uint32(40).uint64(message.toHeight);
+            if (message.fromReceipt != null && $Object.hasOwnProperty.call(message, "fromReceipt") && message.fromReceipt !== 0)
+                writer.uint32(48).uint32(message.fromReceipt);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -3138,6 +3141,15 @@ export const etalon = $root.etalon = (() => {
                             message.toHeight = value;
                         else
                             delete message.toHeight;
+                        continue;
+                    }
+                case 6: {
+                        if (wireType !== 0)
+                            break;
+                        if (value = reader.uint32())
+                            message.fromReceipt = value;
+                        else
+                            delete message.fromReceipt;
                         continue;
                     }
                 }
@@ -5045,6 +5057,7 @@ export const etalon = $root.etalon = (() => {
 
         const WholeBlock = function (properties) {
             this.receipts = [];
+            this.leaves = [];
             if (properties)
                 for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                     if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -5053,6 +5066,7 @@ export const etalon = $root.etalon = (() => {
 
         WholeBlock.prototype.record = null;
         WholeBlock.prototype.receipts = $util.emptyArray;
+        WholeBlock.prototype.leaves = $util.emptyArray;
 
         WholeBlock.encode = function (message, writer, _depth) {
             if (!writer)
@@ -5066,6 +5080,9 @@ export const etalon = $root.etalon = (() => {
             if (message.receipts != null && message.receipts.length)
                 for (let i = 0; i < message.receipts.length; ++i)
                     writer.uint32(18).bytes(message.receipts[i]);
+            if (message.leaves != null && message.leaves.length)
+                for (let i = 0; i < message.leaves.length; ++i)
+                    writer.uint32(26).bytes(message.leaves[i]);
             if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                 for (let i = 0; i < message.$unknowns.length; ++i)
                     writer.raw(message.$unknowns[i]);
@@ -5111,6 +5128,14 @@ export const etalon = $root.etalon = (() => {
                         if (!(message.receipts && message.receipts.length))
                             message.receipts = [];
                         message.receipts.push(reader.bytes());
+                        continue;
+                    }
+                case 3: {
+                        if (wireType !== 2)
+                            break;
+                        if (!(message.leaves && message.leaves.length))
+                            message.leaves = [];
+                        message.leaves.push(reader.bytes());
                         continue;
                     }
                 }

@@ -1,14 +1,14 @@
 import { EtalonError } from '../../base/errors.js'
 import { encodeFrame, type SnapshotReply } from '../../codec/frame.js'
-import { decodeWholeBlock } from '../../codec/snapshot.js'
 import type { Damage } from '../../ports.js'
 import type { Digest, Height, ReplicaId, TimeMs } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { LedgerCareOptions, ScrubStatus } from '../options.js'
+import { BlockAssembler } from '../transfer/block-parts.js'
 import type { SnapshotServer } from '../transfer/snapshot-server.js'
-import { openWhole, snapshotFirstHeight } from '../transfer/snapshot-window.js'
+import { snapshotFirstHeight } from '../transfer/snapshot-window.js'
 
 /** Maximum number of blocks per pruning step. */
 const PRUNE_STEP_BLOCKS_MAX = 32
@@ -42,6 +42,7 @@ export class LedgerCare {
   /** The next scrub step waits until then. */
   #restedMs = Number.NEGATIVE_INFINITY
   readonly #repairs = new Map<Height, TimeMs | undefined>()
+  readonly #assembler: BlockAssembler
   #turn = 0
   #putOff = 0
   #running: Promise<void> | undefined
@@ -51,6 +52,7 @@ export class LedgerCare {
     this.#context = context
     this.#modules = modules
     this.#retainBlocks = retainBlocks
+    this.#assembler = new BlockAssembler(context, modules.ingress)
     this.#careMs = careMs
   }
 
@@ -150,7 +152,9 @@ export class LedgerCare {
       this.#turn += 1
       const to = peers[this.#turn % peers.length] as ReplicaId
       this.#repairs.set(height, nowMs)
-      const request = { height: 0, manifest: false, chunks: [], fromHeight: height, toHeight: height }
+      const { wanted } = this.#assembler
+      const range = wanted?.toHeight === height ? wanted : { fromHeight: height, toHeight: height }
+      const request = { height: 0, manifest: false, chunks: [], ...range }
       transport.send(to, 'transfer', encodeFrame({ kind: 'snapshot-request', request }))
     }
   }
@@ -177,14 +181,14 @@ export class LedgerCare {
 
   async #repair(bytes: Uint8Array): Promise<void> {
     const { ingress, ledger, logger, counters } = this.#modules
-    const block = decodeWholeBlock(this.#context.sha256, bytes)
-    const height = block?.record.sealed.header.height ?? 0
-    if (block === undefined || !this.#repairs.has(height)) {
-      ingress.reject('unwanted-reply')
-      return
-    }
-    const expected = this.#expectedHash(height)
-    if (expected === undefined || openWhole(this.#context, ingress, block, expected) === undefined) return
+    const block = this.#assembler.take(bytes, ({ sealed: { header } }) =>
+      this.#repairs.has(header.height) ? this.#expectedHash(header.height) : ingress.reject('unwanted-reply'),
+    )
+    const { wanted } = this.#assembler
+    // The next step asks for the next part.
+    if (block === 'part' && wanted !== undefined) this.#repairs.set(wanted.toHeight, undefined)
+    if (block === undefined || block === 'part') return
+    const { height } = block.record.sealed.header
     await ledger.repair(height, block)
     this.#repairs.delete(height)
     this.#scrub = { ...this.#scrub, repaired: this.#scrub.repaired + 1 }

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
 import type { SnapshotReply, SnapshotRequest } from '../../codec/frame.js'
-import { type ChunkRoot, decodeChunk, decodeManifest } from '../../codec/snapshot.js'
+import { type ChunkRoot, decodeBlockPart, decodeChunk, decodeManifest } from '../../codec/snapshot.js'
 import type { Ledger, Logger } from '../../ports.js'
 import type { SealedHeader } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
@@ -38,6 +38,16 @@ export async function* snapshotReplies(
       const reply = await ask({ fromHeight, toHeight })
       yield reply
       toHeight -= reply.blocks.length
+      const sizeOf = ({ blocks }: SnapshotReply): number => {
+        const part = decodeBlockPart(context.sha256, blocks.at(-1) ?? new Uint8Array())
+        return part === undefined ? 0 : ('leaves' in part ? part.leaves : part.receipts).length
+      }
+      // If the last block came as a head, its receipts follow.
+      for (let fromReceipt = 1, count = sizeOf(reply); fromReceipt <= count; ) {
+        const part = await ask({ toHeight: toHeight + 1, fromReceipt })
+        yield part
+        fromReceipt += sizeOf(part)
+      }
     }
   } finally {
     server.stop()

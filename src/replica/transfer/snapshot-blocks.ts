@@ -1,9 +1,10 @@
-import { decodeWholeBlock } from '../../codec/snapshot.js'
+import { decodeWholeBlock, encodeWholeBlock } from '../../codec/snapshot.js'
 import type { Ledger } from '../../ports.js'
 import { type BlockRecord, type Digest, type Height, LIMITS, type SealedHeader } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
-import { inSnapshotWindow, openWhole } from './snapshot-window.js'
+import { BlockAssembler } from './block-parts.js'
+import { inSnapshotWindow } from './snapshot-window.js'
 
 /**
  * The blocks that come with a snapshot. They hold the receipts of recently executed transactions. They are fetched from
@@ -14,6 +15,7 @@ export class SnapshotBlocks {
   readonly #ledger: Ledger
   readonly #ingress: Ingress
   readonly #snapshot: SealedHeader
+  readonly #assembler: BlockAssembler
   #next: Height
   #expected: Digest
   /** Lowest height so far with its own certificate. That of the snapshot comes with its manifest. */
@@ -30,6 +32,7 @@ export class SnapshotBlocks {
     this.#context = context
     this.#ledger = ledger
     this.#ingress = ingress
+    this.#assembler = new BlockAssembler(context, ingress)
     this.#snapshot = snapshot
     this.#next = snapshot.header.height
     this.#expected = snapshot.hash
@@ -45,7 +48,12 @@ export class SnapshotBlocks {
   /** Returns the next heights to fetch, or nothing if the blocks are complete. */
   next(): { readonly fromHeight: Height; readonly toHeight: Height } | undefined {
     if (this.#done) return undefined
-    return { fromHeight: Math.max(1, this.#next - LIMITS.fetchBlocksMax + 1), toHeight: this.#next }
+    return (
+      this.#assembler.wanted ?? {
+        fromHeight: Math.max(1, this.#next - LIMITS.fetchBlocksMax + 1),
+        toHeight: this.#next,
+      }
+    )
   }
 
   /** Skips blocks that an earlier transfer stored after checking them. */
@@ -63,13 +71,12 @@ export class SnapshotBlocks {
     if (blocks.length === 0) return 'none'
     for (const bytes of blocks) {
       if (this.#done) return 'taken'
-      const block = decodeWholeBlock(this.#context.sha256, bytes)
-      if (block === undefined || !this.#isCovered(block.record)) {
-        this.#ingress.reject('bad-snapshot')
-        return 'bad'
-      }
-      if (openWhole(this.#context, this.#ingress, block, this.#expected) === undefined) return 'bad'
-      await this.#ledger.staging.putBlock(this.#next, bytes)
+      const block = this.#assembler.take(bytes, (it) =>
+        this.#isCovered(it) ? this.#expected : this.#ingress.reject('bad-snapshot'),
+      )
+      if (block === undefined) return 'bad'
+      if (block === 'part') continue
+      await this.#ledger.staging.putBlock(this.#next, encodeWholeBlock(block))
       this.#pass(block.record)
     }
     return 'taken'

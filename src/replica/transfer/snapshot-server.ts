@@ -1,12 +1,13 @@
 import { AssertionFailed } from '../../base/assert.js'
 import { untilSuccess } from '../../base/until-success.js'
 import type { SnapshotReply, SnapshotRequest } from '../../codec/frame.js'
-import { encodeChunk, encodeManifest, encodeWholeBlock } from '../../codec/snapshot.js'
+import { encodeChunk, encodeManifest } from '../../codec/snapshot.js'
 import { encodeViewLinks } from '../../codec/view-links.js'
 import type { Ledger, LedgerSnapshot, Logger } from '../../ports.js'
 import { type Digest, type Height, LIMITS, type TimeMs } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { SnapshotServerOptions } from '../options.js'
+import { receiptsPart, wholeOrHead } from './block-parts.js'
 import { snapshotFirstHeight } from './snapshot-window.js'
 import { viewLinks } from './view-links.js'
 
@@ -134,7 +135,14 @@ export class SnapshotServer {
   }
 
   async #answer(request: SnapshotRequest): Promise<SnapshotReply> {
-    const { height, fromHeight, toHeight } = request
+    const { height, fromHeight, toHeight, fromReceipt } = request
+    if (fromReceipt !== undefined) {
+      const rest =
+        toHeight > this.#ledger.tip().header.height
+          ? []
+          : (this.#ledger.whole(toHeight)?.receipts.slice(fromReceipt - 1) ?? [])
+      return { height, ...NOTHING, blocks: rest.length === 0 ? [] : [receiptsPart(rest, this.#answerBytesMax)] }
+    }
     if (fromHeight > 0) return { height, ...NOTHING, blocks: this.#blocks(fromHeight, toHeight) }
     const served = this.#find(height)
     if (served === undefined) return { height, ...NOTHING }
@@ -180,10 +188,11 @@ export class SnapshotServer {
     for (let height = last; height >= first; height--) {
       const block = this.#ledger.whole(height)
       if (block === undefined) break
-      const encoded = encodeWholeBlock(block)
+      const { bytes: encoded, isWhole } = wholeOrHead(this.#context.sha256, block)
       bytes += encoded.length
       if (blocks.length > 0 && bytes > this.#answerBytesMax) break
       blocks.push(encoded)
+      if (!isWhole) break
     }
     return blocks
   }

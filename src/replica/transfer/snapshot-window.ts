@@ -1,7 +1,7 @@
 import { toHex } from '../../base/bytes.js'
 import { encodeBlockBody } from '../../codec/block.js'
-import type { WholeBlock } from '../../codec/snapshot.js'
-import { MerkleTree } from '../../crypto/index.js'
+import type { BlockHead, WholeBlock } from '../../codec/snapshot.js'
+import { leafHash, MerkleTree } from '../../crypto/index.js'
 import type { Ledger } from '../../ports.js'
 import type { Digest, Height, SealedHeader } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
@@ -46,6 +46,16 @@ export function openWhole(
   { record, receipts }: WholeBlock,
   expected: Digest,
 ): CarriedBlock | undefined {
+  return openHead(context, ingress, { record, leaves: receipts.map((it) => leafHash(context.sha256, it)) }, expected)
+}
+
+/** The same for a block whose receipts are still to come. */
+export function openHead(
+  context: ReplicaContext,
+  ingress: Ingress,
+  { record, leaves }: BlockHead,
+  expected: Digest,
+): CarriedBlock | undefined {
   const { sealed, certificate } = record
   if (sealed.hash !== expected) return ingress.reject('bad-snapshot')
   if (certificate !== undefined && ingress.finality(certificate) === undefined) return undefined
@@ -59,7 +69,7 @@ export function openWhole(
   if (record.body.length !== unpadded.length) return ingress.reject('bad-snapshot')
   // The value already binds the transactions. Their root cannot be computed without the state: if an id occurs twice
   // with different signatures, the lane heads decide which copy was executed.
-  const { root } = MerkleTree.ofData(context.sha256, receipts)
-  const fits = receipts.length === sealed.header.transactions && toHex(root) === sealed.header.receiptRoot
+  const { root } = new MerkleTree(context.sha256, leaves)
+  const fits = leaves.length === sealed.header.transactions && toHex(root) === sealed.header.receiptRoot
   return fits ? carried : ingress.reject('bad-snapshot')
 }

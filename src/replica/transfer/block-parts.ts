@@ -1,0 +1,100 @@
+import { compareBytes } from '../../base/bytes.js'
+import {
+  decodeBlockPart,
+  decodeWholeBlock,
+  encodeBlockPart,
+  encodeWholeBlock,
+  type WholeBlock,
+} from '../../codec/snapshot.js'
+import type { Sha256 } from '../../codec/statements.js'
+import { leafHash } from '../../crypto/index.js'
+import type { BlockRecord, Digest, Height } from '../../types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { Ingress } from '../intake/ingress.js'
+import { openHead, openWhole } from './snapshot-window.js'
+
+/**
+ * T6: no rule bounds the receipts of a block, so one that exceeds a frame travels in parts. Its head has the body and the
+ * hash of each receipt. Every later part is checked against these hashes before it is kept, so any peer can serve it.
+ */
+
+/** The largest block that fits into a frame of a transfer, bytes. Older releases read only whole blocks. */
+const WHOLE_BYTES_MAX = 16 * 1024 * 1024 - 64
+
+/** Returns a whole block, or its head if it is too large. */
+export function wholeOrHead(
+  sha256: Sha256,
+  block: WholeBlock,
+): { readonly bytes: Uint8Array; readonly isWhole: boolean } {
+  const bytes = encodeWholeBlock(block)
+  if (bytes.length <= WHOLE_BYTES_MAX) return { bytes, isWhole: true }
+  return {
+    bytes: encodeBlockPart({ record: block.record, leaves: block.receipts.map((it) => leafHash(sha256, it)) }),
+    isWhole: false,
+  }
+}
+
+/** Returns as many receipts as fit, but at least one. The largest possible receipt has 13 MB. */
+export function receiptsPart(receipts: readonly Uint8Array[], bytesMax: number): Uint8Array {
+  let bytes = 0
+  const fitting = receipts.filter(({ length }, i) => {
+    bytes += length
+    return i === 0 || bytes <= bytesMax
+  })
+  return encodeBlockPart({ receipts: fitting })
+}
+
+/** Verifies blocks that this replica does not execute. It holds the parts of one block at a time. */
+export class BlockAssembler {
+  readonly #context: ReplicaContext
+  readonly #ingress: Ingress
+  #open:
+    | { readonly record: BlockRecord; readonly leaves: readonly Uint8Array[]; readonly receipts: Uint8Array[] }
+    | undefined
+
+  constructor(context: ReplicaContext, ingress: Ingress) {
+    this.#context = context
+    this.#ingress = ingress
+  }
+
+  /** The request for the next part, if a block is incomplete. */
+  get wanted(): { readonly fromHeight: Height; readonly toHeight: Height; readonly fromReceipt: number } | undefined {
+    const height = this.#open?.record.sealed.header.height ?? 0
+    return this.#open && { fromHeight: height, toHeight: height, fromReceipt: this.#open.receipts.length + 1 }
+  }
+
+  /**
+   * @param expectedOf returns the hash that the block must have, or nothing if it is not wanted
+   * @returns the block once it is complete; nothing if the bytes are invalid or bring no progress
+   */
+  take(bytes: Uint8Array, expectedOf: (record: BlockRecord) => Digest | undefined): WholeBlock | 'part' | undefined {
+    const { sha256 } = this.#context
+    const read = decodeBlockPart(sha256, bytes) ?? decodeWholeBlock(sha256, bytes)
+    if (read === undefined) return this.#ingress.reject('bad-snapshot')
+    if (!('record' in read)) return this.#add(read.receipts)
+    const expected = expectedOf(read.record)
+    if (expected === undefined) return undefined
+    if ('leaves' in read) {
+      if (this.#open !== undefined) return this.#ingress.reject('unwanted-reply')
+      if (openHead(this.#context, this.#ingress, read, expected) === undefined) return undefined
+      this.#open = { ...read, receipts: [] }
+      return 'part'
+    }
+    if (openWhole(this.#context, this.#ingress, read, expected) === undefined) return undefined
+    if (this.#open?.record.sealed.hash === expected) this.#open = undefined
+    return read
+  }
+
+  #add(more: readonly Uint8Array[]): WholeBlock | 'part' | undefined {
+    if (this.#open === undefined) return this.#ingress.reject('unwanted-reply')
+    const { record, leaves, receipts } = this.#open
+    const fits = (it: Uint8Array, i: number): boolean =>
+      compareBytes(leafHash(this.#context.sha256, it), leaves[receipts.length + i] ?? new Uint8Array()) === 0
+    if (!more.every(fits)) return this.#ingress.reject('bad-snapshot')
+    // Without the copy, one small receipt would keep a padded frame in memory.
+    for (const it of more) receipts.push(new Uint8Array(it))
+    if (receipts.length < leaves.length) return 'part'
+    this.#open = undefined
+    return { record, receipts }
+  }
+}
