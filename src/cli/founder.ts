@@ -33,6 +33,8 @@ const FounderSchema = Type.Object(
       },
       Closed,
     ),
+    /** Signature by which the admin claims its key for this organization. */
+    possession: Type.Optional(Type.String()),
     /** Absent for an organization that runs no replica. */
     replica: Type.Optional(
       Type.Object(

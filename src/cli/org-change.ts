@@ -1,5 +1,5 @@
 import type { Static } from '../contracts/engine/type.js'
-import type { ChangeArgument } from '../contracts/governance/change-arguments.js'
+import type { ProvenChangeArgument } from '../contracts/governance/change-arguments.js'
 import type { Change } from '../contracts/governance/records.js'
 import { boundsText } from './bounds-text.js'
 import { readTextFile } from './files.js'
@@ -9,14 +9,17 @@ import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 
 /** Changes that organizations vote on: created from public files, and formatted for people. */
 
-export type ProposedChange = Static<typeof ChangeArgument>
+export type ProposedChange = Static<typeof ProvenChangeArgument>
 
 /**
  * Creates the admission of an organization from its public file.
  * @param withReplica also adds its replica
  * @throws EtalonError `cli/unreadable`, `cli/usage`, `init/bad-founder`, `org/bad-public`
  */
-export function admission(path: string, withReplica: boolean): readonly ProposedChange[] {
+export function admission(
+  path: string,
+  withReplica: boolean,
+): readonly [Extract<ProposedChange, { kind: 'admit' }>, ...ProposedChange[]] {
   const founder = readFounder(path)
   const { id, name, roles, members } = founder.organization
   const [admin, ...others] = members
@@ -30,6 +33,7 @@ export function admission(path: string, withReplica: boolean): readonly Proposed
     name,
     roles,
     admin: { name: adminName, keyType, publicKey },
+    ...(founder.possession !== undefined ? { possession: founder.possession } : {}),
   }
   return withReplica ? [admit, addition(path, founder, [])] : [admit]
 }

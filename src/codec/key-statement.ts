@@ -6,3 +6,7 @@ import type { ReplicaId } from '../types/index.js'
  */
 export const keyStatement = (replica: ReplicaId, consensusKey: string): string =>
   `etalon governance key 1\n${replica}\n${consensusKey}`
+
+/** The text whose UTF-8 bytes the first admin of an organization signs, to claim its key for that organization (rule V3). */
+export const admissionStatement = (organization: string, publicKey: string): string =>
+  `etalon governance admission 1\n${organization}\n${publicKey}`

@@ -10,6 +10,7 @@ import type { SystemContracts } from './engine/system-contracts.js'
 import { fuel } from './fuel/contract.js'
 import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
+import { governance23 } from './governance/v2-3/contract.js'
 import { identity } from './identity/contract.js'
 import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
@@ -33,6 +34,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   privacy,
   pki21,
   pki22,
+  governance23,
 ]
 
 const SYSTEM: SystemContracts = {

@@ -155,7 +155,10 @@ describe('organizations', () => {
     const { result } = await done('utility', 'propose', 'admit', path, '--with-replica', '--title', 'a new one')
     expect(result).toMatchObject({ replicas: [expect.any(Number)] })
     const { proposals } = lastJson(await org('proposals', '--open', '--json')) as { proposals: object[] }
-    expect(proposals.at(-1)).toMatchObject({ title: 'a new one', changes: [{ kind: 'admit' }, { kind: 'add' }] })
+    expect(proposals.at(-1)).toMatchObject({
+      title: 'a new one',
+      changes: [{ kind: 'admit', possession: expect.any(String) }, { kind: 'add' }],
+    })
     await done('utility', 'withdraw', String(result.proposal))
   })
 

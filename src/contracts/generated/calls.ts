@@ -305,6 +305,27 @@ export interface GovernanceMethods {
     readonly title: string
     readonly changes: readonly (
       | {
+          readonly kind: 'admit'
+          readonly organization: string
+          readonly name: string
+          readonly roles: readonly (
+            | 'enroller'
+            | 'laboratory'
+            | 'manufacturer'
+            | 'nmi'
+            | 'notified-body'
+            | 'owner'
+            | 'surveillance'
+            | 'utility'
+          )[]
+          readonly admin: {
+            readonly keyType: 'ed25519' | 'p256'
+            readonly publicKey: string
+            readonly name: string
+          }
+          readonly possession?: string
+        }
+      | {
           readonly kind: 'add'
           readonly organization: string
           readonly consensusKey: string
@@ -325,26 +346,6 @@ export interface GovernanceMethods {
           readonly transactionsMax?: number
           readonly bytesMax?: number
           readonly costMax?: number
-        }
-      | {
-          readonly kind: 'admit'
-          readonly organization: string
-          readonly name: string
-          readonly roles: readonly (
-            | 'enroller'
-            | 'laboratory'
-            | 'manufacturer'
-            | 'nmi'
-            | 'notified-body'
-            | 'owner'
-            | 'surveillance'
-            | 'utility'
-          )[]
-          readonly admin: {
-            readonly keyType: 'ed25519' | 'p256'
-            readonly publicKey: string
-            readonly name: string
-          }
         }
       | {
           readonly kind: 'expel'

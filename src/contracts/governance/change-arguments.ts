@@ -1,7 +1,7 @@
 import { LIMITS, ROLES, SHOWN_NAME } from '../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../types/proposal-bounds.js'
 import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.js'
-import { object, Type } from '../engine/type.js'
+import { object, type Schema, Type } from '../engine/type.js'
 
 /**
  * Settings of a contract in a proposal.
@@ -33,39 +33,46 @@ const Addresses = Type.Array(Type.String({ minLength: 1, maxLength: ADDRESS_LENG
 const Contract = Type.String({ minLength: 1, maxLength: 32, pattern: '^[a-z][a-z0-9-]*$' })
 const Roles = Type.Array(Type.Union(ROLES.map((role) => Type.Literal(role))), { maxItems: ROLES.length })
 
-/** Changes that organizations can vote on. */
-export const ChangeArgument = Type.Union([
-  object({ kind: Type.Literal('add'), organization: Name, consensusKey: Hash, peerId: PeerId, addresses: Addresses }),
-  object({ kind: Type.Literal('remove'), replica: ReplicaId }),
-  object({ kind: Type.Literal('rotate'), replica: ReplicaId, consensusKey: Hash }),
-  object({
-    kind: Type.Literal('bounds'),
-    transactionsMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.transactionsMax)),
-    bytesMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.bytesMax)),
-    costMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.costMax)),
-  }),
-  object({
-    kind: Type.Literal('admit'),
-    organization: Name,
-    name: Type.String({ minLength: 1, maxLength: ORGANIZATION_NAME_LENGTH_MAX, pattern: SHOWN_NAME }),
-    roles: Roles,
-    admin: object({ name: Name, ...PublicKey }),
-  }),
-  object({ kind: Type.Literal('expel'), organization: Name }),
-  object({ kind: Type.Literal('roles'), organization: Name, roles: Roles }),
-  object({
-    kind: Type.Literal('parameters'),
-    contract: Contract,
-    values: Type.String({ minLength: 2, maxLength: PARAMETERS_LENGTH_MAX }),
-  }),
-  object({
-    kind: Type.Literal('contract'),
-    contract: Contract,
-    version: Type.String({ minLength: 5, maxLength: LIMITS.nameLengthMax, pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+$' }),
-    code: Hash,
-    from: HeightArgument,
-  }),
-])
+const ADMISSION = {
+  kind: Type.Literal('admit'),
+  organization: Name,
+  name: Type.String({ minLength: 1, maxLength: ORGANIZATION_NAME_LENGTH_MAX, pattern: SHOWN_NAME }),
+  roles: Roles,
+  admin: object({ name: Name, ...PublicKey }),
+}
 
-/** Signature by a consensus key, in hexadecimal. */
+const changesWith = <Admission extends Schema>(admission: Admission) =>
+  Type.Union([
+    object({ kind: Type.Literal('add'), organization: Name, consensusKey: Hash, peerId: PeerId, addresses: Addresses }),
+    object({ kind: Type.Literal('remove'), replica: ReplicaId }),
+    object({ kind: Type.Literal('rotate'), replica: ReplicaId, consensusKey: Hash }),
+    object({
+      kind: Type.Literal('bounds'),
+      transactionsMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.transactionsMax)),
+      bytesMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.bytesMax)),
+      costMax: Type.Optional(Type.Integer(PROPOSAL_BOUND_RANGES.costMax)),
+    }),
+    admission,
+    object({ kind: Type.Literal('expel'), organization: Name }),
+    object({ kind: Type.Literal('roles'), organization: Name, roles: Roles }),
+    object({
+      kind: Type.Literal('parameters'),
+      contract: Contract,
+      values: Type.String({ minLength: 2, maxLength: PARAMETERS_LENGTH_MAX }),
+    }),
+    object({
+      kind: Type.Literal('contract'),
+      contract: Contract,
+      version: Type.String({ minLength: 5, maxLength: LIMITS.nameLengthMax, pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+$' }),
+      code: Hash,
+      from: HeightArgument,
+    }),
+  ])
+
+/** Signature in hexadecimal. */
 export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: '^[0-9a-f]{128}$' })
+
+/** Changes that organizations can vote on. */
+export const ChangeArgument = changesWith(object(ADMISSION))
+/** The same from version 2.3.0 on. */
+export const ProvenChangeArgument = changesWith(object({ ...ADMISSION, possession: Type.Optional(Signature) }))

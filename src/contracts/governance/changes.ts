@@ -21,6 +21,7 @@ import {
   type ViewRecord,
   views,
 } from './records.js'
+import { isPossessed, releaseKey } from './v2-3/possession.js'
 
 /**
  * Approved versions of one contract.
@@ -145,7 +146,10 @@ function admitProblem(ctx: Context, change: Of<'admit'>, soFar: SoFar): ChangePr
   }
   const bad = keyProblem(admin.keyType, admin.publicKey)
   if (bad !== undefined) return problem('governance/bad-key', bad)
-  if (keys.has(admin.publicKey) || memberKeys.has(identity, admin.publicKey)) {
+  const isClaimed = change.possession !== undefined
+  if (isClaimed && !isPossessed(ctx, change))
+    return problem('governance/bad-key', `the key did not sign its admission for ${organization}`)
+  if (keys.has(admin.publicKey) || (!isClaimed && memberKeys.has(identity, admin.publicKey))) {
     return problem('governance/key-used', `the key of ${admin.name} is or was enrolled`)
   }
   changed.set(organization, 'admitted')
@@ -194,6 +198,7 @@ function applyChange(ctx: Context, proposal: number, change: Change): void {
   switch (change.kind) {
     case 'admit': {
       const { organization: id, name, roles, admin } = change
+      if (change.possession !== undefined) releaseKey(ctx, change)
       const members = [{ ...admin, kind: 'admin' as const }]
       const identity = ctx.writable('identity')
       for (const { key, value } of organizationEntries({ id, name, roles, members }, at)) identity.set(key, value)

@@ -39,6 +39,8 @@ export type Change =
       readonly name: string
       readonly roles: readonly Role[]
       readonly admin: { readonly name: string; readonly keyType: KeyType; readonly publicKey: string }
+      /** Signature by which the admin claims its key for this organization. */
+      readonly possession?: string
     }
   /** Nobody can act for the organization after this change. */
   | { readonly kind: 'expel'; readonly organization: string }

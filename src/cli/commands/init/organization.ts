@@ -1,5 +1,8 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { toHex, utf8 } from '../../../base/bytes.js'
+import { type MemberKey, readMemberKey } from '../../../client/keys.js'
+import { admissionStatement } from '../../../codec/key-statement.js'
 import type { NodeConfigFile } from '../../../node/config.js'
 import { generateReplicaKeys, writeReplicaKeys, writeSecretFile } from '../../../node/keystore.js'
 import { generateMemberKey } from '../../../node/network-files.js'
@@ -66,9 +69,11 @@ export const organization = declared.action(async (options) => {
   const { name, keyType, publicKey } = admin
   const member: Member = { name, keyType, publicKey, kind: 'admin' }
   const replica = settings && (await makeReplica(options, { ...settings, foundingAdminKey: publicKey }, files))
+  const { signer } = readMemberKey(JSON.stringify(admin)) as MemberKey
   const founder: Founder = {
     format: 'etalon-founder-1',
     organization: { id: options.id, name: options.name, roles, members: [member] },
+    possession: toHex(await signer.sign(utf8(admissionStatement(options.id, publicKey)))),
     ...(replica === undefined ? {} : { replica }),
   }
   writeNewFile(files.public, `${JSON.stringify(founder, undefined, 2)}\n`)

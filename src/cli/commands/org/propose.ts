@@ -1,4 +1,6 @@
 import { timeText } from '../../../base/time-text.js'
+import { compareVersions } from '../../../contracts/engine/next-version.js'
+import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../../contracts/governance/records.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import type { ProposalBounds } from '../../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../types/proposal-bounds.js'
@@ -40,7 +42,23 @@ const admit = proposing('admit')
   .description('propose to admit an organization')
   .argument('<file>', 'file public.json written by `etalon init organization`')
   .option('--with-replica', 'also add its replica')
-  .action((path, options) => submitProposal(admission(path, options.withReplica === true), options))
+  .action(async (path, options) => {
+    const [{ possession, ...admit }, ...others] = admission(path, options.withReplica === true)
+    const isProven = possession !== undefined && (await takesPossession(options))
+    await submitProposal([isProven ? { ...admit, possession } : admit, ...others], options)
+    if (!isProven)
+      say(
+        'a member can void this proposal by enrolling the key; governance 2.3.0 and a file of release 0.3.0 prevent that',
+      )
+  })
+
+async function takesPossession(options: NetworkOptions): Promise<boolean> {
+  const { client, genesis } = readerOf(options)
+  const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(GOVERNANCE)}`)
+  const version =
+    (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.governance
+  return version !== undefined && compareVersions(version, '2.3.0') >= 0
+}
 
 /** Proposes to remove the replica of the organization as well. */
 const expel = proposing('expel')

@@ -2,7 +2,7 @@ import { Time } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
-import { ChangeArgument } from '../change-arguments.js'
+import { ChangeArgument, type ProvenChangeArgument } from '../change-arguments.js'
 import { CHANGE_REFUSALS, changesProblem, readParameters } from '../changes.js'
 import { electorate, newestView, setCandidates } from '../decide.js'
 import {
@@ -48,63 +48,66 @@ export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 
 type Context = MethodContext<string, string>
 
-export const propose = defineMethod({
-  summary:
-    'Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all.',
-  args: object({
-    title: Type.String({ minLength: 1, maxLength: 200 }),
-    changes: Type.Array(ChangeArgument, { minItems: 1, maxItems: CHANGES_MAX }),
-    expiresMs: Time,
-  }),
-  roles: 'any',
-  kinds: ['admin'],
-  signed: true,
-  events: ['governance/proposed'],
-  refusals: [...CHANGE_REFUSALS, 'governance/bad-expiry', 'governance/too-many-open'],
-  handler(ctx, { title, changes: given, expiresMs }) {
-    const { organization } = ctx.caller
-    if (expiresMs <= ctx.timeMs || expiresMs > ctx.timeMs + PROPOSAL_DURATION_MAX_MS) {
-      return ctx.refuse('governance/bad-expiry', `it must end after the block time ${ctx.timeMs}, within 90 days`)
-    }
-    const known = register.get(ctx.state)
-    const open = known.open.filter((proposal) => proposal.expiresMs >= ctx.timeMs)
-    const full = roomProblem(ctx, open, given.filter(({ kind }) => kind === 'add' || kind === 'rotate').length)
-    if (full !== undefined) return ctx.refuse('governance/too-many-open', full)
-    let { replicas } = known
-    const changes: Change[] = given.map((change): Change => {
-      if (change.kind === 'parameters') {
-        const read = readParameters(change.values)
-        return 'code' in read ? ctx.refuse(read.code, read.detail) : { ...change, values: read.values }
+export const proposeWith = (Changes: typeof ProvenChangeArgument) =>
+  defineMethod({
+    summary:
+      'Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all.',
+    args: object({
+      title: Type.String({ minLength: 1, maxLength: 200 }),
+      changes: Type.Array(Changes, { minItems: 1, maxItems: CHANGES_MAX }),
+      expiresMs: Time,
+    }),
+    roles: 'any',
+    kinds: ['admin'],
+    signed: true,
+    events: ['governance/proposed'],
+    refusals: [...CHANGE_REFUSALS, 'governance/bad-expiry', 'governance/too-many-open'],
+    handler(ctx, { title, changes: given, expiresMs }) {
+      const { organization } = ctx.caller
+      if (expiresMs <= ctx.timeMs || expiresMs > ctx.timeMs + PROPOSAL_DURATION_MAX_MS) {
+        return ctx.refuse('governance/bad-expiry', `it must end after the block time ${ctx.timeMs}, within 90 days`)
       }
-      if (change.kind !== 'add') return change
-      const { kind, ...replica } = change
-      replicas += 1
-      return { kind, replica: { id: replicas - 1, ...replica } }
-    })
-    const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
-    if (problem !== undefined) return ctx.refuse(problem.code, problem.detail)
-    const id = known.proposals
-    const proposed = { height: ctx.height, timeMs: ctx.timeMs }
-    const proposal: ProposalRecord = {
-      id,
-      title,
-      organization,
-      changes,
-      expiresMs,
-      proposed,
-      approvals: [],
-      rejections: [],
-      status: 'open',
-    }
-    proposals.set(ctx.state, id, proposal)
-    const next = { ...known, proposals: id + 1, replicas, open: [...open, { id, organization, expiresMs }] }
-    register.set(ctx.state, next)
-    setCandidates(ctx, next, changes, id)
-    const added = changes.flatMap((change) => (change.kind === 'add' ? [change.replica.id] : []))
-    announce(ctx, 'governance/proposed', { proposal: id, organization, title, changes: asJson(changes), expiresMs })
-    return { proposal: id, replicas: added }
-  },
-})
+      const known = register.get(ctx.state)
+      const open = known.open.filter((proposal) => proposal.expiresMs >= ctx.timeMs)
+      const full = roomProblem(ctx, open, given.filter(({ kind }) => kind === 'add' || kind === 'rotate').length)
+      if (full !== undefined) return ctx.refuse('governance/too-many-open', full)
+      let { replicas } = known
+      const changes: Change[] = given.map((change): Change => {
+        if (change.kind === 'parameters') {
+          const read = readParameters(change.values)
+          return 'code' in read ? ctx.refuse(read.code, read.detail) : { ...change, values: read.values }
+        }
+        if (change.kind !== 'add') return change
+        const { kind, ...replica } = change
+        replicas += 1
+        return { kind, replica: { id: replicas - 1, ...replica } }
+      })
+      const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
+      if (problem !== undefined) return ctx.refuse(problem.code, problem.detail)
+      const id = known.proposals
+      const proposed = { height: ctx.height, timeMs: ctx.timeMs }
+      const proposal: ProposalRecord = {
+        id,
+        title,
+        organization,
+        changes,
+        expiresMs,
+        proposed,
+        approvals: [],
+        rejections: [],
+        status: 'open',
+      }
+      proposals.set(ctx.state, id, proposal)
+      const next = { ...known, proposals: id + 1, replicas, open: [...open, { id, organization, expiresMs }] }
+      register.set(ctx.state, next)
+      setCandidates(ctx, next, changes, id)
+      const added = changes.flatMap((change) => (change.kind === 'add' ? [change.replica.id] : []))
+      announce(ctx, 'governance/proposed', { proposal: id, organization, title, changes: asJson(changes), expiresMs })
+      return { proposal: id, replicas: added }
+    },
+  })
+
+export const propose = proposeWith(ChangeArgument)
 
 /** Describes why the caller cannot open another proposal. @param added replicas that it would add or give a new key */
 function roomProblem(ctx: Context, open: RegisterRecord['open'], added: number): string | undefined {

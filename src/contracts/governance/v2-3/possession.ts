@@ -1,0 +1,37 @@
+import { fromHex, utf8 } from '../../../base/bytes.js'
+import { admissionStatement } from '../../../codec/key-statement.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { memberKeys, members, organizations } from '../../identity/records.js'
+import type { Change } from '../records.js'
+
+/**
+ * V3: anyone can enroll a public key without holding it, also that of an admin who is about to be admitted. The key
+ * therefore goes to the organization that its holder has signed for. Only the arguments of 2.3.0 have this signature.
+ */
+
+type Admission = Extract<Change, { readonly kind: 'admit' }>
+
+export function isPossessed(
+  { crypto }: MethodContext<string, string>,
+  { organization, admin, possession = '' }: Admission,
+): boolean {
+  const signed = [
+    fromHex(admin.publicKey) as Uint8Array,
+    utf8(admissionStatement(organization, admin.publicKey)),
+    fromHex(possession, 64) as Uint8Array,
+  ] as const
+  return admin.keyType === 'p256' ? crypto.verifyP256(...signed) : crypto.verifyEd25519(...signed)
+}
+
+/** Retires the member that was enrolled with the key. Otherwise its admin could retire the key later. */
+export function releaseKey(ctx: MethodContext<string, string>, { admin }: Admission): void {
+  const identity = ctx.writable('identity')
+  const key = memberKeys.get(identity, admin.publicKey)
+  if (key === undefined || key.retired) return
+  const { organization, name, kind } = key
+  const member = members.expect(identity, [organization, name])
+  members.set(identity, [organization, name], { ...member, retired: { height: ctx.height, timeMs: ctx.timeMs } })
+  if (kind !== 'admin') return
+  const record = organizations.expect(identity, organization)
+  organizations.set(identity, organization, { ...record, admins: record.admins - 1 })
+}
