@@ -47,12 +47,10 @@ export function recordsOf(round: Round, index: number, segment: Segment): readon
       .slice(1)
       .map(({ token, path }, i) => ({ token, tree: reducedTree(renewedHashes(hash, stamps.slice(0, i + 1)), path) }))
     return all.map(({ file, chains }, i) => {
-      const first = stamps
-        .slice(0, 1)
-        .map(({ token, path }) => ({
-          token,
-          tree: reducedTree([leafOf(hash, file, chains)], [...tree.pathOf(i), ...above, ...path]),
-        }))
+      const first = stamps.slice(0, 1).map(({ token, path }) => ({
+        token,
+        tree: reducedTree([leafOf(hash, file, chains)], [...tree.pathOf(i), ...above, ...path]),
+      }))
       return { file, chains: [...chains, { hash, stamps: [...first, ...renewals] }] }
     })
   }, unstamped(segment))

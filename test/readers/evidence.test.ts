@@ -148,15 +148,15 @@ describe('etalon measure read SERIES', () => {
     expect(stdout).toMatch(/24 of 60 minutes, from 2026-03-01T23:00:00Z.*9.600 kWh of consumption/s)
   })
 
-  it.each<[string, () => string, ...string[]]>([
+  it.each<[string, () => string, string?]>([
     ['incomplete: counter-gap', withGap],
     ['not valid', withForgery],
     ['incomplete', ofDriver],
     ['does not end a regular interval', () => firstDays(household(3, 7_200_000), 3)],
-    ['the series has 1-0:1.8.0', () => good, '--direction', 'export'],
-    ['--unit does not apply', () => good, '--unit', 'kW'],
-  ])('refuses with "%s"', async (cause, text, ...more) => {
-    const { exit, stderr } = await run(text(), ...more)
+    ['the series has 1-0:1.8.0', () => good, '--direction=export'],
+    ['--unit does not apply', () => good, '--unit=kW'],
+  ])('refuses with "%s"', async (cause, text, option = '--json') => {
+    const { exit, stderr } = await run(text(), option)
     expect([exit > 0, stderr]).toEqual([true, expect.stringContaining(cause)])
   })
 })

@@ -45,6 +45,7 @@ export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 
 
 const SPLIT = 'Split the file, or export fewer columns.'
 
+/** Chooses a table in a file that has several. */
 export type PartOptions = {
   /** Name of a sheet of a workbook, or of a file in a ZIP. It is needed if there are several. */
   readonly part?: string | undefined

@@ -15,7 +15,9 @@ _GovernanceProposeChangesBoundsRequired = TypedDict("_GovernanceProposeChangesBo
 _GovernanceProposeChangesBoundsOptional = TypedDict("_GovernanceProposeChangesBoundsOptional", {"transactionsMax": int, "bytesMax": int, "costMax": int}, total=False)
 class GovernanceProposeChangesBounds(_GovernanceProposeChangesBoundsRequired, _GovernanceProposeChangesBoundsOptional): ...
 GovernanceProposeChangesAdmitAdmin = TypedDict("GovernanceProposeChangesAdmitAdmin", {"name": str, "keyType": Literal["ed25519", "p256"], "publicKey": str})
-GovernanceProposeChangesAdmit = TypedDict("GovernanceProposeChangesAdmit", {"kind": Literal["admit"], "organization": str, "name": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]], "admin": GovernanceProposeChangesAdmitAdmin})
+_GovernanceProposeChangesAdmitRequired = TypedDict("_GovernanceProposeChangesAdmitRequired", {"kind": Literal["admit"], "organization": str, "name": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]], "admin": GovernanceProposeChangesAdmitAdmin})
+_GovernanceProposeChangesAdmitOptional = TypedDict("_GovernanceProposeChangesAdmitOptional", {"possession": str}, total=False)
+class GovernanceProposeChangesAdmit(_GovernanceProposeChangesAdmitRequired, _GovernanceProposeChangesAdmitOptional): ...
 GovernanceProposeChangesExpel = TypedDict("GovernanceProposeChangesExpel", {"kind": Literal["expel"], "organization": str})
 GovernanceProposeChangesRoles = TypedDict("GovernanceProposeChangesRoles", {"kind": Literal["roles"], "organization": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]]})
 GovernanceProposeChangesParameters = TypedDict("GovernanceProposeChangesParameters", {"kind": Literal["parameters"], "contract": str, "values": str})
