@@ -59,6 +59,12 @@ describe('the evidence in interval data', () => {
         (i) => `${two(i + 1)}.01.2026 00:00;9,6;14.01.2026 ${two(i)}:00;0,4`,
       ),
     ],
+    [
+      'names that sound like feed-in',
+      'import',
+      day('Energy usage export\nName;Anna Solar\nBusiness unit;North\nZeit;Usage kWh;Tarif', '0,4;Solar Plus'),
+    ],
+    ['a unit after a date', null, day('Lastgang 01.2026 Wh\nZeit;Wert', '400')],
     ['a factor', null, FACTOR, { factor: '40' }],
     ['a zone above the header', null, day('Zeitzone;UTC+1\nZeit;kWh', '0,4'), { zone: 'Asia/Tokyo' }],
     ['hours from 1 to 24', 'import', table('Fecha;Hora;Consumo_kWh', 24, (i) => `14/01/2026;${i + 1};0,4`)],
@@ -91,6 +97,10 @@ describe('the evidence in interval data', () => {
       /is repeated or follows a gap/,
       table('Start;Wh', 5, (i) => `25.10.2026 ${['1:30', '2:00', '2:00', '2:30', '3:00'][i]};5`),
     ],
+    [/"Wirkleistung", which is a power/, day('Wirkleistung\nZeit;Wert', '0,4'), { unit: 'kWh' }],
+    [/"1-1:1.5.0", which is a power/, day('Zeit;Wert;OBIS', '0,4;1-1:1.5.0'), { unit: 'kWh' }],
+    [/feed-in.*"OUT"/, day('Zeit;kWh;Channel', '0,4;OUT')],
+    [/line 5: .*register falls to 0/, table('Start;kWh', 6, (i) => `14.01.2026 0${i}:00;${i < 3 ? 500 + i : i - 3}`)],
     [/follow the sun/, day('Zeit;Wh', (i) => Math.max(0, 30 - (i - 12) ** 2))],
     [/the column "Meter" has "A", "B".*--where/, METERS],
     [/line 1: .* the factor "40".*--factor/, FACTOR],
@@ -128,6 +138,8 @@ describe('the evidence in interval data', () => {
       { status: 'missing', count: 1, lines: [4] },
       { status: 'unknown', count: 1, lines: [5] },
     ])
+    const untitled = await read(day('Zeit;kWh;Read Type', (i) => (i === 0 ? '0,4;E' : '0,4;A')))
+    expect(untitled.marked).toEqual([{ status: 'substitute', count: 1, lines: [2] }])
     expect(notes.join()).toMatch(/2 values marked as substitute.*1 value marked as missing.*"Q9"/)
   })
 })

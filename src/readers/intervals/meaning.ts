@@ -7,7 +7,7 @@ import type { Settings } from './options.js'
 import { cited, type Statement } from './statements.js'
 import type { Edge } from './timeline.js'
 import { isPower, UNITS, type Unit, unitIn, unitNamed } from './units.js'
-import { type Direction, directionsIn, END, ENERGY, isNotActive, LABELS, POWER, START, says } from './words.js'
+import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LABELS, START, says } from './words.js'
 
 /** Settles what the values mean from all that a file says. A contradiction is refused with both of its sides. */
 
@@ -26,7 +26,9 @@ function unitStated({ label, text }: Statement): string | undefined {
   if (says(LABELS.unit, label)) return unitIn(text) ?? (/\d/.test(text) ? undefined : text)
   if (
     says(LABELS.status, label) ||
-    /\d ?[km]?[wv]|[km]?wh?[\])]? -?[\d.,]+$|\bKW ?\d/i.test(text.replace(/\d\.\d+\.\d\b/, ''))
+    /(?<![\w.,])(?!(?:\d+\.)*20\d\d )\d[\d.,]* ?[km]?[wv]|[km]?wh?[\])]? -?[\d.,]+$|\bKW ?\d/i.test(
+      text.replace(/\d\.\d+\.\d\b/, ''),
+    )
   )
     return undefined
   const unit = unitIn(text)
@@ -60,8 +62,9 @@ export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefi
       )
     if (own !== (given ?? own)) throw badTable(`the unit is ${own}, not ${given}`, 'Leave out --unit.', line)
   }
-  const kinds = [...titles, ...labelled([...rows, ...remarks], LABELS.kind)]
-  const power = kinds.find(({ text }) => says(POWER, text) && !/energ|arbeit|usage|consum/i.test(text))
+  // A longer line may be the name of a company, or state a contracted power.
+  const words = [...rows, ...remarks].filter(({ label, text }) => says(LABELS.kind, label) || !text.includes(' '))
+  const power = [...titles, ...words].find(({ text }) => isPowerText(text))
   if (unit !== undefined && (first !== undefined || power === undefined || isPower(unit))) return unit
   if (unit !== undefined && power !== undefined)
     throw badTable(`${cited(power)}, which is a power and cannot be in ${unit}`, 'Check --unit.')
@@ -92,6 +95,9 @@ export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { facto
 /** Above the header, these words mostly speak of the file, as in "Exported on". */
 const OF_THE_FILE = /\w{0,30}(?:[eë]xport|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
 
+/** Within a phrase, these words are often part of a name, as in "Solar Plus" or "CSV export". */
+const OF_NAMES = /\b(?:solar|pv|lieferung|out|output|sent|(?<=(?:usage|consumption|data|csv) )export)\b/gi
+
 /**
  * Returns the direction, or `null` if neither the file nor an option states it.
  * @throws EtalonError `cli/bad-table`
@@ -101,6 +107,7 @@ export function directionOf(
   { direction: given, column }: Settings,
 ): Direction | null {
   const firm = new Set([...titles, ...labelled([...rows, ...remarks], LABELS.direction, LABELS.kind)])
+  const isTitled = titles.some(({ text }) => directionsIn(text).length > 0)
   const isOfEnergy = (text: string): boolean =>
     (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
   const stated = [...titles, ...rows.filter(({ label }) => !says(LABELS.status, label)), ...remarks].flatMap((it) => {
@@ -111,7 +118,10 @@ export function directionOf(
       !firm.has(it) &&
       /\d ?[km]?wh?\b|\b(?:jahres|annual)/i.test(it.text) &&
       !/1\.\d+\.\d\b/.test(it.text)
-    return directionsIn(isLoose ? it.text.replace(OF_THE_FILE, '') : it.text)
+    const mayBeName =
+      !firm.has(it) && it.text.includes(' ') && (isTitled || /^(?:name|tarif|rate|source)/i.test(it.label || it.text))
+    const text = mayBeName ? it.text.replace(OF_NAMES, '') : it.text
+    return directionsIn(isLoose ? text.replace(OF_THE_FILE, '') : text)
       .filter((direction) => !isFigure || direction === 'export')
       .map((direction) => ({ it, direction }))
   })

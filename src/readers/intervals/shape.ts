@@ -24,14 +24,14 @@ export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes:
   const [rises, falls] = [steps.filter((it) => it > 0).length, steps.filter((it) => it < 0).length]
   const isSmall = (step: number, i: number): boolean => Math.abs(step) * 100 < (levels[i] ?? 0)
   // A load may be constant too, but hardly a large one, or one with many digits.
-  const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 10 !== 0)
+  const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 100 !== 0)
   const steady = steps.filter((step, i) => isSmall(step, i) && isHigh(levels[i])).length
   const days = Math.floor((values.length * minutes) / 1_440)
   // A steady load falls a little about as often as it rises, and by more than the last digit of a register flickers.
   const sags = steps.filter((step, i) => isSmall(step, i) && -step * 2_000 > (levels[i] ?? 0)).length
   if (sags >= 4 && sags * 5 >= steps.length && new Set(levels).size > 3) return false
   if (steady > 0 && steady * 3 >= steps.length * 2) return true
-  if (steady >= 3 && falls <= 2) return true
+  if ((steady >= 3 || (steady > 0 && steps.length < 12)) && falls <= 2) return true
   if (falls > 0) return rises >= 12 && rises >= 7 * falls && falls <= 2 + days
   return rises >= (isHigh(levels[0]) || steps.length >= 23 ? 3 : 12) || (rises > 0 && steps.every(isSmall))
 }

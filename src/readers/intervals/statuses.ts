@@ -22,10 +22,12 @@ const MARKS = {
 } as const
 
 /** Returns the reader of a column of statuses, of flags such as "Estimated", or of any other text. */
-function readerOf(title: string): (cell: string) => Status | undefined {
+function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => Status | undefined {
   const flagged = statusIn(title)
   const isFlag = flagged === 'missing' || flagged === 'substitute'
-  const isStatus = isFlag || says(LABELS.status, title)
+  // Under any title, a column that has only the codes of several statuses is one of statuses.
+  const named = new Set([...texts].map((it) => statusIn(it, true)))
+  const isStatus = isFlag || (named.size > 1 && !named.has('unknown')) || says(LABELS.status, title)
   return (cell) => {
     if (isBlank(cell)) return undefined
     if (flagged !== 'unknown' && says(YES, cell)) return flagged
@@ -44,7 +46,7 @@ export function markedValues(
   notes: string[],
 ): MarkedValues[] {
   const readers = columns.map((index) => {
-    const read = readerOf(header[index] ?? '')
+    const read = readerOf(header[index] ?? '', new Set(rows.flatMap(({ cells }) => cells[index] || [])))
     return { index, read: memoize((cell: string) => read(cell) ?? '') }
   })
   const marks = rows.flatMap(({ line, cells }) => {

@@ -33,10 +33,10 @@ const IMPORT =
   anyOf(`usage <used> consum consom verbrauch bezug bezogen entnahme import(?!e>|o>) deliver offtake afname verbruik
   levering soutir prelev preliev forbru[gk] kulutus pobor pobran zuzycie odber spotreb purchas`)
 const EXPORT =
-  anyOf(`export feed <fed> einspeis eingespeis rue?ckspeis lieferung abgabe erzeug (?<!v|ue?b)ertrag ue?berschuss gener(?:at|ac|ad)
+  anyOf(`export feed(?!er) <fed> einspeis eingespeis rue?ckspeis lieferung abgabe erzeug (?<!v|ue?b)ertrag ue?berschuss gener(?:at|ac|ad)
   solar <pv> photovolt fotovolt receiv inje[ckt] inyec gerac gerad produ(?:c[ei]|[ck]ti|[ck][acs]|z|it) prodott yield surplus excess
   exced vertid immess immiss cedut terug_?(?:ge)?lever invoed opwek opgewekt return <sold> inn?mat tuotan myynti oddan vyrob dodavk
-  outflow outgoing reverse`)
+  outflow outgoing reverse <(?:out|output|sent)> ^b1$ abgegeben geliefert vend(?:id|ut|u>) discharg`)
 const TO_GRID = anyOf('<to_(?:the_)?(?:grid|net|utility) <(?:ins|ans|in_das)_netz <til_net <grid_out>')
 const FROM_GRID = anyOf('<from_(?:the_)?(?:grid|net|utility) <(?:vom|aus_dem)_netz <fra_net')
 
@@ -64,6 +64,10 @@ export const POWER = anyOf('leistung> <power> potencia potenza puissance vermoge
 export const ENERGY = anyOf(`energ electri arbeit lastgang
   <(?:value|wert|messwert|valor|valore|valeur|waarde|varde|wartosc|maara|menge|mængde|quantity|volume?|reading)>`)
 
+/** Returns whether a text names a power, in words or by its OBIS code, and no energy. */
+export const isPowerText = (text: string): boolean =>
+  (says(POWER, text) && !/energ|arbeit|usage|consum/i.test(text)) || (obisIn(text)[1] ?? 8) < 8
+
 const NOT_ACTIVE = anyOf(
   'rea[ckt]?ti[vfe] blind(?!e) scheinl scheina ap?parent indu[ck]ti [ck]apa[cz]iti <[km]?va(?:r|rh|h)>',
 )
@@ -84,10 +88,12 @@ export const isRegisterText = (text: string): boolean => says(REGISTER, text) ||
 /** Titles of columns, and labels above the header, by what their values tell. */
 export const LABELS = {
   unit: anyOf(
-    '^(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^uom$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost',
+    '^(?!business|org)(?:\\w+_)?units?(?:_of_measure\\w*)?$ ^(?:uom|me|dim|dimension)$ einheit$ ^unidad ^unit[ea]> eenheid$ enhe[dt]$ ^yksikko ^jednost',
   ),
   direction: anyOf('direction richtung richting retning riktning <sens> sentido direzione <flow> kierunek suunta'),
-  kind: anyOf('<typ type> tipo art> register obis kennzahl channel kanal grandeur quantity messgro'),
+  kind: anyOf(
+    '<typ type> tipo art> register obis kennzahl channel kanal grandeur quantity messgro ^(?:messung|measurement|metric)$',
+  ),
   factor: anyOf('^(?:meter_|ct_|scal\\w+_|wandler|zahler)?(?:fa[ck]?tor|facteur|multipli\\w+|[ck]onstante?|ratio)$'),
   status: anyOf('statu[st] qual[ie] [kc][vw]?alit estado <stato> <flag valid metodo laatu'),
   zone: anyOf('time_?zone zeitzone tijdzone fuseau <fuso> zona_hor ^tz$'),
@@ -111,7 +117,7 @@ const STATUS_WORDS = [
   [
     'substitute',
     anyOf(`ersatz subst sustit estim <stimat schae?tz geschat interpol extrapol berechnet errechnet rechnerisch calcul beregn
-    arvio berakn uppskatt szacow vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`),
+    arvio berakn uppskatt szacow prognos forecast vorlae?ufig provis prelim nachgetragen manu[ae]l reconstit`),
   ],
   ['unknown', anyOf('<(?:not|nicht|non|nao|niet|ikke)>')],
   [
