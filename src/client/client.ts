@@ -46,7 +46,8 @@ export interface ClientOptions extends Environment {
   readonly timeoutMs?: number
   /**
    * Makes every read reflect the earlier submissions of this client. The client remembers the height of its newest
-   * receipt and requests no older state, whichever replica answers. Does not cover submissions through a channel.
+   * receipt and requests no older state, whichever replica answers. Does not cover submissions through a channel,
+   * or those that a recovery of the network has left behind.
    */
   readonly readYourWrites?: boolean
   /** Hash of the header of height 0. Needed to read the state of a network without any block. */
@@ -84,8 +85,8 @@ export class EtalonClient {
   readonly #requests: Requests
   readonly #blocks: Blocks
   readonly #submissions: Submissions
-  /** Height of the newest receipt of this client's own transactions. */
-  #ownHeight: Height = 0
+  /** Place of the newest receipt of this client's own transactions. */
+  #newestOwn: { readonly view: number; readonly height: Height } = { view: 0, height: 0 }
 
   constructor(options: ClientOptions) {
     this.#options = options
@@ -154,8 +155,18 @@ export class EtalonClient {
   }
 
   #own(receipt: VerifiedReceipt): VerifiedReceipt {
-    this.#ownHeight = Math.max(this.#ownHeight, receipt.height)
+    const { height, proven } = receipt
+    const { view } = proven.finality.certificate
+    const before = this.#newestOwn
+    // T3: after a recovery, a newer receipt can have a lower height.
+    if (view === before.view ? height > before.height : view > before.view) this.#newestOwn = { view, height }
     return receipt
+  }
+
+  /** Height that covers all own transactions, except those that a known recovery has left behind. */
+  get #ownHeight(): Height {
+    const { view, height } = this.#newestOwn
+    return Math.min(height, this.light.recoveries.find((recovery) => recovery.view > view)?.height ?? height)
   }
 
   /**
