@@ -30,6 +30,7 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 /** Rooms on one floor that may know another: the composition roots serve the API; clients check what the pure core defines. */
 const NEIGHBOURS_ALLOWED = {
   node: ['api'],
+  sim: ['api', 'client'],
   gateway: ['verify'],
   timestamp: ['verify'],
   crypto: ['types'],

@@ -45,6 +45,11 @@ export class Agreement {
     return undefined
   }
 
+  /** Forgets the blocks that a recovery left behind. */
+  rewind(base: Height): void {
+    for (; this.#height > base; this.#height--) this.#hashes.delete(this.#height)
+  }
+
   /** The highest decided block. */
   get height(): Height {
     return this.#height
@@ -58,6 +63,15 @@ export class Agreement {
 /** Exactly once: an id occurs at one position of the chain. The same block may be checked many times. */
 export class ExactlyOnce {
   readonly #places = new Map<Digest, string>()
+
+  has(id: Digest): boolean {
+    return this.#places.has(id)
+  }
+
+  /** Forgets the blocks that a recovery left behind. */
+  rewind(base: Height): void {
+    for (const [id, place] of this.#places) if (Number.parseInt(place, 10) > base) this.#places.delete(id)
+  }
 
   check(height: Height, transactions: readonly Digest[]): Problem {
     for (const [index, id] of transactions.entries()) {

@@ -102,8 +102,9 @@ function swapRounds(plan: Plan, random: Random): Plan {
 /** Inserts a round of another plan first, without its lasting faults. */
 function spliceRound(plan: Plan, other: Plan, random: Random): Plan {
   const round = other.rounds[random.below(other.rounds.length)]
-  if (round === undefined || other.n !== plan.n || hasAdversary(plan) !== hasAdversary(other)) return plan
-  return { ...plan, rounds: [{ ...round, faults: round.faults.filter(isMended) }, ...plan.rounds] }
+  if (round === undefined || other.n !== plan.n || adversariesOf(plan) !== adversariesOf(other)) return plan
+  const { leftBehind: _, ...mended } = round
+  return { ...plan, rounds: [{ ...mended, faults: round.faults.filter(isMended) }, ...plan.rounds] }
 }
 
-const hasAdversary = ({ adversaries = [] }: Plan): boolean => adversaries.length > 0
+const adversariesOf = ({ adversaries = [] }: Plan): number => adversaries.length

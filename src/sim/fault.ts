@@ -64,6 +64,21 @@ export interface Round {
   readonly served?: number
   /** Replicas that lose their disks after the heal, more than the network can bear (recovery.ts); none if absent. */
   readonly lost?: readonly Address[]
+  readonly leftBehind?: LeftBehind
+}
+
+/** A recovery after the heal that leaves final blocks behind (left-behind.ts). */
+export interface LeftBehind {
+  /** The replica whose ledger becomes the base. */
+  readonly survivor: Address
+  /** Number of receipts that the SDK gets above the base. */
+  readonly receipts: number
+  /** Another replica, which keeps these blocks; none if absent. */
+  readonly overlooked?: Address
+  /** It meets the others while they begin the new view. */
+  readonly returnsEarly: boolean
+  /** The client gets the statement before any receipt of the new view. */
+  readonly isPublished: boolean
 }
 
 export const faultText = ({ kind, targets, parameters }: Fault): string =>

@@ -74,7 +74,7 @@ export class Faults {
 
   /** Acts as the operator of a replica that stopped by itself. */
   halted(machine: Machine, code: string): void {
-    if (code === 'wal/corrupt') {
+    if (code === 'wal/corrupt' || code === 'replica/left-behind') {
       this.#world.loseDisk(machine)
       machine.forgetful = machine.byzantine
       this.#world.note(machine.address, 'operator', 'empties the disk; its votes are lost')

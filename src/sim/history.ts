@@ -1,8 +1,9 @@
 import { Random } from '../base/random.js'
 import { DEFAULT_LANE, type FinalBlock } from '../replica/index.js'
 import { WAITING_MAX } from '../replica/intake/admission.js'
-import type { Finality, Height, Signed } from '../types/index.js'
+import type { Digest, Finality, Height, Signed } from '../types/index.js'
 import type { Acknowledged } from './acknowledged.js'
+import { Coalition } from './adversary/coalition.js'
 import { corrupt } from './adversary/corrupt.js'
 import { Ballots } from './ballots.js'
 import { Calm } from './calm.js'
@@ -17,9 +18,10 @@ import {
   type Problem,
 } from './checkers.js'
 import { Coverage } from './coverage.js'
-import { type Fault, faultText, type Round } from './fault.js'
+import { type Fault, faultText, type LeftBehind, type Round } from './fault.js'
 import { Faults } from './faults.js'
 import { LedgerCheck } from './ledger-check.js'
+import { leaveBlocksBehind } from './left-behind.js'
 import { isByzantine, type Machine } from './machine.js'
 import type { Address } from './network.js'
 import type { Plan } from './plan.js'
@@ -78,6 +80,8 @@ export class History {
   readonly #calm: Calm
   readonly #bounds: Bounds
   readonly #faultCounts = new Map<string, number>()
+  /** Transactions that the SDK reported as not executed. */
+  readonly #denied: Digest[] = []
 
   constructor(seed: number, plan: Plan) {
     this.seed = seed
@@ -90,12 +94,13 @@ export class History {
     const { crypto, genesis } = this.world
     this.#workload = new Workload(this.world, this.#random, (_, machine, block) => this.#onReceipt(machine, block))
     this.#faults = new Faults(this.world)
-    this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload)
+    this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
     this.#chain = new ChainCheck(crypto.suite, genesis)
     this.#calm = new Calm(this.world, this.#workload, this.#agreement, link, plan.transactionMs)
     const laneBatchesMax = 2 * DEFAULT_LANE.batchesInFlightMax
     this.#bounds = boundsOf(organizations, genesis.parameters.window, laneBatchesMax, WAITING_MAX)
-    for (const { target, strategy } of adversaries) corrupt(this.world, target, strategy, seed)
+    const coalition = new Coalition()
+    for (const { target, strategy } of adversaries) corrupt(this.world, target, strategy, seed, coalition)
     this.world.spoken.listen((from, signed) => this.#onSpoken(from, signed))
     this.world.events = {
       written: (machine, block) => this.#onWritten(machine, block),
@@ -154,6 +159,7 @@ export class History {
       await loseQuorum(this.world, lost)
       await this.#heal()
     }
+    if (round.leftBehind !== undefined && !this.#failed()) await this.#leaveBehind(round.leftBehind)
     const restsMs = Math.min(scheduler.nowMs + round.restMs, endMs)
     // Leaders change with every view, and replicas that left accept no transactions.
     if (round.served !== undefined && !this.#grows && !this.#failed()) {
@@ -161,6 +167,20 @@ export class History {
     }
     await scheduler.runUntil(restsMs, this.#failed)
     if (!this.#failed()) this.#calm.end()
+  }
+
+  async #leaveBehind(plan: LeftBehind): Promise<void> {
+    const { acknowledged } = this.#workload
+    await leaveBlocksBehind(this.world, plan, {
+      agreement: this.#agreement,
+      deny: (id) => this.#denied.push(id),
+      rewind: (base) => {
+        this.#agreement.rewind(base)
+        this.#once.rewind(base)
+        for (const [id, { height }] of acknowledged) if (height > base) acknowledged.delete(id)
+      },
+    })
+    await this.#heal()
   }
 
   #begin(fault: Fault): void {
@@ -213,6 +233,7 @@ export class History {
   /** The last quiet period: checks that no work is left over and that all promises were kept. */
   async #end(): Promise<void> {
     const { world } = this
+    if (this.#plan.changePauseMs !== undefined) await this.#awaitChange()
     this.#reconfiguration.stop()
     await this.#heal()
     await this.#outlastAbstention()
@@ -227,6 +248,15 @@ export class History {
     const receipts = [...this.#workload.acknowledged.values()]
     await this.#catchUp(Math.max(0, ...receipts.map(({ height }) => height)))
     if (!this.#failed()) this.#checkLedgers(receipts)
+  }
+
+  /** The faults of a short history may have delayed every change of the view. */
+  async #awaitChange(): Promise<void> {
+    const { world } = this
+    const view = (): number =>
+      Math.max(...world.correct().map(({ running }) => running?.context.views.current.view.id ?? 0))
+    await world.scheduler.runUntil(world.scheduler.nowMs + LIVENESS_MS_MAX, () => this.#failed() || view() > 0)
+    world.count('views-begun', view())
   }
 
   /**
@@ -261,6 +291,8 @@ export class History {
 
   #checkLedgers(receipts: readonly Acknowledged[]): void {
     const { world } = this
+    for (const id of this.#denied)
+      if (this.#once.has(id)) world.violate('client', -1, `the SDK reported ${id} as not executed`)
     const check = new LedgerCheck(this.#chain, this.#agreement, world.genesis.parameters.window)
     for (const machine of world.correct()) {
       const { running } = machine

@@ -48,6 +48,8 @@ export interface Machine {
   adversary: Adversary | undefined
   /** Its disk was emptied or is old. It counts as faulty until it has caught up. */
   recovering: boolean
+  /** Its ledger continues above the base of a recovery, so it must halt. */
+  leftBehind: boolean
   /** It stays down permanently. */
   gone: boolean
   /** Why it stopped by itself since its last start. */
@@ -88,6 +90,7 @@ export function newMachine(
     oldDisk: undefined,
     adversary: undefined,
     recovering: false,
+    leftBehind: false,
     gone: false,
     halt: undefined,
   }
@@ -108,11 +111,12 @@ const HALTS_OF_FAILING_DISK = ['wal/broken', 'ledger/write-failed', 'EIO']
 const HALTS_OF_DAMAGED_DISK = ['wal/corrupt', 'ledger/corrupt', 'ledger/state-damaged']
 
 /**
- * Returns whether a replica may stop by itself with this code. Only a damaged disk or Byzantine behaviour is a valid
- * reason.
+ * Returns whether a replica may stop by itself with this code. Only a damaged disk, blocks that were left behind or
+ * Byzantine behaviour are valid reasons.
  */
 export function mayHalt(machine: Machine, code: string): boolean {
   if (machine.byzantine || machine.forgetful) return true
+  if (code === 'replica/left-behind') return machine.leftBehind
   if (HALTS_OF_DAMAGED_DISK.includes(code)) return machine.faulty
   return HALTS_OF_FAILING_DISK.includes(code) && machine.disk.failed
 }

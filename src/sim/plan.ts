@@ -11,6 +11,8 @@ export interface Plan {
   readonly n: number
   /** Number of organizations, if the network is to grow and shrink among them. */
   readonly organizations?: number
+  /** Time between two changes of such a network, ms; some minutes by default. */
+  readonly changePauseMs?: number
   /** Snapshots and pruning, if replicas do not keep everything. */
   readonly snapshots?: { readonly everyBlocks: number; readonly retainBlocks: number }
   /** Network parameters that differ from the defaults. */
@@ -56,8 +58,20 @@ const BUSY_SALT = 0xb7ce
 const RECOVERY_SALT = 0x7320
 const SHORT_ANSWERS_SALT = 0x2f0b
 const UNWRITTEN_SALT = 0x51a7
+const SCENARIO_SALT = 0x3c5d
+
+/** Histories that need a certain network, and that leave no room for other lasting faults. */
+export const SCENARIOS = ['collusion', 'byzantine-change', 'left-behind'] as const
+export type Scenario = (typeof SCENARIOS)[number]
+/** Without options, one seed in twenty has each scenario: 10, 11 and 12, then 30, 31 and 32. */
+const SCENARIO_PERIOD = 20
+const SCENARIO_FIRST = 10
+/** Changes of the view that fit into a history, if each followed its pause at once. */
+const CHANGES = 30
 
 export interface PlanOptions {
+  /** Every history has this scenario. */
+  readonly scenario?: Scenario
   /** Almost no rest between faults. */
   readonly dense?: boolean
   /** Every network of four grows and shrinks. */
@@ -70,7 +84,9 @@ export interface PlanOptions {
 export function makePlan(seed: number, hours: number, options: PlanOptions = {}): Plan {
   const { dense = false, grows = false, strategy } = options
   const random = new Random(seed ^ 0x5eed)
-  const n = networkSize(random)
+  const isPlain = !dense && !grows && strategy === undefined
+  const scenario = options.scenario ?? (isPlain ? SCENARIOS[(seed % SCENARIO_PERIOD) - SCENARIO_FIRST] : undefined)
+  const n = networkSize(random, scenario)
   const link = { ...GOOD_LINK, delayMs: random.pick([1, 2, 5, 20, 60, 150]), jitterMs: random.pick([0, 1, 3, 10]) }
   const rounds: Round[] = []
   const endMs = hours * 3_600_000
@@ -90,7 +106,10 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
     link,
     rounds,
   }
-  const attacked = withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
+  const attacked =
+    scenario === undefined
+      ? withAdversary(plan, new Random(seed ^ 0xb12a), strategy)
+      : withScenario(plan, new Random(seed ^ SCENARIO_SALT), scenario, endMs)
   const full = withFullDisks(attacked, new Random(seed ^ FULL_DISKS_SALT))
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
@@ -181,16 +200,49 @@ function withAdversary({ organizations, ...plan }: Plan, random: Random, strateg
   return { ...plan, ...snapshots, rounds, adversaries: [{ target: random.below(n), strategy: chosen }] }
 }
 
-/** Together with the Byzantine replica, those with a jumping wall clock are less than a quorum. */
-function besideAdversary(faults: readonly Fault[], n: number): readonly Fault[] {
-  const astray = Math.max(1, quorumOf(n).votes - 2)
+function withScenario({ organizations: _, ...plan }: Plan, random: Random, scenario: Scenario, endMs: number): Plan {
+  const { n } = plan
+  const byzantine = scenario === 'collusion' ? 2 : 1
+  const rounds = plan.rounds.map((round) => ({ ...round, faults: besideAdversary(round.faults, n, byzantine) }))
+  // Replica 1 is the first leader of every view.
+  const first = random.chance(0.5) ? 1 : random.below(n)
+  const second = (first + 1 + (random.chance(0.7) ? 0 : random.below(n - 1))) % n
+  switch (scenario) {
+    case 'collusion': {
+      const strategy = random.chance(0.75) ? 'collude' : random.pick(DRAWN_STRATEGIES)
+      return { ...plan, rounds, adversaries: [first, second].map((target) => ({ target, strategy })) }
+    }
+    case 'byzantine-change': {
+      const strategy = random.chance(0.4) ? 'straddle-views' : random.pick(DRAWN_STRATEGIES)
+      const changePauseMs = Math.ceil(endMs / CHANGES)
+      const organizations = random.pick([5, 5, 7])
+      return { ...plan, rounds, organizations, changePauseMs, adversaries: [{ target: first, strategy }] }
+    }
+    case 'left-behind': {
+      const leftBehind = {
+        survivor: first,
+        receipts: random.pick([1, 3, 12]),
+        ...(random.chance(0.75) ? { overlooked: second } : {}),
+        returnsEarly: random.chance(0.5),
+        isPublished: random.chance(0.3),
+      }
+      const recovers = (i: number): boolean => i === 0 || random.chance(0.2)
+      return { ...plan, rounds: rounds.map((round, i) => (recovers(i) ? { ...round, leftBehind } : round)) }
+    }
+  }
+}
+
+/** Together with the Byzantine replicas, those with a jumping wall clock are less than a quorum. */
+function besideAdversary(faults: readonly Fault[], n: number, byzantine = 1): readonly Fault[] {
+  const astray = Math.max(1, quorumOf(n).votes - 1 - byzantine)
   return faults
     .filter(({ kind }) => !LASTING.includes(kind))
     .map((fault) => (fault.kind === 'wall-jump' ? { ...fault, targets: fault.targets.slice(0, astray) } : fault))
 }
 
-function networkSize(random: Random): number {
+function networkSize(random: Random, scenario: Scenario | undefined): number {
   const die = random.below(100)
+  if (scenario !== undefined) return scenario === 'collusion' || (scenario === 'left-behind' && die < 10) ? 7 : 4
   if (die < 78) return 4
   if (die < 82) return 7
   return random.pick([1, 2, 3])

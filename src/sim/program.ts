@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util'
 import { STRATEGIES } from './adversary/strategies.js'
 import { type BatchResult, type Failure, failuresOf, runBatch, summary } from './batch.js'
 import { faultText } from './fault.js'
-import { makePlan, type Plan, type PlanOptions } from './plan.js'
+import { makePlan, type Plan, type PlanOptions, SCENARIOS } from './plan.js'
 import { runPlanted } from './planted/run.js'
 import { runSeed, type SeedRun, shrinkFailure } from './run-seed.js'
 import { planOfTwins, runTwins, TWINS_ROUNDS_MAX } from './twins.js'
@@ -22,6 +22,7 @@ const USAGE = `usage: npm run sim -- --seeds N [--hours H] [--first-seed S] [--j
   --dense         faults with hardly any rest between them
   --grows         every network of four grows to seven and shrinks, again and again
   --strategy NAME every network of four and more has a Byzantine replica of this kind
+  --scenario NAME every history is of this kind: ${SCENARIOS.join(', ')}
   --brief         with --seeds: end at the first failure, and do not explain it
   --planted       plant bugs into the built program, one after the other, and see that each is found
   --only NAME     with --planted: only these bugs, separated by commas
@@ -45,6 +46,7 @@ const OPTIONS = {
   dense: { type: 'boolean', default: false },
   grows: { type: 'boolean', default: false },
   strategy: { type: 'string' },
+  scenario: { type: 'string' },
   planted: { type: 'boolean', default: false },
   only: { type: 'string' },
   twins: { type: 'string' },
@@ -94,10 +96,11 @@ function printPlan(hours: number, of: PlanOptions, { seed, plan }: Failure): voi
 
 /** Explains a failure: prints its transcript and a plan with as few faults as still cause it. */
 async function explain(hours: number, of: PlanOptions, { seed, kind, plan }: Failure): Promise<void> {
-  const { dense, grows, strategy } = of
+  const { dense, grows, strategy, scenario } = of
   const isOwn = JSON.stringify(plan) === JSON.stringify(makePlan(seed, hours, of))
   const flags = [...(dense === true ? ['--dense'] : []), ...(grows === true ? ['--grows'] : [])]
   const options = [...flags, ...(strategy === undefined ? [] : ['--strategy', strategy])]
+  if (scenario !== undefined) options.push('--scenario', scenario)
   const from = isOwn ? options : ['--plan FILE, with the plan below']
   const replay = ['npm run sim -- --seed', seed, '--hours', hours, ...from].join(' ')
   say(`\nseed ${seed} failed: ${kind}; commit ${commit() ?? 'unknown'}; replay: ${replay}`)
@@ -212,8 +215,14 @@ async function runAllTwins(
   return failures.length === 0 ? 0 : 1
 }
 
-function planOptions(values: { dense: boolean; grows: boolean; strategy?: string | undefined }): PlanOptions {
+function planOptions(values: { dense: boolean; grows: boolean; strategy?: string; scenario?: string }): PlanOptions {
   const { dense, grows } = values
+  if (values.scenario !== undefined) {
+    const scenario = SCENARIOS.find((known) => known === values.scenario)
+    if (scenario === undefined) throw new WrongUsage(`--scenario ${values.scenario}: one of ${SCENARIOS.join(', ')}`)
+    if (grows || values.strategy !== undefined) throw new WrongUsage('--scenario chooses the view and the strategy')
+    return { dense, scenario }
+  }
   if (values.strategy === undefined) return { dense, grows }
   const strategy = STRATEGIES.find((known) => known === values.strategy)
   if (strategy === undefined) throw new WrongUsage(`--strategy ${values.strategy}: one of ${STRATEGIES.join(', ')}`)

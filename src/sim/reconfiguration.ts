@@ -46,12 +46,15 @@ export class Reconfiguration {
   readonly #workload: Workload
   /** Organizations with a replica, by the machine that runs it. */
   readonly #members = new Map<number, Machine>()
+  readonly #pauseMs: SimMs | undefined
   #joiners = 0
   #stopped = false
   /** Views that took effect because of these changes. */
   changes = 0
 
-  constructor(world: World, random: Random, workload: Workload) {
+  /** @param pauseMs time between two changes; some minutes by default */
+  constructor(world: World, random: Random, workload: Workload, pauseMs?: SimMs) {
+    this.#pauseMs = pauseMs
     this.#world = world
     this.#random = random
     this.#workload = workload
@@ -68,7 +71,7 @@ export class Reconfiguration {
   }
 
   #later(): void {
-    const pauseMs = PAUSE_MS_MIN + this.#random.below(PAUSE_MS_SPREAD)
+    const pauseMs = this.#pauseMs ?? PAUSE_MS_MIN + this.#random.below(PAUSE_MS_SPREAD)
     this.#world.scheduler.after(pauseMs, () => this.#change())
   }
 
@@ -119,7 +122,8 @@ export class Reconfiguration {
     this.#propose(organization, [{ kind: 'remove', replica: machine.id }], ({ proposal }, untilMs) => {
       this.#vote(proposal, untilMs, () => {
         this.#members.delete(organization)
-        this.#retire(machine)
+        if (machine.adversary === undefined) this.#retire(machine)
+        else this.#world.count('adversaries-removed')
       })
     })
   }

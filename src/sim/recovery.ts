@@ -20,15 +20,21 @@ const LOST_MS = 5_000
  */
 export async function loseQuorum(world: World, lost: readonly Machine[]): Promise<void> {
   const { scheduler } = world
-  await scheduler.runUntil(scheduler.nowMs + IDLE_MS_MAX, () => isIdle(world))
+  await scheduler.runUntil(scheduler.nowMs + IDLE_MS_MAX, () => isIdle(world.machines))
   const survivor = world.machines.find((machine) => !lost.includes(machine))
-  if (!isIdle(world) || survivor?.running === undefined) return
-  const { address, running } = survivor
+  if (!isIdle(world.machines) || survivor?.running === undefined) return
+  const { running } = survivor
   for (const machine of lost) {
     world.loseDisk(machine)
     world.start(machine)
   }
   await scheduler.runUntil(scheduler.nowMs + LOST_MS)
+  recoverAt(world, survivor, running)
+}
+
+/** Signs a statement whose base is the tip of a survivor, which stores it and restarts. */
+export function recoverAt(world: World, survivor: Machine, running: Running): RecoveryLink {
+  const { address } = survivor
   const link = signedRecovery(world, running)
   world.note(address, 'operator', `recovers at height ${link.sealed.header.height}`)
   running.process.run(() => {
@@ -41,10 +47,11 @@ export async function loseQuorum(world: World, lost: readonly Machine[]): Promis
     )
   })
   world.count('recoveries')
+  return link
 }
 
 /** Returns whether all replicas vote, are level, and have no open instance. */
-function isIdle({ machines }: World): boolean {
+export function isIdle(machines: readonly Machine[]): boolean {
   const heights = new Set<number>()
   for (const { faulty, running } of machines) {
     const status = running?.replica.status()

@@ -69,6 +69,11 @@ export class Scheduler {
     }
   }
 
+  /** Resolves after a delay, while something else advances the time. */
+  pause(delayMs: number): Promise<void> {
+    return new Promise((resolve) => this.after(delayMs, resolve))
+  }
+
   /** Runs an event in this instant, after those already waiting for it. */
   soon(run: () => void): void {
     this.#soon.push(run)

@@ -14,6 +14,8 @@ export type ViolationKind =
   | 'executed-twice'
   /** A client has a final receipt that a correct replica lacks. */
   | 'acknowledged-lost'
+  /** The SDK told its program something wrong, or failed without a reason. */
+  | 'client'
   /** Progress did not resume after a heal. */
   | 'stuck'
   /** In a stable network, a transaction that a correct replica accepted did not become final in time. */

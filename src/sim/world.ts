@@ -297,6 +297,7 @@ export class World {
     machine.database.clear()
     machine.disk.clear()
     machine.startsOnDisk = -1
+    machine.leftBehind = false
     machine.faulty = true
     machine.recovering = !machine.byzantine
   }

@@ -63,14 +63,13 @@ describe('a Byzantine replica', () => {
   it('occurs in some plans, within the fault limit and never together with permanent failures', () => {
     const strategies = new Set<string>()
     for (let seed = 1; seed <= 1_000; seed++) {
-      const { n, organizations, adversaries = [], rounds } = makePlan(seed, 0.5)
+      const { n, adversaries = [], rounds } = makePlan(seed, 0.5)
       for (const { strategy } of adversaries) strategies.add(strategy)
       if (adversaries.length === 0) continue
       expect(adversaries.length).toBeLessThanOrEqual(Math.floor((n - 1) / 3))
-      expect(organizations).toBeUndefined()
       const kinds = rounds.flatMap(({ faults }) => faults.map(({ kind }) => kind))
       expect(kinds.filter((kind) => LASTING.includes(kind))).toEqual([])
     }
-    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES].sort())
+    expect([...strategies].sort()).toEqual([...DRAWN_STRATEGIES, 'collude', 'straddle-views'].sort())
   })
 })

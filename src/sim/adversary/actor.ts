@@ -1,6 +1,7 @@
 import type { Random } from '../../base/random.js'
 import type { Frame } from '../../codec/frame.js'
 import type { CodecContext } from '../../codec/transaction.js'
+import type { ViewSchedule } from '../../replica/index.js'
 import type { Certificate, Message, ReplicaId, Signed, TimeMs, ViewId } from '../../types/index.js'
 
 /** The data available to a Byzantine replica. */
@@ -15,6 +16,11 @@ export interface Tools {
   /** Signs a message and encodes it as a frame. @param proofs certificates beside a STOPDATA */
   readonly sign: (message: Message, view: ViewId, proofs?: readonly Certificate[]) => Uint8Array
   readonly signWith: (statement: Uint8Array) => Uint8Array
+  /** Sends a consensus frame of its own accord. */
+  readonly send: (to: ReplicaId, frame: Uint8Array) => void
+  readonly after: (delayMs: number, run: () => void) => void
+  /** Returns the views that its replica knows, while it runs in the simulator. */
+  readonly views: () => ViewSchedule | undefined
   /** Counts one action of the strategy. */
   readonly acted: () => void
   readonly count: (name: string) => void

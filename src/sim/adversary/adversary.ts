@@ -2,17 +2,22 @@ import { Random } from '../../base/random.js'
 import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
 import { decodeFrame, encodeFrame, type Frame } from '../../codec/frame.js'
 import type { CodecContext } from '../../codec/transaction.js'
-import type { Clock, FrameHandler, Signer, TrafficClass, Transport } from '../../ports.js'
+import type { Clock, FrameHandler, KeyRing, Signer, TrafficClass, Transport } from '../../ports.js'
+import type { ViewSchedule } from '../../replica/index.js'
 import type { Certificate, Message, ReplicaId, Signed, ViewId } from '../../types/index.js'
-import type { Actor, MakeActor } from './actor.js'
+import type { Actor, Tools } from './actor.js'
+import { Coalition } from './coalition.js'
 import { flood, laneToLeaderAlone, padStopData } from './costing.js'
 import { dripSnapshot, pacedLeader, replay, silent, slow, slowLeader, voteTwice, withhold } from './delaying.js'
 import { forgeSync, lieInStopData, staleCertificates } from './electing.js'
 import { censorLane, emptyLeader, equivocate, equivocateToOne, oversizeProposal } from './leading.js'
 import { mutate } from './mutating.js'
+import { straddleViews } from './straddling.js'
 import type { Strategy } from './strategies.js'
 
-const ACTORS: Readonly<Record<Strategy, MakeActor>> = {
+const ACTORS: Readonly<Record<Strategy, (tools: Tools, coalition: Coalition) => Actor>> = {
+  collude: (tools, coalition) => coalition.join(tools),
+  'straddle-views': straddleViews,
   mutate,
   equivocate,
   'equivocate-to-one': equivocateToOne,
@@ -43,7 +48,13 @@ export interface AdversaryOptions {
   readonly self: ReplicaId
   /** Keys of all replicas. */
   readonly members: readonly ReplicaId[]
+  /** Its key in the first view. */
   readonly signer: Signer
+  /** Needed if the view changes. */
+  readonly views?: () => ViewSchedule | undefined
+  readonly keys?: Pick<KeyRing, 'signer'>
+  /** Those with which it colludes; nobody by default. */
+  readonly coalition?: Coalition
   readonly codec: CodecContext
   readonly count: (name: string) => void
 }
@@ -57,28 +68,45 @@ export class Adversary {
   readonly strategy: Strategy
   readonly #options: AdversaryOptions
   readonly #actor: Actor
+  /** Its keys by view, also those that its replica has erased. */
+  readonly #signers = new Map<ViewId, Signer>()
+  #life: { readonly transport: Transport; readonly clock: Pick<Clock, 'after'> } | undefined
 
   constructor(options: AdversaryOptions) {
-    const { strategy, seed, self, members, signer, codec, count } = options
+    const {
+      strategy,
+      seed,
+      self,
+      members,
+      codec,
+      count,
+      views = () => undefined,
+      coalition = new Coalition(),
+    } = options
     this.#options = options
     this.strategy = strategy
     const random = new Random(seed)
     const others = members.filter((id) => id !== self)
-    this.#actor = ACTORS[strategy]({
+    const tools: Tools = {
       random,
       self,
       members,
       victim: others.length === 0 ? self : random.pick(others),
       codec,
       sign: (message, view, proofs) => this.#sign(message, view, proofs),
-      signWith: (statement) => signer.sign(statement),
+      signWith: (statement) => this.#signer(views()?.current.view.id ?? 0).sign(statement),
+      send: (to, frame) => this.#life?.transport.send(to, 'consensus', frame),
+      after: (delayMs, run) => this.#life?.clock.after(delayMs, run),
+      views,
       acted: () => count(`adversary.${strategy}`),
       count,
-    })
+    }
+    this.#actor = ACTORS[strategy](tools, coalition)
   }
 
   /** Returns the transport for one life of the machine's process. */
   wrap(transport: Transport, clock: Pick<Clock, 'after' | 'nowMs'>): Transport {
+    this.#life = { transport, clock }
     return {
       start: (handler) => transport.start(this.#listen(transport, handler)),
       setPeers: (peers) => transport.setPeers(peers),
@@ -99,7 +127,9 @@ export class Adversary {
       const frame = decodeFrame(this.#options.codec.sha256, bytes)
       const said = frame === undefined ? [] : heard(frame, bytes)
       for (const one of said) {
-        for (const to of this.#options.members) if (to !== this.#options.self) transport.send(to, 'consensus', one)
+        const { members, self, views } = this.#options
+        for (const to of views?.()?.current.members.keys() ?? members)
+          if (to !== self) transport.send(to, 'consensus', one)
       }
       return handler(from, traffic, bytes)
     }
@@ -131,10 +161,20 @@ export class Adversary {
     return signed?.sender === this.#options.self ? signed : undefined
   }
 
+  /** Returns its key in a view, or else its last one before. */
+  #signer(view: ViewId): Signer {
+    const { keys, self, signer, views } = this.#options
+    if (view <= 0) return signer
+    const publicKey = views?.()?.byId(view)?.members.get(self)?.info.consensusKey
+    const held = publicKey === undefined ? undefined : keys?.signer(publicKey)
+    if (held !== undefined) this.#signers.set(view, held)
+    return this.#signers.get(view) ?? this.#signer(view - 1)
+  }
+
   #sign(message: Message, view: ViewId, proofs: readonly Certificate[] = []): Uint8Array {
-    const { codec, signer, self } = this.#options
+    const { codec, self } = this.#options
     const body = encodeMessageBody(message)
-    const signature = signer.sign(messageStatement(codec, view, message, body))
+    const signature = this.#signer(view).sign(messageStatement(codec, view, message, body))
     return encodeFrame({ kind: 'envelope', bytes: encodeEnvelope(message.kind, self, view, body, signature, proofs) })
   }
 }

@@ -5,6 +5,7 @@ import type { Machine } from '../machine.js'
 import type { Address } from '../network.js'
 import type { World } from '../world.js'
 import { Adversary } from './adversary.js'
+import type { Coalition } from './coalition.js'
 import type { Strategy } from './strategies.js'
 
 /** Time between two losses of memory, ms. */
@@ -12,7 +13,7 @@ const AMNESIA_MS_MIN = 5_000
 const AMNESIA_MS_SPREAD = 40_000
 
 /** Makes a stopped machine Byzantine. It is one of the f that may fail. */
-export function corrupt(world: World, target: Address, strategy: Strategy, seed: number): void {
+export function corrupt(world: World, target: Address, strategy: Strategy, seed: number, coalition: Coalition): void {
   const { crypto, genesis } = world
   const machine = world.machine(target)
   const { sha256 } = crypto.suite
@@ -23,6 +24,9 @@ export function corrupt(world: World, target: Address, strategy: Strategy, seed:
     self: machine.id,
     members: genesis.replicas.map(({ id }) => id),
     signer: crypto.ed25519(replicaKeyName(machine.id)),
+    views: () => machine.running?.context.views,
+    keys: machine.keys,
+    coalition,
     codec: { networkId: networkIdOf(sha256, genesis), sha256 },
     count: (name) => world.count(name),
   })

@@ -45,6 +45,10 @@ export const DRAWN_STRATEGIES = [
 /** All strategies. The last ones run only when named. */
 export const STRATEGIES = [
   ...DRAWN_STRATEGIES,
+  /** Acts together with all others of this strategy, to replace a value that is decided (rules R4 to R7). */
+  'collude',
+  /** Proposes and votes in views that have ended or not begun, and never erases a key (rules V1 and V3). */
+  'straddle-views',
   /** As leader, sends each proposal just before its lateness would count (rule L4). */
   'paced-leader',
   /** Sends its batches only to the leader, and answers no fetch for them (rule L5). */

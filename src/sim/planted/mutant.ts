@@ -8,8 +8,8 @@ export interface Mutant extends Edit {
   readonly rule: string
   /** Description of the bug. */
   readonly about: string
-  /** Plans that reveal it: with changes of the view, or with a certain Byzantine replica. */
-  readonly plans?: Pick<PlanOptions, 'grows' | 'strategy'>
+  /** Plans that reveal it: with changes of the view, a certain Byzantine replica, or a scenario. */
+  readonly plans?: Pick<PlanOptions, 'grows' | 'strategy' | 'scenario'>
   /** First seed to try; 1 by default. */
   readonly firstSeed?: number
   /** File under test/ that must fail. Without it, the simulator must find the bug. */

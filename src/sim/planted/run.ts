@@ -155,10 +155,11 @@ export function placeOf(
   throw new EtalonError('sim/stale-mutant', `${mutant.name}: it fits ${places.length} places in ${mutant.in}, not one`)
 }
 
-function simulate(root: string, firstSeed: number, seeds: number, { grows = false, strategy }: Plans = {}) {
+function simulate(root: string, firstSeed: number, seeds: number, { grows = false, strategy, scenario }: Plans = {}) {
   const args = ['--seeds', seeds, '--first-seed', firstSeed, '--hours', HOURS, '--dense', '--brief', '--json']
   if (grows) args.push('--grows')
   if (strategy !== undefined) args.push('--strategy', strategy)
+  if (scenario !== undefined) args.push('--scenario', scenario)
   return resultOf<BatchResult>(root, ['dist/src/sim/main.js', ...args.map(String)])
 }
 

@@ -434,4 +434,35 @@ export const SIMULATED: readonly Mutant[] = [
     replace: 'false',
     plans: { strategy: 'pad-stop-data' },
   },
+  {
+    name: 'sync-of-a-majority',
+    rule: 'R6',
+    about: 'A SYNC needs the STOPDATA of a majority only, which is safe against one Byzantine replica.',
+    in: 'quorumOf',
+    find: 'n - f',
+    replace: 'Math.floor(n / 2) + 1',
+    plans: { scenario: 'collusion' },
+  },
+  {
+    name: 'early-messages-trusted',
+    rule: 'V3',
+    about: 'The signatures of messages that arrived before their view began are never verified.',
+    in: 'PeerFrames.replayEarly',
+    find: 'this.#onEnvelope($FROM, $CARRIED)',
+    replace: `{
+      const message = $CARRIED.signed, { view, members } = this.#context.views.current
+      if (message.view === view.id && members.has(message.sender) && this.#wants($FROM, message))
+        this.#feed({ kind: 'message', message })
+    }`,
+    plans: { scenario: 'byzantine-change' },
+  },
+  {
+    name: 'cache-outlives-recovery',
+    rule: 'T3',
+    about: 'A client believes a certificate that it has verified once, even after a recovery left it behind.',
+    in: 'LightClient.#certificateProblem',
+    find: 'this.#unknown($CERTIFICATE)',
+    replace: 'this.#checked.has($CERTIFICATE.header) ? undefined : this.#unknown($CERTIFICATE)',
+    plans: { scenario: 'left-behind' },
+  },
 ]

@@ -7,13 +7,13 @@ import {
   OutcomeUnknownError,
 } from '../../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../../../src/contracts/index.js'
+import { type SimAnswer, type SimRequest, simApi } from '../../../src/sim/api.js'
 import { memberKeyName, organizationName } from '../../../src/sim/genesis.js'
 import type { Machine, Running } from '../../../src/sim/machine.js'
 import { GOOD_LINK } from '../../../src/sim/network.js'
 import { EPOCH_MS } from '../../../src/sim/process.js'
 import { TransactionMaker } from '../../../src/sim/transactions.js'
 import { World } from '../../../src/sim/world.js'
-import { type SimAnswer, type SimRequest, simApi } from './api.js'
 import { lying } from './liar.js'
 
 const FAULTY_MS = 100_000

@@ -1,6 +1,6 @@
 import type { Random } from '../../../src/base/random.js'
+import { refusal, type SimAnswer, type SimRequest } from '../../../src/sim/api.js'
 import type { Scheduler } from '../../../src/sim/scheduler.js'
-import { refusal, type SimAnswer, type SimRequest } from './api.js'
 
 const REFUSALS = [
   'transaction/expired',

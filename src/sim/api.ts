@@ -1,10 +1,10 @@
 import type { FastifyInstance } from 'fastify'
-import type { RouteModules } from '../../../src/api/modules.js'
-import { ProblemError, reportedProblem } from '../../../src/api/problems.js'
-import { readRoutes } from '../../../src/api/reads.js'
-import { transactionRoutes } from '../../../src/api/transactions.js'
-import type { Runtime } from '../../../src/contracts/index.js'
-import type { Running } from '../../../src/sim/machine.js'
+import type { RouteModules } from '../api/modules.js'
+import { ProblemError, reportedProblem } from '../api/problems.js'
+import { readRoutes } from '../api/reads.js'
+import { transactionRoutes } from '../api/transactions.js'
+import type { Runtime } from '../contracts/index.js'
+import type { Running } from './machine.js'
 
 export interface SimRequest {
   readonly method: string

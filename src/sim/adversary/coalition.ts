@@ -1,0 +1,138 @@
+import { makeValue } from '../../codec/block.js'
+import { decodeEnvelope } from '../../codec/consensus.js'
+import { decodeFrame, type Frame } from '../../codec/frame.js'
+import { neededProofs } from '../../consensus/regency-choice.js'
+import type { Accept, Message, Propose, Regency, ReplicaId, Signed, StopData, Sync, TimeMs } from '../../types/index.js'
+import { quorumOf } from '../../types/quorum.js'
+import type { Actor, Tools } from './actor.js'
+
+/** Above the start counter of any machine, so that the STOPs of the coalition are the ones that count (rule R2). */
+const START = 1_000_000
+/** Time for which a leader waits for more STOPDATA to choose from, ms. */
+const CHOOSE_MS = 100
+
+/** What the coalition has agreed on for a regency that one of its members leads. */
+interface Plot {
+  readonly leader: Tools
+  /** Just enough correct replicas for a quorum with the coalition. The others receive other values. */
+  readonly favoured: readonly ReplicaId[]
+  /** Those that receive its ACCEPTs: none, one, or all of the favoured. */
+  readonly told: readonly ReplicaId[]
+  readonly stopData: Map<ReplicaId, Signed<StopData>>
+  readonly accepted: Set<string>
+  hasSync: boolean
+}
+
+/**
+ * Byzantine replicas of a fixed view that share their keys and all that they hear. Under a correct leader, they never
+ * vote and always request the next one. As leader, one of them has a value decided that few replicas know of, and
+ * resigns. The next one builds the valid SYNC with the fewest locks, and proposes another value.
+ */
+export class Coalition {
+  readonly #members = new Map<ReplicaId, Tools>()
+  readonly #plots = new Map<Regency, Plot>()
+  #stops = 0
+
+  join(tools: Tools): Actor {
+    this.#members.set(tools.self, tools)
+    return {
+      own: ({ message }, to, _, nowMs) => this.#instead(tools, message, to, nowMs),
+      other: (frame, _, bytes) =>
+        frame?.kind === 'status' ? [bytes, this.#stop(tools, frame.status.regency + 1, 'unserved')] : [bytes],
+      heard: (frame) => {
+        const signed = signedIn(tools, frame)
+        if (signed !== undefined && !this.#members.has(signed.sender)) this.#hear(tools, signed)
+        return []
+      },
+    }
+  }
+
+  #plot({ members, random }: Tools, regency: Regency): Plot | undefined {
+    const leader = this.#members.get(members[regency % members.length] ?? -1)
+    if (leader === undefined || this.#plots.has(regency)) return this.#plots.get(regency)
+    const favoured = members.filter((id) => !this.#members.has(id))
+    while (favoured.length + this.#members.size > quorumOf(members.length).votes)
+      favoured.splice(random.below(favoured.length), 1)
+    const told = favoured.slice(0, random.pick([0, 0, 1, favoured.length]))
+    const plot: Plot = { leader, favoured, told, stopData: new Map(), accepted: new Set(), hasSync: false }
+    this.#plots.set(regency, plot)
+    return plot
+  }
+
+  #instead(tools: Tools, message: Message, to: ReplicaId, nowMs: TimeMs): readonly Uint8Array[] {
+    tools.acted()
+    if (message.kind === 'stop-data') return [tools.sign({ ...message, base: NO_BASE, locks: [] }, 0)]
+    const plot = this.#plot(tools, message.regency)
+    if (plot === undefined) return []
+    if (message.kind === 'propose') return plot.hasSync ? [] : this.#propose(plot, message, to)
+    if (message.kind === 'sync' && !plot.hasSync) {
+      plot.hasSync = true
+      tools.after(CHOOSE_MS, () => this.#sync(plot, message, nowMs))
+    }
+    return []
+  }
+
+  #propose({ leader, favoured }: Plot, propose: Propose, to: ReplicaId): readonly Uint8Array[] {
+    const { height, regency, value: first } = propose
+    const value = favoured.includes(to) ? first : makeValue(leader.codec.sha256, first.timestampMs + 1, first.batches)
+    const writes = this.#signAll({ kind: 'write', height, regency, digest: value.digest })
+    return [leader.sign({ ...propose, value }, 0), ...writes]
+  }
+
+  #sync(plot: Plot, sync: Sync, nowMs: TimeMs): void {
+    const { leader } = plot
+    const { regency } = sync
+    const empty = this.#signAll({ kind: 'stop-data', regency, base: NO_BASE, locks: [] }).map(
+      (bytes) => signedIn(leader, decodeFrame(leader.codec.sha256, bytes)) as Signed<StopData>,
+    )
+    const heard = [...plot.stopData.values()].sort((a, b) => reachOf(a.message) - reachOf(b.message))
+    const stopData = [...empty, ...heard].slice(0, sync.stopData.length).sort((a, b) => a.sender - b.sender)
+    const claims = stopData.map(({ message }) => message)
+    const known = heard.flatMap(({ proofs = [] }) => proofs)
+    const chosen = leader.sign({ ...sync, stopData, proofs: neededProofs(claims, known, 1) }, 0)
+    const base = Math.max(...claims.map((claim) => claim.base.height))
+    const value = makeValue(leader.codec.sha256, nowMs, [])
+    leader.count('coalition.syncs')
+    for (const to of leader.members) {
+      leader.send(to, chosen)
+      // It also tries the heights that its SYNC binds.
+      for (let height = base + 1; height <= Math.max(...claims.map(reachOf)) + 1; height++)
+        for (const bytes of this.#propose(plot, { kind: 'propose', height, regency, value }, to)) leader.send(to, bytes)
+    }
+  }
+
+  #hear(tools: Tools, signed: Signed): void {
+    const { message, sender } = signed
+    const plot = this.#plot(tools, message.regency)
+    if (message.kind === 'stop-data') plot?.stopData.set(sender, { ...signed, message })
+    if (message.kind === 'accept' && plot !== undefined) this.#accept(plot, message)
+  }
+
+  #accept({ leader, favoured, told, accepted }: Plot, accept: Accept): void {
+    if (accepted.has(accept.header)) return
+    accepted.add(accept.header)
+    // A frame to itself reaches no replica, but the checks count it: the coalition can show the certificate at any time.
+    for (const bytes of this.#signAll(accept)) for (const to of [leader.self, ...told]) leader.send(to, bytes)
+    if (told.length === favoured.length) return
+    leader.count('coalition.hidden-votes')
+    const resignation = this.#stop(leader, accept.regency + 1, 'resign')
+    for (const to of leader.members) leader.send(to, resignation)
+  }
+
+  #stop({ sign }: Tools, regency: Regency, reason: 'unserved' | 'resign'): Uint8Array {
+    this.#stops += 1
+    return sign({ kind: 'stop', regency, reason, start: START, number: this.#stops }, 0)
+  }
+
+  #signAll(message: Message): readonly Uint8Array[] {
+    return [...this.#members.values()].map(({ sign }) => sign(message, 0))
+  }
+}
+
+/** The height below the first view, which needs no proof (rule R4). */
+const NO_BASE = { height: 0, regency: 0, digest: '00'.repeat(32), header: '00'.repeat(32) }
+
+const reachOf = ({ base, locks }: StopData): number => locks.at(-1)?.height ?? base.height
+
+const signedIn = ({ codec }: Tools, frame: Frame | undefined): Signed | undefined =>
+  frame?.kind === 'envelope' ? decodeEnvelope(codec, frame.bytes)?.signed : undefined

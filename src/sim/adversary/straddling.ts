@@ -1,0 +1,46 @@
+import { makeValue } from '../../codec/block.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
+import { encodeFrame } from '../../codec/frame.js'
+import type { Message, ScheduledView, TimeMs } from '../../types/index.js'
+import type { MakeActor, Tools } from './actor.js'
+import { randomDigest } from './mutate.js'
+
+/** Attacks the border between two views from both sides (rules V1 and V3). */
+export const straddleViews: MakeActor = (tools) => {
+  const { acted, codec, self, sign, victim, views } = tools
+  const attacked = new Set<string>()
+  return {
+    own: ({ message, view }, to, bytes, nowMs) => {
+      acted()
+      const next = views()?.byId(view + 1)
+      if (next === undefined) return view === 0 ? [bytes] : [sign(message, view - 1), bytes]
+      // The replicas are to enter the next view at different times.
+      const usual = message.kind === 'accept' && to !== victim ? [] : [bytes]
+      if (attacked.has(`${view} ${to}`)) return usual
+      attacked.add(`${view} ${to}`)
+      return [...usual, ...atBorder(tools, next, message.regency, nowMs + to)]
+    },
+    // After its removal, it continues to vote with its last key.
+    heard: (frame) => {
+      if (frame.kind !== 'envelope' || views()?.current.members.has(self) !== false) return []
+      const signed = decodeEnvelope(codec, frame.bytes)?.signed
+      return signed?.sender === victim && 'digest' in signed.message ? [sign(signed.message, signed.view)] : []
+    },
+  }
+}
+
+/** Returns a value and votes for the first height of the next view: in both views, and in the names of all others. */
+function atBorder(tools: Tools, { view, from: height }: ScheduledView, regency: number, timeMs: TimeMs): Uint8Array[] {
+  const { codec, count, random, self, sign, signWith } = tools
+  count('view-borders-attacked')
+  const value = makeValue(codec.sha256, timeMs, [])
+  const vote = { height, regency: 1, digest: value.digest }
+  const accept: Message = { kind: 'accept', ...vote, header: randomDigest(random) }
+  const messages: Message[] = [{ kind: 'propose', height, regency: 1, value }, { kind: 'write', ...vote }, accept]
+  const body = encodeMessageBody(accept)
+  const signature = signWith(messageStatement(codec, view.id, accept, body))
+  const forged = view.replicas
+    .filter(({ id }) => id !== self)
+    .map(({ id }) => encodeFrame({ kind: 'envelope', bytes: encodeEnvelope('accept', id, view.id, body, signature) }))
+  return [...messages.flatMap((one) => [sign({ ...one, regency }, view.id - 1), sign(one, view.id)]), ...forged]
+}
