@@ -9,7 +9,9 @@ import { chunkKey, heightKey, keyText, spaceRange } from './keyspaces.js'
 import { readRow } from './rows.js'
 import { foldChunks, openChunk } from './snapshot-tree.js'
 import { clearSynced, SYNCED } from './storage.js'
-import type { Turns } from './turns.js'
+
+/** Runs a write in its turn. If it fails, the ledger writes nothing more. */
+type Write = (task: () => Promise<void>) => Promise<void>
 
 export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex(slot)}`
 
@@ -20,10 +22,10 @@ export const chunkName = ({ path, slot }: ChunkRoot): string => `${path}:${toHex
 export class FetchedSnapshot implements SnapshotStaging {
   readonly #database: Database
   readonly #sha256: CryptoSuite['sha256']
-  readonly #turns: Turns
+  readonly #write: Write
 
-  constructor(database: Database, sha256: CryptoSuite['sha256'], turns: Turns) {
-    this.#turns = turns
+  constructor(database: Database, sha256: CryptoSuite['sha256'], write: Write) {
+    this.#write = write
     this.#database = database
     this.#sha256 = sha256
   }
@@ -35,7 +37,7 @@ export class FetchedSnapshot implements SnapshotStaging {
 
   async missing(chunks: readonly ChunkRoot[]): Promise<readonly ChunkRoot[]> {
     const wanted = new Map(chunks.map((root) => [chunkName(root), root]))
-    await this.#turns.write(async () => {
+    await this.#write(async () => {
       const stale = this.#database.batch()
       for await (const key of this.#database.keys(spaceRange('chunk'))) {
         if (!wanted.delete(keyText(key))) stale.del(key)
@@ -58,7 +60,7 @@ export class FetchedSnapshot implements SnapshotStaging {
   async #put(key: Buffer, payload: Uint8Array): Promise<void> {
     const batch = this.#database.batch()
     putRow(batch, key, payload)
-    await this.#turns.write(() => batch.write(SYNCED))
+    await this.#write(() => batch.write(SYNCED))
   }
 
   block(height: Height): Uint8Array | undefined {
@@ -66,7 +68,7 @@ export class FetchedSnapshot implements SnapshotStaging {
   }
 
   async clear(): Promise<void> {
-    await this.#turns.write(() => clearFetched(this.#database))
+    await this.#write(() => clearFetched(this.#database))
   }
 }
 

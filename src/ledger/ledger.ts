@@ -103,7 +103,7 @@ export class LevelLedger implements Ledger {
     this.#sha256 = sha256
     this.#journal = new LiveJournal(database, start.journal, start.journalSizes)
     this.#blocks = new BlockStore(databases, sha256, () => this.#reader)
-    this.staging = new FetchedSnapshot(database, sha256, this.#turns)
+    this.staging = new FetchedSnapshot(database, sha256, (task) => this.#inTurn(() => this.#written(task())))
     this.#recoveries = readRecoveries(database, sha256)
     this.#recovered = recoveredHeights(sha256, this.#recoveries)
     this.#scrubber = new Scrubber(databases, sha256, {

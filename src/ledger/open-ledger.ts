@@ -49,7 +49,7 @@ export type LedgerOptions = LedgerLocation & {
 /**
  * Opens a ledger, or creates it with its genesis, and checks its newest blocks.
  * @throws EtalonError `ledger/locked`, `ledger/unavailable`, `ledger/format`, `ledger/other-network`,
- *   `ledger/other-genesis`, `ledger/corrupt`, `release/old-protocol`
+ *   `ledger/other-genesis`, `ledger/corrupt`, `ledger/write-failed`, `release/old-protocol`
  */
 export async function openLedger(options: LedgerOptions): Promise<LevelLedger> {
   if ('path' in options) await refuseOlderFolder(options.path)
@@ -94,7 +94,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   if (format === undefined) {
     if (marked !== undefined)
       throw corrupt('its folder holds the ledger of a network, but LevelDB finds no data in it.')
-    await createGenesis(databases, options)
+    await writing(createGenesis(databases, options))
   } else {
     for (const found of [format.networkId, marked ?? networkId])
       if (found !== networkId) throw otherNetwork(found, networkId)
@@ -104,7 +104,7 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const interrupted = interruptedAdoption(database, sha256)
   if (interrupted !== undefined) {
     logger?.warn({ height: interrupted.manifest.sealed.header.height }, 'finishing the adoption of a snapshot')
-    await adoptSnapshot(databases, sha256, interrupted, indexSizes)
+    await writing(adoptSnapshot(databases, sha256, interrupted, indexSizes))
   }
   const blocks = new BlockStore(databases, sha256)
   const first = blocks.header(0)
@@ -122,12 +122,22 @@ async function openIn(databases: Databases, storage: Storage, options: LedgerOpt
   const journal = PageJournal.read(database)
   checkStateRoot(database, journal, sha256, tip)
   // A crash may have interrupted their removal.
-  await blocks.contents.clearBelow(oldest.block)
+  await writing(blocks.contents.clearBelow(oldest.block))
   const { height } = tip.header
   logger?.info({ height, hash: tip.hash }, format ? 'ledger opened' : 'ledger created')
   const cache = treeCacheBytesMax === undefined ? {} : { treeCacheBytesMax }
   const sync = options.sync ?? true
   return new LevelLedger({ tip, oldest, sync, indexSizes, journal, journalSizes, ...cache }, { databases, sha256 })
+}
+
+/** A write that the disk refuses is no damage, and the operator must not be told to replace the ledger. */
+async function writing(write: Promise<void>): Promise<void> {
+  try {
+    await write
+  } catch (cause) {
+    if (!(cause instanceof Error && cause.message.startsWith('IO error: '))) throw cause
+    throw new EtalonError('ledger/write-failed', `The ledger could not be written: ${String(cause)}.`, { cause })
+  }
 }
 
 const otherNetwork = (found: Digest, networkId: Digest): EtalonError =>

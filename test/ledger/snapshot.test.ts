@@ -232,6 +232,45 @@ describe('an adopted snapshot', () => {
   })
 })
 
+describe('a write that the disk refuses', () => {
+  const FAILED = { code: 'ledger/write-failed' }
+  const failingOnce = (database: Database): Database => {
+    let writes = 0
+    return watched(database, () => {
+      if (++writes === 1) throw new Error('IO error: 000003.log: No space left on device')
+    })
+  }
+
+  it.each<[string, (ledger: LevelLedger) => Promise<unknown>]>([
+    ['storing', ({ staging }) => staging.putBlock(2, utf8('block'))],
+    ['sorting out', ({ staging }) => staging.missing([])],
+    ['removing', ({ staging }) => staging.clear()],
+  ])('is the last one, if it was for %s fetched parts', async (_, write) => {
+    const database = memoryDatabase()
+    await (await openWith({ database })).staging.putBlock(1, utf8('block'))
+    const ledger = await openWith({ database: failingOnce(database) })
+    await expect(write(ledger)).rejects.toMatchObject(FAILED)
+    await expect(write(ledger)).rejects.toMatchObject(FAILED)
+    await expect(appendBlocks(ledger, 1)).rejects.toMatchObject(FAILED)
+  })
+
+  it('is no damage while the opening creates a ledger, or finishes an adoption or pruning', async () => {
+    const database = memoryDatabase()
+    const reopen = async (): Promise<LevelLedger> => {
+      await expect(openWith({ database: failingOnce(database) })).rejects.toMatchObject(FAILED)
+      return openWith({ database })
+    }
+    const crashing = (): Promise<LevelLedger> => openWith({ database: crashingAfter(database, 1) })
+    const peer = await openWith({ database: memoryDatabase() })
+    await appendBlocks(peer, 3)
+    const manifest = await fetch(peer, await reopen(), 1)
+    await expect((await crashing()).adopt(manifest, 1)).rejects.toThrow('crash')
+    expect((await reopen()).tip().header.height).toBe(3)
+    await expect((await crashing()).prune(2)).rejects.toThrow('crash')
+    expect((await reopen()).oldest()).toBe(2)
+  })
+})
+
 async function copyOf(database: Database): Promise<Database> {
   await database.open()
   const copy = memoryDatabase()
