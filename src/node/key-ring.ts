@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto'
 import { toHex } from '../base/bytes.js'
+import { EtalonError } from '../base/errors.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
 import type { KeyRing, Signer } from '../ports.js'
 import { type ReplicaKeys, replaceReplicaKeys } from './keystore.js'
@@ -40,8 +41,7 @@ export class FileKeyRing implements KeyRing {
     const last = this.#keys.findLast(({ publicKey }) => !this.#unused.includes(publicKey))
     if (last !== undefined && !this.#named.has(last.publicKey) && !isSpent(last.publicKey)) return last.publicKey
     const made = held(randomBytes(32))
-    this.#keys = [...this.#keys, made]
-    this.#write()
+    this.#store([...this.#keys, made], this.#unused)
     return made.publicKey
   }
 
@@ -53,12 +53,10 @@ export class FileKeyRing implements KeyRing {
     this.#named = new Set(publicKeys)
     const oldest = this.#keys.findIndex(({ publicKey }) => this.#named.has(publicKey))
     if (oldest <= 0) return
-    for (const { seed } of this.#keys.slice(0, oldest)) seed.fill(0)
-    this.#keys = this.#keys.slice(oldest)
-    this.#erased += oldest
-    const left = this.#keys.map(({ publicKey }) => publicKey)
-    this.#unused = this.#unused.filter((key) => left.includes(key))
-    this.#write()
+    const [old, left] = [this.#keys.slice(0, oldest), this.#keys.slice(oldest)]
+    const unused = this.#unused.filter((key) => left.some(({ publicKey }) => publicKey === key))
+    this.#store(left, unused, this.#erased + oldest)
+    for (const { seed } of old) seed.fill(0)
   }
 
   isUnused(publicKey: string): boolean {
@@ -67,18 +65,32 @@ export class FileKeyRing implements KeyRing {
 
   use(publicKey: string): void {
     if (!this.isUnused(publicKey)) return
-    this.#unused = this.#unused.filter((key) => key !== publicKey)
-    this.#write()
+    const unused = this.#unused.filter((key) => key !== publicKey)
+    this.#store(this.#keys, unused)
   }
 
-  #write(): void {
-    replaceReplicaKeys(this.#path, {
-      consensusSeeds: this.#keys.map(({ seed }) => seed),
-      transportSeed: this.#transportSeed,
-      erased: this.#erased,
-      unused: this.#unused,
-      started: this.#started,
-    })
+  /**
+   * Changes the file first, so that no key is announced that a restart would lose.
+   * @throws EtalonError `system/refused`
+   */
+  #store(keys: readonly Held[], unused: readonly string[], erased = this.#erased): void {
+    try {
+      replaceReplicaKeys(this.#path, {
+        consensusSeeds: keys.map(({ seed }) => seed),
+        transportSeed: this.#transportSeed,
+        erased,
+        unused,
+        started: this.#started,
+      })
+    } catch (cause) {
+      if (cause instanceof EtalonError) throw cause
+      throw new EtalonError('system/refused', `the key file ${this.#path} could not be written: ${String(cause)}.`, {
+        cause,
+      })
+    }
+    this.#keys = keys
+    this.#unused = unused
+    this.#erased = erased
   }
 }
 

@@ -1,4 +1,4 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
@@ -27,6 +27,19 @@ beforeEach(() => {
 afterEach(() => rmSync(folder, { recursive: true, force: true }))
 
 const open = (): FileKeyRing => new FileKeyRing(path, readReplicaKeys(path))
+
+it('changes nothing while its file cannot be written, and offers only a key that is stored', () => {
+  const keys = open()
+  keys.retain([first])
+  mkdirSync(`${path}.new`)
+  for (const change of [() => keys.next(), () => keys.use(made), () => keys.retain([made])])
+    expect(change).toThrow(expect.objectContaining({ code: 'system/refused', message: expect.stringContaining(path) }))
+  rmSync(`${path}.new`, { recursive: true })
+  keys.retain([first])
+  const next = keys.next()
+  expect([first, next].map((key) => open().signer(key))).not.toContain(undefined)
+  expect(open().isUnused(made)).toBe(true)
+})
 
 describe('a key created for a recovery', () => {
   it('is unused until a view with it begins, also after restarts, and then used permanently', () => {

@@ -5,6 +5,7 @@ import { GOVERNANCE, usedKeyKey } from '../../contracts/governance/records.js'
 import { governanceKeys, type RegisterRecord } from '../../contracts/index.js'
 import { REPLICA_CLIENT } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Report } from '../events.js'
 import type { Submissions } from '../intake/submissions.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import { governanceCall } from './governance-call.js'
@@ -12,6 +13,7 @@ import { tipRecord } from './tip-record.js'
 
 interface KeyAnnouncerModules extends Pick<ReplicaModules, 'keys' | 'ledger'> {
   readonly cores: Pick<CoreInForce, 'signer'>
+  readonly report: Report
   readonly submissions: Submissions
 }
 
@@ -37,8 +39,7 @@ export class KeyAnnouncer {
     const { cores, keys, ledger, submissions } = this.#modules
     if (this.#waiting || cores.signer === undefined || !this.#register()?.open.length) return
     if (ledger.get(governanceKeys.nextKey(self)) !== undefined) return
-    // A rotation or a recovery replaces a key that was announced for the same view. No key can be announced twice.
-    const consensusKey = keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
+    const consensusKey = this.#nextKey()
     if (consensusKey === undefined) return
     const signer = keys.signer(consensusKey)
     assert(signer !== undefined, 'the key ring must hold its next key')
@@ -48,5 +49,17 @@ export class KeyAnnouncer {
     submissions.submit(call, { client: REPLICA_CLIENT }, () => {
       this.#waiting = false
     })
+  }
+
+  /** Halts the replica if the key cannot be stored. */
+  #nextKey(): string | undefined {
+    const { keys, ledger, report } = this.#modules
+    try {
+      // A rotation or a recovery replaces a key that was announced for the same view. No key can be announced twice.
+      return keys.next((key) => ledger.get(`${GOVERNANCE}/${usedKeyKey(key)}`) !== undefined)
+    } catch (error) {
+      report({ kind: 'failed', error })
+      return undefined
+    }
   }
 }
