@@ -44,6 +44,7 @@ const LONG = [
   'process/up',
   'process/one-rule',
   'process/total-crash',
+  'process/storage-faults',
   'process/recovery',
   'process/paused-follower',
   'process/leader-crash',

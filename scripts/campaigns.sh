@@ -47,6 +47,9 @@ step 'chaos'
 expect 'ackedLost === 0 && divergent === 0 && stuck === 0 && executedTwice === 0 && falseNotExecuted === 0 && transactions > 0' \
   dist/bench/chaos/main.js --minutes 0.5 --json
 
+step 'faults of storage at every point'
+expect 'violations.length === 0 && shadowed === 0 && ran >= 0.9 * points' dist/bench/chaos/main.js storage --json
+
 step 'gateways that share PostgreSQL'
 node dist/bench/main.js gateway --failover --minutes 2 --meters 100 --json
 node dist/bench/main.js gateway --inbox --postgres --gateways 2 --json

@@ -3,12 +3,23 @@ import { Command, InvalidArgumentError, Option } from 'commander'
 import { printJson, say, sayError } from '../../src/cli/output.js'
 import { runChaos } from './campaign.js'
 import { FAULTS } from './faults.js'
+import { runStorage, type StorageOptions } from './storage/campaign.js'
+import { EPISODES } from './storage/history.js'
 
 const positive = (text: string): number => {
   const value = Number(text)
   if (!(value > 0 && Number.isFinite(value))) throw new InvalidArgumentError('a number above 0')
   return value
 }
+
+function print(result: object, json = false): void {
+  if (json) printJson(result)
+  else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+}
+
+const abort = new AbortController()
+// The network must be stopped and its file systems removed, so an interruption only ends the campaign early.
+for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort())
 
 const program = new Command('npm run chaos --')
   .description('four replica processes under load, while faults hit them')
@@ -19,14 +30,24 @@ const program = new Command('npm run chaos --')
   .exitOverride()
   .showHelpAfterError()
   .action(async ({ json, ...options }: { minutes: number; seed: number; only?: string; json?: boolean }) => {
-    const abort = new AbortController()
-    // The network must be stopped and its file systems removed, so an interruption only ends the campaign early.
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => abort.abort())
     const result = await runChaos({ ...options, signal: abort.signal }, say)
-    if (json === true) printJson(result)
-    else process.stdout.write(`${JSON.stringify(result, undefined, 2)}\n`)
+    print(result, json)
     const { ackedLost, divergent, stuck, executedTwice, falseNotExecuted, transactions } = result
     if (ackedLost + divergent + stuck + executedTwice + falseNotExecuted > 0 || transactions === 0) process.exitCode = 1
+  })
+
+program
+  .command('storage')
+  .description('kill a replica at each write, sync and rename, and fail each with EIO and ENOSPC; needs strace')
+  .addOption(new Option('--episode <names...>', 'only these parts of the history').choices(Object.keys(EPISODES)))
+  .option('--match <regexp>', 'only the points with such a name', (text) => new RegExp(text))
+  .option('--from <n>', 'first point', positive)
+  .option('--to <n>', 'last point', positive)
+  .option('--planted', 'plant a bug that the checks must find')
+  .action(async (options: StorageOptions) => {
+    const result = await runStorage({ ...options, signal: abort.signal }, say)
+    print(result, program.opts().json)
+    if (result.violations.length > 0 || result.ran === 0) process.exitCode = 1
   })
 
 try {

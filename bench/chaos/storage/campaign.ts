@@ -1,0 +1,93 @@
+import { freePorts } from '../../../src/node/local-cluster.js'
+import { EPISODES, type Episode } from './history.js'
+import { REPLICAS } from './network.js'
+import { type Call, type Fault, INJECTIONS, type Injection } from './strace.js'
+import { survey, trial } from './trial.js'
+
+export interface StorageOptions {
+  /** Default: all. */
+  readonly episode?: readonly Episode[]
+  /** Selects points by their names, such as `restart data/wal fdatasync pool 2 EIO`. */
+  readonly match?: RegExp
+  /** Range among the selected points, from 1. */
+  readonly from?: number
+  readonly to?: number
+  /** Plants a bug that the checks must find. */
+  readonly planted?: boolean
+  /** Ends the campaign early. */
+  readonly signal?: AbortSignal
+}
+
+export interface StorageResult {
+  /** Calls of each episode. Each gives a point for every injection. */
+  readonly calls: Record<string, number>
+  /** Calls that strace cannot select, because another thread made the same one on the same file before. */
+  shadowed: number
+  points: number
+  ran: number
+  /** Number of passed points by the reaction of the replica. */
+  readonly reactions: Record<string, number>
+  /** Points whose call did not occur again, because timing decides how many records share a write. */
+  readonly missed: string[]
+  readonly violations: string[]
+}
+
+interface Point extends Fault {
+  readonly episode: Episode
+}
+
+const ATTEMPTS_MAX = 2
+
+const callName = ({ file, syscall, thread, nth }: Call): string => `${file} ${syscall} ${thread} ${nth}`
+const nameOf = (point: Point): string => `${point.episode} ${callName(point)} ${point.injection}`
+
+/** Lists the writes, syncs and renames of the history, and plays it again with a fault at each. */
+export async function runStorage(options: StorageOptions, say: (text: string) => void): Promise<StorageResult> {
+  const { episode: episodes = Object.keys(EPISODES) as Episode[], match, from = 1, to, planted = false } = options
+  const ports = await freePorts(2 * REPLICAS)
+  const result: StorageResult = { calls: {}, shadowed: 0, points: 0, ran: 0, reactions: {}, missed: [], violations: [] }
+  const points: Point[] = []
+  for (const episode of episodes) {
+    const all = await survey({ episode, ports, planted })
+    const calls = [...new Map(all.map((call) => [callName(call), call])).values()]
+    say(`${episode}: ${calls.length} calls`)
+    result.calls[episode] = calls.length
+    result.shadowed += all.length - calls.length
+    for (const call of calls)
+      for (const injection of Object.keys(INJECTIONS) as Injection[]) points.push({ ...call, episode, injection })
+  }
+  result.points = points.length
+  const selected = kindsFirst(points.filter((point) => match?.test(nameOf(point)) ?? true))
+  for (const [i, point] of selected.slice(from - 1, to).entries()) {
+    if (options.signal?.aborted) break
+    const name = nameOf(point)
+    let reaction: string | undefined
+    try {
+      for (let attempt = 0; reaction === undefined && attempt < ATTEMPTS_MAX; attempt++)
+        reaction = await trial({ episode: point.episode, ports, planted }, point)
+      if (reaction === undefined) result.missed.push(name)
+      else result.reactions[reaction] = (result.reactions[reaction] ?? 0) + 1
+    } catch (error) {
+      const { message } = error as Error
+      result.violations.push(`${name}: ${message.split('\n')[0]}`)
+      reaction = `VIOLATION: ${message}`
+    }
+    if (reaction !== undefined) result.ran += 1
+    for (const line of `${from + i}/${selected.length} ${name}: ${reaction ?? 'missed'}`.split('\n')) say(line)
+  }
+  return result
+}
+
+/** Orders points so that every kind of file and call has its turn before any has another. Injections alternate. */
+function kindsFirst(points: readonly Point[]): readonly Point[] {
+  const kinds = new Map<string, Point[]>()
+  for (const point of points.toSorted((a, b) => a.nth - b.nth || nameOf(a).localeCompare(nameOf(b), 'en'))) {
+    const kind = `${point.file.replace(/\d+/g, '')} ${point.syscall}`
+    kinds.set(kind, [...(kinds.get(kind) ?? []), point])
+  }
+  const { length } = Object.keys(INJECTIONS)
+  return [...kinds.values()]
+    .flatMap((ofKind, kind) => ofKind.map((point, i) => ({ point, turn: i - (i % length) + ((i + kind) % length) })))
+    .sort((a, b) => a.turn - b.turn)
+    .map(({ point }) => point)
+}

@@ -1,0 +1,65 @@
+import { deepEqual, equal, ok } from 'node:assert/strict'
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { toHex } from '../../../src/base/bytes.js'
+import { decodeLogRecord } from '../../../src/codec/wal.js'
+import { governanceKeys } from '../../../src/contracts/index.js'
+import { nativeSuite as suite } from '../../../src/crypto/native.js'
+import { ed25519PublicKey } from '../../../src/crypto/native-keys.js'
+import { openLedgerCopy, readLogRecords, verifyLedger } from '../../../src/ledger/index.js'
+import { MARKER_FILE } from '../../../src/ledger/storage.js'
+import { readReplicaKeys } from '../../../src/node/keystore.js'
+import { Promises } from '../../../src/sim/promises.js'
+import type { Height } from '../../../src/types/index.js'
+import { type Network, PARAMETERS, VICTIM } from './network.js'
+
+/** Checks that the files of the dead victim cover all that its peers heard, before they can help it (consensus.md, Durability). */
+export async function checkDurable(network: Network): Promise<void> {
+  const { data, keys } = network.config()
+  const all = ((await readLogRecords(join(data, 'wal'))) ?? []).flatMap((bytes) => decodeLogRecord(bytes) ?? [])
+  const [first, ...records] = all.slice(all.findLastIndex(({ kind }) => kind === 'view'))
+  const tip = await storedTip(network)
+  for (const { view, message } of network.heard) {
+    const lost = `lost promise: ${message.kind} in regency ${message.regency} of view ${view}`
+    ok(first?.kind === 'view' && first.view >= view, lost)
+    if (message.kind === 'accept' && message.height > tip) {
+      const isLocked = records.some(
+        (it) => it.kind === 'accept' && it.header === message.header && it.prepared.regency >= message.regency,
+      )
+      ok(isLocked, `${lost}, height ${message.height}`)
+    }
+    if (first.view > view) continue
+    const regencies = records.map((it) =>
+      it.kind === 'regency' || (it.kind === 'stop' && message.kind === 'stop') ? it.regency : 0,
+    )
+    ok(Math.max(0, ...regencies) >= message.regency, lost)
+  }
+  const announced = network.node().ledger.get(governanceKeys.nextKey(VICTIM))
+  const held = readReplicaKeys(keys).consensusSeeds.map((seed) => toHex(ed25519PublicKey(seed)))
+  ok(announced === undefined || held.some((key) => Buffer.from(announced).includes(key)), 'lost promise: the next key')
+}
+
+async function storedTip(network: Network): Promise<Height> {
+  const path = join(network.config().data, 'ledger')
+  if (!existsSync(join(path, MARKER_FILE))) return 0
+  const ledger = await openLedgerCopy({ path, suite, networkId: toHex(network.node().context.networkId) })
+  const { height } = ledger.tip().header
+  await ledger.close()
+  return height
+}
+
+/** Checks the victim that has come back, and stops it. */
+export async function checkRecovered(network: Network): Promise<void> {
+  const { ledger } = network.node(VICTIM)
+  // The hash of a later header covers the blocks that are pruned.
+  for (const [id, height] of network.acknowledged)
+    ok(height < ledger.oldest() || ledger.locate(id)?.height === height, `lost transaction of height ${height}`)
+  await network.stop(VICTIM)
+  const promises = new Map<number, Promises>()
+  for (const signed of network.heard) {
+    const ofView = promises.get(signed.view) ?? new Promises(suite.sha256, PARAMETERS.window)
+    promises.set(signed.view, ofView)
+    equal(ofView.check(VICTIM, signed), undefined)
+  }
+  deepEqual((await verifyLedger({ path: join(network.config().data, 'ledger') }, { suite })).problems, [])
+}
