@@ -1,5 +1,5 @@
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, vi } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
 import { encodeBlockBody, makeValue, sealHeader } from '../../src/codec/block.js'
 import { decodeFrame, type SnapshotReply, type SnapshotRequest, type Status } from '../../src/codec/frame.js'
@@ -235,6 +235,13 @@ describe('the transfer of a snapshot', () => {
     expect(fetch.adopted).toEqual({ height: 30, first: 16 })
     expect(fetch.counted.get('snapshot.chunks')).toBeGreaterThan(3)
     await expectSame(fetch, database)
+  })
+
+  it('does not repeat an adoption that failed', async () => {
+    const fetch = await fetching([honest, honest, honest])
+    const adopt = vi.spyOn(fetch.target, 'adopt').mockRejectedValueOnce(new Error('the disk failed'))
+    await expect(fetch.run()).rejects.toThrow('the disk failed')
+    expect(adopt).toHaveBeenCalledOnce()
   })
 
   it('continues without peers that do not answer, have nothing, or lie', async () => {

@@ -248,6 +248,8 @@ export class SnapshotTransfer {
       try {
         await step()
       } catch (error) {
+        // The next tick would repeat a failed adoption at once, and the event loop would never run again.
+        this.stop()
         this.#modules.report({ kind: 'failed', error })
       } finally {
         this.#busy = false
