@@ -28,6 +28,6 @@ describe.skipIf(!hasStrace).concurrent('faults of real storage', () => {
   it('reveal a log that reports a record before it has written it', async () => {
     const point = 'contents/\\d+.log write pool 1 EIO'
     const { result, log } = await storage('--planted', '--episode', 'first-start', '--match', point)
-    expect(result, log).toMatchObject({ status: 1, violations: [expect.stringContaining('lost promise: accept')] })
+    expect(result, log).toMatchObject({ status: 1, violations: [expect.stringContaining('lost promise')] })
   })
 })

@@ -75,7 +75,8 @@ async function reactionOf(scene: Scene, { injection, file, syscall, thread }: Fa
     if (scene.isStopping && process.exitCode === 0) return 'stopped'
     ok(!victim.hasEnded, 'it ended without a clear error')
     // D5: the log frees its reserve, and repeats the whole compaction.
-    if (injection === 'ENOSPC' && thread === 'pool' && ['data', 'data/wal.new'].includes(file)) return 'used its reserve'
+    if (injection === 'ENOSPC' && thread === 'pool' && ['data', 'data/wal.new'].includes(file))
+      return 'used its reserve'
     // A file that cannot be linked is copied.
     ok(DISPENSABLE.test(file) || syscall.startsWith('link'), 'it ignored the error')
     return 'continued'
