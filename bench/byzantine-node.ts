@@ -5,12 +5,14 @@ import { createLogger } from '../src/node/logger.js'
 import { systemClock } from '../src/node/system-clock.js'
 import { Adversary } from '../src/sim/adversary/adversary.js'
 import { STRATEGIES, type Strategy } from '../src/sim/adversary/strategies.js'
+import { FLOODS, type Flood, isFlood } from './flood-names.js'
+import { Flooder } from './floods.js'
 
 /**
- * A Byzantine replica process. Its outgoing messages pass through a strategy of the simulator, which has the key of the
- * replica.
+ * A Byzantine replica process. It floods its peers, or its outgoing messages pass through a strategy of the simulator.
+ * Both have the key of the replica.
  */
-async function run(strategy: Strategy, configPath: string): Promise<void> {
+async function run(strategy: Strategy | Flood, configPath: string): Promise<void> {
   const config = readConfig(configPath)
   const logger = createLogger(config.logLevel ?? 'warn', { replica: config.replica })
   const node = await startNode(config, {
@@ -20,6 +22,10 @@ async function run(strategy: Strategy, configPath: string): Promise<void> {
       const info = genesis.replicas.find(({ id }) => id === self)
       const signer = info && keys.signer(info.consensusKey)
       if (signer === undefined) throw new Error(`replica ${self} has no consensus key of the genesis`)
+      if (isFlood(strategy)) {
+        void new Flooder(transport, context, signer).run(strategy)
+        return transport
+      }
       const members = genesis.replicas.map(({ id }) => id)
       const adversary = new Adversary({
         strategy,
@@ -43,6 +49,6 @@ async function run(strategy: Strategy, configPath: string): Promise<void> {
 }
 
 const [strategy, configPath] = process.argv.slice(2)
-const known = STRATEGIES.find((name) => name === strategy)
+const known = [...STRATEGIES, ...FLOODS].find((name) => name === strategy)
 if (known === undefined || configPath === undefined) process.exit(2)
 await run(known, configPath)

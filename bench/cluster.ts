@@ -8,9 +8,11 @@ import { type ClusterReplica, LocalCluster } from '../src/node/local-cluster.js'
 import { developmentOrganization } from '../src/node/network-files.js'
 import type { Member } from '../src/types/index.js'
 import type { FleetOrder } from './fleet.js'
+import { floodCost } from './flood-cost.js'
+import { isFlood } from './flood-names.js'
 import { type LoadMessage, type LoadResult, WARM_UP_CLIENTS } from './load.js'
 import { processUsage, restrictToCores } from './process-usage.js'
-import { cpuOf, NOTHING, type Totals, totals } from './totals.js'
+import { cpuOf, NOTHING, Tally, type Totals } from './totals.js'
 import { WarmUp } from './warm-up.js'
 import { clientPublicKey, FLEET_MAKER, type LoadOrder, REFUEL_PARTIES } from './workloads.js'
 
@@ -121,7 +123,7 @@ async function clusterOf(checkout: string | undefined): Promise<typeof LocalClus
 }
 
 /** Keys of the signing clients, distributed over the organizations. */
-function membersOf({ auth, workload, clients, replicas }: ClusterBenchOptions): Record<string, Member[]> {
+function membersOf({ attack, auth, workload, clients, replicas }: ClusterBenchOptions): Record<string, Member[]> {
   const members: Record<string, Member[]> = {}
   const add = (id: string, index: number): void => {
     const publicKey = clientPublicKey(index, id)
@@ -130,10 +132,14 @@ function membersOf({ auth, workload, clients, replicas }: ClusterBenchOptions): 
   }
   if (workload === 'fleet') add(FLEET_MAKER, 0)
   if (auth === 'vouched') return members
+  const used = Array.from({ length: replicas }, (_, id) => id).filter((id) => attack === undefined || id !== ATTACKER)
   const needed = workload === 'refuel' ? clients : Math.max(clients, WARM_UP_CLIENTS)
   for (let index = 0; index < needed; index++) {
     // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
-    const own = workload === 'refuel' ? Object.values(REFUEL_PARTIES) : [developmentOrganization(index % replicas).id]
+    const own =
+      workload === 'refuel'
+        ? Object.values(REFUEL_PARTIES)
+        : [developmentOrganization(used[index % used.length] ?? 0).id]
     for (const id of own) add(id, index)
   }
   return members
@@ -145,11 +151,13 @@ async function measure(
   options: ClusterBenchOptions,
   say: (text: string) => void,
 ): Promise<ClusterBenchResult> {
+  const correct = () => cluster.running().filter(({ id }) => options.attack === undefined || id !== ATTACKER)
+  const pids = correct().map(({ pid }) => pid)
+  const flood = isFlood(options.attack) ? await floodCost(pids, options.seconds) : undefined
+  const tally = new Tally()
   const order: LoadOrder = {
     genesis: join(cluster.folder, 'genesis.json'),
-    replicas: replicas
-      .filter(({ id }) => options.attack === undefined || id !== ATTACKER)
-      .map(({ organization, url }) => ({ organization, url, token: cluster.token(organization) })),
+    replicas: correct().map(({ organization, url }) => ({ organization, url, token: cluster.token(organization) })),
     auth: options.auth,
     workload: options.workload,
     fleet: options.fleet && { ...options.fleet, file: join(cluster.folder, 'fleet.json') },
@@ -168,7 +176,7 @@ async function measure(
   const rssMiBEachMinute: number[] = []
   const privateMiBEachMinute: number[] = []
   const largest = (name: 'rssMiB' | 'privateMiB' | 'rssPeakMiB'): number =>
-    round(Math.max(...cluster.running().map(({ pid }) => processUsage(pid)[name])))
+    round(Math.max(...correct().map(({ pid }) => processUsage(pid)[name])))
   let leaderAtHalfTime: number | undefined
   let minutes: NodeJS.Timeout | undefined
   const warmUp = new WarmUp(options.warmUpSecondsMax, () => cpuOf(replicas))
@@ -189,44 +197,49 @@ async function measure(
         rssMiBEachMinute.push(largest('rssMiB'))
         privateMiBEachMinute.push(largest('privateMiB'))
       }, MINUTE_MS).unref()
-      Object.assign(before, await totals(replicas))
+      Object.assign(before, await tally.read(correct()))
     },
     half: async () => {
       if (options.attack !== undefined) leaderAtHalfTime = await leaderOf(cluster)
     },
     end: async () => {
       clearInterval(minutes)
-      Object.assign(after, await totals(cluster.running()))
+      Object.assign(after, await tally.read(correct()))
       rssMiB = largest('rssPeakMiB')
     },
     ...(options.killLeaderAtSeconds === undefined
       ? {}
-      : { at: { seconds: options.killLeaderAtSeconds, run: () => killLeader(cluster, say) } }),
+      : {
+          at: {
+            seconds: options.killLeaderAtSeconds,
+            run: () => killLeader(cluster, say, () => tally.read(correct())),
+          },
+        }),
   })
-  const { divergent } = await compare(
-    cluster.running().filter(({ id }) => options.attack === undefined || id !== ATTACKER),
-  )
+  const { divergent } = await compare(correct())
   const { finalized } = result
-  const blocks = Math.max(1, (after.blocks - before.blocks) / options.replicas)
+  const blocks = Math.max(1, after.blocks - before.blocks)
   const perBlock = (name: keyof Totals): number => round((after[name] - before[name]) / blocks)
   return {
     tps: round(finalized / result.seconds),
     p50Ms: round(result.latenciesMs.p50),
     p99Ms: round(result.latenciesMs.p99),
-    cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / options.replicas),
-    mainMicrosPerTxReplica: round((after.main - before.main) / finalized / options.replicas),
+    cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / pids.length),
+    mainMicrosPerTxReplica: round((after.main - before.main) / finalized / pids.length),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),
-    cpuMicrosPerBlockReplica: round((after.cpu - before.cpu) / blocks / options.replicas),
+    cpuMicrosPerBlockReplica: round((after.cpu - before.cpu) / blocks / pids.length),
     verifyMicros: round(result.verifyMicros),
     fsyncs: after.fsyncs - before.fsyncs,
     rssMiBMax: rssMiB,
     rssMiBEachMinute,
     privateMiBEachMinute,
-    writtenBytesPerTxReplica: round((after.written - before.written) / finalized / options.replicas),
+    writtenBytesPerTxReplica: round((after.written - before.written) / finalized / pids.length),
     finalizedTransactions: finalized,
     divergent,
     ...(options.killLeaderAtSeconds === undefined ? {} : { gapMs: round(result.gapMs) }),
     ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(result.tpsSecondHalf) }),
+    ...(flood && { flood }),
+    throttled: after.throttled - before.throttled,
     ...preparation,
     warmUp: { seconds: round(warmUp.seconds), steady: warmUp.isSteady },
     mainThreadShare: round((after.main - before.main) / (after.cpu - before.cpu), 2),
@@ -295,9 +308,14 @@ async function leaderOf(cluster: LocalCluster): Promise<number | undefined> {
   return leader
 }
 
-async function killLeader(cluster: LocalCluster, say: (text: string) => void): Promise<void> {
+async function killLeader(
+  cluster: LocalCluster,
+  say: (text: string) => void,
+  before: () => Promise<unknown>,
+): Promise<void> {
   const leader = await leaderOf(cluster)
   if (leader === undefined) return
+  await before()
   say(`kill -9 of the leader, replica ${leader}`)
   await cluster.stopReplica(leader, 'SIGKILL')
 }

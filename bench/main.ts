@@ -7,6 +7,7 @@ import type { ClusterBenchResult } from './cluster.js'
 import type { DiskOptions } from './disk.js'
 import type { BackfillOptions } from './feed/backfill.js'
 import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
+import { FLOODS } from './flood-names.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
 import { restrictToCores } from './process-usage.js'
@@ -71,7 +72,11 @@ program
   .option('--cores <n>', 'restrict the replicas to so many cores', number(1, 1_024))
   .option('--kill-leader-at <s>', 'kill -9 of the leader after this time; adds gapMs', number(0, 86_400))
   .addOption(
-    new Option('--attack <strategy>', 'the leader of the first regency is Byzantine').choices([...STRATEGIES, 'none']),
+    new Option('--attack <strategy>', 'the leader of the first regency is Byzantine').choices([
+      ...STRATEGIES,
+      ...FLOODS,
+      'none',
+    ]),
   )
   .option('--json', 'the result as one line of JSON')
   .action(async (flags: ClusterFlags) => {

@@ -1,4 +1,5 @@
 import type { ClusterReplica } from '../src/node/local-cluster.js'
+import { WASTE_MS_PER_SECOND } from '../src/replica/intake/peer-time.js'
 import { processUsage } from './process-usage.js'
 
 export const NOTHING = {
@@ -13,16 +14,33 @@ export const NOTHING = {
   checked: 0,
   logSyncs: 0,
   ledgerSyncs: 0,
+  throttled: 0,
 }
 
 export type Totals = typeof NOTHING
 
+type Measured = Pick<ClusterReplica, 'id' | 'pid' | 'url'>
+
+/** The totals of some replicas, including what a replica had reached when it was killed. */
+export class Tally {
+  readonly #last = new Map<number, Totals>()
+
+  /** Reads those that still run. Call it just before one is killed, too. `blocks` counts those of one replica. */
+  async read(running: readonly Measured[]): Promise<Totals> {
+    await Promise.all(running.map(async (replica) => this.#last.set(replica.id, await totals([replica]))))
+    const all = [...this.#last.values()]
+    const sum = { ...NOTHING }
+    for (const one of all) for (const name of Object.keys(sum) as (keyof Totals)[]) sum[name] += one[name]
+    return { ...sum, blocks: Math.max(...all.map(({ blocks }) => blocks)) }
+  }
+}
+
 /** CPU time of the replicas so far, µs. */
-export const cpuOf = (replicas: readonly ClusterReplica[]): number =>
+export const cpuOf = (replicas: readonly Measured[]): number =>
   replicas.reduce((total, { pid }) => total + processUsage(pid).cpuMicros, 0)
 
 /** CPU time from the operating system and counters from the replicas, as totals of all replicas. */
-export async function totals(replicas: readonly ClusterReplica[]): Promise<Totals> {
+async function totals(replicas: readonly Measured[]): Promise<Totals> {
   const main = replicas.reduce((total, { pid }) => total + processUsage(pid).mainMicros, 0)
   const written = replicas.reduce((total, { pid }) => total + processUsage(pid).writtenBytes, 0)
   const counted = await Promise.all(replicas.map(({ url }) => counters(url)))
@@ -42,6 +60,7 @@ export async function totals(replicas: readonly ClusterReplica[]): Promise<Total
     checked: sum('signatures_checked'),
     logSyncs,
     ledgerSyncs,
+    throttled: Object.keys(WASTE_MS_PER_SECOND).reduce((total, of) => total + sum(`peers.throttled.${of}`), 0),
   }
 }
 

@@ -118,6 +118,9 @@ function costs() {
 A block executes at most \`proposalCostMax\` cost units, and skips further transactions with \`transaction/over-cost\`. A method that costs more cannot be
 called. The methods of \`governance\` cost 1, so that no bound can prevent the vote that changes it.
 
+A transaction is not interrupted. The longest one, \`fuel.analyse\` of the largest region, holds the thread of a replica for up to 0.8 s. A contract
+outside this repository must bound the time of its own methods.
+
 ${table(['methods', 'cost units'], [...rows, ['all others', '1']])}`
 }
 

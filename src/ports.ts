@@ -23,6 +23,8 @@ import type {
 export interface Clock {
   nowMs(): TimeMs
   monotonicMs(): number
+  /** Measures the processor time of synchronous work, as a difference. Without it, such work takes no time. */
+  busyMs?(): number
   /** Calls back once after `afterMs`. The returned function cancels the timer. */
   after(afterMs: number, callback: () => void): () => void
   /** Calls back once, after all pending events. Used to group the output of one turn. */

@@ -12,6 +12,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'clock-wrong': 'Times at which the clock began to differ too much from those of most peers',
   connectionsClosed: 'Connections with peers that were closed',
   connectionsOpened: 'Connections with peers that were opened',
+  connectionsPaused: 'Times at which a connection was paused for small chunks, or for bytes that no stream reads',
   connectionsSuperseded: 'Connections that a newer one of the same peer replaced',
   'contract-faults': 'Transactions that failed because of a bug in a contract',
   dialFailures: 'Attempts to reach a peer that failed',

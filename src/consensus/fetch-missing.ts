@@ -1,5 +1,6 @@
 import type { Digest, ReplicaId } from '../types/index.js'
 import { LIMITS } from '../types/index.js'
+import { isRefusedValue } from './bounds.js'
 import { eligibleDigest } from './instances.js'
 import type { Effect } from './interface.js'
 import { type CoreState, type Instance, leader, leads, others } from './state/index.js'
@@ -13,6 +14,7 @@ function missing(state: CoreState): { readonly batches: readonly Digest[]; reado
     if (digest === undefined) return
     const value = instance?.values.get(digest)
     if (value === undefined) values.add(digest)
+    else if (instance !== undefined && isRefusedValue(state, instance, value)) return
     for (const batch of value?.batches ?? []) if (!state.pool.has(batch)) batches.add(batch)
   }
   for (const instance of state.instances.values()) {

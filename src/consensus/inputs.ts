@@ -14,6 +14,7 @@ import type {
 } from '../types/index.js'
 import { mayPromise } from './abstention.js'
 import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.js'
+import { markOversized } from './bounds.js'
 import { fetchBlocks, noteSentBlocks, onStatus } from './catch-up.js'
 import { onEvidence } from './evidence.js'
 import { noteExecuted } from './execution.js'
@@ -159,6 +160,7 @@ function onBatch(state: CoreState, { batch, cost }: Extract<Input, { kind: 'batc
   if (wanted(batch.digest)) {
     const pooled = state.pool.get(batch.digest)
     if (pooled !== undefined) pooled.proposedIn = namedIn(state, batch.digest)
+    for (const instance of state.instances.values()) markOversized(state, instance)
     advance(state, out)
     return
   }

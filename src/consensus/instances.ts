@@ -1,4 +1,5 @@
 import type { Digest, Height, Value } from '../types/index.js'
+import { isRefusedValue } from './bounds.js'
 import type { CoreState, Instance } from './state/index.js'
 
 /** Returns the highest height at which this replica proposes, sends WRITE and locks (rule N2), within the view. */
@@ -27,7 +28,9 @@ export function isHeld(state: CoreState, value: Value | undefined): value is Val
 /** Returns whether a value of an open instance names the batch. Then it must be kept, even if its lane is full. */
 export function isNamed(state: CoreState, digest: Digest): boolean {
   for (const instance of state.instances.values()) {
-    for (const value of instance.values.values()) if (value.batches.includes(digest)) return true
+    for (const value of instance.values.values()) {
+      if (value.batches.includes(digest) && !isRefusedValue(state, instance, value)) return true
+    }
   }
   return false
 }

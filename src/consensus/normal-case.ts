@@ -1,5 +1,6 @@
 import type { Accept, Certificate, Height, Propose, ReplicaId, Signed, Vote, Write } from '../types/index.js'
 import { noteOwnIn } from './asking.js'
+import { markOversized } from './bounds.js'
 import { fetchBlocks } from './catch-up.js'
 import { noteChangedExecution } from './changed-execution.js'
 import { nextUnproposed, resendAfterMs } from './clocks.js'
@@ -52,6 +53,7 @@ export function onPropose(state: CoreState, signed: Signed<Propose>, out: Effect
   if (regency === state.regency.number && height === nextUnproposed(state)) state.watch.endTurn()
   instance.noteProposal(regency, { digest: value.digest, carried: signed.bytes, timely })
   instance.hold(value)
+  markOversized(state, instance)
   for (const digest of value.batches) {
     const batch = state.pool.get(digest)
     if (batch !== undefined) batch.proposedIn = Math.max(batch.proposedIn, regency)

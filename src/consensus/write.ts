@@ -1,5 +1,6 @@
-import { LIMITS, type Value } from '../types/index.js'
+import type { Value } from '../types/index.js'
 import { mayVote } from './abstention.js'
+import { isRefusedValue, isWithinBounds } from './bounds.js'
 import { eligibleDigest, isBound, isHeld, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { headsBelow, takeBatches } from './lanes.js'
@@ -19,6 +20,10 @@ export function tryWrite(state: CoreState, instance: Instance, out: Effect[]): v
   if (digest === undefined || !mayVote(state)) return
   if (certificate !== undefined && certificate.digest !== digest) return
   const value = instance.values.get(digest)
+  if (value !== undefined && isRefusedValue(state, instance, value)) {
+    state.regency.blame(state.regency.leaderAtFault ?? 'refused')
+    return
+  }
   if (!isHeld(state, value)) {
     scheduleFetch(state, out)
     return
@@ -46,22 +51,6 @@ function isAcceptable(state: CoreState, instance: Instance, value: Value): boole
   if (isWithinBounds(state, value) && hasLiveBatch(state, instance, value)) return true
   state.regency.blame(state.regency.leaderAtFault ?? 'refused')
   return false
-}
-
-/**
- * Every correct replica reaches the same result, because bounds and batches are the same. A single batch always fits.
- */
-function isWithinBounds({ pool, options }: CoreState, { batches }: Value): boolean {
-  if (batches.length > LIMITS.valueBatchesMax) return false
-  let [transactions, bytes, cost] = [0, 0, 0]
-  for (const digest of batches) {
-    const batch = pool.get(digest)
-    transactions += batch?.transactions ?? 0
-    bytes += batch?.bytes ?? 0
-    cost += batch?.cost ?? 0
-  }
-  const { transactionsMax, bytesMax, costMax } = options.bounds
-  return batches.length <= 1 || (transactions <= transactionsMax && bytes <= bytesMax && cost <= costMax)
 }
 
 /** At least one named batch must continue its lane, as far as this replica can tell. */

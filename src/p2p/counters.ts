@@ -18,6 +18,7 @@ const PLAIN_COUNTERS = [
   'connectionsOpened',
   'connectionsClosed',
   'connectionsSuperseded', // a peer reconnected and its older connection was closed
+  'connectionsPaused', // a peer sent too many small chunks, or bytes that no stream reads
   'dials',
   'dialFailures',
   'refused.unknownPeer', // proved a key that is not in the view
@@ -26,6 +27,7 @@ const PLAIN_COUNTERS = [
   'refused.handshake', // a socket closed, timed out or sent garbage before it proved a key
   'refused.pendingSocket', // a socket was closed during its handshake to make room for a newer one
   'refused.socketRate', // a socket was refused because too many arrived within one second
+  'violations.churn', // a peer opened too many connections, or sent too many frames that were never delivered
   'violations.negotiation', // a peer opened streams or asked for protocols too fast
   'violations.oversize', // a peer announced a frame that exceeds the limit of its class
   'violations.unexpectedData', // a peer sent data on a stream that only this replica writes to

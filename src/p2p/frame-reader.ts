@@ -1,7 +1,7 @@
 import type { FrameHandler, TrafficClass } from '../ports.js'
 import type { ReplicaId } from '../types/index.js'
 import type { CounterName, TransportCounters } from './counters.js'
-import { FrameDecoder } from './framing.js'
+import { FRAME_HEADER_BYTES, FrameDecoder } from './framing.js'
 import { TURN_FRAMES_MAX } from './limits.js'
 import type { ReceiveEnd } from './stream-ends.js'
 
@@ -32,6 +32,7 @@ export class FrameReader {
   readonly #framesIn: CounterName
   readonly #bytesIn: CounterName
   readonly #decoder: FrameDecoder
+  #undeliveredBytes = 0
   #waiting = false
   #stopped = false
 
@@ -44,9 +45,15 @@ export class FrameReader {
     this.#decoder = new FrameDecoder(options.frameBytesMax)
     end.onChunk((chunk) => {
       if (this.#stopped) return
+      this.#undeliveredBytes += chunk.length
       this.#decoder.push(chunk)
       if (!this.#waiting) this.#deliver()
     })
+  }
+
+  /** Bytes that arrived, and that the handler has not received. */
+  get undeliveredBytes(): number {
+    return this.#undeliveredBytes
   }
 
   /** Stops the reader: no further frame is delivered. */
@@ -72,6 +79,7 @@ export class FrameReader {
       }
       this.#counters.add(this.#framesIn)
       this.#counters.add(this.#bytesIn, frame.length)
+      this.#undeliveredBytes -= FRAME_HEADER_BYTES + frame.length
       const pending = handler(from, traffic, frame)
       if (pending instanceof Promise) {
         this.#wait()

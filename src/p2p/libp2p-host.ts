@@ -42,13 +42,16 @@ export interface HostOptions {
 export function createHost(options: HostOptions): Promise<Libp2p> {
   const { limits, security } = options
   const encrypters = { tls: [nativeTls()], noise: [noise()], both: [nativeTls(), noise()] }
+  const onPause = (): void => options.counters.add('connectionsPaused')
   return createLibp2p({
     start: false,
     privateKey: options.privateKey,
     addresses: { listen: [...options.listen] },
     transports: [tcp()],
     connectionEncrypters: encrypters[security],
-    streamMuxers: [muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX })],
+    streamMuxers: [
+      muxer({ windowBytes: limits.streamWindowBytesMax, inboundStreamsMax: INBOUND_STREAMS_MAX, onPause }),
+    ],
     connectionGater: createGater(options),
     connectionMonitor: { enabled: false }, // see liveness.ts
     connectionManager: {

@@ -1,6 +1,8 @@
 import type { Connection, Libp2p, Stream } from '@libp2p/interface'
 import { CODE_P2P, type Multiaddr, multiaddr } from '@multiformats/multiaddr'
 import { assert } from '../base/assert.js'
+import { memoize } from '../base/memoize.js'
+import { TokenBucket } from '../base/token-bucket.js'
 import type { Clock, FrameHandler, Logger, TrafficClass, Transport } from '../ports.js'
 import type { ReplicaId, ReplicaInfo } from '../types/index.js'
 import { TransportCounters } from './counters.js'
@@ -8,7 +10,14 @@ import { FrameReader } from './frame-reader.js'
 import { peerIdOf, type TransportKey } from './keys.js'
 import { createHost, cutConnection, hostOf, listenError, type Security } from './libp2p-host.js'
 import { libp2pReceiveEnd } from './libp2p-stream-ends.js'
-import { DEFAULT_LIMITS, TRAFFIC_CLASSES, type TransportLimits } from './limits.js'
+import {
+  CHURN_MS_MAX,
+  CHURN_MS_PER_SECOND,
+  DEFAULT_LIMITS,
+  PRICES_MS,
+  TRAFFIC_CLASSES,
+  type TransportLimits,
+} from './limits.js'
 import { NegotiationFlood } from './muxer/negotiation-budget.js'
 import { oneAtATime } from './one-at-a-time.js'
 import { type ConnectorModules, PeerConnector } from './peer-connector.js'
@@ -74,6 +83,7 @@ class Libp2pTransport implements Transport {
    * message.
    */
   readonly #barredUntilMs = new Map<ReplicaId, number>()
+  readonly #churnOf = memoize((_: ReplicaId) => new TokenBucket(CHURN_MS_PER_SECOND, CHURN_MS_MAX, performance.now()))
   #host: Libp2p | undefined
   #starting: Promise<void> | undefined
   #stopping: Promise<void> | undefined
@@ -96,7 +106,9 @@ class Libp2pTransport implements Transport {
 
   async start(handler: FrameHandler): Promise<void> {
     assert(this.#starting === undefined && this.#stopping === undefined, 'a transport can start only once')
-    this.#starting = this.#open(oneAtATime(handler))
+    const onDrop = (from: ReplicaId, bytes: number): void =>
+      this.#chargeChurn(from, PRICES_MS.message + bytes * PRICES_MS.lostByte)
+    this.#starting = this.#open(oneAtATime(handler, onDrop))
     await this.#starting
   }
 
@@ -211,6 +223,17 @@ class Libp2pTransport implements Transport {
     // At most one connection in use and one other: a peer cannot open more.
     for (const other of this.#inboundBefore(connection, peer.id)) if (!this.#used.has(other)) this.#supersede(other)
     this.#connectors.get(peer.id)?.reached()
+    this.#chargeChurn(peer.id, PRICES_MS.connection)
+  }
+
+  /** Charges work that a new stream or connection would hide from all other budgets (rule P4). */
+  #chargeChurn(peer: ReplicaId, ms: number): void {
+    const leftMs = this.#churnOf(peer).spend(ms, performance.now())
+    if (leftMs >= 0 || this.#isBarred(peer) || this.#stopping !== undefined) return
+    const forMs = Math.ceil(Math.max(this.#limits.barMs, (-leftMs / CHURN_MS_PER_SECOND) * 1_000))
+    this.#counters.add('violations.churn')
+    this.#options.logger.warn({ peer, forMs }, 'peer banned: too many connections or undelivered frames')
+    this.bar(peer, forMs)
   }
 
   #onFlood(peer: ReplicaId, { message }: NegotiationFlood): void {
@@ -260,7 +283,10 @@ class Libp2pTransport implements Transport {
       },
     }
     const reader = new FrameReader(libp2pReceiveEnd(stream), options, this.#counters)
-    stream.addEventListener('close', () => reader.stop())
+    stream.addEventListener('close', () => {
+      reader.stop()
+      this.#chargeChurn(from, (reader.undeliveredBytes + stream.readBufferLength) * PRICES_MS.lostByte)
+    })
   }
 
   #refusal(peerId: string): 'unknownPeer' | 'barred' | undefined {

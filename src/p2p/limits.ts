@@ -87,3 +87,24 @@ export const TURN_FRAMES_MAX = 1024
 
 /** Streams that a peer may have open per connection: three classes, pings, and room for streams that are closing. */
 export const INBOUND_STREAMS_MAX = 16
+
+/** Prices of the work below the frames, in ms of processor time (rule P4). */
+export const PRICES_MS = { connection: 10, smallChunk: 0.009, message: 0.001, lostByte: 4 / MIB } as const
+
+/** Size from which the price of its bytes covers a chunk, bytes. */
+export const SMALL_CHUNK_BYTES = 4 * KIB
+
+/**
+ * Processor time for a peer's new connections, and for frames that it abandons or sends past a pause.
+ * @limit ms per second: The peer is banned until it has paid, for at least 5 s.
+ */
+export const CHURN_MS_PER_SECOND = 20
+/** The part of it that a peer can save up, ms. */
+export const CHURN_MS_MAX = 1_000
+
+/**
+ * Handshakes from the host of a peer, after a burst of 256.
+ * @limit per second: Further sockets are closed. The replica still dials the peer.
+ */
+export const PEER_HOST_HANDSHAKES_PER_SECOND = 8
+export const PEER_HOST_HANDSHAKES_MAX = 256

@@ -6,10 +6,10 @@ import type { PerClass } from './limits.js'
  * Drops the frames of a peer and class while the handler still holds one of them. A reader pauses its own stream, so
  * such frames come from a new one. Without this, a peer could escape back-pressure by resetting its streams.
  */
-export function oneAtATime(handler: FrameHandler): FrameHandler {
+export function oneAtATime(handler: FrameHandler, onDrop: (from: ReplicaId, bytes: number) => void): FrameHandler {
   const paused: PerClass<Set<ReplicaId>> = { consensus: new Set(), batch: new Set(), transfer: new Set() }
   return (from, traffic, frame) => {
-    if (paused[traffic].has(from)) return
+    if (paused[traffic].has(from)) return onDrop(from, frame.length)
     const pending = handler(from, traffic, frame)
     if (!(pending instanceof Promise)) return
     paused[traffic].add(from)

@@ -1,5 +1,6 @@
+import { TokenBucket } from '../base/token-bucket.js'
 import type { TransportCounters } from './counters.js'
-import type { TransportLimits } from './limits.js'
+import { PEER_HOST_HANDSHAKES_MAX, PEER_HOST_HANDSHAKES_PER_SECOND, type TransportLimits } from './limits.js'
 
 const RATE_WINDOW_MS = 1_000
 
@@ -14,15 +15,15 @@ export interface PendingSocket {
  * Bounds the sockets that have not proved a key yet, so that idle or flooding sockets cannot lock peers out.
  *
  * When there are too many, the *oldest* one is closed: an honest handshake takes a few round trips and is among the
- * newest, while a socket that only occupies its slot grows old. Hosts that are addresses of peers have slots of their
- * own and no rate limit, so strangers compete only among themselves. (libp2p's own limits refuse the newest socket
+ * newest, while a socket that only occupies its slot grows old. Hosts that are addresses of peers have slots and a rate
+ * of their own (rule P4), so strangers compete only among themselves. (libp2p's own limits refuse the newest socket
  * instead, and its allow list cannot change at runtime.)
  */
 export class PendingGate {
   readonly #limits: TransportLimits
   readonly #counters: TransportCounters
   readonly #nowMs: () => number
-  #peerHosts: ReadonlySet<string> = new Set()
+  #peerHosts: ReadonlyMap<string, TokenBucket> = new Map()
   /** In order of arrival. */
   readonly #pending = new Set<PendingSocket>()
   #windowStartMs = Number.NEGATIVE_INFINITY
@@ -37,13 +38,14 @@ export class PendingGate {
   }
 
   setPeerHosts(hosts: ReadonlySet<string>): void {
-    this.#peerHosts = hosts
+    const full = () => new TokenBucket(PEER_HOST_HANDSHAKES_PER_SECOND, PEER_HOST_HANDSHAKES_MAX, this.#nowMs())
+    this.#peerHosts = new Map([...hosts].map((host) => [host, this.#peerHosts.get(host) ?? full()]))
   }
 
   /** Returns whether the handshake may start. May close an older socket to make room. */
   admit(socket: PendingSocket): boolean {
     const known = this.#peerHosts.has(socket.host)
-    if (!known && this.#exceedsRate(socket.host)) {
+    if (this.#exceedsRate(socket.host)) {
       this.#counters.add('refused.socketRate')
       return false
     }
@@ -71,6 +73,8 @@ export class PendingGate {
 
   #exceedsRate(host: string): boolean {
     const nowMs = this.#nowMs()
+    const own = this.#peerHosts.get(host)
+    if (own !== undefined) return own.left(nowMs) < 1 || own.spend(1, nowMs) < 0
     if (nowMs - this.#windowStartMs >= RATE_WINDOW_MS) {
       this.#windowStartMs = nowMs
       this.#windowTotal = 0

@@ -138,10 +138,11 @@ export class Replica implements ReplicaInterface {
 
   /** Handles the events that the parts report. */
   #dispatch(event: ReplicaEvent): void {
-    const { cores, health, ingress, runner } = this.#parts
+    const { cores, health, ingress, runner, time } = this.#parts
     this.#observe?.(event)
     switch (event.kind) {
       case 'input':
+        if (event.input.kind === 'adopted') time.refund([event.input.certificate.header])
         if (health.isRunning) runner.run(cores.step(event.input))
         break
       case 'effect':
@@ -170,12 +171,13 @@ export class Replica implements ReplicaInterface {
   }
 
   #onBatch(batch: Verified<Batch>): void {
-    const { chain, runtime, store } = this.#parts
+    const { chain, runtime, store, time, workers } = this.#parts
     store.add(batch)
     const cost = batch.transactions.reduce((sum, transaction) => sum + runtime.costOf(transaction), 0)
     this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost } })
     // The core has dropped a batch that is executed already, as most in the log are.
-    if (store.has(batch.digest)) chain.lookAhead(batch)
+    if (!store.has(batch.digest) || workers === undefined) return
+    if (batch.lane === this.context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)
   }
 
   #onEffect(effect: ForwardedEffect): void {
@@ -212,10 +214,11 @@ export class Replica implements ReplicaInterface {
     }
   }
 
-  #onFinal(block: FinalBlock, { changes, heads, skipped }: StagedBlock): void {
+  #onFinal(block: FinalBlock, { changes, heads, skipped, value }: StagedBlock): void {
     const { announcer, chain, cores, counters, lane, ledger, snapshots, submissions, transport } = this.#parts
     const { self, views } = this.context
     counters.add('transactions', block.transactions.length)
+    this.#parts.time.refund(value.batches)
     const head = heads.find((one) => one.lane === self)
     if (head !== undefined) lane.taken(head)
     const changed = views.note(changes)

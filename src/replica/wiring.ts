@@ -9,6 +9,7 @@ import { Ingress } from './intake/ingress.js'
 import { Lane } from './intake/lane.js'
 import { defaultBudgets, PeerBudgets } from './intake/peer-budgets.js'
 import { PeerFrames } from './intake/peer-frames.js'
+import { PeerTime } from './intake/peer-time.js'
 import { Submissions } from './intake/submissions.js'
 import { ClockWatch } from './maintenance/clock-watch.js'
 import { DiskWatch } from './maintenance/disk-watch.js'
@@ -66,6 +67,7 @@ export function wire(
     leaderChanges: new LeaderChanges(modules),
     disk: new DiskWatch(modules, options.diskFreeBytesMin),
     budgets: new PeerBudgets(modules, { ...budgets, ...options.budgets }),
+    time: new PeerTime(modules),
     twins: new TwinWatch({ self, instance: options.instance }, modules),
     ingress: new Ingress(context, modules),
     cores: new CoreInForce(context, modules, options, log),

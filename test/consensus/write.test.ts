@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { Batch } from '../../src/types/index.js'
-import { kinds, OneReplica, placeOf, sent } from '../protocol/one-replica.js'
+import { all, kinds, lock, OneReplica, placeOf, prepared, sent, stopDataOf } from '../protocol/one-replica.js'
 import { Cluster, headerOf, testBatch } from './cluster.js'
 
 /**
@@ -274,5 +274,54 @@ describe('L1: a proposal in which no batch can continue a lane', () => {
     expect(sent(one.propose(2, one.valueOf([testBatch(0, 1, 2).digest])), 'write')).toHaveLength(1)
     one.giveBatch(2)
     expect(sent(one.propose(3, one.value(2)), 'write')).toEqual([])
+  })
+})
+
+describe('N1a: batches of a proposal', () => {
+  const options = { bounds: { transactionsMax: 4, bytesMax: 100, costMax: 100 }, laneBatchesMax: 1 }
+  const lane = (length: number): Batch[] => Array.from({ length }, (_, i) => testBatch(1, i + 1))
+  const held = (one: OneReplica): number => lane(64).filter(({ digest }) => one.core.holdsBatch(digest)).length
+
+  function proposed(length: number, regency = 1) {
+    const one = new OneReplica(SELF, options)
+    const value = one.valueOf(lane(length).map(({ digest }) => digest))
+    one.propose(1, value, regency)
+    const deliver = () => lane(length).flatMap((batch) => one.take(batch))
+    return { one, value, deliver, effects: deliver() }
+  }
+
+  it('enter a full lane up to the bounds', () => {
+    expect(sent(proposed(4).effects, 'write')).toHaveLength(1)
+  })
+
+  it.each([1, 3])('of regency %i are neither kept nor fetched once they exceed a bound', (regency) => {
+    const { one, deliver, effects } = proposed(64, regency)
+    expect(held(one)).toBe(5)
+    expect(sent(effects, 'stop')).toHaveLength(regency === 1 ? 1 : 0)
+    expect(all(one.wait(1_000), 'fetch')).toEqual([])
+    deliver()
+    expect(held(one)).toBe(1)
+  })
+
+  it.each<[string, (one: OneReplica, digest: string) => unknown]>([
+    ['a lock', (one, digest) => one.learn(prepared(1, 1, digest))],
+    [
+      'a SYNC',
+      (one, digest) =>
+        one.changeTo(3, [
+          [0, { locks: [lock(1, 1, digest)] }],
+          [1, {}],
+          [3, {}],
+        ]),
+    ],
+    [
+      'a STOPDATA',
+      (one, digest) => one.give(0, stopDataOf(2, { locks: [lock(1, 1, digest)] }), [prepared(1, 1, digest)]),
+    ],
+  ])('are all kept if %s shows that a quorum voted for it', (_, show) => {
+    const { one, value, deliver } = proposed(8)
+    show(one, value.digest)
+    deliver()
+    expect(held(one)).toBe(8)
   })
 })

@@ -179,6 +179,21 @@ describe('a hostile peer', () => {
     await expectAlive(a, b)
   })
 
+  it('P4: that keeps sending frames past a pause is banned', async () => {
+    const [a, b] = await honestPair()
+    const host = await hostilePeer(a, b)
+    a.stall('transfer')
+    const first = await (await dial(host, a)).newStream(PROTOCOLS.transfer)
+    first.send(header(0))
+    await until('the frame is read', () => a.count('framesIn.transfer') === 1)
+    const second = await (await dial(host, a)).newStream(PROTOCOLS.transfer)
+    await until('it is counted', () => {
+      if (second.status === 'open' && second.writeBufferLength === 0) second.send(new Uint8Array(512 * 1_024))
+      return a.count('violations.churn') === 1
+    })
+    await expectAlive(a, b)
+  })
+
   it('cannot escape back-pressure by opening new streams', async () => {
     const [a, b] = await honestPair()
     const host = await hostilePeer(a, b)

@@ -122,6 +122,24 @@ describe('the multiplexer', () => {
     expect(() => causeResets(false)).toThrow('does not read them')
   })
 
+  it.each([
+    ['bytes of no stream', 100, Buffer.concat([message(1, 7, 60_000), Buffer.alloc(60_000)])],
+    ['messages without data', 10, Buffer.concat(Array(1_000).fill(message(2, 7, 0)))],
+    ['small chunks', 1_000, message(2, 7, 0)],
+  ])('P4: pauses a connection that sends %s, until it has paid', async (_, times, chunk) => {
+    vi.useFakeTimers({ toFake: ['setTimeout', 'performance'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const [, own] = multiaddrConnectionPair()
+    const onPause = vi.fn()
+    const mux = muxer({ ...OPTIONS, onPause })().createStreamMuxer(own) as Muxer
+    for (let i = 0; i < times; i++) mux.onData(chunk)
+    await vi.advanceTimersByTimeAsync(100)
+    expect(own).toHaveProperty('readStatus', 'paused')
+    await vi.advanceTimersByTimeAsync(1_000)
+    expect(own).toHaveProperty('readStatus', 'readable')
+    expect(onPause).toHaveBeenCalledOnce()
+  })
+
   it('ignores data for a stream that was closed', async () => {
     const { peer, own } = attacked()
     peer.send(message(1, 7, 2, 1, 2))

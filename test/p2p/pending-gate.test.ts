@@ -77,6 +77,17 @@ describe('PendingGate', () => {
     expect(count('handshake')).toBe(1)
   })
 
+  it('P4: limits the handshakes of each host of a peer, also across lookups', () => {
+    const { gate, time, socket } = setup()
+    const admitted = (host: string): number => {
+      gate.setPeerHosts(new Set(['p', 'q']))
+      return Array.from({ length: 300 }, () => gate.admit(socket(host))).filter(Boolean).length
+    }
+    expect(['p', 'p', 'q'].map(admitted)).toEqual([256, 0, 256])
+    time.nowMs = 1_000
+    expect(admitted('p')).toBe(8)
+  })
+
   it('limits strangers per second, per host and in total, but not peers', () => {
     const { gate, time, socket, count } = setup()
     const admitted = (host: string, times: number): number =>

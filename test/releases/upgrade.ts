@@ -18,6 +18,7 @@ import { AllContractsLoad } from './upgrade-load.js'
 /** Upgrades a running network of a release one replica at a time, and then switches contracts by votes. */
 
 const MODULE = resolve('test/support/next-logbook.mjs')
+const FLOODER = { path: pathToFileURL(resolve('dist/bench/byzantine-node.js')), args: ['costly-input'] }
 const FOUNDERS = [0, 1, 2, 3]
 /** Keeps every block. */
 const ARCHIVE = 0
@@ -32,6 +33,8 @@ let folder: string
 let old: string
 /** Replicas that run this build. The others run the release. */
 let upgraded: Set<number>
+/** The replica that floods the others, if any. */
+let attacker: number | undefined
 let processes: Processes
 let load: AllContractsLoad
 
@@ -86,7 +89,7 @@ async function found(release: string): Promise<void> {
     const path = join(folder, name, 'config.json')
     writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), retainBlocks: 1 }))
   }
-  const program = (id: number) => (upgraded.has(id) ? undefined : released)
+  const program = (id: number) => (id === attacker ? FLOODER : upgraded.has(id) ? undefined : released)
   processes = await Processes.start(4, { folder, organizations: 5, program, config: { snapshotEveryBlocks: 20 } })
   const { genesis } = processes.cluster
   expect(genesis.contracts === undefined).toBe(old === '0.1.0')
@@ -95,6 +98,18 @@ async function found(release: string): Promise<void> {
     return [organization(id), new EtalonClient({ genesis, urls, identity: processes.identity(id) })]
   })
   load = new AllContractsLoad(Object.fromEntries(clients))
+}
+
+/** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
+async function floodFrom(id: number): Promise<void> {
+  await processes.cluster.stopReplica(id)
+  attacker = id
+  await processes.cluster.startReplica(id)
+  attacker = undefined
+  const metrics = async () => (await fetch(`${processes.url(1)}/metrics`)).text()
+  await until(async () => /kind="throttled\.pulls"\} [1-9]/.test(await metrics()), 'the attacker is throttled')
+  const { length } = load.acknowledged
+  await until(() => load.acknowledged.length >= length + 10, 'service during the flood')
 }
 
 async function changeLeader(): Promise<void> {
@@ -215,6 +230,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   await found(release)
   for (const id of [1, 2, 3]) await until(async () => (await status(id)).oldest > 1, `replica ${id} has pruned`)
   await replace(1, RELEASE)
+  await floodFrom(2)
   await replace(2, RELEASE)
   await until(
     async () => (await status(1)).peers.map(({ release }) => release).join() === [old, RELEASE, old].join(),

@@ -19,7 +19,10 @@ function full(lane: number, number: number, transactions = FULL, bytes = FULL_BY
   const [transaction = expect.fail('no transaction')] = batch.transactions
   return {
     ...batch,
-    transactions: Array.from({ length: transactions }, () => transaction),
+    transactions: Array.from({ length: transactions }, () => ({
+      ...transaction,
+      authentication: { mode: 'vouched', client: 'c' },
+    })),
     bytes: new Uint8Array(bytes),
   }
 }
@@ -31,6 +34,7 @@ function intake() {
   const taken: Digest[] = []
   const accused: Evidence[] = []
   const wire = new Map<Uint8Array, Batch>()
+  const paid = new Map<number, number>()
   let opened = 0
   const ingress: Partial<Ingress> = {
     openBatch: (bytes, { wants = () => true } = {}) => {
@@ -64,6 +68,12 @@ function intake() {
       if (event.kind === 'batch-verified') taken.push(event.batch.digest)
     },
     store,
+    time: {
+      charge: (peer, _, ms) => void paid.set(peer, (paid.get(peer) ?? 0) + ms),
+      chargeCopy: () => undefined,
+      deposit: () => undefined,
+      stopwatch: () => () => 0,
+    },
   })
   const give = (batch: Batch, from = batch.lane) => {
     const bytes = batch.bytes
@@ -74,13 +84,30 @@ function intake() {
     ends.get(batch.digest)?.(good)
     await new Promise((resolve) => setImmediate(resolve))
   }
-  return { one, begun, taken, accused, named, view, give, end, opened: () => opened }
+  return { one, paid, begun, taken, accused, named, view, give, end, opened: () => opened }
 }
 
 /** Returns whether the reader of the batch must wait. */
 const waits = (pending: void | Promise<void>): boolean => pending !== undefined
 
+it('P3: a batch costs a forwarder less than its author', () => {
+  const { give, paid } = intake()
+  void give(full(FLOOD, 1))
+  void give(full(FLOOD, 2), VICTIM)
+  expect(paid.get(VICTIM)).toBeLessThan(paid.get(FLOOD) ?? 0)
+})
+
 describe('P2: batches of peers', () => {
+  it('that proposals name wait up to 8 MiB for each forwarder', () => {
+    const { one, give, named } = intake()
+    const batches = Array.from({ length: 64 }, (_, i) => full(FLOOD, i + 1))
+    for (const { digest } of batches) named.add(digest)
+    for (const batch of batches) void give(batch, VICTIM)
+    expect(batches.filter(({ digest }) => one.isUnderWay(digest))).toHaveLength(2 + 32)
+    for (const batch of batches) void give(batch, 2)
+    expect(batches.filter(({ digest }) => one.isUnderWay(digest))).toHaveLength(64)
+  })
+
   it('are verified lane by lane: however much one author sends, the next batch of another one starts at once', async () => {
     const { begun, give } = intake()
     for (let number = 1; number <= 12; number++) void give(full(FLOOD, number))

@@ -55,6 +55,8 @@ export class OpenInstance {
   readonly proposals = new Map<Regency, Proposal>()
   /** Values by digest: proposed, fetched or restored. */
   readonly values = new Map<Digest, Value>()
+  /** Those of the values whose batches exceeded a bound. The mark stays when the batches are dropped (rule N1a). */
+  readonly oversized = new Set<Digest>()
   readonly writes = new VoteTable<Write>()
   readonly accepts = new VoteTable<Accept>()
   ownWrite: OwnWrite | undefined
@@ -82,6 +84,10 @@ export class OpenInstance {
     this.values.set(value.digest, value)
   }
 
+  noteOversized(digest: Digest): void {
+    this.oversized.add(digest)
+  }
+
   noteProposal(regency: Regency, proposal: Proposal): void {
     this.proposals.set(regency, proposal)
   }
@@ -95,6 +101,7 @@ export class OpenInstance {
     for (const regency of proposals.keys()) if (regency < below) proposals.delete(regency)
     const users = [ownWrite, lock, ownAccept, certificate, executed, executing, ...proposals.values()]
     for (const digest of values.keys()) if (!users.some((user) => user?.digest === digest)) values.delete(digest)
+    for (const digest of this.oversized) if (!values.has(digest)) this.oversized.delete(digest)
   }
 
   noteOwnWrite(write: OwnWrite): void {

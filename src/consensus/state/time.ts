@@ -1,7 +1,7 @@
 import type { TimeMs } from '../../types/index.js'
 import type { Now } from '../interface.js'
 
-/** Maximum step of the patience clock, ms. Slow ticks slow the clock down, but never stop it. */
+/** Maximum step of the patience clock, ms. Slow ticks and long transactions (rule N4a) slow it down, but never stop it. */
 const PATIENCE_STEP_MS_MAX = 500
 
 /**

@@ -43,6 +43,10 @@ export class MuxedStream extends AbstractStream {
     this.#reader = reader
   }
 
+  get hasReader(): boolean {
+    return this.#reader !== undefined && (this.readStatus === 'readable' || this.readStatus === 'paused')
+  }
+
   /** Writes a buffer, which must not change afterwards. Only what exceeds the credit is copied and waits. */
   write(bytes: Uint8Array): void {
     const isFree = this.writeStatus === 'writable' && !this.writableNeedsDrain && this.writeBufferLength === 0

@@ -1,9 +1,11 @@
 import { type MessageStream, type StreamMuxer, type StreamMuxerFactory, serviceCapabilities } from '@libp2p/interface'
 import { AbstractStreamMuxer } from '@libp2p/utils'
 import type { Uint8ArrayList } from 'uint8arraylist'
+import { PRICES_MS, SMALL_CHUNK_BYTES } from '../limits.js'
 import { TlsConnection } from '../tls/tls-connection.js'
 import { MuxedStream } from './muxed-stream.js'
 import { NegotiationBudget, NegotiationFlood } from './negotiation-budget.js'
+import { ReadBudget } from './read-budget.js'
 
 /**
  * Divides a connection into streams, as yamux does, for few streams that live long. Every message has a header of eight
@@ -29,6 +31,8 @@ export interface MuxerOptions {
   readonly windowBytes: number
   /** Open streams that the peer may have. */
   readonly inboundStreamsMax: number
+  /** Called when a connection is paused, because it has overdrawn its budget. */
+  readonly onPause?: () => void
 }
 
 /** Creates the factory that libp2p negotiates. */
@@ -44,6 +48,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   readonly #options: MuxerOptions
   readonly #open = new Map<number, MuxedStream>()
   readonly #negotiations = new NegotiationBudget()
+  readonly #reads: ReadBudget
   readonly #firstInbound: number
   #next: number
   readonly #header = Buffer.alloc(HEADER_BYTES)
@@ -56,6 +61,7 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   constructor(connection: MessageStream, options: MuxerOptions) {
     super(connection, { protocol: Muxer.PROTOCOL, name: 'mux' })
     this.#options = options
+    this.#reads = new ReadBudget(connection, options.onPause)
     const isDialler = connection.direction === 'outbound'
     this.#next = isDialler ? 1 : 2
     this.#firstInbound = isDialler ? 2 : 1
@@ -145,10 +151,12 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   }
 
   #read(chunk: Uint8Array): void {
+    let costMs = chunk.length < SMALL_CHUNK_BYTES ? PRICES_MS.smallChunk : 0
     for (let at = 0; at < chunk.length; ) {
       if (this.#missing > 0) {
         const end = Math.min(chunk.length, at + this.#missing)
         this.#missing -= end - at
+        if (this.#target?.hasReader !== true) costMs += (end - at) * PRICES_MS.lostByte
         this.#target?.receive(chunk.subarray(at, end))
         at = end
         continue
@@ -157,8 +165,10 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
       this.#header.set(chunk.subarray(at, end), this.#headerBytes)
       this.#headerBytes += end - at
       at = end
+      costMs += PRICES_MS.message
       if (this.#headerBytes === HEADER_BYTES) this.#onHeader()
     }
+    this.#reads.spend(costMs)
   }
 
   #onHeader(): void {

@@ -1,3 +1,5 @@
+import { TokenBucket } from '../../base/token-bucket.js'
+
 /** Steps that a peer may cause at once, and per second. A stream takes three: its opening and two answers. */
 const NEGOTIATION_STEPS_MAX = 128
 const NEGOTIATION_STEPS_PER_SECOND = 64
@@ -12,15 +14,10 @@ export class NegotiationFlood extends Error {
  * 0.1 ms, and the budgets of the replica never see it.
  */
 export class NegotiationBudget {
-  #steps = NEGOTIATION_STEPS_MAX
-  #atMs = performance.now()
+  readonly #steps = new TokenBucket(NEGOTIATION_STEPS_PER_SECOND, NEGOTIATION_STEPS_MAX, performance.now())
 
   /** Returns whether the budget covers one more step. */
   spend(): boolean {
-    const nowMs = performance.now()
-    const earned = ((nowMs - this.#atMs) / 1_000) * NEGOTIATION_STEPS_PER_SECOND
-    this.#steps = Math.min(NEGOTIATION_STEPS_MAX, this.#steps + earned) - 1
-    this.#atMs = nowMs
-    return this.#steps >= 0
+    return this.#steps.spend(1, performance.now()) >= 0
   }
 }

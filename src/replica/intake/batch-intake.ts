@@ -1,11 +1,13 @@
 import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Report } from '../events.js'
+import type { FrameClass } from '../options.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import type { EvidenceLog } from '../ordering/evidence-log.js'
 import type { BatchStore } from './batch-store.js'
 import type { Ingress } from './ingress.js'
 import type { PeerBudgets } from './peer-budgets.js'
+import { type PeerTime, signaturesMs, transportMs } from './peer-time.js'
 
 /**
  * Maximum number of transactions under verification: enough for several workers, and few enough that the next lane
@@ -16,6 +18,11 @@ const VERIFYING_MAX = 4_096
 const LANE_VERIFYING_MAX = 1_024
 /** Bytes of unverified batches per lane above which the connection of the author is paused (rule P2). */
 const LANE_AHEAD_BYTES_MAX = 4 * 1024 * 1024
+/**
+ * Share of the processor time that a peer pays for a new batch of another author. A correct peer forwards only what the
+ * author has paid it in full, so the author cannot use up the time of that peer (rule P3).
+ */
+const FORWARDER_SHARE = 0.5
 /** Maximum number of batches whose verdict is remembered. */
 const VERDICTS_MAX = 4_096
 
@@ -26,12 +33,16 @@ export interface BatchIntakeModules {
   readonly ingress: Ingress
   readonly report: Report
   readonly store: BatchStore
+  readonly time: Pick<PeerTime, 'charge' | 'chargeCopy' | 'deposit' | 'stopwatch'>
 }
 
 interface Incoming {
   readonly batch: Batch
   /** View in which the batch arrived. */
   readonly view: ViewId
+  readonly from: ReplicaId
+  /** Adds processor time to the deposit of the sender, ms. */
+  readonly pay: (ms: number) => void
 }
 
 /** Unverified batches of one author. */
@@ -71,24 +82,30 @@ export class BatchIntake {
   }
 
   /** @returns a promise if the peer is the author and too far ahead; read on from it when the promise settles */
-  take(from: ReplicaId, bytes: Uint8Array): void | Promise<void> {
-    const { budgets, cores, ingress } = this.#modules
+  take(from: ReplicaId, bytes: Uint8Array, of: FrameClass = 'batches'): void | Promise<void> {
+    const { budgets, ingress, time } = this.#modules
+    const elapsedMs = time.stopwatch()
+    let copy: Batch | undefined
     const batch = ingress.openBatch(bytes, {
-      wants: (one) => this.#isNew(one),
+      wants: (one) => {
+        if (!this.#isNew(one)) copy = one
+        return copy === undefined
+      },
       forged: (author) => {
         if (author === from) budgets.ban(from)
       },
     })
-    if (batch === undefined) return
-    const view = this.#context.views.current.view.id
-    if (this.#verdicts.get(batch.digest) === true) return this.#judge({ batch, view }, ingress.ownBatch(batch))
+    const openedMs = elapsedMs(bytes.length) + transportMs(bytes.length)
+    if (copy?.lane === from) return time.chargeCopy(copy, of, openedMs)
+    if (batch === undefined || !this.#hasRoom(from, batch)) return time.charge(from, of, openedMs)
+    const incoming = { batch, from, view: this.#context.views.current.view.id, pay: this.#payer(from, of, batch) }
+    incoming.pay(openedMs)
+    if (this.#verdicts.get(batch.digest) === true) return this.#judge(incoming, ingress.ownBatch(batch))
     const lane = this.#lane(batch.lane)
-    const isFull = lane.waitingBytes >= LANE_AHEAD_BYTES_MAX
-    // A peer that forwards batches of others does not wait for them. A dropped batch will be sent again.
-    if (isFull && from !== batch.lane && !cores.core.namesBatch(batch.digest)) return
+    incoming.pay(signaturesMs(batch))
     budgets.charge(from, 'batches', { checks: ingress.signaturesOf(batch) })
     this.#digests.add(batch.digest)
-    insert(lane.waiting, { batch, view })
+    insert(lane.waiting, incoming)
     lane.waitingBytes += batch.bytes.length
     this.#pump()
     if (from !== batch.lane || lane.waitingBytes < LANE_AHEAD_BYTES_MAX) return
@@ -98,6 +115,25 @@ export class BatchIntake {
   /** Resumes reading from all authors. */
   release(): void {
     for (const { readers } of this.#lanes.values()) for (const proceed of readers.splice(0)) proceed()
+  }
+
+  /** A peer that forwards batches of others does not wait for them. A dropped batch will be sent or fetched again. */
+  #hasRoom(from: ReplicaId, { lane, digest }: Batch): boolean {
+    const { waiting, waitingBytes } = this.#lane(lane)
+    if (from === lane || waitingBytes < LANE_AHEAD_BYTES_MAX || this.#verdicts.has(digest)) return true
+    const forwarded = waiting.reduce((sum, one) => sum + (one.from === from ? one.batch.bytes.length : 0), 0)
+    return forwarded < 2 * LANE_AHEAD_BYTES_MAX && this.#modules.cores.core.namesBatch(digest)
+  }
+
+  #payer(from: ReplicaId, of: FrameClass, { lane, digest }: Batch): Incoming['pay'] {
+    const { time } = this.#modules
+    const share = from === lane ? 1 : FORWARDER_SHARE
+    let paidMs = 0
+    return (ms) => {
+      paidMs += share * ms
+      time.charge(from, of, share * ms)
+      time.deposit(from, of, digest, paidMs)
+    }
   }
 
   #isNew(batch: Batch): boolean {
@@ -156,8 +192,8 @@ export class BatchIntake {
       .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
   }
 
-  #judge({ batch, view }: Incoming, verified: Verified<Batch> | undefined): void {
-    const { budgets, cores, evidence, ingress, report } = this.#modules
+  #judge({ batch, view, pay }: Incoming, verified: Verified<Batch> | undefined): void {
+    const { budgets, cores, evidence, ingress, report, time } = this.#modules
     if (verified === undefined) {
       const { lane } = batch
       this.#forget(lane)
@@ -166,8 +202,10 @@ export class BatchIntake {
       return
     }
     const ended = cores.changing !== undefined || this.#context.views.current.view.id !== view
+    const elapsedMs = time.stopwatch()
     if (ended) ingress.reject('ended-view')
     else report({ kind: 'batch-verified', batch: verified })
+    pay(elapsedMs(0))
   }
 
   /**

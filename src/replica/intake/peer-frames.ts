@@ -1,9 +1,10 @@
+import { memoize } from '../../base/memoize.js'
 import { decodeValue } from '../../codec/block.js'
 import type { CarriedMessage } from '../../codec/consensus.js'
 import { decodeFrame, encodeFrame, FETCH_HELD_MAX, type Frame, type Status } from '../../codec/frame.js'
 import { type Input, quorumOf } from '../../consensus/index.js'
 import type { TrafficClass } from '../../ports.js'
-import { type BlockRecord, LIMITS, type ReplicaId, type Signed } from '../../types/index.js'
+import { type BlockRecord, type Digest, LIMITS, type ReplicaId, type Signed } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { HeaderComparison } from '../execution/header-comparison.js'
@@ -27,8 +28,10 @@ import type { SnapshotServer } from '../transfer/snapshot-server.js'
 import type { SnapshotTransfer } from '../transfer/snapshot-transfer.js'
 import type { BatchIntake } from './batch-intake.js'
 import type { BatchStore } from './batch-store.js'
+import { FirstTimes } from './first-times.js'
 import type { Ingress } from './ingress.js'
 import type { PeerBudgets } from './peer-budgets.js'
+import { type PeerTime, transportMs } from './peer-time.js'
 
 /**
  * Envelopes that are kept per peer for the next view (rule V3). Further ones are dropped, and the peer resends them.
@@ -54,6 +57,7 @@ export interface PeerFramesModules extends Pick<ReplicaModules, 'clock' | 'count
   readonly readiness: Readiness
   readonly comparison: HeaderComparison
   readonly budgets: PeerBudgets
+  readonly time: PeerTime
   readonly health: Health
   readonly peers: PeerStatuses
   readonly report: Report
@@ -83,12 +87,28 @@ const CLASSES_OF_STREAMS: Readonly<Record<TrafficClass, FrameClass>> = {
   transfer: 'pulls',
 }
 
+/** A decoded frame, and what its handling says about the processor time that it took (rule P3). */
+interface Arrival {
+  readonly from: ReplicaId
+  readonly traffic: TrafficClass
+  readonly of: FrameClass
+  readonly bytes: number
+  readonly frame: Frame | undefined
+  readonly carried: CarriedMessage | undefined
+  readonly decodedMs: number
+  /** A correct peer causes this work once, so it costs nothing. */
+  isFirst: boolean
+  /** Header of the newest block that it brought. The time is refunded if this block is adopted. */
+  brought: Digest | undefined
+}
+
 /** Routes the frames of peers to the parts of the replica. */
 export class PeerFrames {
   readonly #context: ReplicaContext
   readonly #modules: PeerFramesModules
   readonly #answerBytesMax: number
   readonly #longRun: LongRun
+  readonly #firstTimes = memoize((_: ReplicaId) => new FirstTimes())
   readonly #early = new Map<ReplicaId, { readonly envelopes: Uint8Array[]; bytes: number }>()
 
   /** @param answerBytesMax maximum size of the blocks in an answer to a peer, bytes */
@@ -100,44 +120,83 @@ export class PeerFrames {
   }
 
   /**
-   * Handles a frame of a peer. Delays it if the peer has overdrawn its budget (rule P1).
+   * Handles a frame of a peer. Delays it if the peer has overdrawn its budget (rule P1) or its time (rule P3).
    * @returns a promise if reading from the peer must wait until it settles
    */
   take(from: ReplicaId, traffic: TrafficClass, bytes: Uint8Array): void | Promise<void> {
-    const { budgets, ingress } = this.#modules
+    const { budgets, ingress, time } = this.#modules
     if (budgets.isBanned(from)) return
+    const elapsedMs = time.stopwatch()
     const frame = decodeFrame(this.#context.sha256, bytes)
     // Votes stay in certificates. The copy lets the received chunk be freed.
     const carried = frame?.kind === 'envelope' ? ingress.open(copy(frame.bytes)) : undefined
     const of = classOf(frame, carried, traffic)
-    const wait = budgets.hold(from, of)
-    if (wait !== undefined) return wait.then(() => this.take(from, traffic, bytes))
-    const { checks, forgeries } = ingress
-    const pending = this.#handle(from, traffic, frame, carried)
-    budgets.chargeFrame(from, of, bytes.length, ingress.checks - checks, ingress.forgeries - forgeries)
-    return pending
+    const decodedMs = elapsedMs(bytes.length)
+    return this.#admit({
+      from,
+      traffic,
+      of,
+      bytes: bytes.length,
+      frame,
+      carried,
+      decodedMs,
+      isFirst: false,
+      brought: undefined,
+    })
   }
 
-  #handle(
-    from: ReplicaId,
-    traffic: TrafficClass,
-    frame: Frame | undefined,
-    carried: CarriedMessage | undefined,
-  ): void | Promise<void> {
-    const { budgets, care, clocks, comparison, health, ingress, intake, measures, ownVotes, recoveries, transfer } =
+  #admit(arrival: Arrival): void | Promise<void> {
+    const { budgets, ingress, time } = this.#modules
+    const { from, of, bytes, frame } = arrival
+    if (budgets.isBanned(from)) return
+    const wait = budgets.hold(from, of)?.then(() => true) ?? time.hold(from, of)
+    if (wait !== undefined) return wait.then((goesOn) => (goesOn ? this.#admit(arrival) : undefined))
+    const { checks, forgeries } = ingress
+    const elapsedMs = time.stopwatch()
+    const pending = this.#handle(arrival)
+    const batches = frame?.kind === 'batch' ? [frame.bytes] : frame?.kind === 'reply' ? frame.reply.batches : []
+    const otherBytes = batches.reduce((rest, { length }) => rest - length, bytes)
+    const ms = arrival.decodedMs + transportMs(otherBytes) + (arrival.isFirst ? 0 : elapsedMs(bytes))
+    // The transfer of a snapshot works only on answers that it has requested.
+    if (frame?.kind !== 'snapshot-reply' || pending === undefined) time.charge(from, of, ms)
+    if (arrival.brought !== undefined) time.deposit(from, of, arrival.brought, ms)
+    const taking = this.#takeBatches(arrival, batches)
+    budgets.chargeFrame(from, of, bytes, ingress.checks - checks, ingress.forgeries - forgeries)
+    return pending ?? taking
+  }
+
+  /** One answer can hold seconds of work, so the peer may have to wait after each of its batches. */
+  #takeBatches(arrival: Arrival, [first, ...rest]: readonly Uint8Array[]): void | Promise<void> {
+    const { budgets, intake, time } = this.#modules
+    const { from, of } = arrival
+    if (first === undefined || budgets.isBanned(from)) return
+    const ahead = intake.take(from, first, of)
+    if (rest.length === 0) return ahead
+    const overdrawn = time.hold(from, of)
+    if (ahead === undefined && overdrawn === undefined) return this.#takeBatches(arrival, rest)
+    return Promise.all([overdrawn, ahead]).then(([goesOn = true]) =>
+      goesOn ? this.#takeBatches(arrival, rest) : undefined,
+    )
+  }
+
+  /** Handles all of a frame except its batches. */
+  #handle(arrival: Arrival): void | Promise<void> {
+    const { from, frame, carried } = arrival
+    const { budgets, care, clocks, comparison, health, ingress, measures, ownVotes, recoveries, transfer } =
       this.#modules
     if (frame === undefined) return ingress.reject('malformed-frame')
     switch (frame.kind) {
       case 'envelope':
+        arrival.isFirst = this.#isFirstVote(arrival)
         return this.#onEnvelope(from, carried)
       case 'batch':
-        return intake.take(from, frame.bytes)
+        return
       case 'status':
         return this.#onStatus(from, frame.status)
       case 'fetch':
-        return this.#onFetch(from, traffic, frame)
+        return this.#onFetch(arrival, frame)
       case 'reply':
-        return this.#onReply(from, frame)
+        return this.#onReply(arrival, frame)
       case 'certificate': {
         const certificate = ingress.certificate(frame.certificate)
         if (certificate !== undefined) this.#feed({ kind: 'certificate', certificate })
@@ -166,12 +225,19 @@ export class PeerFrames {
         return told && this.#feed(told)
       }
       case 'snapshot-request':
-        return this.#onSnapshotRequest(from, frame)
+        return this.#onSnapshotRequest(arrival, frame)
       case 'snapshot-reply':
         if (!health.isRunning) return
         // Blocks that are fetched for a repair belong to no snapshot.
         return frame.reply.height === 0 ? care.onReply(frame.reply) : transfer.onReply(from, frame.reply)
     }
+  }
+
+  #isFirstVote({ from, carried }: Arrival): boolean {
+    const { message, sender } = carried?.signed ?? {}
+    if (message === undefined || sender !== from || !('height' in message)) return false
+    const isNear = Math.abs(message.height - this.#modules.chain.final) <= 2 * this.#context.genesis.parameters.window
+    return isNear && this.#firstTimes(from).heights(message.kind, message.height)
   }
 
   #feed(input: Input): void {
@@ -273,8 +339,9 @@ export class PeerFrames {
     this.#feed({ kind: 'status', from, status, ...(finality === undefined ? {} : { finality }) })
   }
 
-  #onFetch(from: ReplicaId, traffic: TrafficClass, { request }: Extract<Frame, { kind: 'fetch' }>): void {
-    const { budgets, cores, chain, store, transport } = this.#modules
+  #onFetch(arrival: Arrival, { request }: Extract<Frame, { kind: 'fetch' }>): void {
+    const { from, traffic } = arrival
+    const { budgets, cores, chain, store, time, transport } = this.#modules
     const answered = answerFetch(
       request,
       { store, core: cores.core, chain },
@@ -284,12 +351,18 @@ export class PeerFrames {
     if (request.batches.length > 0) this.#feed({ kind: 'fetched', from, batches: request.batches })
     if (answered === undefined) return
     const bytes = encodeFrame({ kind: 'reply', reply: answered.reply })
-    budgets.charge(from, 'pulls', { bytes: Math.max(bytes.length, answered.readBytes) })
+    const handled = Math.max(bytes.length, answered.readBytes)
+    budgets.charge(from, 'pulls', { bytes: handled })
+    const { batches, blocks } = answered.reply
+    const last = blocks.findLast(({ body }) => body.length > 0)?.sealed.header.height
+    if (last !== undefined && batches.length === 0)
+      arrival.isFirst = this.#firstTimes(from).heights('blocks', request.fromHeight, last)
+    if (!arrival.isFirst) time.charge(from, 'pulls', transportMs(handled))
     transport.send(from, traffic, bytes)
   }
 
-  #onReply(from: ReplicaId, { reply }: Extract<Frame, { kind: 'reply' }>): void | Promise<void> {
-    const { cores, ingress, chain, intake } = this.#modules
+  #onReply(arrival: Arrival, { reply }: Extract<Frame, { kind: 'reply' }>): void {
+    const { cores, ingress, chain } = this.#modules
     for (const bytes of reply.values) {
       const value = decodeValue(this.#context.sha256, bytes)
       if (value === undefined || !cores.core.namesValue(value.digest)) {
@@ -299,12 +372,11 @@ export class PeerFrames {
       this.#feed({ kind: 'value', value })
     }
     const wanted = reply.blocks.filter(({ sealed }) => sealed.header.height > chain.final)
-    if (wanted.length > 0 && cores.changing === undefined) this.#onBlocks(from, wanted)
-    const waits = reply.batches.map((bytes) => intake.take(from, bytes)).filter((wait) => wait !== undefined)
-    return waits.length === 0 ? undefined : Promise.all(waits).then(() => undefined)
+    if (wanted.length > 0 && cores.changing === undefined) this.#onBlocks(arrival, wanted)
   }
 
-  #onBlocks(from: ReplicaId, records: readonly BlockRecord[]): void {
+  #onBlocks(arrival: Arrival, records: readonly BlockRecord[]): void {
+    const { from } = arrival
     const { budgets, chain, ingress, store } = this.#modules
     const { genesis, views } = this.#context
     const opened = openChain(this.#context, ingress, records, (digest) => store.get(digest))
@@ -319,19 +391,28 @@ export class PeerFrames {
     if (to === undefined) return
     // Their certificates are verified later, when the blocks are executed.
     budgets.charge(from, 'pulls', { checks: segments.length * quorumOf(views.current.view.replicas.length).votes })
+    arrival.brought = segments.at(-1)?.certificate.header
     chain.adopt({ segments })
     this.#feed({ kind: 'sent-blocks', from, to })
   }
 
   /** Reading continues during the answer, because the number of pending answers is limited. */
-  #onSnapshotRequest(from: ReplicaId, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void {
-    const { budgets, health, report, snapshots, transport } = this.#modules
+  #onSnapshotRequest(arrival: Arrival, { request }: Extract<Frame, { kind: 'snapshot-request' }>): void {
+    const { from } = arrival
+    const { budgets, chain, health, report, snapshots, time, transport } = this.#modules
+    // It is charged below, when the answer is known.
+    arrival.isFirst = true
+    const elapsedMs = time.stopwatch()
     snapshots
       .answer(request)
       .then((reply) => {
         if (reply === undefined || !health.isRunning) return
         const bytes = encodeFrame({ kind: 'snapshot-reply', reply })
         budgets.charge(from, 'pulls', { bytes: bytes.length })
+        const heights = reply.blocks.map((_, i) => Math.min(request.toHeight, chain.final) - i)
+        const parts = [...heights, ...request.chunks.slice(0, reply.chunks.length)]
+        const isFirst = this.#firstTimes(from).parts(snapshots.newest(), parts)
+        if (!isFirst) time.charge(from, 'pulls', elapsedMs(bytes.length) + transportMs(bytes.length))
         transport.send(from, 'transfer', bytes)
       })
       .catch((error: unknown) => report({ kind: 'failed', error }))

@@ -28,6 +28,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   snapshots.stop()
   intake.release()
   budgets.stop()
+  parts.time.stop()
   await parts.verifier.close()
   if (isOrderly && health.state === 'stopped') {
     appendMark(parts)

@@ -1,0 +1,134 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { p256 } from '@noble/curves/nist.js'
+import { toHex } from '../src/base/bytes.js'
+import { batchStatement } from '../src/chain/index.js'
+import { makeValue } from '../src/codec/block.js'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../src/codec/consensus.js'
+import { encodeFrame } from '../src/codec/frame.js'
+import { batchDigest, transactionId, transactionStatement } from '../src/codec/statements.js'
+import { encodeBatch, encodeBatchBody, encodeTransaction, encodeTransactionBody } from '../src/codec/transaction.js'
+import type { Signer, TrafficClass, Transport } from '../src/ports.js'
+import type { ReplicaContext } from '../src/replica/context.js'
+import { type Digest, LIMITS, type Message } from '../src/types/index.js'
+import type { Flood } from './flood-names.js'
+
+/** Time in which the benchmark measures the undisturbed replicas, ms. */
+const QUIET_MS = 1_000
+/** Wait for room in an outbox, ms. */
+const RETRY_MS = 50
+/** Arguments with which a full batch has almost the largest size, bytes. */
+const LARGE_ARGS_BYTES = 940
+/** Batches of one lane that a replica holds without a proposal. */
+const LANE_BATCHES = 64
+/** Higher than any incarnation of the replica's own lane. */
+const INCARNATION = 2 ** 40
+
+const range = (length: number): number[] => Array.from({ length }, (_, i) => i)
+
+/** A member that sends valid but useless input as fast as the other replicas read it, beside its normal work. */
+export class Flooder {
+  readonly #transport: Transport
+  readonly #context: ReplicaContext
+  readonly #signer: Signer
+
+  constructor(transport: Transport, context: ReplicaContext, signer: Signer) {
+    this.#transport = transport
+    this.#context = context
+    this.#signer = signer
+  }
+
+  async run(flood: Flood): Promise<void> {
+    const { genesis } = this.#context
+    while (this.#transport.connected().length < genesis.replicas.length - 1) await this.#wait(RETRY_MS)
+    await this.#wait(QUIET_MS)
+    if (flood === 'costly-input') this.#costlyInput()
+    else if (flood === 'pin-batches') this.#pin(LIMITS.valueBatchesMax - 1)
+    else this.#pin(Math.floor(genesis.parameters.proposalBytesMax / LIMITS.batchBytesMax))
+  }
+
+  /** Fills all three streams: with batches of P-256 signatures, with such batches as answers, and with signed messages. */
+  #costlyInput(): void {
+    const signed = range(LIMITS.batchTransactionsMax).map(() => this.#transaction(2, p256.utils.randomSecretKey()))
+    this.#pour('batch', (i) => encodeFrame({ kind: 'batch', bytes: this.#batch(2 * i, signed).bytes }))
+    this.#pour('transfer', (i) =>
+      encodeFrame({
+        kind: 'reply',
+        reply: { batches: [this.#batch(2 * i + 1, signed).bytes], values: [], blocks: [] },
+      }),
+    )
+    const stop = this.#sign({ kind: 'stop', regency: 0, reason: 'unserved', start: 1, number: 1 })
+    const vote = encodeFrame({ kind: 'envelope', bytes: stop })
+    const proof = encodeFrame({ kind: 'installation', stops: [stop] })
+    this.#pour('consensus', (i) => (i % 4 === 0 ? proof : vote))
+  }
+
+  /** Fills its lane, and proposes further batches for all heights in reach. One batch of each value never arrives. */
+  #pin(perValue: number): void {
+    const { genesis, sha256 } = this.#context
+    const large = Array<Uint8Array>(LIMITS.batchTransactionsMax).fill(this.#transaction(LARGE_ARGS_BYTES))
+    const proposals = range(2 * genesis.parameters.window).map((below) => {
+      const digests = range(perValue).map((i) => this.#batch(LANE_BATCHES + below * perValue + i, large).digest)
+      const value = makeValue(sha256, Date.now(), [...digests, 'ff'.repeat(32)])
+      return encodeFrame({
+        kind: 'envelope',
+        bytes: this.#sign({ kind: 'propose', height: below + 1, regency: 1, value }),
+      })
+    })
+    this.#pour('consensus', (i) => proposals[i])
+    this.#pour('batch', (i) => encodeFrame({ kind: 'batch', bytes: this.#batch(i, large).bytes }))
+  }
+
+  /** Sends a sequence of frames to each peer, until it ends. */
+  #pour(traffic: TrafficClass, frameAt: (index: number) => Uint8Array | undefined): void {
+    const pour = async (to: number): Promise<void> => {
+      for (let i = 0, frame = frameAt(0); frame !== undefined; frame = frameAt(++i)) {
+        while (!this.#transport.send(to, traffic, frame)) await this.#wait(RETRY_MS)
+      }
+    }
+    for (const to of this.#transport.connected()) void pour(to)
+  }
+
+  #wait(ms: number): Promise<void> {
+    return sleep(ms, undefined, { ref: false })
+  }
+
+  /** Returns a vouched transaction, or one that is signed with the key. */
+  #transaction(argsBytes: number, key?: Uint8Array): Uint8Array {
+    const { networkId, organization, sha256 } = this.#context
+    const body = encodeTransactionBody(networkId, {
+      organization,
+      authentication: key
+        ? { mode: 'signed', keyType: 'p256', publicKey: toHex(p256.getPublicKey(key)) }
+        : { mode: 'vouched', client: 'flood' },
+      contract: 'logbook',
+      method: 'append',
+      args: new Uint8Array(argsBytes),
+      validUntilMs: Date.now(),
+      nonce: new Uint8Array(LIMITS.nonceBytesMin),
+    })
+    const statement = transactionStatement(transactionId(sha256, networkId, body))
+    return encodeTransaction(body, key ? p256.sign(statement, key) : new Uint8Array())
+  }
+
+  /** Returns a batch behind a gap, which can never be ordered. */
+  #batch(index: number, transactions: readonly Uint8Array[]): { digest: Digest; bytes: Uint8Array } {
+    const { networkId, self, sha256, views } = this.#context
+    const { id } = views.current.view
+    const body = encodeBatchBody(self, { incarnation: INCARNATION, number: index + 2 }, transactions)
+    const digest = batchDigest(sha256, networkId, body)
+    return { digest, bytes: encodeBatch(body, id, this.#signer.sign(batchStatement(networkId, id, digest))) }
+  }
+
+  #sign(message: Message): Uint8Array {
+    const { self, views } = this.#context
+    const { id } = views.current.view
+    const body = encodeMessageBody(message)
+    return encodeEnvelope(
+      message.kind,
+      self,
+      id,
+      body,
+      this.#signer.sign(messageStatement(this.#context, id, message, body)),
+    )
+  }
+}

@@ -1,0 +1,26 @@
+/** A budget that refills at a fixed rate, up to its burst, and may be overdrawn. Times are monotonic, in ms. */
+export class TokenBucket {
+  readonly #perSecond: number
+  readonly #burst: number
+  #left: number
+  #atMs: number
+
+  constructor(perSecond: number, burst: number, nowMs: number, left: number = burst) {
+    this.#perSecond = perSecond
+    this.#burst = burst
+    this.#left = left
+    this.#atMs = nowMs
+  }
+
+  /** Returns what is left, which is negative after an overdraft. */
+  left(nowMs: number): number {
+    return Math.min(this.#burst, this.#left + (Math.max(0, nowMs - this.#atMs) / 1_000) * this.#perSecond)
+  }
+
+  /** Takes an amount, or gives a negative one back. Returns what is left. */
+  spend(amount: number, nowMs: number): number {
+    this.#left = this.left(nowMs) - amount
+    this.#atMs = nowMs
+    return this.#left
+  }
+}

@@ -1,0 +1,197 @@
+import { memoize } from '../../base/memoize.js'
+import { TokenBucket } from '../../base/token-bucket.js'
+import type { Clock } from '../../ports.js'
+import type { Batch, Digest, ReplicaId } from '../../types/index.js'
+import type { ReplicaModules } from '../context.js'
+import type { FrameClass } from '../options.js'
+
+const MIB = 1_024 * 1_024
+
+type Work = FrameClass | 'tasks'
+
+export const WASTE_MS_PER_SECOND = {
+  /**
+   * Processor time for a peer's votes, except the first ones of each height.
+   * @limit ms per second: The replica pauses reading from the peer.
+   */
+  votes: 25,
+  /**
+   * Processor time for a peer's certificates, STOPDATA, SYNCs and evidence.
+   * @limit ms per second: The replica pauses reading from the peer.
+   */
+  proofs: 15,
+  /**
+   * Processor time for a peer's batches that do not become final.
+   * @limit ms per second: The replica pauses reading from the peer.
+   */
+  batches: 70,
+  /**
+   * Processor time for a peer's repeated fetches and useless answers.
+   * @limit ms per second: The replica pauses reading from the peer.
+   */
+  pulls: 50,
+  /**
+   * Processor time for a peer's statuses.
+   * @limit ms per second: The replica pauses reading from the peer.
+   */
+  status: 20,
+  /**
+   * Processor time of worker threads for the tasks of a peer's batches that do not become final.
+   * @limit ms per second: The tasks run only when their block is executed.
+   */
+  tasks: 10,
+} as const satisfies Record<Work, number>
+
+/** Time that a peer can save up, ms. It covers a regency change, and the batches that a busy author has in flight. */
+export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
+  votes: 500,
+  proofs: 1_000,
+  batches: 2_500,
+  pulls: 1_000,
+  status: 500,
+  tasks: 5_000,
+}
+
+/** Prices of the work that other threads, the transport and the garbage collector do, ms. */
+const PRICES_MS = { ed25519: 0.1, p256: 0.3, costUnit: 0.1, mebibyte: 4, frame: 0.005 } as const
+/** Most that one measurement counts, ms, and more per MiB. A longer one has met a garbage collection or a long transaction. */
+const MEASURED_MS_MAX = 50
+/** Deposits of one account. The oldest one is forfeited. */
+const DEPOSITS_MAX = 256
+/** Final batches whose late copy is still free: this many to twice as many. */
+const FINAL_MAX = 4_096
+/** Interval at which a paused peer is checked, because a refund can end the pause at any time, ms. */
+const PAUSE_MS = 25
+/** Minimum interval between two log lines about the same account, ms. */
+const LOG_INTERVAL_MS = 60_000
+
+/** Returns the price of receiving or sending a frame, ms. */
+export const transportMs = (bytes: number): number => PRICES_MS.frame + (bytes / MIB) * PRICES_MS.mebibyte
+
+/** Returns the price of the client signatures of a batch, ms. */
+export const signaturesMs = ({ transactions }: Batch): number =>
+  transactions.reduce((sum, { authentication: by }) => sum + (by.mode === 'signed' ? PRICES_MS[by.keyType] : 0), 0)
+
+interface Account {
+  readonly budget: TokenBucket
+  readonly deposits: Map<Digest, number>
+  loggedMs: number
+}
+
+export interface PeerTimeModules extends Pick<ReplicaModules, 'counters' | 'logger'> {
+  readonly clock: Pick<Clock, 'monotonicMs' | 'after' | 'busyMs'>
+}
+
+/**
+ * Limits the processor time that each peer may waste (rule P3). Work whose use shows only later takes a deposit, so the
+ * limit does not depend on the load that a peer carries.
+ */
+export class PeerTime {
+  readonly #modules: PeerTimeModules
+  readonly #accountsOf = memoize((_: Work) => new Map<ReplicaId, Account>())
+  readonly #withDeposits = new Set<Account>()
+  #final = new Set<Digest>()
+  #finalBefore = new Set<Digest>()
+  #stopped = false
+
+  constructor(modules: PeerTimeModules) {
+    this.#modules = modules
+  }
+
+  /** Begins to measure. The returned function takes the bytes that were handled, and returns the time since, ms. */
+  stopwatch(): (bytes: number) => number {
+    const { clock } = this.#modules
+    const startMs = clock.busyMs?.() ?? 0
+    return (bytes) => Math.min((clock.busyMs?.() ?? 0) - startMs, MEASURED_MS_MAX * (1 + bytes / MIB))
+  }
+
+  /** @returns a promise if the peer has overdrawn its time. It settles when the debt is paid, with false after a stop */
+  hold(peer: ReplicaId, of: FrameClass): Promise<boolean> | undefined {
+    const { clock } = this.#modules
+    const { budget } = this.#account(peer, of)
+    if (budget.left(clock.monotonicMs()) >= 0) return undefined
+    this.#report(peer, of)
+    return new Promise((resolve) => {
+      const check = (): void => {
+        if (this.#stopped || budget.left(clock.monotonicMs()) >= 0) resolve(!this.#stopped)
+        else clock.after(PAUSE_MS, check)
+      }
+      check()
+    })
+  }
+
+  charge(peer: ReplicaId, of: Work, ms: number): void {
+    this.#account(peer, of).budget.spend(ms, this.#modules.clock.monotonicMs())
+  }
+
+  /** Notes charged time that `refund` gives back for this batch or block. It replaces an earlier deposit for it. */
+  deposit(peer: ReplicaId, of: Work, digest: Digest, ms: number): void {
+    const account = this.#account(peer, of)
+    const { deposits } = account
+    deposits.set(digest, ms)
+    this.#withDeposits.add(account)
+    const [oldest] = deposits.keys()
+    if (deposits.size > DEPOSITS_MAX && oldest !== undefined) deposits.delete(oldest)
+  }
+
+  /**
+   * Charges an author for a batch that this replica got on another way. One copy of a final batch is free, or a replica
+   * that has lagged could never work off the backlog of a busy author.
+   */
+  chargeCopy({ lane, digest }: Batch, of: Work, ms: number): void {
+    if (this.#final.delete(digest) || this.#finalBefore.delete(digest)) return
+    this.charge(lane, of, ms)
+    if (!this.#account(lane, of).deposits.has(digest)) this.deposit(lane, of, digest, ms)
+  }
+
+  /** Returns the deposits for batches or blocks that became final. */
+  refund(digests: readonly Digest[]): void {
+    const nowMs = this.#modules.clock.monotonicMs()
+    if (this.#final.size >= FINAL_MAX) [this.#finalBefore, this.#final] = [this.#final, new Set()]
+    for (const digest of digests) this.#final.add(digest)
+    for (const account of this.#withDeposits) {
+      const { budget, deposits } = account
+      for (const digest of digests) {
+        budget.spend(-(deposits.get(digest) ?? 0), nowMs)
+        deposits.delete(digest)
+      }
+      if (deposits.size === 0) this.#withDeposits.delete(account)
+    }
+  }
+
+  /** Returns whether the author could pay the deposit for running the tasks of a batch early. @param cost in cost units */
+  payTasks({ lane, digest }: Batch, cost: number): boolean {
+    const ms = cost * PRICES_MS.costUnit
+    if (this.#account(lane, 'tasks').budget.left(this.#modules.clock.monotonicMs()) < ms) {
+      this.#modules.counters.add('peers.throttled.tasks')
+      return false
+    }
+    this.charge(lane, 'tasks', ms)
+    this.deposit(lane, 'tasks', digest, ms)
+    return true
+  }
+
+  /** Ends all pauses. */
+  stop(): void {
+    this.#stopped = true
+  }
+
+  #account(peer: ReplicaId, of: Work): Account {
+    const accounts = this.#accountsOf(of)
+    const known = accounts.get(peer)
+    if (known !== undefined) return known
+    const budget = new TokenBucket(WASTE_MS_PER_SECOND[of], SAVED_MS_MAX[of], this.#modules.clock.monotonicMs())
+    const account: Account = { budget, deposits: new Map(), loggedMs: Number.NEGATIVE_INFINITY }
+    accounts.set(peer, account)
+    return account
+  }
+
+  #report(peer: ReplicaId, of: FrameClass): void {
+    const { clock, counters, logger } = this.#modules
+    const account = this.#account(peer, of)
+    counters.add(`peers.throttled.${of}`)
+    if (clock.monotonicMs() - account.loggedMs < LOG_INTERVAL_MS) return
+    account.loggedMs = clock.monotonicMs()
+    logger.warn({ peer, class: of }, 'peer paused: over its processor time')
+  }
+}

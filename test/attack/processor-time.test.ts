@@ -1,0 +1,81 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import { systemClock } from '../../src/node/system-clock.js'
+import { readHead } from '../../src/replica/execution/lane-heads.js'
+import { Chain } from '../../src/replica/execution/staged-chain.js'
+import { Ingress } from '../../src/replica/intake/ingress.js'
+import { SAVED_MS_MAX, WASTE_MS_PER_SECOND } from '../../src/replica/intake/peer-time.js'
+import { ByzantineMember } from '../support/byzantine.js'
+import { InProcessNetwork, until } from '../support/in-process.js'
+
+/** Each step of a replica that opens a batch, or reads blocks for a peer, counts as this much time on any machine, ms. */
+const STEP_MS = 50
+
+let network: InProcessNetwork
+let member: ByzantineMember
+let startedMs: number
+let transaction: Uint8Array
+
+const count = (name: string): number => network.get(0).counters.get(name)
+
+beforeEach(async () => {
+  let busyMs = 0
+  vi.spyOn(systemClock, 'busyMs').mockImplementation(() => busyMs)
+  const { openBatch } = Ingress.prototype
+  vi.spyOn(Ingress.prototype, 'openBatch').mockImplementation(function (this: Ingress, ...args) {
+    busyMs += STEP_MS
+    return openBatch.apply(this, args)
+  })
+  const { records } = Chain.prototype
+  vi.spyOn(Chain.prototype, 'records').mockImplementation(function (this: Chain, ...args) {
+    busyMs += STEP_MS
+    return records.apply(this, args)
+  })
+  startedMs = performance.now()
+  network = new InProcessNetwork(4)
+  await Promise.all([0, 1, 2].map((id) => network.start(id)))
+  member = await ByzantineMember.join(network, 3)
+  await until(() => member.connected().length === 3, 'connections')
+  const entry = { category: 'c', subject: 's', payload: 'x' }
+  transaction = (await network.encode(network.identity(3), 'logbook', 'append', entry)).bytes
+})
+
+afterEach(async () => {
+  await member.leave()
+  await network.close()
+  vi.restoreAllMocks()
+})
+
+describe('P3: a peer', () => {
+  it.each(['batches', 'pulls'] as const)('has useless batches verified only within its time for %s', async (of) => {
+    const behindGap = (i: number) => member.batch([transaction], { place: { incarnation: 1, number: i + 2 } }).bytes
+    const batches = Array.from({ length: 64 }, (_, i) => behindGap(i))
+    if (of === 'pulls') member.reply({ batches }, 0)
+    else for (const batch of batches) member.sendBatch(batch, 0)
+    const verified = () => count('client-signatures-checked')
+    await until(() => count(`peers.throttled.${of}`) > 0 || verified() === batches.length, 'the pause')
+    const allowedMs = SAVED_MS_MAX[of] + (WASTE_MS_PER_SECOND[of] * (performance.now() - startedMs)) / 1_000
+    expect(verified()).toBeLessThanOrEqual(allowedMs / STEP_MS + 1)
+    expect(await network.append(0, 'meanwhile')).toMatchObject({ kind: 'final' })
+  })
+
+  it('pays nothing for batches that become final, nor for one late copy of each', async () => {
+    for (let round = 1; round <= 6; round++) {
+      const batches = Array.from({ length: 20 }, () => member.batch([transaction]).bytes)
+      for (const batch of batches) member.sendBatch(batch)
+      await until(() => readHead(network.get(0).ledger, 3).number === 20 * round, 'the blocks')
+      expect(count('peers.throttled.batches')).toBe(0)
+      for (const batch of batches) member.sendBatch(batch, 0)
+    }
+  })
+
+  it('pays only for blocks that it fetches again', async () => {
+    const heights = Array.from({ length: 30 }, (_, i) => i + 1)
+    for (const height of heights) await network.append(0, `${height}`)
+    for (const height of heights) member.fetch({ fromHeight: height, toHeight: height }, 0)
+    await until(() => member.replies().length === heights.length, 'the answers')
+    expect(count('peers.throttled.pulls')).toBe(0)
+    for (const height of heights) member.fetch({ fromHeight: height, toHeight: height }, 0)
+    await until(() => count('peers.throttled.pulls') > 0 || member.replies().length === 2 * heights.length, 'the pause')
+    expect(count('peers.throttled.pulls')).toBeGreaterThan(0)
+  })
+})
