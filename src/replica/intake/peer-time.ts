@@ -40,7 +40,7 @@ export const WASTE_MS_PER_SECOND = {
    * @limit ms per second: The tasks run only when their block is executed.
    */
   tasks: 10,
-} as const satisfies Record<Work, number>
+} as const
 
 /** Time that a peer can save up, ms. It covers a regency change, and the batches that a busy author has in flight. */
 export const SAVED_MS_MAX: Readonly<Record<Work, number>> = {
