@@ -107,4 +107,5 @@ export const CHURN_MS_MAX = 1_000
  * @limit per second: Further sockets are closed. The replica still dials the peer.
  */
 export const PEER_HOST_HANDSHAKES_PER_SECOND = 8
+/** Size of that burst. */
 export const PEER_HOST_HANDSHAKES_MAX = 256

@@ -138,7 +138,7 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('evidence record
     const check = ({ file, record }: Pair, anchors = at('anchors.pem')) => {
       writeFileSync(at('a block.json'), file)
       writeFileSync(at('a block.json.ers'), record)
-      const { status, stdout, stderr } = spawnSync('examples/check-time-stamp.sh', [at('a block.json'), anchors])
+      const { status, stdout, stderr } = spawnSync('sh', ['examples/check-time-stamp.sh', at('a block.json'), anchors])
       return `${status} ${stdout}${stderr}`
     }
     const [single, tree] = [named('single 1 plain'), named('tree 3 rehashed and renewed')]
