@@ -1,6 +1,6 @@
 // Runs `etalon start CONFIG` when its parent says so, which can attach strace first.
 import { once } from 'node:events'
-import { type FileHandle, open } from 'node:fs/promises'
+import { type FileHandle, open, stat } from 'node:fs/promises'
 
 /** The planted bug: the write-ahead log reports each append as done, but makes it only with the next one. */
 async function delayAppends(): Promise<void> {
@@ -18,6 +18,8 @@ async function delayAppends(): Promise<void> {
   }
 }
 
+// strace attaches to the threads that exist, and Node 24 starts its pool only with the first task.
+await stat('.')
 process.send?.('waiting')
 const [{ planted }] = await once(process, 'message')
 if (planted) await delayAppends()

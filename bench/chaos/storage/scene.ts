@@ -5,7 +5,7 @@ import { attach, type Fault, type Trace } from './strace.js'
 import { Victim } from './victim.js'
 
 /** Time after which a wait counts as stuck. Long, because a machine can be slow. */
-const WAIT_MS_MAX = 45_000
+const WAIT_MS_MAX = 180_000
 const POLL_MS = 50
 
 /** Ends an episode early, because the victim died or halted. */
