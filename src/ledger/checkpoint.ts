@@ -32,7 +32,10 @@ interface Growing {
   readonly lengths: ReadonlyMap<string, number>
 }
 
-/** Takes checkpoints of an open LevelDB by hard links to its files, as RocksDB does. They are not durable. */
+/**
+ * Takes checkpoints of an open LevelDB by hard links to its files, as RocksDB does. They are not durable. Each keeps
+ * replaced tables on disk, at worst one copy of the database. Without hard links, the copying blocks the replica.
+ */
 export class Checkpoints {
   readonly #path: string
   readonly #openLevel: (path: string) => Promise<Database>

@@ -3,7 +3,8 @@ import type { Digest, Height } from '../types/index.js'
 
 /**
  * A page of the transaction index is a sequence of entries in any order. An entry has the transaction id (32 bytes), the
- * height (5), and the index among the executed transactions of the block (3).
+ * height (5), and the index among the executed transactions of the block (3). The id is whole, because anyone can create
+ * two that share 8 bytes.
  */
 const ENTRY_LENGTH = 40
 const HEIGHT_AT = 32

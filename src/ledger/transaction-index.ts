@@ -106,7 +106,7 @@ export class TransactionIndex {
 
   /**
    * Returns the location of a transaction. Its block may be pruned, or not written yet.
-   * @throws EtalonError `ledger/corrupt` if damage may hide the transaction
+   * @throws EtalonError `ledger/corrupt` if damage may hide the transaction. A wrong "unknown" could execute it twice
    */
   locate(id: Digest): TransactionLocation | undefined {
     const location = findEntry(this.#newest.bytes, id)

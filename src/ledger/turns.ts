@@ -4,6 +4,7 @@
  *
  * Every iterator holds a snapshot. If a snapshot outlives a write buffer, LevelDB 1.20 can bring back old values
  * (ADR 18). LevelDB replaces its buffer only before a write, so a snapshot that sees a single write is safe.
+ * Only the removal of fetched chunks and blocks takes several writes, because these rows do no harm if they return.
  */
 export class Turns {
   readonly #reads = new Set<Promise<unknown>>()

@@ -58,7 +58,10 @@ function listFlawOf(list: RevocationList, issuers: Chain): string | undefined {
   return signers.some(({ maySignLists }) => maySignLists) ? undefined : 'is signed with a key that may not sign lists'
 }
 
-/** Returns in words since when the certificate was revoked or on hold. */
+/**
+ * Returns in words since when the certificate was revoked or on hold. Only a hold can end: with a newer complete list
+ * that omits it, or with `removeFromCRL`.
+ */
 function revokedOf({ serial }: Profile, lists: readonly RevocationList[], atMs: number): string | undefined {
   const isReleasedBy = (hold: RevocationList, later: RevocationList): boolean => {
     if (later.scope.id !== hold.scope.id || !isAfter(later, hold) || later.issuedMs > atMs) return false
