@@ -11,10 +11,15 @@ const PRUNED = statusOf({ final: 61, snapshot: 61, oldest: 62 })
 const FAR = statusOf({ final: 9_000, snapshot: 9_000, oldest: 1 })
 
 /** Returns whether a replica at height 60 wants a snapshot after these peers made a claim for a minute. */
-function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[]): boolean {
-  const peers = new SnapshotPeers(context, { tip: () => ({ header: { height: 60 } }) } as Ledger, prunes)
+function isConvinced(prunes: boolean, claim: typeof FAR, ids: readonly number[], base = 0, behind: number[] = []) {
+  const ledger = {
+    tip: () => ({ header: { height: 60 } }),
+    recoveries: () => [{ sealed: { header: { height: base } } }],
+  }
+  const peers = new SnapshotPeers(context, ledger as unknown as Ledger, prunes)
   return [0, 30_000, 60_000].some((nowMs) => {
     for (const id of ids) peers.heard(id, claim, nowMs)
+    for (const id of behind) peers.heard(id, statusOf({ final: 60 }), nowMs)
     return peers.isNeeded(nowMs)
   })
 }
@@ -26,6 +31,13 @@ describe('a replica gives up its blocks for a snapshot', () => {
     ['prunes, and is far behind', true, FAR],
   ])('on the word of f + 1 peers only, if it %s', (_, prunes, claim) => {
     expect([isConvinced(prunes, claim, [3]), isConvinced(prunes, claim, [2, 3])]).toEqual([false, true])
+  })
+
+  it('T3: below the base of a recovery, also if the only survivor has pruned and f others are not ahead', () => {
+    expect(isConvinced(false, PRUNED, [3], 61, [2])).toBe(true)
+    expect(isConvinced(false, PRUNED, [3], 61, [8])).toBe(false)
+    expect(isConvinced(false, PRUNED, [3], 60, [1, 2])).toBe(false)
+    expect(isConvinced(false, FAR, [3], 61, [1, 2])).toBe(false)
   })
 
   it('not on the word of peers outside the view', () => {

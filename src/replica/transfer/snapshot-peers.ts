@@ -78,11 +78,15 @@ export class SnapshotPeers {
     const ahead = this.#recent(nowMs).filter(([, { final: finalized }]) => finalized > height)
     if (!ahead.some(([, { snapshot }]) => snapshot > height)) return undefined
     const without = ahead.filter(([, { oldest }]) => oldest > height + 1)
+    // Below the base of a recovery, the next block is known to be final, and only one member may have a ledger (rule T3).
+    const isRecovering = this.#ledger.recoveries().some(({ sealed }) => sealed.header.height > height)
+    const behind = isRecovering ? this.#recent(nowMs).filter(([, { final: finalized }]) => finalized <= height) : []
     const isPruned = this.#includesCorrect(without)
+    const isMissing = without.length > 0 && this.#includesCorrect([...without, ...behind])
     // An adoption removes all older blocks. So a single claim is enough only if there are none.
     const isEmpty = height === 0
     if (without.length === ahead.length && (isPruned || isEmpty)) return 'no-blocks'
-    if (isPruned && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'
+    if (isMissing && nowMs - this.#advanced.atMs >= STALL_MS) return 'stalled'
     const far = ahead.filter(([, { snapshot }]) => snapshot - height > SNAPSHOT_BEHIND_BLOCKS_MAX)
     const isFar = isEmpty ? far.length > 0 : this.#prunes && this.#includesCorrect(far)
     return isFar ? 'far-behind' : undefined
