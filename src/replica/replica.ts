@@ -175,8 +175,8 @@ export class Replica implements ReplicaInterface {
     store.add(batch)
     const cost = batch.transactions.reduce((sum, transaction) => sum + runtime.costOf(transaction), 0)
     this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost } })
-    // The core has dropped a batch that is executed already, as most in the log are.
-    if (!store.has(batch.digest) || workers === undefined) return
+    // The core has dropped a batch that is executed already, as most in the log are. Of some, only the bytes are kept.
+    if (store.get(batch.digest) !== batch || workers === undefined) return
     if (batch.lane === this.context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)
   }
 

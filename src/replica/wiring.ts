@@ -57,7 +57,7 @@ export function wire(
     report,
     rebase,
     health: new Health(),
-    store: new BatchStore(),
+    store: new BatchStore(context),
     peers: new PeerStatuses(),
     measures: new Measures(modules.clock),
     clocks: new ClockWatch(modules, genesis.parameters.clockDriftMsMax),

@@ -55,7 +55,7 @@ function intake() {
   }
   const view = { id: 0 }
   const context = { views: { current: { view } } } as unknown as ReplicaContext
-  const store = new BatchStore()
+  const store = new BatchStore(context)
   const named = new Set<Digest>()
   const core = { namesBatch: (digest: Digest) => named.has(digest) } as ReplicaCore
   const one = new BatchIntake(context, {

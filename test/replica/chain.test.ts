@@ -42,7 +42,7 @@ beforeEach(async () => {
   told = []
   failure = undefined
   release = 'one'
-  store = new BatchStore()
+  store = new BatchStore(context)
   counters = new CounterMap()
   ledger = await openWith({ database: slow() })
   const modules = { clock: systemClock, counters, ledger, store, measures: new Measures(systemClock) }
@@ -173,7 +173,7 @@ describe('speculative blocks', () => {
   })
 
   it('are never executed without a batch or above a gap', async () => {
-    const batch = { digest: 'ab'.repeat(32), bytes: new Uint8Array(1) } as Batch
+    const batch = { digest: 'ab'.repeat(32), transactions: [], bytes: new Uint8Array(1) } as unknown as Batch
     const value = makeValue(sha256, 1, [batch.digest])
     chain.execute({ kind: 'execute', token: ++token, height: 1, value })
     chain.execute({ kind: 'execute', token: ++token, height: 2, value: valueAt(2) })

@@ -55,7 +55,7 @@ it.each([
     wal,
     clock: { soon: queueMicrotask, monotonicMs: () => 0 },
     counters: { add: () => undefined },
-    store: new BatchStore(),
+    store: new BatchStore({} as ReplicaContext),
     disk: { isShort: false },
     cores: { core: { liveBatches: () => new Set(), durableRecords: () => [] } },
     report: (event: unknown) => failures.push(event),

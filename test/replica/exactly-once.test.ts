@@ -22,7 +22,7 @@ it.each(['staged', 'written'])(
   'N4: a transaction of a %s block stays a duplicate after blocks from the future were rolled back',
   async (stage) => {
     const ledger = await openWith({ database: memoryDatabase() })
-    const store = new BatchStore()
+    const store = new BatchStore(context)
     const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite: nativeSuite, genesis })
     const modules = {
       clock: systemClock,

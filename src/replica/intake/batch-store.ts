@@ -1,10 +1,26 @@
-import type { Batch, Digest } from '../../types/index.js'
+import { assert } from '../../base/assert.js'
+import { type CodecContext, decodeBatch } from '../../codec/transaction.js'
+import type { Batch, Digest, ReplicaId, Transaction } from '../../types/index.js'
+
+/**
+ * Transactions of one lane that wait in decoded form, which takes more memory than their bytes. Further batches are
+ * decoded again when they are executed (rule N1a). A correct author reaches this only at a replica that is behind.
+ */
+const LANE_DECODED_MAX = 8_192
 
 /** Batches in memory by digest, and which of them are in the log. The core decides which ones are kept. */
 export class BatchStore {
+  readonly #context: CodecContext
   readonly #batches = new Map<Digest, Batch>()
   readonly #logged = new Set<Digest>()
+  /** The batches that were kept in decoded form, and the number of their transactions in each lane. */
+  readonly #decoded = new Set<Digest>()
+  readonly #decodedOf = new Map<ReplicaId, number>()
   #bytes = 0
+
+  constructor(context: CodecContext) {
+    this.#context = context
+  }
 
   has(digest: Digest): boolean {
     return this.#batches.has(digest)
@@ -16,8 +32,16 @@ export class BatchStore {
 
   add(batch: Batch): void {
     if (this.#batches.has(batch.digest)) return
-    this.#batches.set(batch.digest, batch)
+    const fits = (this.#decodedOf.get(batch.lane) ?? 0) < LANE_DECODED_MAX
+    this.#batches.set(batch.digest, fits ? batch : decodedOnDemand(this.#context, batch))
     this.#bytes += batch.bytes.length
+    if (!fits) return
+    this.#decoded.add(batch.digest)
+    this.#count(batch, 1)
+  }
+
+  #count({ lane, transactions }: Batch, sign: 1 | -1): void {
+    this.#decodedOf.set(lane, (this.#decodedOf.get(lane) ?? 0) + sign * transactions.length)
   }
 
   /** Digests of the oldest batches. */
@@ -53,14 +77,14 @@ export class BatchStore {
       if (batch === undefined) continue
       this.#batches.delete(digest)
       this.#logged.delete(digest)
+      if (this.#decoded.delete(digest)) this.#count(batch, -1)
       this.#bytes -= batch.bytes.length
     }
   }
 
   clear(): void {
-    this.#batches.clear()
+    this.drop([...this.#batches.keys()])
     this.#logged.clear()
-    this.#bytes = 0
   }
 
   /** Encoded size of all batches in memory. */
@@ -70,5 +94,23 @@ export class BatchStore {
 
   get size(): number {
     return this.#batches.size
+  }
+}
+
+function decodedOnDemand(context: CodecContext, { digest, lane, incarnation, number, bytes }: Batch): Batch {
+  let transactions: readonly Transaction[] | undefined
+  return {
+    digest,
+    lane,
+    incarnation,
+    number,
+    bytes,
+    get transactions() {
+      if (transactions !== undefined) return transactions
+      const carried = decodeBatch(context, bytes)
+      assert('batch' in carried, 'expected a batch that was decoded before')
+      transactions = carried.batch.transactions
+      return transactions
+    },
   }
 }
