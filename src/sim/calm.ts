@@ -44,8 +44,8 @@ export interface ServiceTerms {
 export const dutyProposals = ({ n, window }: Pick<ServiceTerms, 'n' | 'window'>): number => n + window
 
 /**
- * Maximum time from the submission to a correct replica until finality, in a stable network, ms
- * (docs/internals/testing.md). Each faulty leader costs at most K turns, or a third of the dedup window, and one
+ * Maximum time from the submission to a correct replica until finality, in a stable network, ms.
+ * Each faulty leader costs at most K turns, or a third of the dedup window, and one
  * regency change. Timeouts double from one to the next. A correct leader then finishes two heights.
  */
 export function serviceMsMax(terms: ServiceTerms): SimMs {

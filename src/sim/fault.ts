@@ -2,34 +2,46 @@ import type { Address } from './network.js'
 import type { SimMs } from './scheduler.js'
 
 export const FAULT_KINDS = [
+  /** Up to 30 % of the messages are lost. */
   'loss',
   'delay',
+  /** Links take up to 1,500 ms. */
   'far',
   'duplicate',
   'reorder',
+  /** Outboxes overflow. */
   'narrow',
   'partition',
   'one-way',
+  /** One replica alone gets the votes of a height, and is then isolated. */
   'ambush',
+  /** One replica alone gets the ACCEPTs of up to W heights, and the others lose power. */
   'blackout',
   'disconnect',
   'kill',
   'restart',
+  /** Unsynced data may be lost or damaged. As in LevelDB, a batch may be lost even if a later one was synced (ADR 9). */
   'power',
   'power-all',
+  /** A replica stops while it compacts its log. */
   'compaction',
   'pause',
   'slow-loop',
+  /** This and the next two move clocks within the drift bound, or beyond it at fewer than Q replicas. */
   'skew',
   'jump',
   'wall-jump',
   'slow-disk',
+  /** The ledger stalls while the log works, usually until a power cut (rule D1). */
   'stalled-ledger',
   'disk-error',
+  /** The replica must recover by itself afterwards (rule D5). */
   'disk-full',
+  /** This and the next two damage or lose synced data. */
   'rot-log',
   'rot-ledger',
   'lost-disk',
+  /** An earlier copy returns. The replica counts as Byzantine until this is revealed (rule T1). */
   'old-disk',
 ] as const
 

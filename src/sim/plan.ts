@@ -61,7 +61,14 @@ const UNWRITTEN_SALT = 0x51a7
 const SCENARIO_SALT = 0x3c5d
 
 /** Histories that need a certain network, and that leave no room for other lasting faults. */
-export const SCENARIOS = ['collusion', 'byzantine-change', 'left-behind'] as const
+export const SCENARIOS = [
+  /** Two of seven replicas are Byzantine and act together, usually as successive leaders (adversary/coalition.ts). */
+  'collusion',
+  /** The view changes often, and one founder is Byzantine, also after its removal. */
+  'byzantine-change',
+  /** A recovery leaves final blocks behind, of which the SDK has receipts (left-behind.ts). */
+  'left-behind',
+] as const
 export type Scenario = (typeof SCENARIOS)[number]
 /** Without options, one seed in twenty has each scenario: 10, 11 and 12, then 30, 31 and 32. */
 const SCENARIO_PERIOD = 20

@@ -1,6 +1,22 @@
 /**
  * The state of the model: memory and disk of each replica, and every message ever sent, all as small integers. Rules
  * are cited by their ids (N2, R7, ...), see docs/internals/consensus.md.
+ *
+ * Scope: four replicas, and five after one change of the view; W is 1 or 2; two values per height, up to 10 heights and
+ * 4 regencies. At most one replica is Byzantine: its vote counts in every quorum, and it may send any value, STOPDATA
+ * and valid SYNC. A message arrives at any time, repeatedly, or never. A crash leaves only synced data. One disk may be
+ * lost, or two in turn.
+ *
+ * Properties:
+ * - agreement: no two certificates imply different values at a height;
+ * - durability: each certified height is on as many disks as it has correct signers, minus the lost disks;
+ * - contradiction: no correct replica contradicts its messages, or votes below a regency that it has promised;
+ * - availability: a correct replica holds every value that a correct leader binds;
+ * - progress: once all messages arrive, there is another certificate within six regencies (progress.ts).
+ *
+ * The model omits changes of the release (N8, the end of D3), lanes, clocks and sizes (L, N1, P), T1 and T3, snapshots,
+ * old or torn logs, forwarding (R3, R9), the erasure of keys (V3), resignation (D4) and holes inside the ledger.
+ * Catching up is a single step.
  */
 import type { PlantName } from './plants.js'
 

@@ -3,7 +3,7 @@
  * plans.
  */
 export const DRAWN_STRATEGIES = [
-  /** Changes fields of its messages and signs them again; also sends garbage. */
+  /** Changes fields of its messages and signs them again, as in ByzzFuzz (Winter et al., OOPSLA 2023); also sends garbage. */
   'mutate',
   /** As leader, proposes one value to one half and another to the other half, and votes accordingly. */
   'equivocate',

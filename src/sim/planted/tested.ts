@@ -144,6 +144,23 @@ export const TESTED: readonly Mutant[] = [
     test: 'replica/snapshot-transfer.test.ts',
   },
   {
+    name: 'receipts-part-unchecked',
+    rule: 'T6',
+    about: 'The later parts of a large block are kept without a check.',
+    in: 'BlockAssembler.#add',
+    find: '$_.every($_)',
+    replace: 'true',
+    test: 'replica/large-block.test.ts',
+  },
+  {
+    name: 'possession-unchecked',
+    rule: 'V3',
+    about: 'An admission takes a key whose holder has not signed it.',
+    in: 'isPossessed',
+    replace: 'return true',
+    test: 'contracts/governance-2-3.test.ts',
+  },
+  {
     name: 'bounds-not-enforced',
     rule: 'N1',
     about: 'Voters accept a proposal of any size.',
