@@ -47,15 +47,23 @@ export interface ClusterBenchOptions {
 }
 
 export interface ClusterBenchResult {
+  /** Verified receipts per second. */
   readonly tps: number
+  /** Time from the submission to the verified receipt. */
   readonly p50Ms: number
   readonly p99Ms: number
+  /** User and system time of all threads, and then that of the main thread. */
   readonly cpuMicrosPerTxReplica: number
   readonly mainMicrosPerTxReplica: number
   readonly cpuMicrosPerTxClient: number
   readonly cpuMicrosPerBlockReplica: number
   readonly verifyMicros: number
+  /** Syncs of all replicas. A run of the ledger counts once. */
   readonly fsyncs: number
+  /** Includes log and compaction. Use `--random-payload`, because the usual payload compresses to almost nothing. */
+  readonly writtenBytesPerTxReplica?: number
+  /** How often a peer had used up its processor time. */
+  readonly throttled?: number
   /** Peak memory of the largest replica. */
   readonly rssMiBMax: number
   /** Memory of the largest replica at the end of each minute. */
@@ -63,7 +71,9 @@ export interface ClusterBenchResult {
   /** The same without mapped files, which the system can release at any time. */
   readonly privateMiBEachMinute: readonly number[]
   readonly finalizedTransactions: number
+  /** Replicas with different block hashes at the end. Above 0, the run has failed. */
   readonly divergent: number
+  /** With `--kill-leader-at`: the longest time without a final transaction. */
   readonly gapMs?: number
   readonly [detail: string]: unknown
 }

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { measurePeers, type PeerFigures } from '../peers/measure.js'
 import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
 import { type FigureName, spread } from './figures.js'
+import { type JobResult, runJobs } from './jobs.js'
 import { drawPlot, type Plot } from './plot.js'
 import { SCENARIOS, type Scenario } from './scenarios.js'
 import { runSeries, type Series, type SeriesOptions } from './series.js'
@@ -14,8 +15,10 @@ export interface ReportOptions extends SeriesOptions {
   readonly out: string
   /** Another commit, or the folder of a checkout, to measure in turn with this one. */
   readonly against?: string
-  /** Only scenarios whose name contains this text. */
+  /** Only scenarios whose name, and jobs whose command, contains this text. */
   readonly only?: string
+  /** Add the jobs that take hours. */
+  readonly long?: boolean
   /** Add the other systems that are installed on this machine. */
   readonly peers: boolean
 }
@@ -39,12 +42,13 @@ export async function writeReport(options: ReportOptions, say: (text: string) =>
       say(`${progressBar(done / runs)} run ${done + 1} of ${runs}: ${name}, ${checkout.name}`)
     })
     const peers = options.peers ? await measurePeers(options.seconds, say) : []
+    const jobs = await runJobs(options, join(folder, 'fleet'), say)
     mkdirSync(out, { recursive: true })
     const name = `${new Date().toISOString().slice(0, 10)}-${own.name}`
     const plots = plotsOf(series).map(([file, plot]) => [`${name}-${file}`, plot] as const)
     for (const [file, plot] of plots) writeFileSync(join(out, file), drawPlot(plot))
-    writeFileSync(join(out, `${name}.json`), `${JSON.stringify({ series, peers })}\n`)
-    writeFileSync(join(out, `${name}.md`), page(name, series, peers, plots, options))
+    writeFileSync(join(out, `${name}.json`), `${JSON.stringify({ series, peers, jobs })}\n`)
+    writeFileSync(join(out, `${name}.md`), page(name, series, peers, jobs, plots, options))
     return join(out, `${name}.md`)
   } finally {
     rmSync(folder, { recursive: true, force: true })
@@ -115,6 +119,7 @@ function page(
   name: string,
   series: readonly Series[],
   peers: readonly PeerFigures[],
+  jobs: readonly JobResult[],
   plots: readonly (readonly [string, Plot])[],
   { rounds, seconds, warmUpSeconds }: SeriesOptions,
 ): string {
@@ -130,6 +135,7 @@ function page(
     ...names.map((of) => `## ${of}\n\n${overview(series.filter(({ checkout }) => checkout === of))}`),
     ...plots.map(([file, { title }]) => `![${title}](${file})`),
     ...(peers.length === 0 ? [] : [`## Other systems\n\n${peersTable(peers)}`]),
+    ...jobs.map(({ command, result }) => `## \`${command}\`\n\n\`${JSON.stringify(result).replaceAll(',"', ', "')}\``),
     `All results of all runs are in [${name}.json](${name}.json).\n`,
   ].join('\n\n')
 }

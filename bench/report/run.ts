@@ -50,12 +50,23 @@ export async function runScenario(
   scenario: Scenario,
   options: RunOptions,
 ): Promise<ClusterBenchResult> {
-  const { status, stdout, stderr } = await run([...commandOf(checkout, scenario, options), '--json'], options.preload)
+  const args = [...commandOf(checkout, scenario, options), '--json']
+  return (await resultOf(checkout, args, options.preload)) as ClusterBenchResult
+}
+
+/** Runs a command of this version's benchmarks that prints JSON. @throws BenchError if it fails */
+export function runCommand(args: readonly string[]): Promise<object> {
+  const own = ownCheckout()
+  return resultOf(own, [program(own), ...args])
+}
+
+async function resultOf({ name }: Checkout, args: readonly string[], preload?: URL): Promise<object> {
+  const { status, stdout, stderr } = await run(args, preload)
   const last = stdout.trim().split('\n').at(-1) ?? ''
   if (status !== 0 || !last.startsWith('{')) {
-    throw new BenchError(`the benchmark of ${checkout.name} failed:\n${stderr.slice(-2_000)}`)
+    throw new BenchError(`the benchmark of ${name} failed:\n${stderr.slice(-2_000)}`)
   }
-  return JSON.parse(last) as ClusterBenchResult
+  return JSON.parse(last) as object
 }
 
 function run(
