@@ -26,9 +26,11 @@ function fail(message) {
   process.exitCode = 1
 }
 
-const { violations: found, totalCruised } = await violations(['src'])
+const { violations: found, totalCruised } = await violations(['src', 'dashboard/src'])
 for (const { from, to, rule } of found) fail(`${rule.name}: ${from} imports ${to}`)
-const files = readdirSync('src', { recursive: true }).filter((file) => file.endsWith('.ts')).length
+const files = ['src', 'dashboard/src']
+  .flatMap((folder) => readdirSync(folder, { recursive: true }))
+  .filter((file) => /\.tsx?$/.test(file)).length
 if (totalCruised < files) fail(`the import check read ${totalCruised} modules of ${files}`)
 
 /** Each planted import must be found under its rule. */

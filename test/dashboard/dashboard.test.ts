@@ -383,22 +383,26 @@ test.skipIf(!isInstalled)('the overview shows the figures of its replica, and wh
   await close(page)
 })
 
-test.skipIf(!isInstalled)('no page is wider than a phone, and no table hides a column there', async () => {
-  const page = await open('')
-  await page.setViewportSize({ width: 390, height: 800 })
-  for (const address of PAGES) {
-    await page.goto(`${processes.url(0)}/#/${address}`)
-    await page.locator('.card').first().waitFor()
-    const wide = () =>
-      page.evaluate(() =>
-        [document.documentElement, ...document.querySelectorAll('.scroll:has(> .narrow-cards)')]
-          .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)
-          .map((element) => element.getAttribute('aria-label') ?? 'page'),
-      )
-    expect(await wide(), address).toEqual([])
-  }
-  await close(page)
-})
+test.skipIf(!isInstalled)(
+  'no page is wider than a phone, no table hides a column there, and no name covers its value',
+  async () => {
+    const page = await open('')
+    await page.setViewportSize({ width: 390, height: 800 })
+    for (const address of ['contracts/pki', ...PAGES]) {
+      await page.goto(`${processes.url(0)}/#/${address}`)
+      await page.locator('.card').first().waitFor()
+      if (address === 'contracts/pki') await page.getByText('correctEndorsement', { exact: true }).waitFor()
+      const wide = () =>
+        page.evaluate(() =>
+          [document.documentElement, ...document.querySelectorAll('.scroll:has(> .narrow-cards), dt')]
+            .filter(({ scrollWidth, clientWidth }) => scrollWidth > clientWidth)
+            .map((element) => element.getAttribute('aria-label') ?? element.textContent?.slice(0, 40)),
+        )
+      expect(await wide(), address).toEqual([])
+    }
+    await close(page)
+  },
+)
 
 test.skipIf(!isInstalled)('no page has serious accessibility violations', async () => {
   const page = await open('')

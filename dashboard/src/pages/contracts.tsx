@@ -57,7 +57,7 @@ function ContractView({ contract }: { readonly contract: Contract }) {
         ))}
       </Card>
       <Card title={t('methods')}>
-        <dl>
+        <dl class="methods">
           {contract.methods.map(({ name, summary }) => (
             <div key={name}>
               <dt>{name}</dt>

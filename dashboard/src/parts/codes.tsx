@@ -1,9 +1,9 @@
 import { encodeQR } from 'qr'
 import { fromHex } from '../../../src/base/bytes.js'
+import type { VerifiedReceipt } from '../../../src/client/verified-receipt.js'
 import { formatReceiptCode } from '../../../src/codec/receipt-code.js'
 import { useData } from '../live.js'
 import { t } from '../texts.js'
-import type { CheckedReceipt } from './receipt.js'
 
 /** QR codes on the printed page. */
 
@@ -15,7 +15,7 @@ export function AddressCode() {
 }
 
 /** Holds the proof of a receipt, so that paper alone can be verified. */
-export function ProofCode({ receipt, networkId }: Pick<CheckedReceipt, 'receipt'> & { readonly networkId: string }) {
+export function ProofCode({ receipt, networkId }: { readonly receipt: VerifiedReceipt; readonly networkId: string }) {
   const format = async () => ({ digits: await formatReceiptCode(fromHex(networkId) as Uint8Array, receipt.proven) })
   const { data, error } = useData(format, receipt.transaction)
   if (data?.digits === undefined) return <p>{error ?? (data === undefined ? t('loading') : t('noProofCode'))}</p>
