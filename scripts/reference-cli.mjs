@@ -47,7 +47,9 @@ function commandSection({ name, command }) {
   const shared = Object.values(SHARED).filter((heading) =>
     command.options.some((it) => it.helpGroupHeading === heading),
   )
-  const own = command.options.filter(({ helpGroupHeading, long }) => !helpGroupHeading && long !== '--json')
+  const own = command.options.filter(
+    ({ helpGroupHeading, long }) => !shared.includes(helpGroupHeading) && long !== '--json',
+  )
   const rows = [
     ...command.registeredArguments.map((it) => [`\`${it.name()}\``, it.description, it.defaultValue]),
     ...own.map(optionRow),

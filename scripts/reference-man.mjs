@@ -30,7 +30,7 @@ export async function manPage() {
 
 function commandLines({ name, command }) {
   const usage = [name, ...command.registeredArguments.map(argumentUsage)].join(' ')
-  const own = command.options.filter(({ helpGroupHeading }) => !helpGroupHeading)
+  const own = command.options.filter(({ helpGroupHeading }) => !Object.values(SHARED).includes(helpGroupHeading))
   const shared = Object.values(SHARED).filter((heading) =>
     command.options.some(({ helpGroupHeading }) => helpGroupHeading === heading),
   )

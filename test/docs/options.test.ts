@@ -1,0 +1,14 @@
+import { readFileSync } from 'node:fs'
+import type { Command } from 'commander'
+import { expect, it } from 'vitest'
+import { createProgram } from '../../src/cli/program.js'
+
+const optionsOf = ({ commands }: Command): string[] =>
+  commands.flatMap((command) => [...command.options.flatMap(({ long }) => long ?? []), ...optionsOf(command)])
+
+it.each(['cli.md', 'etalon.1'])('%s has every option, also those under a heading of one command', async (file) => {
+  const page = readFileSync(`docs/reference/${file}`, 'utf8').replaceAll('\\-', '-')
+  const options = optionsOf((await createProgram()) as Command)
+  expect(options).toContain('--mqtt-client-id')
+  expect(options.filter((option) => !page.includes(option))).toEqual([])
+})
