@@ -10,6 +10,7 @@ const FLOORS = [
   ['client', 'api', 'node', 'sim'],
   ['format-2', 'postgres', 'wrappers'],
   ['verify', 'demo', 'gateway', 'tables', 'readers', 'timestamp'],
+  ['tasks'],
   ['cli'],
 ]
 
@@ -31,6 +32,7 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 const NEIGHBOURS_ALLOWED = {
   node: ['api'],
   sim: ['api', 'client'],
+  demo: ['gateway'],
   gateway: ['verify'],
   timestamp: ['verify'],
   crypto: ['types'],

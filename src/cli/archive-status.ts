@@ -1,9 +1,10 @@
 import { timeText } from '../base/time-text.js'
 import { type ListedArchive, listArchives, runsPki22 } from '../client/archive-list.js'
+import { queryWith } from '../client/ask.js'
+import type { Row } from '../tasks/replica-states.js'
 import type { NetworkOptions } from './command.js'
 import { errorDocument } from './output.js'
 import { askingAs } from './read-access.js'
-import type { Row } from './replica-states.js'
 import { columns } from './table.js'
 
 /** The part of `etalon status` on archives. It never fails, because the command is needed when replicas do. */
@@ -18,8 +19,7 @@ export async function archivesOf(
   try {
     const ask = askingAs(options)
     const archives = await listArchives(async (name, args) => {
-      const init = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify(args) }
-      return ((await ask(best.url, `/v1/query/pki/${name}`, init)) as { readonly value: unknown }).value
+      return ((await ask(best.url, `/v1/query/pki/${name}`, queryWith(args))) as { readonly value: unknown }).value
     }, Date.now())
     return { archives }
   } catch (error) {

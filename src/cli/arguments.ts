@@ -1,13 +1,14 @@
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { FILE_BYTES_MAX, readStandardInput, readTextFile } from './files.js'
+import { fileText } from '../base/file-text.js'
+import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../readers/whole-file.js'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */
 export function readArguments(text: string): Readonly<Record<string, unknown>> {
   const source = text === '-' ? 'standard input' : text.startsWith('@') ? text.slice(1) : 'the arguments'
   const json =
     text === '-'
-      ? readStandardInput(FILE_BYTES_MAX.record)
+      ? fileText(readBinaryFile(0, FILE_BYTES_MAX.record))
       : text.startsWith('@')
         ? readTextFile(source, FILE_BYTES_MAX.record)
         : text

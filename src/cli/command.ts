@@ -1,4 +1,4 @@
-import { Command, Help } from '@commander-js/extra-typings'
+import { Command, Help, type OptionValues } from '@commander-js/extra-typings'
 
 /**
  * Functions that begin a command with the options that several commands share. The types of the options are inferred.
@@ -88,3 +88,14 @@ export type SubmitOptions = OptionsOf<ReturnType<typeof submitting>>
 export function collect(value: string, earlier: readonly string[] | undefined): readonly string[] {
   return [...(earlier ?? []), value]
 }
+
+/** Returns a function that adds options. Their type is stated, because the compiler cannot infer it for a generic command. */
+export const addingOptions =
+  <Added>(definitions: Readonly<Record<string, readonly unknown[]>>) =>
+  <Args extends unknown[], Options extends OptionValues>(
+    to: Command<Args, Options>,
+  ): Command<Args, Options & Added> => {
+    const untyped = to as unknown as { option(...definition: readonly unknown[]): unknown }
+    for (const definition of Object.values(definitions)) untyped.option(...definition)
+    return to as never
+  }

@@ -1,10 +1,10 @@
+import { askReplica } from '../client/ask.js'
 import type { Height } from '../types/index.js'
-import { say } from './output.js'
+import { errorDocument, say } from './output.js'
 
 const SETTLE_MS = 15_000
 const LOOK_MS = 100
-const STATUS_TIMEOUT_MS = 5_000
-const BLOCK_TIMEOUT_MS = 5_000
+const TIMEOUT_MS = 5_000
 
 export interface Comparison {
   /** Highest height that all answering replicas have. */
@@ -42,7 +42,7 @@ export async function compare(
 /** Returns the final height of a replica, or `undefined` if it does not answer. */
 export async function finalizedHeight(url: string): Promise<Height | undefined> {
   try {
-    const response = await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) })
+    const response = await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(TIMEOUT_MS) })
     return ((await response.json()) as { finalized: Height }).finalized
   } catch {
     return undefined
@@ -52,19 +52,12 @@ export async function finalizedHeight(url: string): Promise<Height | undefined> 
 /** Returns the hash of a block, or a unique value if the replica does not return the block. */
 async function blockHash(url: string, height: Height, token: string | undefined): Promise<string> {
   if (height === 0) return 'genesis'
-  let problem: unknown
   try {
     const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
-    const response = await fetch(`${url}/v1/blocks/${height}`, {
-      headers,
-      signal: AbortSignal.timeout(BLOCK_TIMEOUT_MS),
-    })
-    const answer = (await response.json()) as { readonly hash?: string; readonly code?: string }
-    if (response.ok && answer.hash !== undefined) return answer.hash
-    problem = answer.code
+    const answer = await askReplica(url, `/v1/blocks/${height}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) })
+    return (answer as { readonly hash?: string }).hash ?? url
   } catch (error) {
-    problem = error
+    say(`${url} did not return block ${height}: ${errorDocument(error).code}`)
+    return url
   }
-  say(`${url} did not return block ${height}: ${String(problem)}`)
-  return url
 }

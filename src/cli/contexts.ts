@@ -2,8 +2,9 @@ import { existsSync, mkdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
+import { parseJson } from '../formats/containers/json-span.js'
 import { replaceFile } from '../node/replace-file.js'
-import { readTextFile } from './files.js'
+import { readTextFile } from '../readers/whole-file.js'
 
 /** A named network, and who submits there. Paths are absolute. */
 export interface Context {
@@ -28,13 +29,8 @@ const fileOf = (): string => join(process.env.XDG_CONFIG_HOME || join(homedir(),
 export function readContexts(): Contexts {
   const path = fileOf()
   if (!existsSync(path)) return { format: 'etalon-contexts-1', contexts: {} }
-  const text = readTextFile(path)
-  try {
-    const document = JSON.parse(text) as Contexts
-    if (document.format === 'etalon-contexts-1' && typeof document.contexts === 'object') return document
-  } catch {
-    // Reported below.
-  }
+  const document = parseJson(readTextFile(path)) as Contexts | null | undefined
+  if (document?.format === 'etalon-contexts-1' && typeof document.contexts === 'object') return document
   const remedy = 'Remove the file, and add the contexts again.'
   throw new EtalonError('cli/unreadable', `${path} is not a file of contexts`, { remedy })
 }

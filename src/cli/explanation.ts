@@ -1,5 +1,12 @@
 import { timeText } from '../base/time-text.js'
-import { type Member, type ReplicaState, type Row, type SilentMember, twinsIn } from './replica-states.js'
+import {
+  type Member,
+  type ReplicaState,
+  type Row,
+  type SilentMember,
+  statesIn,
+  twinsIn,
+} from '../tasks/replica-states.js'
 
 /** Why a member does not vote, and what ends this. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {
@@ -27,7 +34,7 @@ export interface Explanation {
 
 /** Explains the state of the network from the answers of its replicas. */
 export function explain(rows: readonly Row[]): Explanation {
-  const states = rows.flatMap((row) => ('status' in row ? [row.status] : []))
+  const states = statesIn(rows)
   const twins = twinsIn(rows)
   const isTwin = ({ replica }: ReplicaState): boolean => twins.some((twin) => twin.replica === replica)
   const [seen] = [...states].sort(

@@ -1,8 +1,6 @@
-import { toHex } from '../base/bytes.js'
 import { isFormat2 } from '../codec/format-2.js'
-import { networkIdOf } from '../codec/genesis.js'
 import { quorumOf } from '../consensus/index.js'
-import { nobleSuite } from '../crypto/index.js'
+import { networkOf } from '../node/network-id.js'
 import type { Genesis, NetworkParameters, Role } from '../types/index.js'
 import { card, columns, indent } from './table.js'
 
@@ -34,7 +32,7 @@ export function genesisSummary(genesis: Genesis): GenesisSummary {
   const { f } = quorumOf(genesis.replicas.length)
   return {
     network: genesis.network,
-    networkId: toHex(networkIdOf(nobleSuite.sha256, genesis)),
+    networkId: networkOf(genesis),
     created: new Date(genesis.createdMs).toISOString(),
     organizations: genesis.organizations.map(({ id, name, roles, members }) => {
       const replica = genesis.replicas.find(({ organization }) => organization === id)

@@ -1,9 +1,10 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { parseJson } from '../formats/containers/json-span.js'
+import { readGenesisFile, readTextFile } from '../readers/whole-file.js'
 import type { Genesis } from '../types/index.js'
 import type { NetworkOptions } from './command.js'
 import { currentContext } from './contexts.js'
-import { readGenesisFile, readTextFile } from './files.js'
 import { usage } from './output.js'
 
 export interface Endpoint {
@@ -31,6 +32,8 @@ export function endpointsOf({ url, up }: NetworkOptions): readonly Endpoint[] {
   if (existsSync(join(UP_FOLDER, 'genesis.json'))) return endpointsOfFolder(UP_FOLDER)
   throw usage('no replica given', 'Use --url http://HOST:PORT, set ETALON_URL, or start a network with `etalon up`.')
 }
+
+export const urlsOf = (options: NetworkOptions): readonly string[] => endpointsOf(options).map(({ url }) => url)
 
 /**
  * Finds the genesis document in `--genesis`, the folder of `--up`, ETALON_GENESIS, the context in use, or the default
@@ -90,13 +93,9 @@ function endpointsOfFolder(folder: string): readonly Endpoint[] {
 }
 
 function apiOf(text: string): { readonly scheme: string; readonly host: string; readonly port: number } | undefined {
-  try {
-    const { api } = JSON.parse(text) as { api?: { host?: unknown; port?: unknown; tls?: unknown } }
-    const { host, port, tls } = api ?? {}
-    return typeof host === 'string' && typeof port === 'number' && port > 0
-      ? { scheme: tls === undefined ? 'http' : 'https', host, port }
-      : undefined
-  } catch {
-    return undefined
-  }
+  const { api } = (parseJson(text) ?? {}) as { api?: { host?: unknown; port?: unknown; tls?: unknown } }
+  const { host, port, tls } = api ?? {}
+  return typeof host === 'string' && typeof port === 'number' && port > 0
+    ? { scheme: tls === undefined ? 'http' : 'https', host, port }
+    : undefined
 }

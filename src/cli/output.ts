@@ -142,4 +142,15 @@ export function readInteger(option: string, text: string, min: number, max: numb
   return value
 }
 
+/** Reads a whole number that may be absent. @throws EtalonError `cli/usage` */
+export const wholeNumber = (
+  option: string,
+  text: string | undefined,
+  min = 0,
+  max = Number.MAX_SAFE_INTEGER,
+): number | undefined => (text === undefined ? undefined : readInteger(option, text, min, max))
+
+/** Largest value of `--limit` for a listing with proofs. */
+export const LISTED_MAX = 100_000
+
 export { usage }

@@ -1,13 +1,11 @@
 import { EtalonError } from '../base/errors.js'
-import { LightClient } from '../client/index.js'
+import { type Ask, askReplica } from '../client/ask.js'
 import { Requests } from '../client/requests.js'
 import { nativeSuite } from '../crypto/native.js'
-import { askReplica } from './ask.js'
+import { lightOf } from './check.js'
 import type { NetworkOptions } from './command.js'
-import { endpointsOf, genesisOf } from './network.js'
+import { urlsOf } from './network.js'
 import { optionalReader } from './submitter.js'
-
-export type Ask = typeof askReplica
 
 /**
  * Returns `askReplica` for the reader that the options name. Only a replica that demands it learns who reads, and only
@@ -15,7 +13,7 @@ export type Ask = typeof askReplica
  * @throws EtalonError `cli/usage`, `keys/unreadable`, `keys/too-open`, `keys/invalid`
  */
 export function askingAs(options: NetworkOptions, { identity, token } = optionalReader(options)): Ask {
-  const urls = endpointsOf(options).map(({ url }) => url)
+  const urls = urlsOf(options)
   let signing: Requests | undefined
   return async (url, path, init = {}) => {
     try {
@@ -23,11 +21,7 @@ export function askingAs(options: NetworkOptions, { identity, token } = optional
     } catch (error) {
       if (!(error instanceof EtalonError && error.code === 'api/unauthorized')) throw error
       if (identity !== undefined && 'signer' in identity) {
-        signing ??= new Requests(
-          { urls, identity },
-          new LightClient(genesisOf(options), nativeSuite),
-          nativeSuite.sha256,
-        )
+        signing ??= new Requests({ urls, identity }, lightOf(options), nativeSuite.sha256)
         return await signing.valueOf(url, path, init, (text): unknown => JSON.parse(text))
       }
       // Any replica can demand a token, and could then use it.

@@ -23,3 +23,9 @@ export function handleSignals(): () => Promise<void> {
       process.once('disconnect', () => resolve())
     })
 }
+
+/** Listens to SIGINT and SIGTERM once each, until the returned function is called. */
+export function onceStopped(listener: () => void): () => void {
+  process.once('SIGINT', listener).once('SIGTERM', listener)
+  return () => void process.off('SIGINT', listener).off('SIGTERM', listener)
+}

@@ -1,33 +1,26 @@
 import { toHex } from '../base/bytes.js'
 import { refusalText } from '../base/time-text.js'
-import { EtalonClient, type VerifiedReceipt } from '../client/index.js'
-import { RUNTIME_REFUSALS } from '../contracts/engine/describe.js'
-import { BUILT_IN_CONTRACTS, type Refusals } from '../contracts/index.js'
+import type { Ask } from '../client/ask.js'
+import { type EncodedTransaction, EtalonClient, type VerifiedReceipt } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import { genesisHashOption } from '../node/genesis-block.js'
-import type { Genesis } from '../types/index.js'
+import { refuseExisting, writeNewFile } from '../tasks/new-file.js'
+import { submitOnce } from '../tasks/pending.js'
+import { remedyOf } from '../tasks/remedies.js'
 import { summarize } from '../verify/receipt-summary.js'
 import type { NetworkOptions, SubmitOptions } from './command.js'
 import { ConfirmingClient } from './confirming-client.js'
-import { refuseExisting, writeNewFile } from './files.js'
-import { type Endpoint, endpointsOf, genesisOf } from './network.js'
+import { type Endpoint, endpointsOf, genesisOf, urlsOf } from './network.js'
 import { CheckFailed, printResult, say } from './output.js'
-import { submitOnce } from './pending.js'
-import { type Ask, askingAs } from './read-access.js'
+import { askingAs } from './read-access.js'
 import { anchoredRows, receiptText } from './receipt-text.js'
 import { optionalReader, type Submitter, submitterOf } from './submitter.js'
 
 /** Creates a client that only reads. @throws EtalonError `cli/usage`, `cli/unreadable`, `genesis/invalid` */
-export function readerOf(
-  options: NetworkOptions,
-  reader: Partial<Submitter> = optionalReader(options),
-): { readonly client: EtalonClient; readonly genesis: Genesis } {
+export function readerOf(options: NetworkOptions, reader: Partial<Submitter> = optionalReader(options)): EtalonClient {
   const genesis = genesisOf(options)
-  const urls = endpointsOf(options).map(({ url }) => url)
-  return {
-    genesis,
-    client: new ConfirmingClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader }),
-  }
+  const urls = urlsOf(options)
+  return new ConfirmingClient({ genesis, urls, suite: nativeSuite, ...genesisHashOption(genesis), ...reader })
 }
 
 /**
@@ -58,19 +51,20 @@ export async function submitCall(
   options: SubmitOptions,
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): Promise<void> {
-  const { client, endpoints, genesis, submitter, urls } = submittingClient(options)
+  const { client, endpoints, submitter, urls } = submittingClient(options)
   refuseExisting(options.out)
   const { identity } = submitter
   const member = 'signer' in identity ? identity.signer.publicKey : identity.client
   const intent = [toHex(client.light.networkId), identity.organization, member, contract, method, args]
-  const receipt = await submitOnce(client, intent, async () => {
+  const encode = async (): Promise<EncodedTransaction> => {
     const transaction = await client.encode(contract, method, args)
     sayClock(client.clockAheadMs)
     return transaction
-  })
+  }
+  const receipt = await submitOnce(client, intent, encode, say)
   const [read] = endpoints
   if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
-  printReceipt(client, genesis, receipt, options, text)
+  printReceipt(client, receipt, options, text)
 }
 
 /**
@@ -87,14 +81,13 @@ async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: Ver
  * @throws CheckFailed if the contract refused the transaction
  */
 export function printReceipt(
-  client: EtalonClient,
-  genesis: Genesis,
+  { light: { genesis, networkId } }: EtalonClient,
   receipt: VerifiedReceipt,
   options: { readonly json?: boolean | undefined; readonly out?: string | undefined },
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): void {
   if (options.out !== undefined) writeNewFile(options.out, receipt.file)
-  const summary = summarize(genesis, client.light.networkId, receipt.proven)
+  const summary = summarize(genesis, networkId, receipt.proven)
   const file = options.out === undefined ? {} : { file: options.out }
   const own = receipt.status === 'done' ? text(receipt) : undefined
   // The submitter knows the data of the events. `etalon verify` shows them.
@@ -107,13 +100,6 @@ export function printReceipt(
   const remedy = remedyOf(receipt.code) ?? `See \`etalon contracts ${receipt.code.split('/')[0]}\` for this code.`
   say(`  what to do: ${remedy} Nothing was changed.`)
   throw new CheckFailed()
-}
-
-/** Returns the remedy of a refusal by a built-in contract. */
-export function remedyOf(code: string): string | undefined {
-  const runtime: Refusals = RUNTIME_REFUSALS
-  const contract = BUILT_IN_CONTRACTS.findLast(({ refusals }) => code in refusals)
-  return (runtime[code] ?? contract?.refusals[code])?.remedy
 }
 
 /** Tells the user that the clock of this machine is wrong. The transaction has the time of the network. */

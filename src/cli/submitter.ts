@@ -100,7 +100,7 @@ const nativeSigner = (keyType: KeyType, secret: Uint8Array): ClientSigner =>
     ? { keyType, publicKey: toHex(ed25519PublicKey(secret)), sign: createSigner(secret).sign }
     : p256Signer(secret)
 
-function memberIdentity(path: string): MemberKey {
+export function memberIdentity(path: string): MemberKey {
   const document = readSecretFile(path)
   const member = readMemberKey(JSON.stringify(document), nativeSigner)
   if (member !== undefined) return member

@@ -1,11 +1,11 @@
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
+import { type Ask, askFirst, askReplica, queryWith } from '../client/ask.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
 import type { ReplicaKeys } from '../node/keystore.js'
-import { askFirst, askReplica } from './ask.js'
 import type { NetworkOptions } from './command.js'
-import { endpointsOf } from './network.js'
-import { type Ask, askingAs } from './read-access.js'
+import { urlsOf } from './network.js'
+import { askingAs } from './read-access.js'
 
 /** The key of a file with which a replica votes now. `replica` and `key` are absent if no key of the file votes. */
 export interface VotingKey {
@@ -22,7 +22,7 @@ interface ViewAnswer {
 /** Asks a replica which key of a file votes in the current view. Returns the reason if nobody can tell. */
 export async function votingKey(keys: ReplicaKeys, options: NetworkOptions): Promise<VotingKey | string> {
   try {
-    const urls = endpointsOf(options).map(({ url }) => url)
+    const urls = urlsOf(options)
     return (await askFirst(urls, (url) => votingKeyAt(askingAs(options), url, keys))).answer
   } catch (error) {
     if (error instanceof EtalonError) return error.message
@@ -32,12 +32,7 @@ export async function votingKey(keys: ReplicaKeys, options: NetworkOptions): Pro
 
 async function votingKeyAt(ask: Ask, url: string, { consensusSeeds }: ReplicaKeys): Promise<VotingKey> {
   const { network, view } = (await askReplica(url, '/v1/status')) as Pick<VotingKey, 'network' | 'view'>
-  const request = {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ id: view }),
-  }
-  const { value } = (await ask(url, '/v1/query/governance/view', request)) as ViewAnswer
+  const { value } = (await ask(url, '/v1/query/governance/view', queryWith({ id: view }))) as ViewAnswer
   const held = new Set(consensusSeeds.map((seed) => toHex(ed25519PublicKey(seed))))
   const member = value.replicas.find(({ consensusKey }) => held.has(consensusKey))
   return { network, view, ...(member && { replica: member.id, key: member.consensusKey }) }

@@ -1,8 +1,8 @@
 import type { EtalonError } from '../base/errors.js'
+import { readBinaryFile } from '../readers/whole-file.js'
 import { isWrapperFile } from '../wrappers/file.js'
 import { WRAPPER_BYTES_MAX } from '../wrappers/part.js'
 import { type UnwrapOptions, type Unwrapped, unwrap } from '../wrappers/unwrap.js'
-import { readBinaryFile } from './files.js'
 import { say } from './output.js'
 
 export const PART = [

@@ -1,17 +1,18 @@
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
-import { refuseFormat2 } from '../codec/format-2.js'
 import { validityMs } from '../codec/genesis.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { decodeTransaction, isRefused } from '../codec/transaction.js'
 import type { ViewLinkDocument } from '../codec/view-links.js'
 import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
 import type { Digest, Genesis, Height } from '../types/index.js'
+import { queryWith } from './ask.js'
 import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
-import { Channel, type WebSocketLike } from './channel.js'
+import type { Channel, WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
 import type { Environment } from './environment.js'
+import { dialersOf, inTurn } from './failover.js'
 import { LightClient } from './light-client.js'
 import { newestOfQuorum, type QuorumState } from './quorum-read.js'
 import { Requests, readJson } from './requests.js'
@@ -357,35 +358,6 @@ export class EtalonClient {
 
   /** Opens a streaming channel to the first reachable replica. */
   async channel(): Promise<Channel> {
-    // The channel of the format-2 release encoded certificates differently.
-    refuseFormat2(this.light.genesis)
-    let last: unknown
-    const { clock, timeoutMs, urls, tokenUrls } = this.#requests
-    const timing = { clock, timeoutMs }
-    for (const base of this.#options.token === undefined ? urls : tokenUrls) {
-      const url = `${base.replace(/^http/, 'ws')}/v1/channel`
-      try {
-        const socket = await this.#socket(url, this.#requests.authorization(base))
-        return await Channel.connect(socket, url, this.light, this.#suite.sha256, timing)
-      } catch (error) {
-        last = error
-      }
-    }
-    throw last ?? new EtalonError('client/unreachable', 'no address was given', { remedy: 'name at least one replica' })
-  }
-
-  async #socket(url: string, headers: Readonly<Record<string, string>>): Promise<WebSocketLike> {
-    if (this.#options.webSocket !== undefined) return this.#options.webSocket(url, headers)
-    // `ws` in Node. package.json replaces it for browsers.
-    const { default: WebSocket } = await import('#web-socket')
-    // Masks protect proxies from scripts in browsers. Zeros save both sides a pass over the bytes.
-    const generateMask = (mask: Uint8Array): unknown => mask.fill(0)
-    return new WebSocket(url, { headers, perMessageDeflate: false, generateMask }) as unknown as WebSocketLike
+    return await inTurn(dialersOf(this.#options, this.light, this.#requests))()
   }
 }
-
-const queryWith = (args: unknown): RequestInit => ({
-  method: 'POST',
-  headers: { 'content-type': 'application/json' },
-  body: JSON.stringify(args),
-})

@@ -1,7 +1,7 @@
 import { createPrivateKey, sign } from 'node:crypto'
-import { renameSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
+import { replaceFile } from '../node/replace-file.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
 import type { Stage } from './stage.js'
 
@@ -84,8 +84,7 @@ export async function saveSeries(gateway: string, [first]: readonly Household[],
     `${gateway}/v1/instruments/${first?.meter.id}/series?from=${midnight(DAYS)}&to=${midnight(0)}`,
   )
   const path = join(folder, SERIES_FILE)
-  writeFileSync(`${path}.new`, text)
-  renameSync(`${path}.new`, path)
+  replaceFile(path, text, 0o666)
   return true
 }
 

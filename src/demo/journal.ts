@@ -1,4 +1,5 @@
-import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
+import { replaceFile } from '../node/replace-file.js'
 
 /** The finished steps of the demo with their results, in a file. With it, a later run continues the same demo. */
 export class Journal {
@@ -21,8 +22,7 @@ export class Journal {
     const result = await run()
     this.#results.set(step, result)
     // Results include private keys.
-    writeFileSync(`${this.#path}.new`, JSON.stringify([...this.#results]), { mode: 0o600 })
-    renameSync(`${this.#path}.new`, this.#path)
+    replaceFile(this.#path, JSON.stringify([...this.#results]))
     return result
   }
 }

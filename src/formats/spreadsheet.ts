@@ -7,15 +7,20 @@ const FORMULA = String.raw`(?=(?:[^\S\t\r\n]|["'])*[=+\-@＝＋－＠])`
 const NUMBER = String.raw`(?='*\d[\d.,:/e'+-]*$)`
 const SAFE_INTEGER = /^(?:0|[1-9]\d{0,10})$/
 
-const UNSAFE = new RegExp(`${START}${FORMULA}|^${NUMBER}`, 'gi')
+const RUN = new RegExp(`${START}${FORMULA}`, 'g')
+const CONVERTED = new RegExp(`^${NUMBER}`, 'i')
 const MARKED = new RegExp(`${START}'${FORMULA}|^'${NUMBER}`, 'gi')
 
 /** Returns a row of RFC 4180 with its line break. */
 export const csvLine = (cells: readonly string[], separator: string): string =>
   `${cells.map((cell) => `"${marked(cell).replaceAll('"', '""')}"`).join(separator)}\r\n`
 
-/** Returns a text with an apostrophe wherever a spreadsheet would run or convert what follows. */
-export const marked = (cell: string): string => (SAFE_INTEGER.test(cell) ? cell : cell.replace(UNSAFE, "$1'"))
+/** Returns a text with an apostrophe wherever a spreadsheet would run what follows. */
+export const withoutFormula = (cell: string): string => cell.replace(RUN, "$1'")
+
+/** Also marks a text that a spreadsheet would convert. */
+export const marked = (cell: string): string =>
+  (CONVERTED.test(cell) && !SAFE_INTEGER.test(cell) ? "'" : '') + withoutFormula(cell)
 
 /** Returns the text of a cell without the marks of `csvLine`. Exports also write `="007"` to keep leading zeros. */
 export function unmarked(cell: string): string {

@@ -1,7 +1,5 @@
 import { join } from 'node:path'
-import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
-import { networkIdOf } from '../codec/genesis.js'
 import { createRuntime, type Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import { linkedCopy, openLedger } from '../ledger/index.js'
@@ -10,6 +8,7 @@ import type { NodeConfig } from './config.js'
 import { loadContracts } from './contract-modules.js'
 import { genesisBlock } from './genesis-block.js'
 import { hasContractsOf, missingContractsText } from './missing-contracts.js'
+import { networkOf } from './network-id.js'
 
 /** The part of a config that says where a ledger is, and how to execute it. */
 export type LedgerConfig = Pick<NodeConfig, 'data' | 'genesisDocument' | 'contracts' | 'sync'>
@@ -74,7 +73,7 @@ function openAt(
   const { genesisDocument: genesis, sync = true } = config
   return openLedger({
     path,
-    networkId: toHex(networkIdOf(nativeSuite.sha256, genesis)),
+    networkId: networkOf(genesis),
     genesis: genesisBlock(genesis, runtime),
     anyContracts: true,
     suite: nativeSuite,

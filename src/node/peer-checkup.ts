@@ -1,9 +1,6 @@
 import { connect } from 'node:net'
-import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
-import { networkIdOf } from '../codec/genesis.js'
 import { quorumOf } from '../consensus/index.js'
-import { nativeSuite } from '../crypto/native.js'
 import { findStrangers } from '../p2p/find-strangers.js'
 import { decodeTransportKey } from '../p2p/keys.js'
 import type { Logger } from '../ports.js'
@@ -13,6 +10,7 @@ import type { NodeConfig } from './config.js'
 import { DEFAULTS } from './config-defaults.js'
 import type { Finding } from './finding.js'
 import { readReplicaKeys } from './keystore.js'
+import { networkOf } from './network-id.js'
 import { currentKeyFile } from './writable-keys.js'
 
 /** Time after which `etalon doctor` counts an address as not reachable, ms. */
@@ -67,7 +65,7 @@ async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[])
   if (peers.length === 0) return []
   try {
     const privateKey = await decodeTransportKey(readReplicaKeys(currentKeyFile(config)).transportSeed)
-    const networkId = toHex(networkIdOf(nativeSuite.sha256, config.genesisDocument))
+    const networkId = networkOf(config.genesisDocument)
     return await findStrangers({
       privateKey,
       networkId,

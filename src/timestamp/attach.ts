@@ -1,4 +1,7 @@
-import { EtalonError } from '../base/errors.js'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError, usage } from '../base/errors.js'
+import { replaceFile } from '../node/replace-file.js'
 import type { Digest, Height } from '../types/index.js'
 import { encodeRecord } from '../verify/age/record.js'
 import type { StampFolder } from './folder.js'
@@ -53,4 +56,15 @@ export function attachments(
         'Unless a recovery of the network replaced that block, the file is forged with stolen keys. Tell the organizations.',
     },
   )
+}
+
+/** Returns the paths. @throws EtalonError `cli/usage` if one exists with other content */
+export function writeAttachments(out: string, files: Readonly<Record<string, Uint8Array>>): readonly string[] {
+  const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
+  const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []
+  if (other !== undefined)
+    throw usage(`${other} exists with other content`, 'After a renewal, write into a new folder.')
+  mkdirSync(out, { recursive: true })
+  for (const [name, bytes] of entries) replaceFile(name, bytes, 0o666)
+  return entries.map(([name]) => name)
 }

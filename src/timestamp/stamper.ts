@@ -1,4 +1,4 @@
-import { setImmediate as yieldToEvents } from 'node:timers/promises'
+import { setTimeout as pause, setImmediate as yieldToEvents } from 'node:timers/promises'
 import { timeText } from '../base/time-text.js'
 import type { Logger } from '../ports.js'
 import { type HashName, HashTree } from '../verify/age/hash-tree.js'
@@ -32,6 +32,8 @@ const ROUND_SEGMENTS_MAX = 2_048
 const RETRY_MS = 60_000
 /** With a longer pause, a renewal could miss the last days of a stamp. */
 const RETRY_MS_MAX = 86_400_000
+/** Time between two looks at the network, ms. Replicas that prune must keep their blocks for longer. */
+const FOLLOW_MS = 60_000
 
 export class Stamper {
   readonly options: StamperOptions
@@ -55,6 +57,11 @@ export class Stamper {
     this.#folder = folder
     this.#logger = logger
     this.summary = this.#summarize()
+  }
+
+  /** Makes passes until the process ends. */
+  async follow(network: Network): Promise<never> {
+    for (;;) await Promise.all([this.pass(network, false), pause(Math.min(FOLLOW_MS, this.options.everyMs))])
   }
 
   /** Keeps the new blocks, and does what is due. @param now stamps them whatever the time of the last stamp */

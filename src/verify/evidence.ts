@@ -1,3 +1,4 @@
+import { defined } from '../base/defined.js'
 import { EtalonError } from '../base/errors.js'
 import { fileText, withoutMark } from '../base/file-text.js'
 import { LightClient } from '../client/index.js'
@@ -10,6 +11,7 @@ import { NotingClient } from './age/noting-client.js'
 import type { Age } from './age/report.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import { type EvidenceKind, KINDS, kindOf } from './kind.js'
+import { checkOptions } from './options.js'
 import { verifyProven } from './proven.js'
 import { verifyRecords } from './record-file.js'
 import type { GivenKey } from './records.js'
@@ -52,26 +54,18 @@ export async function verifyEvidence(
 }
 
 async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: EvidenceOptions): Promise<EvidenceVerdict> {
-  const { name, options: allowed } = KINDS[kind]
-  const [other] =
-    Object.entries(options).find(([key, it]) => it !== undefined && !allowed.some((own) => own === key)) ?? []
-  if (other !== undefined) throw badOption(`the option ${other} does not apply to ${name}`)
+  const spell = (name: string): string => `the option ${name}`
+  const given = Object.keys(defined(options)).map((name) => [name, spell(name)] as const)
+  const asksAge = checkOptions(KINDS[kind], given, spell)
   if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options.billed) }
   if (kind === 'certificate') {
     // Only certificates and time stamps need the parsers of XML and ASN.1, which are large.
     const { verifyCertificate } = await import('./dcc/verdict.js')
     return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
   }
-  const { genesis, timestamps, tsaTrust, distrustAfterMs, crl } = options
-  if (genesis === undefined) throw badOption(`${name} needs the option genesis`)
-  if (timestamps === undefined && distrustAfterMs === undefined) {
-    if ((tsaTrust ?? crl) !== undefined)
-      throw badOption(`the option ${crl ? 'crl' : 'tsaTrust'} does not apply to ${name} without timestamps`)
-    return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
-  }
-  if (timestamps !== undefined && tsaTrust === undefined && (distrustAfterMs ?? crl) !== undefined) {
-    throw badOption('the options distrustAfterMs and crl need the option tsaTrust')
-  }
+  const { genesis, timestamps, distrustAfterMs } = options
+  if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
+  if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
   if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))
     throw badOption('the option distrustAfterMs is no time in milliseconds')
   const light = new NotingClient(genesis, nativeSuite)
@@ -88,10 +82,7 @@ const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Pr
   (await import('./x509/trust.js')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
 
 function givenKey({ publicKey, curve }: EvidenceOptions): GivenKey | undefined {
-  if (publicKey === undefined) {
-    if (curve === undefined) return undefined
-    throw badOption('the option curve needs the option publicKey')
-  }
+  if (publicKey === undefined) return undefined
   return (pointCurve) => {
     const own = parseKeyText(withoutMark(publicKey), curve)
     const key = isProblem(own) && curve === undefined ? parseKeyText(withoutMark(publicKey), pointCurve) : own

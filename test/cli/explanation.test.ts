@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { explain } from '../../src/cli/explanation.js'
-import type { Row, SilentMember } from '../../src/cli/replica-states.js'
 import { networkView } from '../../src/replica/status/network-view.js'
+import type { Row, SilentMember } from '../../src/tasks/replica-states.js'
 import type { View } from '../../src/types/index.js'
 import { stateOf } from './states.js'
 

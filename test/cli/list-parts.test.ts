@@ -3,12 +3,9 @@ import { appendFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { fromHex, toBase64 } from '../../src/base/bytes.js'
-import { KEY_ACTIONS } from '../../src/cli/commands/meter/lists/events.js'
-import { runList } from '../../src/cli/commands/meter/lists/list-run.js'
-import { Registry } from '../../src/cli/commands/meter/lists/registry.js'
-import { IN_FLIGHT_MAX, Sender } from '../../src/cli/commands/meter/lists/sender.js'
-import { Tally } from '../../src/cli/commands/meter/lists/tally.js'
+import { ShownTally } from '../../src/cli/commands/meter/shown-tally.js'
 import type { EncodedTransaction, EtalonClient, Submitted } from '../../src/client/index.js'
+import { IN_FLIGHT_MAX, Sender } from '../../src/client/sender.js'
 import { ECDSA_CURVES } from '../../src/crypto/curve-names.js'
 import { CURVES } from '../../src/crypto/curves.js'
 import { multikeyOf, parsePublicKey } from '../../src/formats/frozen/public-key.js'
@@ -16,6 +13,10 @@ import { csvLine, unmarked } from '../../src/formats/spreadsheet.js'
 import { readListKey } from '../../src/readers/lists/list-key.js'
 import { type Row, rowsOf, tableText } from '../../src/readers/table/records.js'
 import { TableFile } from '../../src/readers/table/table-file.js'
+import { KEY_ACTIONS } from '../../src/tasks/lists/events.js'
+import { runList } from '../../src/tasks/lists/list-run.js'
+import { Registry } from '../../src/tasks/lists/registry.js'
+import { Tally } from '../../src/tasks/lists/tally.js'
 import { StationChain } from '../contracts/pki-station.js'
 import { testKey } from '../contracts/pki-support.js'
 import { temporaryFolder } from './support.js'
@@ -182,7 +183,7 @@ describe('the look-up', () => {
       chain.suspend('twice')
       return final('pki/already-suspended')
     })
-    const tally = new Tally('suspended', false)
+    const tally = new Tally()
     async function* rows() {
       yield { row: { line: 1, cells: [] }, read: { args: { instrument: 'twice', reason: 'r' }, key: undefined } }
     }
@@ -200,7 +201,7 @@ describe('the look-up', () => {
 })
 
 it('the progress has a bar only on a terminal', () => {
-  const tally = Object.assign(new Tally('registered', false), { rows: 4_000, done: 999, refused: 1 })
+  const tally = Object.assign(new ShownTally('registered', false), { rows: 4_000, done: 999, refused: 1 })
   expect(tally.progress(10_000, false)).toBe('1,000 of 4,000 rows, 1 refused, 30 s left')
   expect(tally.progress(60_000, true)).toBe('[#####---------------] 1,000 of 4,000 rows, 1 refused, 3 min left')
 })

@@ -48,7 +48,7 @@ async function inFleet(organization: string, meter: number, record: BareRecord) 
   const out = at(`receipt-${++files}`)
   await by(organization, 'tx', 'submit', 'pki', 'anchorRecords', JSON.stringify(batch.statement), '--out', out)
   return async () => {
-    const state = await readerOf({}).client.stateFile(instrumentStateKey(entry.instrument))
+    const state = await readerOf({}).stateFile(instrumentStateKey(entry.instrument))
     const receipt = readFileSync(out, 'utf8')
     return inProcess('verify', file(fleetRecordFile(entry, { index: 0, path: batch.path(0), receipt, state })))
   }

@@ -22,8 +22,11 @@ beforeAll(async () => {
   const vectors = JSON.parse(readFileSync('test/vectors/paillier/phe.json', 'utf8')) as {
     keys: readonly { p: string; q: string }[]
   }
-  const [first] = vectors.keys
+  const [first, second] = vectors.keys
   writeFileSync(secret, JSON.stringify({ format: 'etalon-paillier-1', p: first?.p, q: first?.q }), { mode: 0o600 })
+  writeFileSync(at('other.key.json'), JSON.stringify({ format: 'etalon-paillier-1', p: second?.p, q: second?.q }), {
+    mode: 0o600,
+  })
 })
 afterAll(() => cluster?.stop())
 
@@ -50,6 +53,12 @@ describe('etalon privacy, sums', () => {
     expect(await privacy('open', 'c-1', '--secret', secret, '--key', key)).toMatchObject(
       fails('privacy/cohort-not-closed'),
     )
+  })
+
+  it('says that a secret is not that of the cohort, and submits nothing', async () => {
+    const opened = await privacy('open', 'c-1', '--secret', at('other.key.json'), '--key', key)
+    expect(opened).toMatchObject({ ...fails('keys/invalid'), stdout: '' })
+    expect(opened.stderr).toContain('other.key.json is not the secret of the key sums, which cohort c-1 uses')
   })
 
   it('rejects wrong names, values and keys', async () => {

@@ -5,10 +5,10 @@ import { AbstractChainedBatch } from 'abstract-level'
 import { Level } from 'level'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
-import { filesIn } from '../../src/cli/backup-files.js'
 import { type Database, verifyLedger } from '../../src/ledger/index.js'
 import { describeKey, heightKey, metaKey, spaceRange } from '../../src/ledger/keyspaces.js'
 import { sealRow } from '../../src/ledger/rows.js'
+import { filesIn } from '../../src/tasks/backup/files.js'
 import {
   appendBlocks,
   fetch,

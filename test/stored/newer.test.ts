@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
 import { FILE_FORMATS, newerFormat } from '../../src/base/formats.js'
-import { pendingTransaction } from '../../src/cli/pending.js'
 import {
   LightClient,
   openEnvelope,
@@ -17,6 +16,7 @@ import {
   readStateFile,
 } from '../../src/client/index.js'
 import { nobleSuite } from '../../src/crypto/index.js'
+import { pendingTransaction } from '../../src/tasks/pending.js'
 import { changeJson, etalon, fixtureCopies, forgeRow, textOf } from './support.js'
 
 const copy = fixtureCopies()

@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { type AuthorityOptions, hasFaketime, LocalAuthority } from '../../bench/timestamp/authority.js'
 import { toHex } from '../../src/base/bytes.js'
@@ -262,6 +262,34 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
       await expect(verifyEvidence(state, { ...stamped, ...wrong })).rejects.toMatchObject({ code: 'verify/bad-option' })
     goTo(-1)
     expect(await verdictOn(state, stamped)).toEqual(error('bad-time-stamp', 'lies in the future'))
+  })
+
+  it('takes the command no more checks of headers than the library', async () => {
+    const check = vi.spyOn(LightClient.prototype, 'headerProblem')
+    onTestFinished(() => check.mockRestore())
+    await verifyEvidence(state, stamped)
+    const once = check.mock.calls.length
+    expect(once).toBeGreaterThan(0)
+    check.mockClear()
+    await verdictOn(state, stamped)
+    expect(check).toHaveBeenCalledTimes(2 * once)
+  })
+
+  it('prints no verdict and writes no page for a file that is not stamped in time', async () => {
+    const page = newPath()
+    const flags = ['--genesis', saved(JSON.stringify(own)), '--distrust-after', day(0), '--page', page]
+    const { stdout, stderr } = await inProcess('verify', saved(series), ...flags)
+    expect([stdout, existsSync(page), stderr]).toEqual(['', false, expect.stringContaining('not-stamped-in-time')])
+  })
+
+  it.each([
+    ['--tsa-trust x', '--tsa-trust needs --timestamps'],
+    ['--crl x', '--crl needs --timestamps'],
+    ['--timestamps x --crl x', '--crl needs --tsa-trust'],
+    ['--timestamps x --distrust-after 1', '--distrust-after needs --tsa-trust'],
+  ])('refuses %s', async (flags, message) => {
+    const { exit, stderr } = await inProcess('verify', saved(state), ...flags.split(' '))
+    expect([exit, stderr]).toEqual([2, expect.stringContaining(`cli/usage: ${message}`)])
   })
 
   it('is printed for people', async () => {

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path'
+import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
+import { readGenesisFile } from '../../readers/whole-file.js'
 import { collect, command, group } from '../command.js'
 import { type Context, readContexts, writeContexts } from '../contexts.js'
-import { readGenesisFile } from '../files.js'
-import { endpointsOf } from '../network.js'
+import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
 import { submitterOf } from '../submitter.js'
 import { columns } from '../table.js'
@@ -30,12 +31,9 @@ const add = command('add')
     const hasSubmitter = [key, organization, client, tokenFile].some((option) => option !== undefined)
     if (hasSubmitter) submitterOf(options)
     const context: Context = {
-      url: endpointsOf(options).map(({ url }) => url),
+      url: urlsOf(options),
       genesis: resolve(options.genesis),
-      ...(key === undefined ? {} : { key: resolve(key) }),
-      ...(organization === undefined ? {} : { organization }),
-      ...(client === undefined ? {} : { client }),
-      ...(tokenFile === undefined ? {} : { tokenFile: resolve(tokenFile) }),
+      ...defined({ key: key && resolve(key), organization, client, tokenFile: tokenFile && resolve(tokenFile) }),
     }
     writeContexts({ ...rest, contexts: { ...contexts, [name]: context } })
     printResult(json, { name, ...context }, `context ${name} added; select it with \`etalon context use ${name}\``)

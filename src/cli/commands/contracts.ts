@@ -1,4 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
+import { askFirst, askReplica } from '../../client/ask.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
 import { newestVersions } from '../../contracts/engine/next-version.js'
 import {
@@ -11,12 +12,11 @@ import {
 import { nativeSuite } from '../../crypto/native.js'
 import { readConfig } from '../../node/config.js'
 import { loadContracts } from '../../node/contract-modules.js'
+import type { ReplicaState } from '../../tasks/replica-states.js'
 import type { ContractVersion } from '../../types/index.js'
-import { askFirst, askReplica } from '../ask.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
-import { endpointsOf } from '../network.js'
+import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
-import type { ReplicaState } from '../replica-states.js'
 import { argumentRows } from '../schema-text.js'
 import { columns, indent, wrap } from '../table.js'
 
@@ -77,7 +77,7 @@ async function catalogueOf(wanted: string | undefined, options: Options): Promis
 }
 
 async function catalogueOfReplica(options: Options): Promise<Catalogue> {
-  const urls = endpointsOf(options).map(({ url }) => url)
+  const urls = urlsOf(options)
   const { url, answer } = await askFirst(urls, (url) => askReplica(url, '/v1/contracts'))
   const { contractVersions: versions = [] } = (await askReplica(url, '/v1/status')) as ReplicaState
   return { described: (answer as Description).contracts, versions }

@@ -1,32 +1,10 @@
-import type { ProvenBlockDocument } from '../../codec/proven-block.js'
-import { HEADER_FIELDS } from '../../replica/index.js'
-import type { BlockHeader, Height } from '../../types/index.js'
+import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../tasks/diff.js'
 import { command } from '../command.js'
-import { endpointsOf } from '../network.js'
+import { urlsOf } from '../network.js'
 import { failUnless, printResult, usage } from '../output.js'
-import { type Ask, askingAs } from '../read-access.js'
+import { askingAs } from '../read-access.js'
 import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
-
-/** Answer to GET /v1/blocks/{height}. */
-interface Block extends BlockHeader {
-  readonly hash: string
-}
-
-interface Status {
-  readonly network: string
-  readonly oldest: Height
-  readonly finalized: Height
-}
-
-type Pair<T> = readonly [T, T]
-
-interface Replicas {
-  readonly urls: Pair<string>
-  readonly ask: Ask
-}
-
-type Field = (typeof HEADER_FIELDS)[number]
 
 /** Finds the first height at which the blocks of two replicas differ. */
 export const diff = command('diff')
@@ -43,17 +21,7 @@ transaction with another receipt. It does not name state keys, because the API d
   .action(async (url, other, options) => {
     const urls = pairOf(url, other)
     const replicas = { urls, ask: askingAs({ ...options, url: urls }, optionalReader(options)) }
-    const statuses = await both<Status>(replicas, '/v1/status')
-    if (statuses[0].network !== statuses[1].network) {
-      throw usage('the replicas belong to different networks', 'Pass two replicas of one network.')
-    }
-    const oldest = Math.max(...statuses.map((status) => status.oldest))
-    const finalized = statuses.map((status) => status.finalized)
-    const newest = Math.min(...finalized)
-    const height = await firstHeight(oldest, newest, async (candidate) => {
-      const [a, b] = await blocksAt(replicas, candidate)
-      return a.hash !== b.hash
-    })
+    const { height, oldest, newest, finalized } = await findFork(replicas)
     if (height === undefined) {
       const rows = urls.map((address, i) => [address, `final up to ${finalized[i]}`] as const)
       printResult(options.json, { equal: true, upTo: newest, finalized }, card(`equal up to height ${newest}`, rows))
@@ -67,29 +35,6 @@ transaction with another receipt. It does not name state keys, because the API d
     failUnless(false)
   })
 
-interface Difference {
-  readonly blocks: Pair<Block>
-  readonly hashes: Pair<string>
-  readonly fields: readonly Field[]
-  /** The first transaction that both replicas executed at the same position, but with different receipts. */
-  readonly transaction?: string
-}
-
-async function differenceAt(replicas: Replicas, height: Height): Promise<Difference> {
-  const blocks = await blocksAt(replicas, height)
-  const [a, b] = await both<Pick<ProvenBlockDocument, 'transactions'>>(replicas, `/v1/blocks/${height}/receipts`)
-  const transaction = a.transactions.find((mine, i) => {
-    const theirs = b.transactions[i]
-    return mine.id === theirs?.id && JSON.stringify(mine) !== JSON.stringify(theirs)
-  })?.id
-  return {
-    blocks,
-    hashes: [blocks[0].hash, blocks[1].hash],
-    fields: HEADER_FIELDS.filter((name) => blocks[0][name] !== blocks[1][name]),
-    ...(transaction === undefined ? {} : { transaction }),
-  }
-}
-
 function differenceText({ blocks, fields, transaction }: Difference, isOldest: boolean): string {
   const [a, b] = blocks
   return card(`the blocks differ from height ${a.height} on${isOldest ? ' or earlier; older ones were pruned' : ''}`, [
@@ -101,31 +46,9 @@ function differenceText({ blocks, fields, transaction }: Difference, isOldest: b
 
 /** @throws EtalonError `cli/usage` */
 function pairOf(...given: Pair<string>): Pair<string> {
-  const [first, second, ...more] = endpointsOf({ url: given }).map(({ url }) => url)
+  const [first, second, ...more] = urlsOf({ url: given })
   if (first !== undefined && second !== undefined && more.length === 0) return [first, second]
   throw usage('expected two addresses', 'Write each like http://127.0.0.1:8001.')
-}
-
-async function both<T>({ urls, ask }: Replicas, path: string): Promise<Pair<T>> {
-  return (await Promise.all([ask(urls[0], path), ask(urls[1], path)])) as [T, T]
-}
-
-const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<Block>> => both(replicas, `/v1/blocks/${height}`)
-
-/** Binary search: every header contains the hash of the previous one, so all blocks above a difference differ. */
-async function firstHeight(
-  from: Height,
-  to: Height,
-  differs: (height: Height) => Promise<boolean>,
-): Promise<Height | undefined> {
-  let [low, high] = [from, to]
-  if (low > high || !(await differs(high))) return undefined
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2)
-    if (await differs(middle)) high = middle
-    else low = middle + 1
-  }
-  return low
 }
 
 function meaningOf([first]: readonly Field[]): string {

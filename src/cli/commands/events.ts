@@ -1,10 +1,10 @@
 import type { EtalonError } from '../../base/errors.js'
 import type { ProvenBlockDocument } from '../../codec/proven-block.js'
-import type { Height } from '../../types/index.js'
-import { BlockReader } from '../block-reader.js'
+import { BlockReader } from '../../tasks/block-reader.js'
 import { reading } from '../command.js'
-import { endpointsOf, genesisOf } from '../network.js'
-import { printJson, printResult, readInteger, say } from '../output.js'
+import { genesisOf, urlsOf } from '../network.js'
+import { printJson, printResult, say, wholeNumber } from '../output.js'
+import { onceStopped } from '../signals.js'
 import { optionalReader } from '../submitter.js'
 import { fieldsText } from '../value-text.js'
 
@@ -21,13 +21,13 @@ and the last line has the range of blocks and the number of events. Every block 
 all its receipts, so no replica can invent, change or omit an event.`,
   )
   .action(async (options) => {
-    const urls = endpointsOf(options).map(({ url }) => url)
-    const reader = new BlockReader(genesisOf(options), urls, optionalReader(options))
+    const reader = new BlockReader(genesisOf(options), urlsOf(options), optionalReader(options))
     const { oldest, finalized, doubt } = await reader.range()
     const follow = options.follow === true
     if (doubt !== undefined && !follow && options.from === undefined) say(doubt.message)
-    const from = firstHeight(options.from, follow ? finalized + 1 : oldest)
-    const stop = stopSignal()
+    const from = wholeNumber('--from', options.from, 1) ?? (follow ? finalized + 1 : oldest)
+    const stop = new AbortController()
+    const unlisten = onceStopped(() => stop.abort())
     let printed = 0
     let to = from - 1
     const onOutage = (error: EtalonError | undefined): void =>
@@ -37,13 +37,10 @@ all its receipts, so no replica can invent, change or omit an event.`,
       printed += printEvents(block, options)
       to = block.height
     }
-    stop.end()
+    unlisten()
     if (options.json === true) printJson({ from, to, events: printed })
     else say(to < from ? 'no block was read' : `blocks ${from} to ${to}: ${printed} events`)
   })
-
-const firstHeight = (text: string | undefined, otherwise: Height): Height =>
-  text === undefined ? otherwise : readInteger('--from', text, 1, Number.MAX_SAFE_INTEGER)
 
 /** Returns the number of printed events. */
 function printEvents(
@@ -59,16 +56,4 @@ function printEvents(
     printResult(json, event, `${height} ${time} ${event.name} ${fieldsText(event.data as object)}`)
   }
   return found.length
-}
-
-/** Aborts its signal when the process is asked to stop. */
-function stopSignal() {
-  const controller = new AbortController()
-  const { signal } = controller
-  const abort = (): void => controller.abort()
-  process.once('SIGINT', abort).once('SIGTERM', abort)
-  const end = (): void => {
-    process.off('SIGINT', abort).off('SIGTERM', abort)
-  }
-  return { signal, end }
 }

@@ -1,16 +1,15 @@
 import { EtalonError } from '../../base/errors.js'
-import { LightClient } from '../../client/index.js'
 import { refuseFormat2 } from '../../codec/format-2.js'
-import { nativeSuite } from '../../crypto/native.js'
 import type { FileFormat } from '../../tables/manifest.js'
+import { BlockReader } from '../../tasks/block-reader.js'
+import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../tasks/export/file.js'
+import { refuseExisting } from '../../tasks/new-file.js'
 import type { Genesis, Height } from '../../types/index.js'
 import { type ExportSummary, verifyExport } from '../../verify/block-export.js'
-import { BlockReader } from '../block-reader.js'
-import { checking, type NetworkOptions, reading } from '../command.js'
-import { type BlockSource, linesOf, writeExport, writeUnproven } from '../export-file.js'
-import { refuseExisting } from '../files.js'
-import { endpointsOf, genesisOf } from '../network.js'
-import { failUnless, printResult, readInteger, say, usage } from '../output.js'
+import { lightOf } from '../check.js'
+import { checking, type OptionsOf, reading } from '../command.js'
+import { genesisOf, urlsOf } from '../network.js'
+import { failUnless, printResult, say, usage, wholeNumber } from '../output.js'
 import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
 
@@ -18,7 +17,7 @@ const verify = checking('verify')
   .description('verify an exported file offline, against the genesis alone')
   .argument('<file>', 'file written by `etalon export`')
   .action(async (path, options) => {
-    const summary = await verifyExport(new LightClient(genesisOf(options), nativeSuite), () => linesOf(path), path)
+    const summary = await verifyExport(lightOf(options), () => linesOf(path), path)
     printExport(options.json, summary)
   })
 
@@ -35,8 +34,7 @@ export function printExport(json: boolean | undefined, summary: ExportSummary): 
   failUnless(valid)
 }
 
-/** Writes final blocks with their receipts as JSON lines, or as tables. */
-export const exportBlocks = reading('export')
+const declared = reading('export')
   .enablePositionalOptions()
   .option('--from <height>', 'first block (default: the oldest one kept)')
   .option('--to <height>', 'last block (default: the newest final one)')
@@ -60,6 +58,11 @@ blocks, or to continue after an interruption.
 
 A data folder is only read. The export of a ledger of release 138621a also contains its transactions and its state.`,
   )
+
+type Options = OptionsOf<typeof declared>
+
+/** Writes final blocks with their receipts as JSON lines, or as tables. */
+export const exportBlocks = declared
   .action(async (options) => {
     const { out, config, data, url } = options
     if (out === undefined) throw usage('no output file given', 'Use --out FILE.')
@@ -72,66 +75,41 @@ A data folder is only read. The export of a ledger of release 138621a also conta
     }
     if (config === undefined && data === undefined) {
       const genesis = genesisOf(options)
-      return await write(readerOf(genesis, options), genesis)
+      // Replicas of that release do not serve blocks with proofs.
+      refuseFormat2(genesis)
+      return await write(new BlockReader(genesis, urlsOf(options), optionalReader(options)), genesis)
     }
     if (url !== undefined) throw usage('both a replica and a data folder are given', 'Use only one of them.')
     // An export from a network needs no LevelDB.
     const { dataFolderOf } = await import('../data-folder.js')
-    const { withStoredBlocks } = await import('../stored-blocks.js')
+    const { withStoredBlocks } = await import('../../tasks/export/stored-blocks.js')
     const folder = await dataFolderOf(options)
-    await withStoredBlocks(folder, (source) => write(source, folder.genesis))
+    await withStoredBlocks(folder, say, (source) => write(source, folder.genesis))
   })
   .addCommand(verify)
 
-function formatOf({
-  format,
-  unproven,
-}: {
-  readonly format?: string
-  readonly unproven?: string
-}): FileFormat | undefined {
+function formatOf({ format, unproven }: Options): FileFormat | undefined {
   if (format === undefined) return undefined
   if (format !== 'parquet' && format !== 'csv') throw usage(`--format cannot be ${format}`, 'Use parquet or csv.')
   if (unproven !== undefined) throw usage('tables hold only final blocks', 'Omit --unproven or --format.')
   return format
 }
 
-/**
- * @throws EtalonError `release/old-protocol`, because replicas of the format-2 release do not serve blocks with proofs
- */
-function readerOf(genesis: Genesis, options: NetworkOptions): BlockReader {
-  refuseFormat2(genesis)
-  return new BlockReader(
-    genesis,
-    endpointsOf(options).map(({ url }) => url),
-    optionalReader(options),
-  )
-}
-
-async function writeRange(
-  source: BlockSource,
-  options: {
-    readonly out: string
-    readonly from?: string
-    readonly to?: string
-    readonly unproven?: string
-    readonly json?: true | undefined
-  },
-): Promise<void> {
+async function writeRange(source: BlockSource, options: Options & { readonly out: string }): Promise<void> {
   const { out } = options
   if (options.unproven !== undefined && source.unproven === undefined) {
     throw usage('--unproven needs the data folder of release 138621a', 'Omit it. Later ledgers hold only final blocks.')
   }
   const { oldest, finalized, doubt } = await source.range()
   if (doubt !== undefined && options.from === undefined) throw doubt
-  const from = heightOf('--from', options.from, oldest, finalized)
-  const to = heightOf('--to', options.to, finalized, finalized)
+  const from = wholeNumber('--from', options.from, 1, Math.max(1, finalized)) ?? oldest
+  const to = wholeNumber('--to', options.to, 1, Math.max(1, finalized)) ?? finalized
   if (from > to) throw usage(`there are no blocks from ${from} to ${to}`, 'Pass a lower --from or a higher --to.')
   // Another replica of a network may still have older blocks.
   if (from < oldest && !(source instanceof BlockReader)) {
     throw new EtalonError('block/pruned', `the ledger keeps the blocks from height ${oldest} on`)
   }
-  const written = await writeExport(source, { from, to }, out)
+  const written = await writeExport(source, { from, to }, out, say)
   const { transactions, stateKeys } = written
   const rows = [
     ['blocks', `${from} to ${to}`],
@@ -158,6 +136,3 @@ async function explainState(source: BlockSource, finalized: Height, out: string 
   if (out !== undefined) await writeUnproven(unproven, out)
   say(out === undefined ? `--unproven FILE writes ${what}` : `${out} has ${what}`)
 }
-
-const heightOf = (option: string, text: string | undefined, otherwise: Height, finalized: Height): Height =>
-  text === undefined ? otherwise : readInteger(option, text, 1, Math.max(1, finalized))

@@ -1,18 +1,16 @@
-import { toHex } from '../../base/bytes.js'
 import { refuseFormat2 } from '../../codec/format-2.js'
-import { networkIdOf } from '../../codec/genesis.js'
-import { nativeSuite } from '../../crypto/native.js'
 import { createLogger } from '../../node/logger.js'
 import { registryOfFamilies } from '../../node/metric-families.js'
+import { networkOf } from '../../node/network-id.js'
 import { guardStandardStreams } from '../../node/standard-streams.js'
 import { Feed } from '../../tables/postgres/feed.js'
 import { FEED_METRICS } from '../../tables/postgres/metrics.js'
-import { BlockReader } from '../block-reader.js'
+import { BlockReader } from '../../tasks/block-reader.js'
 import { reading } from '../command.js'
 import { checkDatabase } from '../database-options.js'
 import { serveMetrics } from '../metrics-server.js'
-import { endpointsOf, genesisOf } from '../network.js'
-import { EXIT, printJson, readInteger, say } from '../output.js'
+import { genesisOf, urlsOf } from '../network.js'
+import { EXIT, printJson, say, wholeNumber } from '../output.js'
 import { handleSignals } from '../signals.js'
 import { optionalReader } from '../submitter.js'
 
@@ -33,13 +31,11 @@ export const feed = reading('feed')
   .action(async (url, options) => {
     const { schema, json } = options
     checkDatabase(url, schema)
-    const from =
-      options.from === undefined ? undefined : readInteger('--from', options.from, 1, Number.MAX_SAFE_INTEGER)
+    const from = wholeNumber('--from', options.from, 1)
     const genesis = genesisOf(options)
     refuseFormat2(genesis)
-    const urls = endpointsOf(options).map((it) => it.url)
-    const network = toHex(networkIdOf(nativeSuite.sha256, genesis))
-    const chain = new BlockReader(genesis, urls, optionalReader(options))
+    const network = networkOf(genesis)
+    const chain = new BlockReader(genesis, urlsOf(options), optionalReader(options))
     const running = new Feed(chain, { url, schema, network, from }, createLogger('info'))
     const { progress } = running
     const metrics = await serveMetrics(options, () => registryOfFamilies(FEED_METRICS, progress))

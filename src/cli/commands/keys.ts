@@ -1,13 +1,11 @@
 import { randomBytes } from 'node:crypto'
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import { readMemberKey } from '../../client/index.js'
 import { encryptSecret, isEncrypted } from '../../node/encrypted-secret.js'
 import {
   generateReplicaKeys,
   parseSecret,
   readReplicaKeys,
-  readSecretFile,
   replaceSecretFile,
   writeReplicaKeys,
   writeSecretFile,
@@ -15,16 +13,14 @@ import {
 } from '../../node/keystore.js'
 import { generateMemberKey, tokenHash } from '../../node/network-files.js'
 import { readPassphrase } from '../../node/passphrase.js'
+import { publicPart, publicPartOfReplica } from '../../tasks/founding/public-part.js'
+import { refuseExisting, writeNewJson } from '../../tasks/new-file.js'
 import { command, group, reading } from '../command.js'
-import { refuseExisting, writeNewFile } from '../files.js'
+import { checkName } from '../names.js'
 import { printResult, say } from '../output.js'
-import { checkName, publicPartOfReplica } from '../public-part.js'
 import { card } from '../table.js'
 import { votingKey, votingKeyText } from '../voting-key.js'
 import { addKey } from './keys-add.js'
-
-/** Public contents of a key file. */
-export type PublicPart = Readonly<Record<string, string>>
 
 export const replicaKey = command('replica')
   .description('create the secret keys of a replica, and show their public part')
@@ -38,7 +34,7 @@ export const replicaKey = command('replica')
     const keys = generateReplicaKeys()
     writeReplicaKeys(out, keys)
     const part = { ...(organization === undefined ? {} : { organization }), ...(await publicPartOfReplica(keys)) }
-    if (options.public !== undefined) writeNewFile(options.public, `${JSON.stringify(part, undefined, 2)}\n`)
+    if (options.public !== undefined) writeNewJson(options.public, part)
     printResult(options.json, { file: out, ...part }, card(`secret keys of a replica: ${out}`, Object.entries(part)))
     say('keep the file secret and make a backup: anyone who has it can vote as this replica')
     say(UNENCRYPTED)
@@ -58,7 +54,7 @@ export const memberKey = command('member')
     writeSecretFile(options.out, key)
     const { organization, name, keyType, publicKey } = key
     const part = { organization, name, keyType, publicKey }
-    if (options.public !== undefined) writeNewFile(options.public, `${JSON.stringify(part, undefined, 2)}\n`)
+    if (options.public !== undefined) writeNewJson(options.public, part)
     printResult(
       options.json,
       { file: options.out, ...part },
@@ -80,7 +76,7 @@ export const showKey = reading('show')
     refuseExisting(options.public)
     const part = await publicPart(path)
     const { kind, ...shared } = part
-    if (options.public !== undefined) writeNewFile(options.public, `${JSON.stringify(shared, undefined, 2)}\n`)
+    if (options.public !== undefined) writeNewJson(options.public, shared)
     if (kind !== 'replica') {
       printResult(options.json, { file: path, ...part }, card(path, Object.entries(part)))
       return
@@ -93,26 +89,6 @@ export const showKey = reading('show')
     )
     printResult(options.json, result, card(path, [...rows, ['votes', votingKeyText(votes)]]))
   })
-
-async function publicPart(path: string): Promise<PublicPart> {
-  const document = (readSecretFile(path) ?? {}) as Readonly<Record<string, unknown>>
-  if (document.format === 'etalon-keys-1') {
-    return { kind: 'replica', ...(await publicPartOfReplica(readReplicaKeys(path))) }
-  }
-  const member = readMemberKey(JSON.stringify(document))
-  if (member === undefined) {
-    throw new EtalonError('keys/invalid', `${path} is not a key file`, {
-      remedy: 'Use a file written by `etalon keys` or `etalon init`.',
-    })
-  }
-  const { keyType, publicKey } = member.signer
-  if (document.publicKey !== undefined && document.publicKey !== publicKey) {
-    const remedy = 'Restore the key file from its backup.'
-    throw new EtalonError('keys/invalid', `${path}: the public key does not match the seed`, { remedy })
-  }
-  const name = typeof document.name === 'string' ? { name: document.name } : {}
-  return { kind: 'member', organization: member.organization, ...name, keyType, publicKey }
-}
 
 export const token = command('token')
   .description('create a bearer token for a client, and the entry for the config of the replica')

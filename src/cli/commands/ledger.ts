@@ -1,24 +1,14 @@
 import { isFormat2 } from '../../codec/format-2.js'
-import type { Runtime } from '../../contracts/index.js'
-import { nativeSuite } from '../../crypto/native.js'
-import { type LedgerReport, linkedCopy, type VerifyProgress, verifyLedger } from '../../ledger/index.js'
-import { verifyWorkersDefault } from '../../node/config-defaults.js'
-import { configuredRuntime, missingContractsError } from '../../node/configured-ledger.js'
-import { loadContracts } from '../../node/contract-modules.js'
-import { genesisBlock } from '../../node/genesis-block.js'
 import { refuseUnreadable } from '../../node/run-note.js'
-import { systemClock } from '../../node/system-clock.js'
-import { WorkerPool } from '../../node/worker-pool.js'
-import { FirstStage } from '../../replica/index.js'
-import { LedgerAudit } from '../../verify/ledger-audit.js'
+import { auditLedger, progress, type Report } from '../../tasks/audit-ledger.js'
+import type { LogWitness } from '../../tasks/ledger-log.js'
+import type { DataFolder } from '../../tasks/stopped-ledger.js'
 import { checking, collect, group, MODULE } from '../command.js'
-import { type DataFolder, type DataOptions, dataFolderOf } from '../data-folder.js'
-import { type DataProblem, lostBlocks, readWitness, witnessText } from '../ledger-log.js'
+import { type DataOptions, dataFolderOf } from '../data-folder.js'
 import { failUnless, printResult, say } from '../output.js'
 import { card, escaped, indent } from '../table.js'
 import { ledgerPrune } from './ledger-prune.js'
 
-const PROGRESS_MS = 1_000
 const PROBLEMS_SHOWN = 20
 
 /** Verifies the whole ledger of a stopped replica. */
@@ -36,65 +26,21 @@ type More = (holds: boolean) => object
 /** Verifies a ledger, and prints the report. */
 export async function printLedger(options: DataOptions & VerifyFlags, more: More = () => ({})): Promise<void> {
   const folder = await dataFolderOf(options)
-  const { data, ledger: path, genesis, modules = [] } = folder
+  const { data, genesis } = folder
   await refuseUnreadable(data)
   if (isFormat2(genesis)) return await verifyFormat2(folder, options, more)
-  const paths = [...modules, ...(options.module ?? [])]
-  const runtime = await configuredRuntime({ genesisDocument: genesis, contracts: paths })
-  const { sealed } = genesisBlock(genesis, runtime)
-  const audit = new LedgerAudit(genesis, sealed.hash, runtime, options.replay === true)
-  say(`checking ${path}`)
-  // Read first: a replica that stops meanwhile has a newer ledger than log here, never an older one.
-  const witness = await readWitness(data, genesis.parameters.window)
-  const stages = options.replay === true ? await startStages(runtime, paths) : undefined
-  const copy = linkedCopy(path)
-  const verified = await verifyLedger(
-    { path: copy.path, copyOf: path },
-    {
-      suite: nativeSuite,
-      refuseOtherFormat: true,
-      onState: (state) => audit.useState(state),
-      checkRecoveries: (links) => audit.recoveriesProblem(links),
-      checkCertificate: (certificate) => audit.certificateProblem(certificate),
-      checkBody: (record, receipts) =>
-        stages === undefined
-          ? audit.bodyProblem(record, receipts)
-          : audit.bodyProblemInStages(record, receipts, stages.first),
-      onProgress: progress(),
-    },
-  )
-    .finally(copy.remove)
-    .finally(() => stages?.workers.close())
-  const lost = lostBlocks(verified.blocks, witness)
-  const report = { ...verified, problems: [witness.problem ?? [], lost ?? [], verified.problems].flat() }
+  const modules = [...(folder.modules ?? []), ...(options.module ?? [])]
+  const { witness, ...report } = await auditLedger({ ...folder, modules }, options.replay === true, say)
   const holds = report.problems.length === 0
-  if (holds && audit.lacksContracts) throw await missingContractsError({ data, genesisDocument: genesis }, runtime)
-  // Execution needs the state before the first block, which a pruned ledger lacks.
-  const replayed = options.replay === true && report.oldest === 1
-  if (options.replay === true && !replayed) say('blocks were pruned, so no transaction is executed again')
   const result = {
     holds,
     ...more(holds),
     network: genesis.network,
     ...report,
-    certified: audit.certified,
-    replayed,
     ...(witness.reached === undefined ? {} : { reached: witness.reached, accepted: witness.accepted }),
   }
   printResult(options.json, result, reportText(result, [['log', witnessText(witness)]]))
   failUnless(holds)
-}
-
-/** Starts a worker on each free core. Returns nothing without one. */
-async function startStages(
-  runtime: Runtime,
-  modules: readonly string[],
-): Promise<{ readonly workers: WorkerPool; readonly first: FirstStage } | undefined> {
-  const count = verifyWorkersDefault()
-  if (count === 0) return undefined
-  const workers = new WorkerPool(count, { modules, contracts: await loadContracts(modules) })
-  const inMemory = { prefetch: async () => undefined, counters: { add: () => undefined } }
-  return { workers, first: new FirstStage({ ...inMemory, clock: systemClock, runtime, workers }) }
 }
 
 /** This release lacks the contracts of the format-2 release, so it verifies everything except their execution. */
@@ -104,7 +50,7 @@ async function verifyFormat2(
   more: More,
 ): Promise<void> {
   say(`checking ${ledger}`)
-  const report = await (await import('../../format-2/index.js')).verifyLedger(ledger, genesis, progress())
+  const report = await (await import('../../format-2/index.js')).verifyLedger(ledger, genesis, progress(say))
   if (replay === true)
     say('no transaction is executed again, because this release lacks the contracts of release 138621a')
   const { blocks, finalized, problems } = report
@@ -131,22 +77,6 @@ interface VerifyFlags {
   readonly module?: readonly string[]
 }
 
-/** Reports the progress once per second. */
-function progress(): (progress: VerifyProgress) => void {
-  let next = Date.now() + PROGRESS_MS
-  return ({ phase, done, total }) => {
-    if (Date.now() < next) return
-    next = Date.now() + PROGRESS_MS
-    say(total === undefined ? `  ${phase}: ${done}` : `  ${phase}: ${done} of ${total}`)
-  }
-}
-
-interface Report extends Omit<LedgerReport, 'problems'> {
-  readonly problems: readonly DataProblem[]
-  readonly certified: number
-  readonly replayed: boolean
-}
-
 function reportText(report: Report, rows: readonly (readonly [string, string])[]): string {
   const { blocks, certified, oldest, replayed, transactions, stateKeys, problems } = report
   const text = card(problems.length === 0 ? 'the ledger is valid' : 'the ledger is invalid', [
@@ -167,3 +97,10 @@ function reportText(report: Report, rows: readonly (readonly [string, string])[]
 }
 
 export const ledger = group('ledger').addCommand(ledgerVerify).addCommand(ledgerPrune)
+
+function witnessText({ accepted = 0, problem, reached }: LogWitness): string {
+  if (problem !== undefined) return 'damaged'
+  if (reached === undefined) return 'none, so a loss of the newest blocks would not show'
+  const votes = accepted > reached ? `, and has votes up to height ${accepted}` : ''
+  return `knows height ${reached}${votes}`
+}

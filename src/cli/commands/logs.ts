@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
 import { timeText } from '../../base/time-text.js'
+import { parseJson } from '../../formats/containers/json-span.js'
 import { unreadable } from '../../node/bounded-file.js'
 import { command } from '../command.js'
 import { usage } from '../output.js'
@@ -76,12 +77,8 @@ type Entry = Readonly<Record<string, unknown>>
 
 /** Returns the fields of a line, or `undefined` if it is not one of a replica. */
 function entryOf(line: string): Entry | undefined {
-  try {
-    const entry = JSON.parse(line) as Entry | null
-    return typeof entry?.level === 'number' && typeof entry.time === 'number' ? entry : undefined
-  } catch {
-    return undefined
-  }
+  const entry = parseJson(line) as Entry | null | undefined
+  return typeof entry?.level === 'number' && typeof entry.time === 'number' ? entry : undefined
 }
 
 const sinceLevel = (line: string, least: number): string | undefined =>

@@ -1,7 +1,7 @@
+import { askFirst, queryWith } from '../../client/ask.js'
 import { readArguments } from '../arguments.js'
-import { askFirst } from '../ask.js'
 import { reading } from '../command.js'
-import { endpointsOf } from '../network.js'
+import { urlsOf } from '../network.js'
 import { printResult, say } from '../output.js'
 import { askingAs } from '../read-access.js'
 import { readerOf } from '../submit-call.js'
@@ -15,7 +15,7 @@ export const query = reading('query')
   .action(async (contract, name, argsText, options) => {
     const args = readArguments(argsText)
     if (options.confirm === true) {
-      const { client } = readerOf(options)
+      const client = readerOf(options)
       const { urls, height, value } = await client.confirmedQuery(
         encodeURIComponent(contract),
         encodeURIComponent(name),
@@ -25,15 +25,9 @@ export const query = reading('query')
       say(`height ${height}, confirmed by ${urls.join(' and ')}`)
       return
     }
-    const body = JSON.stringify(args)
-    const endpoints = endpointsOf(options)
     const ask = askingAs(options)
     const path = `/v1/query/${encodeURIComponent(contract)}/${encodeURIComponent(name)}`
-    const headers = { 'content-type': 'application/json' }
-    const { url, answer } = await askFirst(
-      endpoints.map((endpoint) => endpoint.url),
-      (base) => ask(base, path, { method: 'POST', headers, body }),
-    )
+    const { url, answer } = await askFirst(urlsOf(options), (base) => ask(base, path, queryWith(args)))
     const { height, value } = answer as { readonly height: number; readonly value: unknown }
     printResult(options.json, { url, height, value }, JSON.stringify(value, undefined, 2))
     say(`height ${height}, answer of ${url} without proof; --confirm asks more replicas, \`etalon state\` proves`)

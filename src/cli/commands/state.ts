@@ -1,6 +1,6 @@
 import type { EtalonClient } from '../../client/index.js'
+import { writeNewFile } from '../../tasks/new-file.js'
 import { reading } from '../command.js'
-import { writeNewFile } from '../files.js'
 import { printResult, say, usage } from '../output.js'
 import { readerOf } from '../submit-call.js'
 
@@ -11,7 +11,7 @@ export const state = reading('state')
   .option('--quorum', 'ask all replicas, and use the newest answer of a quorum')
   .option('--out <file>', 'write the value with its proof, for `etalon verify`')
   .action(async (key, options) => {
-    const { client, genesis } = readerOf(options)
+    const client = readerOf(options)
     if (options.out !== undefined) {
       if (options.quorum === true) throw usage('--out and --quorum exclude each other', 'Use one of them.')
       writeNewFile(options.out, await client.stateFile(key))
@@ -20,7 +20,7 @@ export const state = reading('state')
     const { height, value, replicas } = await read(client, key, options.minHeight, options.quorum)
     const present = value !== undefined
     const of = replicas === undefined ? {} : { replicas }
-    const result = { key, present, ...(present ? { value } : {}), height, ...of, network: genesis.network }
+    const result = { key, present, ...(present ? { value } : {}), height, ...of, network: client.light.genesis.network }
     printResult(options.json, result, present ? JSON.stringify(value, undefined, 2) : 'absent')
     const proof = height === 0 ? 'by the genesis' : 'by the signatures of a quorum'
     const newest = replicas === undefined ? '' : `; newest answer of replicas ${replicas.join(', ')}`

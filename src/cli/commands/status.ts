@@ -1,14 +1,25 @@
 import { setTimeout } from 'node:timers/promises'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
+import {
+  areHealthy,
+  healthOf,
+  isHealthy,
+  type Member,
+  type ReplicaState,
+  type Row,
+  statesIn,
+  statusOf,
+  twinsIn,
+  unansweredMember,
+} from '../../tasks/replica-states.js'
+import { MISSING_REMEDY, missingWarnings } from '../../tasks/versions.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
-import { endpointsOf } from '../network.js'
+import { urlsOf } from '../network.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
-import { type Member, type ReplicaState, type Row, statusOf, twinsIn, unansweredMember } from '../replica-states.js'
 import { columns } from '../table.js'
-import { MISSING_REMEDY, missingWarnings } from '../version-warnings.js'
 
 const POLL_MS = 500
 
@@ -16,7 +27,7 @@ const POLL_MS = 500
 export const status = reading('status')
   .option('--wait <duration>', 'wait until all replicas vote, at most this long')
   .action(async (options) => {
-    const urls = endpointsOf(options).map(({ url }) => url)
+    const urls = urlsOf(options)
     const endMs = Date.now() + (options.wait === undefined ? 0 : readDuration(options.wait))
     let rows = await Promise.all(urls.map(statusOf))
     const waiting = new WaitText()
@@ -32,7 +43,7 @@ export const status = reading('status')
     const limits = bounds.map((limit) => `limits of a proposal: ${limit}`)
     const unanswered = unansweredMember(rows)
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
-    const missing = missingWarnings(rows.flatMap((row) => ('status' in row ? [row.status] : [])))
+    const missing = missingWarnings(statesIn(rows))
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
     const lines = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])]
     const { archives, note } = await archivesOf(rows, options)
@@ -46,7 +57,7 @@ export const status = reading('status')
  * quorum is right.
  */
 function standstill(rows: readonly Row[]): readonly string[] {
-  const states = rows.flatMap((row) => ('status' in row ? [row.status] : []))
+  const states = statesIn(rows)
   const since = states.flatMap(({ noQuorumSinceMs }) => noQuorumSinceMs ?? [])
   return since.length === 0 || states.some(({ quorum }) => quorum === 'present')
     ? []
@@ -55,7 +66,7 @@ function standstill(rows: readonly Row[]): readonly string[] {
 
 /** Returns the advice of the replicas. What only one of several says may be about itself. */
 function adviceIn(rows: readonly Row[]): readonly string[] {
-  const states = rows.flatMap((row) => ('status' in row ? [row.status] : []))
+  const states = statesIn(rows)
   const texts = new Set(states.flatMap(({ advice }) => advice ?? []))
   return [...texts].map((text) => {
     const [one, ...others] = states.filter(({ advice }) => advice === text)
@@ -65,8 +76,6 @@ function adviceIn(rows: readonly Row[]): readonly string[] {
 
 const twinText = ({ replica, organization }: Member): string =>
   `two processes use the key of replica ${replica} of ${organization}: stop both, and start the one with the newest data folder`
-
-const areHealthy = (rows: readonly Row[]): boolean => rows.every(isHealthy) && twinsIn(rows).length === 0
 
 /** Says what is missing until all replicas vote. */
 function reasons(rows: readonly Row[]): readonly string[] {
@@ -84,16 +93,6 @@ function reasons(rows: readonly Row[]): readonly string[] {
     })
   return [...all, ...twinsIn(rows).map(twinText)]
 }
-
-const isHealthy = (row: Row): boolean => 'status' in row && healthOf(row.status) === 'running' && isServing(row.status)
-
-/** A replica that runs but does not vote is not shown as running. */
-function healthOf({ health, silent }: ReplicaState): string {
-  if (health !== 'running' || silent === undefined) return health
-  return silent === 'following' ? 'follows' : 'abstains'
-}
-
-const isServing = ({ quorum, advice }: ReplicaState): boolean => quorum === 'present' && advice === undefined
 
 const HEADINGS = [
   'replica',

@@ -1,21 +1,11 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { timeText } from '../../base/time-text.js'
-import {
-  type EncodedTransaction,
-  type EtalonClient,
-  OutcomeUnknownError,
-  type VerifiedReceipt,
-} from '../../client/index.js'
+import { refuseExisting } from '../../tasks/new-file.js'
+import { forget, outcomeOf, pendingTransaction } from '../../tasks/pending.js'
 import { readArguments } from '../arguments.js'
 import { group, reading, submitting } from '../command.js'
-import { refuseExisting } from '../files.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
-import { forget, pendingTransaction } from '../pending.js'
 import { printReceipt, readerOf, submitCall } from '../submit-call.js'
 import { contentReader } from '../submitter.js'
-
-/** Interval between attempts of `etalon tx wait`, ms. */
-const RETRY_MS = 1_000
 
 /** Submits a transaction, waits until it is final, and verifies the receipt against the genesis. */
 export const submit = submitting('submit')
@@ -31,8 +21,8 @@ const show = reading('show')
   .option('--out <file>', 'write the receipt to a file')
   .action(async (id, options) => {
     refuseExisting(options.out)
-    const { client, genesis } = readerOf(options)
-    printReceipt(client, genesis, await client.receipt(id), options)
+    const client = readerOf(options)
+    printReceipt(client, await client.receipt(id), options)
   })
 
 const wait = reading('wait')
@@ -43,39 +33,23 @@ const wait = reading('wait')
   .action(async (id, options) => {
     refuseExisting(options.out)
     const untilMs = performance.now() + readDuration(options.for)
-    const { client, genesis } = readerOf(options)
+    const client = readerOf(options)
     const transaction = pendingTransaction(id)
-    const receipt = transaction === undefined ? await client.receipt(id) : await outcomeOf(client, transaction, untilMs)
+    const receipt =
+      transaction === undefined ? await client.receipt(id) : await outcomeOf(client, transaction, untilMs, say)
     forget(id)
-    if (receipt !== undefined) return printReceipt(client, genesis, receipt, options)
+    if (receipt !== undefined) return printReceipt(client, receipt, options)
     const text = `transaction ${id} has expired and was not executed`
     printResult(options.json, { transaction: id, status: 'not-executed' }, text)
     throw new CheckFailed()
   })
-
-async function outcomeOf(
-  client: EtalonClient,
-  transaction: EncodedTransaction,
-  untilMs: number,
-): Promise<VerifiedReceipt | undefined> {
-  for (let said = ''; ; ) {
-    try {
-      return await client.outcome(transaction)
-    } catch (error) {
-      if (!(error instanceof OutcomeUnknownError) || performance.now() > untilMs) throw error
-      if (error.message !== said) say(error.message)
-      said = error.message
-    }
-    await pause(RETRY_MS)
-  }
-}
 
 const content = reading('content')
   .description('show the arguments of a final transaction, such as the text of a log entry')
   .argument('<id>', 'id of the transaction', readId)
   .addHelpText('after', '\nA replica answers only members and clients of its own organization.')
   .action(async (id, options) => {
-    const { client } = readerOf(options, contentReader(options))
+    const client = readerOf(options, contentReader(options))
     const { organization, authentication, contract, method, args, validUntilMs } = await client.content(id)
     const who = authentication.mode === 'vouched' ? authentication.client : `key ${authentication.publicKey}`
     const result = { transaction: id, organization, contract, method, args, validUntil: timeText(validUntilMs) }

@@ -1,14 +1,16 @@
-import { existsSync, mkdirSync, openSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, openSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { refuseFormat2 } from '../../codec/format-2.js'
+import { startDemoGateway } from '../../demo/gateway.js'
 import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../demo/households.js'
 import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
+import { replaceFile } from '../../node/replace-file.js'
+import { readGenesisFile } from '../../readers/whole-file.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
-import { startDemoGateway } from '../demo-gateway.js'
-import { readGenesisFile } from '../files.js'
-import { failUnless, printJson, readDuration, readInteger, say } from '../output.js'
+import { failUnless, printJson, readDuration, readInteger, say, wholeNumber } from '../output.js'
+import { onceStopped } from '../signals.js'
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
@@ -35,11 +37,8 @@ export const up = declared.action(async (options) => {
   const replicas = readInteger('--replicas', options.replicas, 1, REPLICAS_MAX)
   const organizations = Math.max(replicas, ORGANIZATIONS_MIN)
   const port =
-    options.port !== undefined
-      ? readInteger('--port', options.port, 1, PORT_MAX - REPLICAS_MAX)
-      : (await claimPorts(PORT_DEFAULT, organizations))
-        ? PORT_DEFAULT
-        : undefined
+    wholeNumber('--port', options.port, 1, PORT_MAX - REPLICAS_MAX) ??
+    ((await claimPorts(PORT_DEFAULT, organizations)) ? PORT_DEFAULT : undefined)
   const forMs = options.for === undefined ? undefined : readDuration(options.for)
   if (options.fresh === true && existsSync(join(options.data, 'genesis.json'))) {
     rmSync(options.data, { recursive: true })
@@ -104,8 +103,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
 /** Replaces the file atomically, because it may be read at any time. */
 function writeReceipt(path: string, demo: DemoWorld | undefined): void {
   if (demo?.lastReceipt === undefined) return
-  writeFileSync(`${path}.new`, demo.lastReceipt.file)
-  renameSync(`${path}.new`, path)
+  replaceFile(path, demo.lastReceipt.file, 0o666)
 }
 
 function welcome(
@@ -135,12 +133,10 @@ function welcome(
 function endOf(forMs: number | undefined): Promise<void> {
   return new Promise((resolve) => {
     const timer = forMs === undefined ? undefined : setTimeout(resolve, forMs)
-    for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-      process.once(signal, () => {
-        clearTimeout(timer)
-        resolve()
-      })
-    }
+    onceStopped(() => {
+      clearTimeout(timer)
+      resolve()
+    })
   })
 }
 

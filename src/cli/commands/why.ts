@@ -1,8 +1,8 @@
+import { statusOf } from '../../tasks/replica-states.js'
 import { contacting } from '../command.js'
 import { explain } from '../explanation.js'
 import { endpointsOf } from '../network.js'
 import { failUnless, printResult } from '../output.js'
-import { statusOf } from '../replica-states.js'
 import { wrap } from '../table.js'
 
 /** Explains in sentences whether blocks become final, who does not vote and why, and what to do. */

@@ -2,8 +2,8 @@ import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf } from '../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../formats/containers/file-text.js'
-import { readBounded, unreadable } from '../../node/bounded-file.js'
 import { unwrap } from '../../wrappers/unwrap.js'
+import { readBinaryFile } from '../whole-file.js'
 import { readingsOf } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
@@ -53,7 +53,7 @@ export type PartOptions = {
 
 /** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
 export async function readTableText(path: string | 0, { part }: PartOptions = {}): Promise<string> {
-  return tableText(await unwrapTable(readWhole(path, TABLE_BYTES_MAX), nameOf(path), part, TABLE_BYTES_MAX))
+  return tableText(await unwrapTable(readBinaryFile(path, TABLE_BYTES_MAX), nameOf(path), part, TABLE_BYTES_MAX))
 }
 
 /**
@@ -66,15 +66,6 @@ export async function tableTextOf(bytes: Uint8Array, { part }: PartOptions = {})
 }
 
 const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : path)
-
-/** @throws EtalonError `cli/unreadable` */
-export function readWhole(path: string | 0, bytesMax: number): Uint8Array {
-  try {
-    return readBounded(path, bytesMax)
-  } catch (error) {
-    throw unreadable(nameOf(path), error)
-  }
-}
 
 /** Stands for a line break in a cell of a sheet, so that each row remains one line. */
 const CELL_BREAK = '\u2028'

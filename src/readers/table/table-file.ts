@@ -4,6 +4,7 @@ import { CsvError, parse } from 'csv-parse'
 import { unreadable } from '../../node/bounded-file.js'
 import { isWrapperFile } from '../../wrappers/file.js'
 import { WRAPPER_BYTES_MAX } from '../../wrappers/part.js'
+import { readBinaryFile } from '../whole-file.js'
 import {
   badQuotes,
   badTable,
@@ -13,7 +14,6 @@ import {
   LINE_LENGTH_MAX,
   type PartOptions,
   type Row,
-  readWhole,
   refuseBinary,
   rowOf,
   separatorOf,
@@ -43,7 +43,7 @@ export class TableFile {
   static async open(path: string, { part }: PartOptions = {}): Promise<TableFile> {
     const file = new TableFile(path, statsOf(path))
     if (part !== undefined || isWrapperFile(path)) {
-      file.#unwrapped = await unwrapTable(readWhole(path, WRAPPER_BYTES_MAX), path, part, WRAPPER_BYTES_MAX)
+      file.#unwrapped = await unwrapTable(readBinaryFile(path, WRAPPER_BYTES_MAX), path, part, WRAPPER_BYTES_MAX)
     }
     file.#encoding = await file.#findEncoding()
     for await (const text of file.#texts()) {

@@ -1,5 +1,3 @@
-import { createPrivateKey, sign } from 'node:crypto'
-import { utf8 } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
 import {
   commitArguments,
@@ -10,15 +8,16 @@ import {
   revealArguments,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import { readSecretFile, readSecretText, writeSecretFile } from '../../../node/keystore.js'
+import { readSecretFile, writeSecretFile } from '../../../node/keystore.js'
+import { signDer } from '../../../readers/instrument-key.js'
 import { readTableText } from '../../../readers/table/records.js'
 import { badLevels } from '../../../readers/tank/json-levels.js'
 import { inTank, readLevels } from '../../../readers/tank/levels.js'
+import { refuseExisting } from '../../../tasks/new-file.js'
 import { submitting } from '../../command.js'
-import { refuseExisting } from '../../files.js'
-import { readInteger, say, usage } from '../../output.js'
+import { readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
-import { submitterOf } from '../../submitter.js'
+import { memberIdentity } from '../../submitter.js'
 
 const OPENING_FORMAT = 'etalon-fuel-opening-1'
 
@@ -43,12 +42,11 @@ export const commit = submitting('commit')
   .option('--moving', 'the vehicle was moving, so the measurement does not count')
   .action(async (vehicle, dispenser, options) => {
     refuseExisting(options.opening)
-    const { identity } = submitterOf({ key: options.vehicleKey })
-    if (!('signer' in identity)) throw usage('the vehicle has no key', 'Use --vehicle-key FILE.')
+    const { signer } = memberIdentity(options.vehicleKey)
     const levels = readLevels(options.levels, await readTableText(options.levels, options), options)
     for (const note of levels.notes) say(note)
     if (levels.isMoving) say('the samples are those of a moving vehicle, so the measurement does not count')
-    const known = await readerOf(options).client.query('fuel', 'vehicle', { vehicle })
+    const known = await readerOf(options).query('fuel', 'vehicle', { vehicle })
     const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')
     const opening = commitReading(nativeSuite, {
@@ -60,7 +58,7 @@ export const commit = submitting('commit')
     })
     writeSecretFile(options.opening, { format: OPENING_FORMAT, ...opening })
     say(`opening saved to ${options.opening}; keep it secret until the dispenser has declared its volume`)
-    const args = await commitArguments(opening, identity.signer)
+    const args = await commitArguments(opening, signer)
     await submitCall('fuel', 'commit', args, options, () => {
       const { volumeMicrolitre, samples } = opening.reading
       return `${volumeMicrolitre} uL by medians of ${samples} samples, commitment ${opening.commitment}`
@@ -78,21 +76,9 @@ export const declare = submitting('declare')
     const args = { dispenser, commitment, volumeMicrolitre }
     if (options.pulserKey === undefined) return await submitCall('fuel', 'declare', args, options)
     const text = declarationStatement(dispenser, commitment, volumeMicrolitre)
-    const signature = signDer(options.pulserKey, text)
+    const signature = signDer(options.pulserKey, text, 'pulser')
     await submitCall('fuel', 'declare', { ...args, signature }, options)
   })
-
-function signDer(path: string, text: string): string {
-  const pem = readSecretText(path)
-  try {
-    return sign('sha256', utf8(text), createPrivateKey(pem)).toString('base64')
-  } catch (error) {
-    throw new EtalonError('keys/invalid', `${path} is not a private key in PEM`, {
-      remedy: 'Use the key of the pulser.',
-      cause: error,
-    })
-  }
-}
 
 export const reveal = submitting('reveal')
   .description('reveal the measurement after the declaration')

@@ -1,8 +1,8 @@
 import type { EtalonClient } from '../../../client/index.js'
 import { type DispenserRecord, findingGroups } from '../../../contracts/fuel/records.js'
+import { writeNewFile } from '../../../tasks/new-file.js'
 import { type NetworkOptions, reading } from '../../command.js'
-import { writeNewFile } from '../../files.js'
-import { endpointsOf } from '../../network.js'
+import { urlsOf } from '../../network.js'
 import { printResult, readInteger, say } from '../../output.js'
 import { askingAs } from '../../read-access.js'
 import { readerOf } from '../../submit-call.js'
@@ -21,7 +21,7 @@ export const ranking = reading('ranking')
       return
     }
     const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
-    const answer = await readerOf(options).client.query('fuel', 'ranking', { region, limit })
+    const answer = await readerOf(options).query('fuel', 'ranking', { region, limit })
     const { analysis, dispensers } = answer
     const rows = dispensers.map((it) => [
       String(it.rank),
@@ -48,16 +48,12 @@ async function findingsKey(client: EtalonClient, dispenser: string): Promise<str
 const REGIONS = 'fuel/regions/'
 
 async function listRegions(options: NetworkOptions & { readonly json?: true | undefined }): Promise<void> {
-  const [first] = endpointsOf(options)
-  const { entries } = (await askingAs(options)(
-    first?.url ?? '',
-    `/v1/entries?prefix=${encodeURIComponent(REGIONS)}`,
-  )) as {
-    readonly entries: readonly { readonly key: string; readonly value: unknown }[]
-  }
+  const [url = ''] = urlsOf(options)
+  const answer = await askingAs(options)(url, `/v1/entries?prefix=${encodeURIComponent(REGIONS)}`)
+  const { entries } = answer as { readonly entries: readonly { readonly key: string }[] }
   const regions = entries.map(({ key }) => key.slice(REGIONS.length))
   printResult(options.json, { regions }, regions.length === 0 ? 'no regions' : regions.join('\n'))
-  say(`answer of ${first?.url} without proof`)
+  say(`answer of ${url} without proof`)
 }
 
 export const verdict = reading('verdict')
@@ -65,7 +61,7 @@ export const verdict = reading('verdict')
   .argument('<dispenser>', 'id of the dispenser')
   .option('--out <file>', 'write the evidence with its proof, for `etalon verify`')
   .action(async (dispenser, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const answer = await client.query('fuel', 'verdict', { dispenser })
     const { inspection, analysis } = answer
     const why = [...answer.bases, ...answer.reasons].join(', ')

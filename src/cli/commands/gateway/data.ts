@@ -1,4 +1,4 @@
-import { copyDataFolder, isDatabase } from '../../../gateway/store/open-store.js'
+import { isDatabase } from '../../../gateway/store/open-store.js'
 import type { Address } from '../../../gateway/store/postgres/database.js'
 import { checkDatabase } from '../../database-options.js'
 import { usage } from '../../output.js'
@@ -23,11 +23,4 @@ export function addressOf({ data, schema }: DataOptions): Address | undefined {
   }
   checkDatabase(data, schema)
   return { url: data, schema }
-}
-
-/** Copies an archive into a new data folder, while its gateways may run. @returns the id of its network */
-export async function copyArchive(options: DataOptions, folder: string): Promise<string> {
-  const address = addressOf(options)
-  if (address === undefined) return copyDataFolder(options.data, folder)
-  return await (await import('../../../gateway/store/postgres/copy.js')).copyDatabase(address, folder)
 }

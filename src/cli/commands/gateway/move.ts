@@ -1,4 +1,5 @@
 import { isDatabase } from '../../../gateway/store/open-store.js'
+import { atMostEvery } from '../../../tasks/progress.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION } from './data.js'
@@ -20,12 +21,8 @@ export const move = command('move')
       throw usage('--data must be a folder, and --to the URL of a database', remedy)
     }
     const { moveToDatabase } = await import('../../../gateway/store/postgres/copy.js')
-    let reportedMs = performance.now()
-    const moved = await moveToDatabase(data, address, (rows) => {
-      if (performance.now() - reportedMs < REPORT_MS) return
-      reportedMs = performance.now()
-      say(`copied ${rows} rows`)
-    })
+    const report = atMostEvery(REPORT_MS, say)
+    const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))
     printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)
     if (moved.mqttClientId !== null) {
       say(`start one gateway with --mqtt-client-id ${moved.mqttClientId}, so that it takes the queue at the broker`)

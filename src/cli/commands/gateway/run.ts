@@ -1,6 +1,7 @@
 import '../../../base/polyfill.js'
 import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
+import { defined } from '../../../base/defined.js'
 import { BATCH_RECORDS_MAX } from '../../../contracts/pki/methods/anchor.js'
 import { resizeKeyCache } from '../../../crypto/native.js'
 import { type GatewayOptions, startGateway } from '../../../gateway/gateway.js'
@@ -10,13 +11,12 @@ import { readSecretText } from '../../../node/keystore.js'
 import { createLogger } from '../../../node/logger.js'
 import { isLoopback } from '../../../node/open-reads.js'
 import { guardStandardStreams } from '../../../node/standard-streams.js'
+import { readTextFile } from '../../../readers/whole-file.js'
 import { collect, type OptionsOf, submittingAs } from '../../command.js'
-import { readTextFile } from '../../files.js'
-import { EXIT, printJson, readDuration, readInteger, say, sayError, usage } from '../../output.js'
+import { EXIT, printJson, readDuration, readInteger, say, sayError, usage, wholeNumber } from '../../output.js'
 import { handleSignals } from '../../signals.js'
 import { submittingClient } from '../../submit-call.js'
 import { readToken } from '../../submitter.js'
-import { defined } from '../meter/options.js'
 import { addressOf, SCHEMA_OPTION } from './data.js'
 
 /** Removes all rights of others from new files. */
@@ -103,12 +103,7 @@ function gatewayOptions(options: Options): GatewayOptions {
   return {
     data,
     schema: addressOf({ ...options, data })?.schema,
-    workers: readInteger(
-      '--workers',
-      options.workers ?? String(cores === 1 ? 0 : Math.min(cores, USUAL_WORKERS)),
-      0,
-      64,
-    ),
+    workers: wholeNumber('--workers', options.workers, 0, 64) ?? (cores === 1 ? 0 : Math.min(cores, USUAL_WORKERS)),
     mode,
     batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),

@@ -1,19 +1,9 @@
-import { mkdirSync } from 'node:fs'
-import { join } from 'node:path'
-import { toHex, utf8 } from '../../../base/bytes.js'
-import { type MemberKey, readMemberKey } from '../../../client/keys.js'
-import { admissionStatement } from '../../../codec/key-statement.js'
-import type { NodeConfigFile } from '../../../node/config.js'
-import { generateReplicaKeys, writeReplicaKeys, writeSecretFile } from '../../../node/keystore.js'
-import { generateMemberKey } from '../../../node/network-files.js'
-import { type Member, ROLES, type Role } from '../../../types/index.js'
+import { ADDRESS_EXAMPLE, portOfAddress } from '../../../tasks/founding/founder.js'
+import { createOrganization, type FounderFiles, type Settings } from '../../../tasks/founding/organization.js'
+import { ROLES, type Role } from '../../../types/index.js'
 import { collect, command, type OptionsOf } from '../../command.js'
-import { refuseExisting, writeNewFile } from '../../files.js'
-import { ADDRESS_EXAMPLE, type Founder, portOfAddress } from '../../founder.js'
-import { listenAddresses } from '../../listen-addresses.js'
+import { checkName, readRoles } from '../../names.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
-import { checkName, publicPartOfReplica } from '../../public-part.js'
-import { readRoles } from '../../roles.js'
 import { columns, indent } from '../../table.js'
 
 /** Largest value of `--replica-id`. */
@@ -46,38 +36,12 @@ const declared = command('organization')
 
 type Options = OptionsOf<typeof declared>
 
-interface Settings {
-  readonly id: number
-  readonly api: NodeConfigFile['api']
-}
-
 /** Creates the keys and files of one founding organization. Only `public.json` is shared. */
 export const organization = declared.action(async (options) => {
   const roles = checkOptions(options)
   const settings = readSettings(options)
-  const at = (name: string) => join(options.out, name)
-  const files = {
-    keys: at('keys.json'),
-    adminKey: at('admin.key.json'),
-    config: at('config.json'),
-    public: at('public.json'),
-  }
-  refuseExisting(...Object.values(files))
-  mkdirSync(options.out, { recursive: true, mode: 0o700 })
-  const admin = generateMemberKey(options.id, options.admin)
-  writeSecretFile(files.adminKey, admin)
-  const { name, keyType, publicKey } = admin
-  const member: Member = { name, keyType, publicKey, kind: 'admin' }
-  const replica = settings && (await makeReplica(options, { ...settings, foundingAdminKey: publicKey }, files))
-  const { signer } = readMemberKey(JSON.stringify(admin)) as MemberKey
-  const founder: Founder = {
-    format: 'etalon-founder-1',
-    organization: { id: options.id, name: options.name, roles, members: [member] },
-    possession: toHex(await signer.sign(utf8(admissionStatement(options.id, publicKey)))),
-    ...(replica === undefined ? {} : { replica }),
-  }
-  writeNewFile(files.public, `${JSON.stringify(founder, undefined, 2)}\n`)
-  report(options, files, replica !== undefined)
+  const files = await createOrganization(options, roles, settings)
+  report(options, files, settings !== undefined)
 })
 
 /** @throws EtalonError `cli/usage` */
@@ -111,35 +75,7 @@ function readSettings({ replicaId, apiHost, apiPort, apiReads: reads }: Options)
   }
 }
 
-async function makeReplica(
-  options: Options,
-  { id, api, foundingAdminKey }: Settings & { readonly foundingAdminKey: string },
-  files: { readonly keys: string; readonly config: string },
-): Promise<Founder['replica']> {
-  const { address = [], listen = [] } = options
-  const keys = generateReplicaKeys()
-  writeReplicaKeys(files.keys, keys)
-  const config: NodeConfigFile = {
-    format: 'etalon-config-1',
-    replica: id,
-    organization: options.id,
-    genesis: 'genesis.json',
-    foundingAdminKey,
-    keys: 'keys.json',
-    data: 'data',
-    listen: listen.length > 0 ? [...listen] : listenAddresses(address),
-    api,
-    clients: [],
-  }
-  writeNewFile(files.config, `${JSON.stringify(config, undefined, 2)}\n`)
-  return { id, ...(await publicPartOfReplica(keys)), addresses: [...address] }
-}
-
-function report(
-  { id, out, json }: Options,
-  files: Readonly<Record<'keys' | 'adminKey' | 'config' | 'public', string>>,
-  replica: boolean,
-): void {
+function report({ id, out, json }: Options, files: FounderFiles, replica: boolean): void {
   const rows = [
     ...(replica ? [[files.keys, 'secret: keys that sign the votes of the replica']] : []),
     [files.adminKey, 'secret: key of the administrator, signs transactions'],

@@ -1,21 +1,14 @@
 import { basename } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
-import type { EtalonClient } from '../../../client/index.js'
-import {
-  DCC_ITEMS_MAX,
-  type DccRecord,
-  type DccSignatureState,
-  type DccStatus,
-  dccStatus,
-  logbookKeys,
-} from '../../../contracts/index.js'
+import type { DccRecord, DccSignatureState } from '../../../contracts/index.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../readers/whole-file.js'
+import { findRecord, fitting, flawOf } from '../../../tasks/certificate-registry.js'
 import type { Certificate } from '../../../verify/dcc/certificate.js'
 import { readCertificateFile, reportSignature } from '../../../verify/dcc/file.js'
 import type { SignatureReport } from '../../../verify/x509/report.js'
 import { trustStoreOf } from '../../../verify/x509/trust.js'
 import { readCertificateBytes, readTrustFiles } from '../../certificate-files.js'
 import { collect, group, reading, submitting } from '../../command.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
 import { failUnless, printResult, say } from '../../output.js'
 import { certificateRows, signatureRows } from '../../signature-text.js'
 import { readerOf, submitCall } from '../../submit-call.js'
@@ -29,9 +22,6 @@ const SIGNATURE_STATES = {
   unsupported: 'not-checked',
   invalid: 'invalid',
 } as const satisfies Record<SignatureReport['state'], DccSignatureState>
-
-/** Maximum number of characters for the items in a transaction. The other arguments need some space too. */
-const ITEMS_LENGTH_MAX = 40_000
 
 const register = submitting('register')
   .description('register a certificate with the hash of its file')
@@ -51,23 +41,12 @@ const register = submitting('register')
       say(`${label}: ${text}`)
     const args = {
       ...fields,
-      items: fitting(items),
+      items: fitting(items, say),
       signature: SIGNATURE_STATES[signature.state],
       ...(supersedes === undefined ? {} : { supersedes }),
     }
     await submitCall('logbook', 'registerDcc', args, options)
   })
-
-/** Returns the items that fit into a transaction. The hash covers all of them. */
-function fitting(items: Certificate['items']): Certificate['items'] {
-  let length = 0
-  const kept = items.slice(0, DCC_ITEMS_MAX).filter((item) => {
-    length += JSON.stringify(item).length
-    return length <= ITEMS_LENGTH_MAX
-  })
-  if (kept.length < items.length) say(`the record names ${kept.length} of ${items.length} items; the hash covers all`)
-  return kept
-}
 
 const revoke = submitting('revoke')
   .description('revoke a certificate')
@@ -92,7 +71,7 @@ const check = reading('check')
     const { certificate, signature: finding, xml } = readCertificateFile(await readCertificateBytes(file, options.part))
     const mismatch = await mismatchOf(xml, options.schema)
     const store = trustStoreOf(readTrustFiles(options.trust), readTrustFiles(options.crl))
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { status, record, height } = await findRecord(client, certificate, options.issuer)
     const provenMs = record?.hash === certificate.hash ? record.registered.timeMs : Date.now()
     const signature = reportSignature(finding, store, provenMs)
@@ -128,48 +107,6 @@ async function mismatchOf(xml: Uint8Array, schemas: readonly string[] | undefine
     schemas.map((path) => ({ name: basename(path), bytes: readBinaryFile(path, FILE_BYTES_MAX.record) })),
   )
   return problem === undefined ? {} : { problem, flaw: 'NOT VALID, because the file does not match the schema' }
-}
-
-/** Returns why a certificate is not valid. With trust anchors, only a trusted signature will do. */
-function flawOf(status: DccStatus, signature: SignatureReport, needsTrust: boolean): string | undefined {
-  if (status !== 'valid') return status
-  if (signature.state === 'invalid') return 'NOT VALID, because its signature does not match'
-  if (signature.state === 'valid') {
-    return signature.trust.state === 'not-trusted' ? 'NOT VALID, because its signer is not trusted' : undefined
-  }
-  return needsTrust ? 'NOT VALID, because no trusted signature was found' : undefined
-}
-
-interface Found {
-  readonly status: DccStatus
-  readonly record: DccRecord | undefined
-  readonly height: number
-}
-
-/**
- * Finds the record of a file. Several organizations may have registered the identifier. A replica names them, and each
- * record is proven, so a false answer can only hide a record.
- */
-async function findRecord(
-  client: EtalonClient,
-  { identifier, hash, laboratory }: Certificate,
-  issuer: string | undefined,
-): Promise<Found> {
-  const issuers =
-    issuer === undefined ? (await client.query('logbook', 'dcc', { identifier, hash })).registeredBy : undefined
-  const organizations = issuers?.map(({ organization }) => organization) ?? [issuer ?? '']
-  let other: Found | undefined
-  for (const organization of organizations) {
-    const { value, height } = await client.state(logbookKeys.dcc(organization, identifier))
-    const record = value as DccRecord | undefined
-    const found = { status: dccStatus(record, hash), record, height }
-    if (found.status !== 'altered') return found
-    // Laboratories may use the same identifiers. Only the file of the same laboratory is an altered one.
-    if (record?.laboratory === laboratory || issuer !== undefined) other ??= found
-  }
-  if (other !== undefined) return other
-  const { height } = await client.state(logbookKeys.dcc('nobody', identifier))
-  return { status: 'unknown', record: undefined, height }
 }
 
 function reportText(

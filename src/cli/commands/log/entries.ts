@@ -1,23 +1,22 @@
-import { createHash } from 'node:crypto'
+import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type ChainedEvent,
   exportLog,
-  LightClient,
   type LogChain,
   type LogExport,
   type LogFilter,
   listLog,
 } from '../../../client/index.js'
-import { nativeSuite } from '../../../crypto/native.js'
 import type { QuantityText } from '../../../formats/frozen/quantity.js'
 import { quantityText } from '../../../formats/quantity-text.js'
+import { hashOfFile, readTextFile } from '../../../readers/whole-file.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
 import { verifyLogExport } from '../../../verify/log-export.js'
 import { readArguments } from '../../arguments.js'
+import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'
-import { readBinaryFile, readTextFile, refuseExisting, writeNewFile } from '../../files.js'
-import { genesisOf } from '../../network.js'
-import { printResult, readInteger, say, usage } from '../../output.js'
+import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { columns } from '../../table.js'
 import { readPeriod } from '../../times.js'
@@ -41,14 +40,9 @@ export const append = submitting('append')
     if (unlisted === true && quantities !== undefined) {
       throw usage('unlisted entries cannot have quantities', 'Omit --unlisted.')
     }
-    const args = {
-      category,
-      subject,
-      ...(payload === undefined ? {} : { payload }),
-      ...(file === undefined ? {} : { payloadHash: createHash('sha256').update(readBinaryFile(file)).digest('hex') }),
-      ...(quantities === undefined ? {} : { quantities: readQuantities(quantities) }),
-      ...(reference === undefined ? {} : { references: reference }),
-    }
+    const payloadHash = file === undefined ? undefined : hashOfFile(file)
+    const list = quantities === undefined ? undefined : readQuantities(quantities)
+    const args = defined({ category, subject, payload, payloadHash, quantities: list, references: reference })
     await submitCall('logbook', unlisted === true ? 'append' : 'record', args, options)
   })
 
@@ -74,17 +68,14 @@ function chainOf({ subject, category }: ChainOptions): LogChain {
   throw usage('no entries selected', 'Use --subject or --category.')
 }
 
-/** Largest value of `--limit`. */
-const LIMIT_MAX = 100_000
-
 export const list = chained('list')
   .description('list all entries of a subject or a category, newest first, with proofs')
   .option('--limit <n>', 'maximum number of entries', '20')
   .action(async (options) => {
     const chain = chainOf(options)
-    const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
+    const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
     const entries: ChainedEvent[] = []
-    for await (const entry of listLog(readerOf(options).client, chain, readPeriod(options))) {
+    for await (const entry of listLog(readerOf(options), chain, readPeriod(options))) {
       entries.push(entry)
       if (entries.length >= limit) break
     }
@@ -130,7 +121,7 @@ export const exportEntries = chained('export')
   .requiredOption('--out <file>', 'output file')
   .action(async (options) => {
     refuseExisting(options.out)
-    const { text, entries } = await exportLog(readerOf(options).client, chainOf(options), readPeriod(options))
+    const { text, entries } = await exportLog(readerOf(options), chainOf(options), readPeriod(options))
     writeNewFile(options.out, text)
     printResult(options.json, { file: options.out, entries }, `${entries} entries written to ${options.out}`)
     say('anyone can verify it with `etalon log verify-export`')
@@ -140,7 +131,7 @@ export const verifyExport = checking('verify-export')
   .description('verify offline that an export is authentic and complete')
   .argument('<file>', 'export')
   .action((path, options) => {
-    const light = new LightClient(genesisOf(options), nativeSuite)
+    const light = lightOf(options)
     printLogExport(options.json, verifyLogExport(light, readTextFile(path)))
   })
 

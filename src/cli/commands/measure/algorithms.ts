@@ -1,8 +1,7 @@
-import { createHash } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
-import { SEALS, type Seal } from '../../../sealed/seals.js'
+import { SEALS } from '../../../sealed/seals.js'
+import { hashOf } from '../../../tasks/measuring.js'
 import { command } from '../../command.js'
 import { failUnless, printResult } from '../../output.js'
 import { packageFile } from '../../package-file.js'
@@ -29,16 +28,4 @@ function verify(json: true | undefined): void {
   const result = { intact, folder: fileURLToPath(folder), algorithms: checked }
   printResult(json, result, `${columns(rows)}\nsources: ${result.folder}`)
   failUnless(intact)
-}
-
-/** Returns `undefined` if a file is missing. */
-function hashOf(folder: URL, { files }: Seal): string | undefined {
-  const hash = createHash('sha256').update('etalon algorithm code 1\n')
-  for (const file of files) {
-    const url = new URL(file, folder)
-    if (!existsSync(url)) return undefined
-    const text = readFileSync(url)
-    hash.update(`src/${file} ${text.length}\n`).update(text).update('\n')
-  }
-  return hash.digest('hex')
 }

@@ -1,4 +1,3 @@
-import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { decimalOf, formatDecimal } from '../../../formats/frozen/decimal.js'
 import { DIRECTION_NAMES } from '../../../readers/intervals/channel.js'
 import { isSeries, readIntervals } from '../../../readers/intervals/index.js'
@@ -7,9 +6,9 @@ import type { IntervalOptions } from '../../../readers/intervals/options.js'
 import { isoTime, MINUTE_MS } from '../../../readers/intervals/timeline.js'
 import { droppedFields } from '../../../readers/table/dropped.js'
 import { inFile, type PartOptions, quoted, readTableText } from '../../../readers/table/records.js'
+import { writeNewFile } from '../../../tasks/new-file.js'
 import { parseArguments } from '../../arguments.js'
-import { checking, type NetworkOptions } from '../../command.js'
-import { writeNewFile } from '../../files.js'
+import { addingOptions, checking, type NetworkOptions } from '../../command.js'
 import { genesisOf } from '../../network.js'
 import { printResult, say, usage } from '../../output.js'
 import { card } from '../../table.js'
@@ -45,14 +44,7 @@ const TABLE_OPTIONS = {
   round: ['--round', 'round to whole Wh, so that the total is off by at most half a Wh'],
 } as const satisfies Record<keyof (IntervalOptions & PartOptions), readonly [string, string]>
 
-/** Adds the options for tables. Their type is stated, because the compiler cannot infer it for a generic command. */
-export function withTableOptions<Args extends unknown[], Options extends OptionValues>(
-  to: Command<Args, Options>,
-): Command<Args, Options & Readonly<IntervalOptions & PartOptions>> {
-  const untyped = to as unknown as { option(flags: string, description: string): unknown }
-  for (const [flags, description] of Object.values(TABLE_OPTIONS)) untyped.option(flags, description)
-  return to as unknown as Command<Args, Options & Readonly<IntervalOptions & PartOptions>>
-}
+export const withTableOptions = addingOptions<Readonly<IntervalOptions & PartOptions>>(TABLE_OPTIONS)
 
 const pathOf = (argument: string): string | 0 => (argument === '-' ? 0 : argument.replace(/^@/, ''))
 const nameOf = (argument: string): string => (argument === '-' ? 'standard input' : argument.replace(/^@/, ''))

@@ -1,13 +1,13 @@
-import { createHash } from 'node:crypto'
+import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { eventsOfChain, measuringLog, type VerifiedReceipt } from '../../../client/index.js'
 import { type Finding, measuringKeys, type SoftwareRecord } from '../../../contracts/index.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import { quantityText } from '../../../formats/quantity-text.js'
+import { hashOfFile } from '../../../readers/whole-file.js'
 import { readArguments } from '../../arguments.js'
 import { reading, submitting } from '../../command.js'
-import { readBinaryFile } from '../../files.js'
-import { printResult, readInteger, say, usage } from '../../output.js'
+import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
 import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
@@ -28,7 +28,7 @@ export const propose = submitting('propose')
     if (shipped === undefined) {
       throw usage(`there is no algorithm ${algorithm}`, `The algorithms are: ${[...ALGORITHMS.keys()].join(', ')}.`)
     }
-    const file = certificateFile === undefined ? undefined : readBinaryFile(certificateFile)
+    const certificateHash = certificateFile === undefined ? undefined : hashOfFile(certificateFile)
     const args = {
       software,
       version,
@@ -36,11 +36,7 @@ export const propose = submitting('propose')
       codeHash: shipped.codeHash,
       parameters: readArguments(parametersText),
       certificate,
-      ...(file === undefined ? {} : { certificateHash: createHash('sha256').update(file).digest('hex') }),
-      ...(supersedes === undefined ? {} : { supersedes }),
-      ...(allowedFrom === undefined
-        ? {}
-        : { allowedFrom: readInteger('--allowed-from', allowedFrom, 0, Number.MAX_SAFE_INTEGER) }),
+      ...defined({ certificateHash, supersedes, allowedFrom: wholeNumber('--allowed-from', allowedFrom) }),
     }
     await submitCall('measuring', 'propose', args, options)
   })
@@ -51,7 +47,7 @@ export const approve = submitting('approve')
   .argument('<software>', 'name of the software')
   .argument('<version>', 'version')
   .action(async (software, version, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { value } = await client.state(measuringKeys.software(software, version))
     const record = value as SoftwareRecord | undefined
     if (record === undefined) {
@@ -99,7 +95,7 @@ export const identify = reading('identify')
   .description('show the software of a system: versions, hashes, approvals and status')
   .argument('<system>', 'name of the measuring system')
   .action(async (system, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const answer = await client.query('measuring', 'identify', { system, height: await client.height() })
     const { software, contract, versions } = answer
     const rows = versions.map(({ version, status, algorithm, codeHash, parametersHash, certificate, approvedBy }) => [
@@ -119,16 +115,13 @@ export const identify = reading('identify')
     )
   })
 
-/** Largest value of `--limit`. */
-const LIMIT_MAX = 100_000
-
 export const showLog = reading('log')
   .description('list the events of a system, newest first, with proofs')
   .argument('<system>', 'name of the measuring system')
   .option('--limit <n>', 'maximum number of events', '20')
   .action(async (system, options) => {
-    const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
-    const { client } = readerOf(options)
+    const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
+    const client = readerOf(options)
     const events = []
     for await (const { counter, name, data, receipt } of eventsOfChain(client, measuringLog(system))) {
       const time = new Date(receipt.timeMs).toISOString()

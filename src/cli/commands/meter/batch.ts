@@ -1,64 +1,37 @@
-import { fromUtf8, toBase64 } from '../../../base/bytes.js'
-import { EtalonError } from '../../../base/errors.js'
-import { parseExactJson } from '../../../base/exact-json.js'
+import { toBase64 } from '../../../base/bytes.js'
+import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
 import { outcomeOf, parseRecordFile } from '../../../client/batch-record.js'
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import {
   type BatchRecordFile,
   type BatchRecordVerdict,
   batchOf,
   type FleetRecordVerdict,
   instrumentStateKey,
-  LightClient,
-  type ProvenReceipt,
   readBatchRecord,
   readFleetRecord,
   signedTimeOfRecord,
 } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import { isBareRecord } from '../../../domain/pki/any-record.js'
-import { defaultKey, type InstrumentRecord } from '../../../domain/pki/key-status.js'
-import { judgeRecord } from '../../../domain/pki/record-verdict.js'
+import type { InstrumentRecord } from '../../../domain/pki/key-status.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
-import { type BatchStatement, batchStatement } from '../../../domain/pki/statements.js'
-import { isProblem } from '../../../formats/frozen/problem.js'
+import { batchStatement } from '../../../domain/pki/statements.js'
+import { readInstrumentSigner } from '../../../readers/instrument-key.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { demandAnchored, demandSigned, provenReceipt, readRecords } from '../../../tasks/batch-file.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
+import { readInstrumentState } from '../../../verify/receipt.js'
 import { type ReceiptSummary, summarize } from '../../../verify/receipt-summary.js'
+import { lightOf, plainCheck } from '../../check.js'
 import { checking, type OptionsOf, reading, submitting } from '../../command.js'
-import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
-import { readInstrumentSigner } from '../../instrument-key.js'
-import { readInstrumentProof } from '../../instrument-proof.js'
-import { genesisOf } from '../../network.js'
 import { failUnless, printResult, readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card, escaped } from '../../table.js'
 import { signedTimeText, verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
-import { defined, keyNumber, NUMBER } from './options.js'
+import { keyNumber, NUMBER } from './options.js'
 
 /** Commands that anchor many records with one transaction, and prove single ones of them. */
-
-/** Reads a file with one JSON record per line, as `meter sign` prints them. @throws EtalonError `records/invalid` */
-function readRecords(path: string): readonly BareRecord[] {
-  const lines = readTextFile(path)
-    .split('\n')
-    .filter((line) => line.trim() !== '')
-  return lines.map((line, index) => {
-    const record = parseRecord(line)
-    if (record !== undefined) return record
-    const remedy = 'Write one JSON object per line, as printed by `etalon meter sign`.'
-    throw new EtalonError('records/invalid', `line ${index + 1} of ${path} is not a record`, { remedy })
-  })
-}
-
-function parseRecord(line: string): BareRecord | undefined {
-  try {
-    const record = parseExactJson(line)
-    return isBareRecord(record) ? record : undefined
-  } catch {
-    return undefined
-  }
-}
 
 export const anchorBatch = submitting('anchor-batch')
   .description('check a file of signed records, and anchor them with one transaction')
@@ -72,30 +45,13 @@ export const anchorBatch = submitting('anchor-batch')
     const { statement } = batchOf(nativeSuite.sha256, instrument, records)
     const { instrumentKey, stream } = options
     const key = keyNumber(options.number)
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { value } = await client.state(instrumentStateKey(instrument))
     if (value !== undefined) demandSigned(value as InstrumentRecord, records, key)
     const signature = instrumentKey && readInstrumentSigner(instrumentKey).signText(batchStatement(statement))
     const more = { ...defined({ key }), ...defined({ signature, stream }) }
     await submitCall('pki', 'anchorBatch', { ...statement, ...more }, options)
   })
-
-/** The contract sees only the root of a batch, so the signatures are verified here. @throws `records/bad-signature` */
-function demandSigned(
-  instrument: InstrumentRecord,
-  records: readonly BareRecord[],
-  number = defaultKey(instrument),
-): void {
-  records.forEach((record, index) => {
-    const input = { ...record, instrument: instrument.instrument }
-    const judged = judgeRecord(nativeSuite, instrument, input, { number }, readCorrectedRecord)
-    const what = `record ${index + 1}`
-    if (isProblem(judged)) throw new EtalonError('records/invalid', `${what}: ${judged.problem}`)
-    if (judged.cryptographic === 'good') return
-    const message = `${what}: the signature by key ${number} of ${instrument.instrument} is ${judged.cryptographic}`
-    throw new EtalonError('records/bad-signature', message)
-  })
-}
 
 const PROOF = 'file written by `etalon meter proof`'
 
@@ -114,14 +70,15 @@ export const extract = reading('extract')
     refuseExisting(options.out)
     const batch = batchOf(nativeSuite.sha256, options.instrument, records)
     const receipt = readTextFile(options.receipt)
-    const light = new LightClient(genesisOf(options), nativeSuite)
+    const light = lightOf(options)
     const proven = provenReceipt(light, receipt)
     demandAnchored(path, batch.statement, proven)
     const minHeight = proven.sealed.header.height
     const instrument =
       options.proof === undefined
-        ? await readerOf(options).client.stateFile(instrumentStateKey(options.instrument), { minHeight })
-        : readInstrumentProof(light, options.proof, minHeight).text
+        ? await readerOf(options).stateFile(instrumentStateKey(options.instrument), { minHeight })
+        : readTextFile(options.proof)
+    if (options.proof !== undefined) readInstrumentState(light, { name: options.proof, text: instrument }, minHeight)
     const file: BatchRecordFile = {
       format: 'etalon-batch-record-1',
       record: records[index] as BareRecord,
@@ -137,32 +94,6 @@ export const extract = reading('extract')
     say(`written to ${options.out}; anyone can verify it with \`etalon meter check-record\``)
   })
 
-/** Verifies a receipt. @throws EtalonError `receipt/not-proven` */
-function provenReceipt(light: LightClient, receipt: string): ProvenReceipt {
-  const read = light.readReceipt(receipt)
-  if ('problem' in read) throw new EtalonError('receipt/not-proven', read.problem)
-  return read.proven
-}
-
-/** Checks that a file holds the batch that a receipt anchored. @throws EtalonError `proof/not-proven` */
-function demandAnchored(path: string, own: BatchStatement, { receipt }: ProvenReceipt): void {
-  const event = receipt.events.find(({ name }) => name === 'pki/batch-anchored')
-  const problem =
-    event === undefined
-      ? 'the receipt does not belong to a batch'
-      : differenceOf(own, JSON.parse(fromUtf8(event.data) ?? '') as BatchStatement)
-  if (problem === undefined) return
-  const remedy = 'Use the file that was anchored, unchanged, with the receipt and the instrument of that batch.'
-  throw new EtalonError('proof/not-proven', `${path} is not the anchored batch: ${problem}`, { remedy })
-}
-
-function differenceOf(own: BatchStatement, anchored: BatchStatement): string | undefined {
-  if (own.instrument !== anchored.instrument)
-    return `the receipt belongs to a batch of ${anchored.instrument}, not of ${own.instrument}`
-  if (own.count !== anchored.count) return `it has ${own.count} records, and ${anchored.count} were anchored`
-  return own.root === anchored.root ? undefined : 'at least one of its records differs from the anchored ones'
-}
-
 /** Verifies a record of a batch against the genesis. */
 export const checkRecord = checking('check-record')
   .description('verify offline a record of an anchored batch: its signature, the key, and the batch')
@@ -171,17 +102,23 @@ export const checkRecord = checking('check-record')
   .option('--page <file>', 'also write a web page that verifies the record offline, in any browser')
   .action((path, options) => printBatchRecord(readTextFile(path), options))
 
-/** Verifies the file of a record, and prints the verdicts. @param more further fields of the JSON result */
-export function printBatchRecord(text: string, options: CheckOptions, more: { readonly kind?: string } = {}): void {
-  const genesis = genesisOf(options)
-  const light = new LightClient(genesis, nativeSuite)
+/** Verifies the file of a record, and prints the verdicts. */
+export function printBatchRecord(
+  text: string,
+  options: CheckOptions,
+  kind?: string,
+  check = plainCheck(options),
+): void {
+  const { light } = check
+  const { genesis } = light
   const newer = options.proof === undefined ? undefined : readTextFile(options.proof)
-  const read = more.kind === 'fleet-record' ? readFleetRecord : readBatchRecord
+  const read = kind === 'fleet-record' ? readFleetRecord : readBatchRecord
   const it = read(light, nativeSuite, text, newer)
   const valid = outcomeOf(it) === 'valid'
   const { index, anchored, ...facts } = it
   const result = {
-    ...more,
+    kind,
+    ...check.finish(),
     valid,
     ...facts,
     index: index + 1,

@@ -2,11 +2,11 @@ import { timeText } from '../../../base/time-text.js'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
 import { expandedDate } from '../../../readers/lists/times.js'
+import type { EventMethod, LifeMethod } from '../../../tasks/lists/action.js'
 import { collect, submitting, submittingAs } from '../../command.js'
 import { say, usage } from '../../output.js'
 import { readTime } from '../../times.js'
-import type { EventMethod, LifeMethod } from './lists/action.js'
-import { LIST_OPTIONS, type ListOptions, withListOptions } from './lists/list-options.js'
+import { LIST_OPTIONS, type ListOptions, withListOptions } from './list-options.js'
 import { keyNumber } from './options.js'
 
 /** Commands that take a list of instruments. An option gives the value for rows whose cell is empty or missing. */
@@ -57,8 +57,8 @@ export const importList = withListOptions(
   if (isEndorsing && options.since === undefined && !options.column?.some((it) => it.startsWith('since='))) say(UNDATED)
   if (isEndorsing) return await submitEvents('endorse', path, options)
   const [{ submitList }, { register }] = await Promise.all([
-    import('./lists/submit-list.js'),
-    import('./lists/register.js'),
+    import('./submit-list.js'),
+    import('../../../tasks/lists/register.js'),
   ])
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
@@ -71,9 +71,9 @@ type EventOptions = ListOptions &
 async function submitEvents(method: EventMethod | LifeMethod, path: string, options: EventOptions): Promise<void> {
   const { reason, attest, curve, to } = options
   const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }] = await Promise.all([
-    import('./lists/submit-list.js'),
-    import('./lists/events.js'),
-    import('./lists/legal-life.js'),
+    import('./submit-list.js'),
+    import('../../../tasks/lists/events.js'),
+    import('../../../tasks/lists/legal-life.js'),
   ])
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]

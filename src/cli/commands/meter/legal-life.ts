@@ -1,8 +1,9 @@
+import { defined } from '../../../base/defined.js'
 import { usage } from '../../output.js'
 import { submitCall } from '../../submit-call.js'
 import { optionalTime, readTime } from '../../times.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
-import { defined, keyNumber, REASON } from './options.js'
+import { keyNumber, REASON } from './options.js'
 
 /** Commands for the legal life of instruments. They need pki 2.2.0. */
 

@@ -1,19 +1,20 @@
-import { createHash } from 'node:crypto'
+import { defined } from '../../../base/defined.js'
 import { KEY_USAGES } from '../../../domain/pki/key-status.js'
 import { possessionStatement, rotationStatement } from '../../../domain/pki/statements.js'
 import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/frozen/public-key.js'
+import { readInstrumentPublicKey, readInstrumentSigner } from '../../../readers/instrument-key.js'
+import { hashOfFile } from '../../../readers/whole-file.js'
+import { fieldRecords } from '../../../tasks/field-records.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
-import { readBinaryFile } from '../../files.js'
-import { readInstrumentPublicKey, readInstrumentSigner } from '../../instrument-key.js'
 import { printResult, say, usage } from '../../output.js'
 import { recordText } from '../../record-file.js'
 import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 import { optionalTime, readTime } from '../../times.js'
 import { PART } from '../../wrapped-file.js'
-import { explainingFormat, fieldRecords } from './field-records.js'
 import { demanded, forOneOrList, NEEDED, oneOrList } from './import.js'
-import { defined, INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
+import { INSTRUMENT, keyNumber, NUMBER, REASON } from './options.js'
+import { explainingFormat } from './records.js'
 
 /** Commands for the life cycle of instruments and their keys. */
 
@@ -244,7 +245,7 @@ export const approveType = submitting('approve-type')
   .option('--valid-until <time>', 'end of the validity')
   .action(async (approval, certificate, options) => {
     const { type, manufacturer, validUntil } = options
-    const documentHash = createHash('sha256').update(readBinaryFile(certificate)).digest('hex')
+    const documentHash = hashOfFile(certificate)
     const args = {
       approval,
       type,

@@ -18,7 +18,7 @@ export const list = reading('list')
   .action(async (options) => {
     const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
     const page = { limit, ...(options.after === undefined ? {} : { after: options.after }) }
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { serial } = options
     const instruments = await (serial === undefined
       ? client.query('pki', 'instruments', page)

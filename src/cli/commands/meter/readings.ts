@@ -13,15 +13,12 @@ import { isProblem } from '../../../formats/frozen/problem.js'
 import type { QuantityText } from '../../../formats/frozen/quantity.js'
 import { quantityText } from '../../../formats/quantity-text.js'
 import { reading } from '../../command.js'
-import { printResult, readInteger, say, usage } from '../../output.js'
+import { LISTED_MAX, printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
 import { columns } from '../../table.js'
 import { readPeriod } from '../../times.js'
 import { localTimeText, signedTimeText } from '../../verdict-text.js'
 import { INSTRUMENT } from './options.js'
-
-/** Largest value of `--limit`. */
-const LIMIT_MAX = 100_000
 
 const HELP = `
 A batch of the instrument is one row, because the ledger has only the root of its records. Records in fleet batches, as a
@@ -47,10 +44,10 @@ export const readings = reading('readings')
   .option('--limit <n>', 'maximum number of records', '20')
   .addHelpText('after', HELP)
   .action(async (instrument, options) => {
-    const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
+    const limit = readInteger('--limit', options.limit, 1, LISTED_MAX)
     const filter = { ...readPeriod(options), ...readRegister(options.register) }
     const period = readPeriod({ from: options.signedFrom, to: options.signedTo }, '--signed-')
-    const found = await select(judgedRecords(readerOf(options).client, instrument, filter), period, limit)
+    const found = await select(judgedRecords(readerOf(options), instrument, filter), period, limit)
     const { records, undated } = found
     const knownAtHeight = records[0]?.knownAtHeight ?? null
     const batches = records.filter(isBatch)

@@ -1,56 +1,60 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
+import { type Defined, defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
 import { RECORD_FORMATS } from '../../../domain/pki/any-record.js'
-import type { BareRecord, RecordFormat, RecordInput } from '../../../domain/pki/signed-record.js'
+import {
+  type BareRecord,
+  CONTRACT_FORMATS,
+  type RecordFormat,
+  type RecordInput,
+} from '../../../domain/pki/signed-record.js'
 import { recordStatement, timedRecordStatement } from '../../../domain/pki/statements.js'
 import { KEY_CURVES, type KeyCurve } from '../../../formats/frozen/public-key.js'
 import { CLOCK_STATES, type ClockState } from '../../../formats/frozen/reading.js'
 import { namesUser } from '../../../formats/user.js'
+import { readInstrumentSigner } from '../../../readers/instrument-key.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { fieldRecords } from '../../../tasks/field-records.js'
 import { formatOf, isContainer } from '../../../verify/records.js'
-import { command, type OptionsOf, reading, submitting } from '../../command.js'
-import { readTextFile } from '../../files.js'
-import { readInstrumentSigner } from '../../instrument-key.js'
-import { CheckFailed, failUnless, printJson, printResult, say, usage } from '../../output.js'
+import { addingOptions, command, reading, submitting } from '../../command.js'
+import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { READABLE_MESSAGE } from '../../receipt-text.js'
 import { recordText } from '../../record-file.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { optionalTime } from '../../times.js'
 import { PART } from '../../wrapped-file.js'
-import { explainingFormat, fieldRecords } from './field-records.js'
-import { type Defined, defined, INSTRUMENT, keyNumber, NUMBER, wholeNumber } from './options.js'
+import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 import { printOffline } from './verify-offline.js'
 
 /** Commands that sign and anchor single records. */
 
 type Given = Pick<RecordInput, 'format' | 'message'> & Partial<Defined<Omit<BareRecord, 'format' | 'message'>>>
 
-const FORMAT = [
-  '--format <format>',
-  `format: ${RECORD_FORMATS.join(', ')}; a record that contains its signature shows its own`,
-  'etalon-2',
-] as const
-const COUNTER = ['--counter <n>', 'counter, if the record does not contain it'] as const
-const TIME = ['--time <time>', 'time of the record, signed by etalon-2'] as const
-const CLOCK = ['--clock <state>', `state of the clock: ${CLOCK_STATES.join(', ')}`] as const
-const SIGNATURE = ['--signature <base64>', 'signature, if the record does not contain it'] as const
-const SIGNING_KEY = ['--instrument-key <file>', 'private key of the instrument (PEM), to sign the record'] as const
+type RecordOptions = Readonly<Partial<Record<keyof typeof RECORD_OPTIONS, string>> & { format: string }>
+
+const RECORD_OPTIONS = {
+  part: PART,
+  format: [
+    '--format <format>',
+    `format: ${RECORD_FORMATS.join(', ')}; a record that contains its signature shows its own`,
+    'etalon-2',
+  ],
+  counter: ['--counter <n>', 'counter, if the record does not contain it'],
+  time: ['--time <time>', 'time of the record, signed by etalon-2'],
+  clock: ['--clock <state>', `state of the clock: ${CLOCK_STATES.join(', ')}`],
+  signature: ['--signature <base64>', 'signature, if the record does not contain it'],
+  instrumentKey: ['--instrument-key <file>', 'private key of the instrument (PEM), to sign the record'],
+}
+const withRecordOptions = addingOptions<RecordOptions>(RECORD_OPTIONS)
 
 /** Adds the options of a signed record: its parts, or the private key that signs it. */
 const withRecord = <Options extends OptionValues>(command: Command<[], Options>) =>
-  command
+  withRecordOptions(command)
     .argument(...INSTRUMENT)
     .argument(
       '<message>',
       'message, or @FILE; the whole record or a container of records, if they contain their signatures',
     )
-    .option(...PART)
-    .option(...FORMAT)
-    .option(...COUNTER)
-    .option(...TIME)
-    .option(...CLOCK)
-    .option(...SIGNATURE)
-    .option(...SIGNING_KEY)
-
-type RecordOptions = OptionsOf<ReturnType<typeof withRecord<Record<never, never>>>>
 
 /** Reads the records that an argument holds or names. Only a container has several. */
 async function recordsOf(
@@ -168,22 +172,17 @@ async function offlineRecord(
   return recordWith('', text, { ...options, format: format ?? options.format })
 }
 
-export const verifyRecord = reading('verify')
-  .description('verify a signed record: cryptographic, legal and quality verdicts; offline without an instrument')
-  .argument(
-    '<instrument>',
-    'id of the instrument; or, to verify offline, the record, a container of records, or a file',
-  )
-  .argument('[message]', 'message, or @FILE; the whole record, if it contains its signature')
-  .option('--public-key <file>', 'verify offline with this public key (default: the key that the record states)')
-  .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`)
-  .option(...PART)
-  .option(...FORMAT)
-  .option(...COUNTER)
-  .option(...TIME)
-  .option(...CLOCK)
-  .option(...SIGNATURE)
-  .option(...SIGNING_KEY)
+export const verifyRecord = withRecordOptions(
+  reading('verify')
+    .description('verify a signed record: cryptographic, legal and quality verdicts; offline without an instrument')
+    .argument(
+      '<instrument>',
+      'id of the instrument; or, to verify offline, the record, a container of records, or a file',
+    )
+    .argument('[message]', 'message, or @FILE; the whole record, if it contains its signature')
+    .option('--public-key <file>', 'verify offline with this public key (default: the key that the record states)')
+    .option('--curve <name>', `curve of a public key that is only a point: ${KEY_CURVES.join(', ')}`),
+)
   .option(...NUMBER)
   .option('--known-at <height>', 'use only what was known at this height')
   .action(async (instrument, message, options) => {
@@ -195,7 +194,7 @@ export const verifyRecord = reading('verify')
       return
     }
     if (publicKey !== undefined) throw usage('--public-key excludes an instrument', 'Pass the record only.')
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const known = defined({ knownAtHeight: wholeNumber('--known-at', options.knownAt) })
     const [record, ...others] = await recordsOf(instrument, message, options)
     if (others.length > 0) {
@@ -209,3 +208,18 @@ export const verifyRecord = reading('verify')
     say('answer of one replica, without proof; `etalon meter proof` and `etalon meter check` prove the legal verdict')
     failUnless(cryptographic.verdict === 'good' && legal.verdict === 'entitled')
   })
+
+/** Runs a call with a record, and explains the refusal by a network that does not read its format yet. */
+export async function explainingFormat<T>(format: string | undefined, call: () => Promise<T>): Promise<T> {
+  try {
+    return await call()
+  } catch (error) {
+    const isNewer = format !== undefined && !CONTRACT_FORMATS.some((it) => it === format)
+    if (isNewer && error instanceof EtalonError && error.code === 'runtime/invalid-arguments') {
+      say(
+        `records in the format ${format} need pki 2.1.0 or later; \`etalon contracts\` shows the version that the network runs`,
+      )
+    }
+    throw error
+  }
+}

@@ -1,13 +1,15 @@
+import { defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
+import type { LightClient } from '../../../client/index.js'
 import { parseSeries } from '../../../client/series/file.js'
-import type { Genesis } from '../../../types/index.js'
+import { callGateway } from '../../../gateway/http/call.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
 import { readBillPeriod } from '../../bill-period.js'
+import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf } from '../../command.js'
-import { refuseExisting, writeNewFile } from '../../files.js'
-import { callGateway, GATEWAY, GATEWAY_TOKEN } from '../../gateway-call.js'
-import { genesisOf } from '../../network.js'
 import { printResult, readInteger, say } from '../../output.js'
+import { readToken } from '../../submitter.js'
 import { printSeries } from '../verify/series.js'
 
 const declared = checking('series')
@@ -19,8 +21,8 @@ const declared = checking('series')
   .requiredOption('--out <file>', 'file to write')
   .option('--user <id>', 'show only the records with this id of a user, and hide all others')
   .option('--counter <n>', 'show only the record with this counter, and hide all others; may be repeated', collect)
-  .option(...GATEWAY)
-  .option(...GATEWAY_TOKEN)
+  .option('--gateway <url>', 'address of the gateway', 'http://127.0.0.1:8100')
+  .option('--token-file <file>', 'file with the operator token of the gateway')
 
 /** Saves a series, and verifies it if a genesis is at hand. */
 export const series = declared.action(async (instrument, options) => {
@@ -29,25 +31,31 @@ export const series = declared.action(async (instrument, options) => {
   const counters = counter
     ?.flatMap((it) => it.split(','))
     .map((it) => readInteger('--counter', it, 0, Number.MAX_SAFE_INTEGER))
-  const genesis = genesisAtHand(options)
+  const light = lightAtHand(options)
   refuseExisting(out)
   const query = { from: timeText(fromMs), to: timeText(toMs), user, counters: counters?.join(',') }
-  const text = await callGateway(options, `/v1/instruments/${encodeURIComponent(instrument)}/series`, { query })
+  const token = options.tokenFile === undefined ? undefined : readToken(options.tokenFile)
+  const text = await callGateway(
+    options.gateway,
+    token,
+    `/v1/instruments/${encodeURIComponent(instrument)}/series`,
+    query,
+  )
   const file = parseSeries(text)
   if (file.instrument !== instrument || file.fromMs !== fromMs || file.toMs !== toMs) {
     throw new EtalonError('gateway/no-answer', `${options.gateway} sent the series of another instrument or period`)
   }
   writeNewFile(out, text)
-  if (genesis === undefined) {
+  if (light === undefined) {
     return printResult(json, { file: out }, `series written to ${out}; not verified, because no genesis file is given`)
   }
   say(`series written to ${out}`)
-  await printSeries(genesis, text, { zone, json }, { file: out })
+  await printSeries(text, defined({ zone, json }), { light, finish: () => ({ file: out }) })
 })
 
-function genesisAtHand(options: OptionsOf<typeof declared>): Genesis | undefined {
+function lightAtHand(options: OptionsOf<typeof declared>): LightClient | undefined {
   try {
-    return genesisOf(options)
+    return lightOf(options)
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'cli/usage') return undefined
     throw error

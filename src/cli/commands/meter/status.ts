@@ -11,14 +11,15 @@ import { nativeSuite } from '../../../crypto/native.js'
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
 import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../domain/pki/legal-life.js'
 import { genesisHashOption } from '../../../node/genesis-block.js'
-import { checking, reading } from '../../command.js'
-import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
+import { checking, type OptionsOf, reading } from '../../command.js'
 import { genesisOf } from '../../network.js'
-import { CheckFailed, failUnless, printResult, say } from '../../output.js'
+import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'
 import { readerOf } from '../../submit-call.js'
 import { card, columns, indent } from '../../table.js'
 import { readTime } from '../../times.js'
-import { INSTRUMENT, keyNumber, NUMBER, wholeNumber } from './options.js'
+import { INSTRUMENT, keyNumber, NUMBER } from './options.js'
 
 /** Commands that read the record of an instrument with proof and judge it here. */
 
@@ -29,15 +30,7 @@ const withTime = <Options extends OptionValues>(command: Command<[], Options>) =
     .option('--known-at <height>', 'use only what was known at this height (default: all)')
     .option(...NUMBER)
 
-function questionOf({
-  at,
-  knownAt,
-  number,
-}: {
-  readonly at: string
-  readonly knownAt?: string
-  readonly number?: string
-}) {
+function questionOf({ at, knownAt, number }: OptionsOf<ReturnType<typeof withTime<Record<never, never>>>>) {
   return {
     timeMs: at === 'now' ? Date.now() : readTime('--at', at),
     knownAtHeight: wholeNumber('--known-at', knownAt),
@@ -50,7 +43,7 @@ export const status = withTime(reading('status'))
   .description('check whether a key was entitled to sign at a time')
   .argument(...INSTRUMENT)
   .action(async (instrument, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const key = instrumentStateKey(instrument)
     const { value, height } = await client.state(key)
     tell(entitlementOf({ key, value, height }, questionOf(options)), options.json)
@@ -63,7 +56,7 @@ export const proof = reading('proof')
   .requiredOption('--out <file>', 'output file')
   .action(async (instrument, options) => {
     refuseExisting(options.out)
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     writeNewFile(options.out, await client.stateFile(instrumentStateKey(instrument)))
     say(`proof written to ${options.out}; anyone can verify it with \`etalon meter check\``)
   })
@@ -105,7 +98,7 @@ export const show = reading('show')
   .description('show an instrument, its keys and its history')
   .argument(...INSTRUMENT)
   .action(async (instrument, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { value, height } = await client.state(instrumentStateKey(instrument))
     const record = value as InstrumentRecord | undefined
     if (record === undefined) {

@@ -1,16 +1,14 @@
 import { fromBase64, fromHex } from '../../../base/bytes.js'
 import { timeText } from '../../../base/time-text.js'
-import { looseSignature, signatureFromDer } from '../../../crypto/ecdsa.js'
-import { nativeSuite } from '../../../crypto/native.js'
-import { verifyRsa } from '../../../crypto/rsa.js'
 import type { BareRecord } from '../../../domain/pki/signed-record.js'
-import { KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/frozen/public-key.js'
+import { KEY_CURVES, type KeyCurve } from '../../../formats/frozen/public-key.js'
 import type { Reading } from '../../../formats/frozen/reading.js'
 import { quantityText } from '../../../formats/quantity-text.js'
+import { readInstrumentPublicKey } from '../../../readers/instrument-key.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../readers/whole-file.js'
+import { HASHES, isSignedBy } from '../../../verify/detached-signature.js'
 import { type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from '../../../verify/records.js'
 import { command } from '../../command.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
-import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
 import { verdictRows } from '../../verdict-text.js'
@@ -79,9 +77,6 @@ function titleOf({ cryptographic: { verdict }, key }: OfflineVerdict, path: stri
   return verdict === 'good' ? 'signature matches the key in the file' : `signature ${verdict}: by the key in the file`
 }
 
-const HASHES = ['sha256', 'sha384', 'sha512'] as const
-type Hash = (typeof HASHES)[number]
-
 export const verifyFile = command('verify-file')
   .description('verify a detached signature over the bytes of a file, for formats that are not read (DLMS, COSE)')
   .argument('<file>', 'file with exactly the signed bytes')
@@ -103,14 +98,6 @@ export const verifyFile = command('verify-file')
     printResult(json, { cryptographic: { verdict }, legal: { verdict: 'not-checked' } }, card(title, rows))
     failUnless(isGood)
   })
-
-function isSignedBy({ key, curve }: PublicKey, hash: Hash, bytes: Uint8Array, signature: Uint8Array): boolean {
-  const point = fromHex(key) ?? new Uint8Array()
-  if (curve === 'ed25519') return nativeSuite.verifyEd25519(point, bytes, signature)
-  if (curve === 'rsa') return verifyRsa({ curve, hash }, point, bytes, signature)
-  const compact = signatureFromDer(curve, signature) ?? looseSignature(curve, signature)
-  return compact !== undefined && nativeSuite.verifyEcdsa({ curve, hash, encoding: 'compact' }, point, bytes, compact)
-}
 
 /** Reads a signature: its text, or a file with the text or the bytes. */
 function signatureBytes(text: string): Uint8Array {

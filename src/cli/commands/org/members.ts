@@ -1,7 +1,7 @@
+import { readMemberPart } from '../../../tasks/founding/public-part.js'
 import type { Member } from '../../../types/index.js'
 import { type SubmitOptions, submitting } from '../../command.js'
 import { usage } from '../../output.js'
-import { readMemberPart } from '../../public-part.js'
 import { submitCall } from '../../submit-call.js'
 import { submitterOf } from '../../submitter.js'
 

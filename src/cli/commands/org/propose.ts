@@ -1,17 +1,18 @@
 import { timeText } from '../../../base/time-text.js'
-import { compareVersions } from '../../../contracts/engine/next-version.js'
-import { contractVersions, GOVERNANCE, type VersionsRecord } from '../../../contracts/governance/records.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
+import { admission, type ProposedChange, replicaAddition } from '../../../tasks/founding/admission.js'
+import { badPublic, readReplicaPart } from '../../../tasks/founding/public-part.js'
+import { takesPossession } from '../../../tasks/governance.js'
+import { builtInCode, missingWarnings, reportedCodes, reportedReleases } from '../../../tasks/versions.js'
 import type { ProposalBounds } from '../../../types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../types/proposal-bounds.js'
 import { readArguments } from '../../arguments.js'
 import { collect, group, type NetworkOptions, type OptionsOf, submitting } from '../../command.js'
-import { admission, changeText, type ProposedChange, replicaAddition } from '../../org-change.js'
+import { readRoles } from '../../names.js'
+import { urlsOf } from '../../network.js'
+import { changeText } from '../../org-change.js'
 import { readDuration, readInteger, say, usage } from '../../output.js'
-import { badPublic, readReplicaPart } from '../../public-part.js'
-import { readRoles } from '../../roles.js'
 import { readerOf, submitCall } from '../../submit-call.js'
-import { builtInCode, missingWarnings, reportedCodes, reportedReleases } from '../../version-warnings.js'
 
 /** A command that proposes a change. */
 const proposing = (name: string) =>
@@ -44,7 +45,7 @@ const admit = proposing('admit')
   .option('--with-replica', 'also add its replica')
   .action(async (path, options) => {
     const [{ possession, ...admit }, ...others] = admission(path, options.withReplica === true)
-    const isProven = possession !== undefined && (await takesPossession(options))
+    const isProven = possession !== undefined && (await takesPossession(readerOf(options)))
     await submitProposal([isProven ? { ...admit, possession } : admit, ...others], options)
     if (!isProven)
       say(
@@ -52,20 +53,12 @@ const admit = proposing('admit')
       )
   })
 
-async function takesPossession(options: NetworkOptions): Promise<boolean> {
-  const { client, genesis } = readerOf(options)
-  const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(GOVERNANCE)}`)
-  const version =
-    (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.governance
-  return version !== undefined && compareVersions(version, '2.3.0') >= 0
-}
-
 /** Proposes to remove the replica of the organization as well. */
 const expel = proposing('expel')
   .description('propose to expel an organization and remove its replica')
   .argument('<organization>', 'id of the organization')
   .action(async (organization, options) => {
-    const { replicas } = await readerOf(options).client.query('governance', 'view', {})
+    const { replicas } = await readerOf(options).query('governance', 'view', {})
     const own = replicas.filter((replica) => replica.organization === organization)
     const removals = own.map(({ id }) => ({ kind: 'remove' as const, replica: id }))
     await submitProposal([{ kind: 'expel', organization }, ...removals], options)
@@ -113,7 +106,8 @@ const contract = proposing('contract')
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
     const shipped = builtInCode(name, version)
-    const known = shipped === undefined ? reportedCodes(await reportedReleases(options), { name, version }) : [shipped]
+    const known =
+      shipped === undefined ? reportedCodes(await reportedReleases(urlsOf(options)), { name, version }) : [shipped]
     const code = options.code ?? (known.length === 1 ? known[0] : undefined)
     if (code === undefined) {
       throw usage(
@@ -124,7 +118,7 @@ const contract = proposing('contract')
     if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`--code cannot be ${code}`, 'Use 64 lower-case hexadecimal digits.')
     if (!known.includes(code)) say(`this release lacks the version; replicas without it stop at its first height`)
     await submitProposal([{ kind: 'contract', contract: name, version, code, from }], options)
-    for (const warning of missingWarnings(await reportedReleases(options))) say(warning)
+    for (const warning of missingWarnings(await reportedReleases(urlsOf(options)))) say(warning)
   })
 
 const addReplica = proposing('add-replica')
@@ -182,7 +176,7 @@ function readConsensusKey(text: string | undefined): string {
 /** Returns the consensus key of a public part, which must belong to the key file of the replica. */
 async function keyInFile(path: string, replica: number, options: NetworkOptions): Promise<string> {
   const { consensusKey, peerId } = readReplicaPart(path)
-  const { replicas } = await readerOf(options).client.query('governance', 'view', {})
+  const { replicas } = await readerOf(options).query('governance', 'view', {})
   const known = replicas.find((member) => member.id === replica)
   if (known === undefined || known.peerId === peerId) return consensusKey
   const detail = `its transport key is not that of replica ${replica}; use \`etalon org propose replace-replica\``

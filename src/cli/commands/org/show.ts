@@ -3,10 +3,10 @@ import { timeText } from '../../../base/time-text.js'
 import type { EtalonClient } from '../../../client/index.js'
 import type { AuditEntry } from '../../../contracts/engine/audit.js'
 import type { MemberRecord, OrganizationRecord } from '../../../contracts/identity/records.js'
+import { allPages, membersOf, replicasOf, resolveDid } from '../../../tasks/governance.js'
 import { reading } from '../../command.js'
 import { rolesText } from '../../org-change.js'
 import { printResult, say, usage } from '../../output.js'
-import { allPages } from '../../pages.js'
 import { readerOf } from '../../submit-call.js'
 import { card, columns, indent } from '../../table.js'
 
@@ -15,7 +15,7 @@ import { card, columns, indent } from '../../table.js'
 export const list = reading('list')
   .description('list the organizations with their roles and replicas')
   .action(async (options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const organizations = await allPages<OrganizationRecord, string>(
       (page) => client.query('identity', 'organizations', page),
       ({ id }) => id,
@@ -36,7 +36,7 @@ export const show = reading('show')
   .argument('<organization>', 'id of the organization')
   .option('--members', 'also show its members, including retired ones')
   .action(async (id, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const organization = await client.query('identity', 'organization', { id })
     const replicas = await replicasOf(client)
     const did = `${didPrefix(client)}${id}`
@@ -53,22 +53,10 @@ export const show = reading('show')
     printResult(options.json, { ...withReplica(organization, replicas), did, ...more }, text + table)
   })
 
-/** Returns the replica ids of the newest view by organization. */
-async function replicasOf(client: EtalonClient): Promise<ReadonlyMap<string, number>> {
-  const { replicas } = await client.query('governance', 'view', {})
-  return new Map(replicas.map(({ organization, id }) => [organization, id]))
-}
-
 const withReplica = (organization: OrganizationRecord, replicas: ReadonlyMap<string, number>) => ({
   ...organization,
   replica: replicas.get(organization.id) ?? null,
 })
-
-const membersOf = (client: EtalonClient, organization: string): Promise<readonly MemberRecord[]> =>
-  allPages<MemberRecord, string>(
-    (page) => client.query('identity', 'members', { organization, ...page }),
-    ({ name }) => name,
-  )
 
 function membersText(members: readonly MemberRecord[]): string {
   const rows = members.map(({ name, kind, keyType, publicKey, retired }) => [
@@ -90,24 +78,12 @@ export const did = reading('did')
   .description('resolve a DID to its document')
   .argument('<id>', 'DID; or ORGANIZATION, or ORGANIZATION:MEMBER, of this network')
   .action(async (name, options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const id = name.startsWith('did:') ? name : didPrefix(client) + name
-    const first = await client.query('identity', 'did', { id })
-    let { next } = first
-    const document = { ...(first.didDocument as DidDocument) }
-    while (next !== null) {
-      const page = await client.query('identity', 'did', { id, after: next })
-      const more = page.didDocument as DidDocument
-      for (const list of LISTS) document[list] = [...document[list], ...more[list]]
-      next = page.next
-    }
-    const { didDocumentMetadata } = first
+    const { document, didDocumentMetadata } = await resolveDid(client, id)
     printResult(options.json, { didDocument: document, didDocumentMetadata }, JSON.stringify(document, undefined, 2))
     if (didDocumentMetadata.deactivated) say('the DID is deactivated')
   })
-
-const LISTS = ['verificationMethod', 'authentication', 'assertionMethod'] as const
-type DidDocument = Record<(typeof LISTS)[number], readonly unknown[]>
 
 const LOGS = ['identity', 'governance'] as const
 
@@ -118,7 +94,7 @@ export const audit = reading('audit')
   .action(async (log, options) => {
     const logs = LOGS.filter((known) => log === undefined || known === log)
     if (logs.length === 0) throw usage(`there is no log of ${log}`, `The logs are: ${LOGS.join(', ')}.`)
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const entries: AuditEntry[] = []
     for (const contract of logs) {
       const ask = (page: { limit: number; after?: number }) => client.query(contract, 'audit', page)

@@ -1,20 +1,14 @@
-import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
 import type { ProposalRecord } from '../../../contracts/governance/records.js'
+import { allPages } from '../../../tasks/governance.js'
+import { checkVersions } from '../../../tasks/versions.js'
 import { quorumOf } from '../../../types/quorum.js'
-import { type NetworkOptions, reading, submitting } from '../../command.js'
+import { reading, submitting } from '../../command.js'
+import { urlsOf } from '../../network.js'
 import { changeDetail } from '../../org-change.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
-import { allPages } from '../../pages.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
-import {
-  builtInCode,
-  MISSING_REMEDY,
-  missingWarnings,
-  reportedCodes,
-  reportedReleases,
-} from '../../version-warnings.js'
 
 /** Largest number of a proposal. */
 const PROPOSAL_MAX = 99_999_999
@@ -31,7 +25,7 @@ export const vote = submitting('vote')
     const proposal = readProposal(id)
     const { approve = false, reject = false, unseen = false } = options
     if (approve === reject) throw usage('no vote given', 'Use either --approve or --reject.')
-    if (approve) await checkVersions(proposal, unseen, options)
+    if (approve) await checkVersions(readerOf(options), urlsOf(options), proposal, unseen, say)
     await submitCall('governance', 'vote', { proposal, approve }, options, ({ result }) => {
       const { status, approvals, rejections, needed, waitsFor } = result as Counted
       const counts = `proposal ${proposal} is ${status}: ${approvals} for, ${rejections} against; ${needed} needed`
@@ -47,30 +41,6 @@ type Counted = Readonly<Record<'approvals' | 'rejections' | 'needed', number>> &
 const waits = (replicas: readonly number[]): string =>
   `waits until replica ${replicas.join(', ')} runs with its proposed key and has caught up`
 
-/**
- * Warns of members that lack a proposed version. Refuses a version that neither this release nor the contacted replicas
- * have: if no replica has it, all of them stop, and no vote can revert the change.
- */
-async function checkVersions(id: number, unseen: boolean, options: NetworkOptions): Promise<void> {
-  const { changes } = (await readerOf(options).client.query('governance', 'proposal', { id })) as ProposalRecord
-  const versions = changes.filter((change) => change.kind === 'contract')
-  if (versions.length === 0) return
-  const reports = await reportedReleases(options)
-  const warnings = missingWarnings(reports, id)
-  for (const warning of warnings) say(warning)
-  if (warnings.length > 0) say(MISSING_REMEDY)
-  for (const { contract: name, version, code, from } of unseen ? [] : versions) {
-    if (builtInCode(name, version) === code) continue
-    // Only replicas know a module. One that lies about it must not be enough.
-    const haveIt = reports.filter((report) => reportedCodes([report], { name, version }).includes(code))
-    if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
-    throw new EtalonError(
-      'org/version-unseen',
-      `this release lacks ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at height ${from}`,
-    )
-  }
-}
-
 export const withdraw = submitting('withdraw')
   .description('withdraw an open proposal of your organization; signed by an admin')
   .argument('<proposal>', 'number of the proposal')
@@ -80,7 +50,7 @@ export const proposals = reading('proposals')
   .description('list the proposals and their votes')
   .option('--open', 'only open proposals')
   .action(async (options) => {
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const all = await allPages<ProposalRecord, number>(
       (page) => client.query('governance', 'proposals', page),
       ({ id }) => id,

@@ -1,47 +1,26 @@
 import { toHex } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
-import {
-  type Disclosure,
-  discloseFields,
-  generateRecipientKey,
-  LightClient,
-  type OpenedDocument,
-  openEnvelope,
-  type Recipient,
-  sealDocument,
-  verifyDisclosure,
-} from '../../../client/index.js'
-import { type DocumentRecord, privacyKeys, type RecipientRecord } from '../../../contracts/index.js'
-import { nativeSuite } from '../../../crypto/native.js'
-import { readSecretFile, writeSecretFile } from '../../../node/keystore.js'
+import { discloseFields, sealDocument, verifyDisclosure } from '../../../client/index.js'
+import { type DocumentRecord, privacyKeys } from '../../../contracts/index.js'
+import { networkOf } from '../../../node/network-id.js'
+import { refuseExisting, writeNewFile, writeNewJson } from '../../../tasks/new-file.js'
+import { createSecret, openFile, readDisclosure, recipientsOf } from '../../../tasks/privacy/documents.js'
 import { readArguments } from '../../arguments.js'
 import { checking, collect, reading, submitting } from '../../command.js'
-import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
 import { genesisOf } from '../../network.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { columns } from '../../table.js'
-
-const FORMAT = 'etalon-recipient-1'
 
 export const recipient = submitting('recipient')
   .description('create an encryption key for the signing member, and register its public part')
   .requiredOption('--secret <file>', 'file for the secret key')
   .action(async (options) => {
     refuseExisting(options.secret)
-    const { secretKey, publicKey } = generateRecipientKey()
-    writeSecretFile(options.secret, { format: FORMAT, secretKey, publicKey })
+    const publicKey = createSecret(options.secret)
     say(`secret key saved to ${options.secret}; it opens documents sealed for this member`)
     await submitCall('privacy', 'registerRecipient', { publicKey }, options)
   })
-
-function readSecret(path: string): string {
-  const { format, secretKey } = (readSecretFile(path) ?? {}) as Readonly<Record<string, unknown>>
-  if (format === FORMAT && typeof secretKey === 'string') return secretKey
-  throw new EtalonError('keys/invalid', `${path} is not the key of a recipient`, {
-    remedy: 'Create one with `etalon privacy recipient`.',
-  })
-}
 
 export const seal = submitting('seal')
   .description('encrypt a document for recipients, and publish a commitment to it')
@@ -57,16 +36,8 @@ export const seal = submitting('seal')
       throw usage(`the field ${name} is not a string`, 'Use an object whose values are strings.')
     })
     if (fields.length === 0) throw usage('the document has no fields', 'Use an object such as {"error":"0.05"}.')
-    const { client } = readerOf(options)
-    const recipients: Recipient[] = []
-    for (const name of options.to ?? []) {
-      const [organization = '', member = ''] = name.split('/')
-      const { value } = await client.state(privacyKeys.recipient(organization, member))
-      if (value === undefined) {
-        throw new EtalonError('confidential/unknown-recipient', `${name} has not registered a key`)
-      }
-      recipients.push(value as RecipientRecord)
-    }
+    const client = readerOf(options)
+    const recipients = await recipientsOf(client, options.to ?? [])
     const place = { networkId: toHex(client.light.networkId), document }
     const { envelope, commitment, ciphertext } = sealDocument(place, fields, recipients)
     // The envelope is saved first, because nobody could open a commitment without its envelope.
@@ -76,17 +47,13 @@ export const seal = submitting('seal')
     await submitCall('privacy', 'publish', args, options)
   })
 
-function openFile(path: string, networkId: Uint8Array, secret: string): OpenedDocument {
-  return openEnvelope(toHex(networkId), readTextFile(path), readSecret(secret))
-}
-
 export const unseal = reading('unseal')
   .description('decrypt a document, and compare it with the ledger')
   .argument('<envelope>', 'envelope')
   .requiredOption('--secret <file>', 'secret key file of the recipient')
   .action(async (envelope, options) => {
-    const { client } = readerOf(options)
-    const { document, root, ciphertextHash, fields } = openFile(envelope, client.light.networkId, options.secret)
+    const client = readerOf(options)
+    const { document, root, ciphertextHash, fields } = openFile(envelope, toHex(client.light.networkId), options.secret)
     const record = (await client.state(privacyKeys.document(document))).value as DocumentRecord | undefined
     const published = record !== undefined && record.root === root && record.ciphertextHash === ciphertextHash
     const shown = fields.map(({ name, value }) => ({ name, value }))
@@ -111,8 +78,7 @@ export const disclose = checking('disclose')
   .option('--field <name>', 'field to disclose; may be repeated', collect)
   .action((envelope, options) => {
     refuseExisting(options.out)
-    const { networkId } = new LightClient(genesisOf(options), nativeSuite)
-    const opened = openFile(envelope, networkId, options.secret)
+    const opened = openFile(envelope, networkOf(genesisOf(options)), options.secret)
     const names = options.field ?? []
     const unknown = names.find((name) => opened.fields.every((field) => field.name !== name))
     if (names.length === 0 || unknown !== undefined) {
@@ -121,7 +87,7 @@ export const disclose = checking('disclose')
         `Use --field with one of: ${opened.fields.map(({ name }) => name).join(', ')}.`,
       )
     }
-    writeNewFile(options.out, `${JSON.stringify(discloseFields(opened, names), undefined, 2)}\n`)
+    writeNewJson(options.out, discloseFields(opened, names))
     printResult(options.json, { file: options.out, fields: names }, `${names.join(', ')} disclosed in ${options.out}`)
   })
 
@@ -130,7 +96,7 @@ export const checkDisclosure = reading('verify-disclosure')
   .argument('<file>', 'disclosure')
   .action(async (file, options) => {
     const disclosure = readDisclosure(file)
-    const { client } = readerOf(options)
+    const client = readerOf(options)
     const { value, height } = await client.state(privacyKeys.document(disclosure.document))
     const record = value as DocumentRecord | undefined
     if (record === undefined || !verifyDisclosure(record, disclosure)) {
@@ -146,18 +112,3 @@ export const checkDisclosure = reading('verify-disclosure')
     )
     say(`fields of ${document}, published by ${organization}/${member}, proven`)
   })
-
-function readDisclosure(file: string): Disclosure {
-  try {
-    const disclosure = JSON.parse(readTextFile(file)) as Disclosure
-    const { format, document, fields } = disclosure
-    const whole = fields.every((field) => {
-      const texts = [field.name, field.value, field.salt].every((it) => typeof it === 'string')
-      return texts && typeof field.index === 'number' && field.path.every((it) => typeof it === 'string')
-    })
-    if (format === 'etalon-disclosure-1' && typeof document === 'string' && whole) return disclosure
-  } catch (error) {
-    if (error instanceof EtalonError) throw error
-  }
-  throw new EtalonError('confidential/not-a-disclosure', `${file} is not a disclosure`)
-}

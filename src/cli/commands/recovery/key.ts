@@ -1,22 +1,10 @@
-import { existsSync } from 'node:fs'
-import { join } from 'node:path'
-import { toBase64, toHex } from '../../../base/bytes.js'
-import { networkIdOf } from '../../../codec/genesis.js'
-import { certificateDocument, provenRecordDocument, viewLinkDocument } from '../../../codec/view-links.js'
-import { nativeSuite } from '../../../crypto/native.js'
-import { administratorsOf } from '../../../node/administrators.js'
-import { type NodeConfig, readConfig } from '../../../node/config.js'
-import { openConfiguredLedger } from '../../../node/configured-ledger.js'
-import { readReplicaKeys } from '../../../node/keystore.js'
-import { unusedKey } from '../../../node/unused-key.js'
+import { readConfig } from '../../../node/config.js'
 import { withWritableKeys } from '../../../node/writable-keys.js'
-import type { Ledger } from '../../../ports.js'
-import { contextOf, viewLinks } from '../../../replica/index.js'
+import { refuseExisting, writeNewJson } from '../../../tasks/new-file.js'
+import { candidateOf } from '../../../tasks/recovery/candidate.js'
+import type { CandidateDocument } from '../../../tasks/recovery/documents.js'
 import { command } from '../../command.js'
-import { refuseExisting, writeNewFile } from '../../files.js'
 import { printResult, say } from '../../output.js'
-import { publicPartOfReplica } from '../../public-part.js'
-import { type CandidateDocument, fileText } from '../../recovery/documents.js'
 import { card } from '../../table.js'
 
 /**
@@ -30,21 +18,9 @@ export const key = command('key')
   .action(async (options) => {
     refuseExisting(options.out)
     const config = withWritableKeys(readConfig(options.config))
-    // Opening the ledger fails while the replica runs. A running replica would overwrite the new key.
-    const base = await baseOf(config)
-    const consensusKey = unusedKey(config.keys)
-    const { peerId } = await publicPartOfReplica(readReplicaKeys(config.keys))
-    const network = toHex(networkIdOf(nativeSuite.sha256, config.genesisDocument))
-    const candidate: CandidateDocument = {
-      format: 'etalon-recovery-candidate-1',
-      network,
-      replica: config.replica,
-      organization: organizationOf(config),
-      consensusKey,
-      peerId,
-      base,
-    }
-    if (options.out !== undefined) writeNewFile(options.out, fileText(candidate))
+    const candidate = await candidateOf(config)
+    const { base, consensusKey } = candidate
+    if (options.out !== undefined) writeNewJson(options.out, candidate)
     const rows: readonly (readonly [string, string])[] = [
       ['replica', `${candidate.replica} of ${candidate.organization}`],
       ['new key', consensusKey],
@@ -61,49 +37,4 @@ export const key = command('key')
 
 function summary({ base, ...candidate }: CandidateDocument, file: string) {
   return { ...candidate, base: base && { height: base.height, hash: base.hash }, file }
-}
-
-function organizationOf({ genesisDocument, replica, organization }: NodeConfig): string {
-  return genesisDocument.replicas.find(({ id }) => id === replica)?.organization ?? organization ?? ''
-}
-
-async function baseOf(config: NodeConfig): Promise<CandidateDocument['base']> {
-  if (!existsSync(join(config.data, 'ledger', 'CURRENT'))) return null
-  const ledger = await openConfiguredLedger(config)
-  try {
-    return await proofOfTip(config, ledger)
-  } finally {
-    await ledger.close()
-  }
-}
-
-async function proofOfTip(config: NodeConfig, ledger: Ledger): Promise<CandidateDocument['base']> {
-  const tip = ledger.tip()
-  const { height } = tip.header
-  const certificate = ledger.certificate(height)
-  if (certificate === undefined) return null
-  const info = { id: config.replica, organization: organizationOf(config) }
-  const context = contextOf(config.genesisDocument, info, nativeSuite)
-  const { views } = context
-  views.load(ledger, height + 1, ledger.recoveries())
-  const { view } = views.current
-  const links = viewLinks(context, ledger, view.id)
-  const administrators = await administratorsOf(
-    ledger,
-    view.replicas.map(({ organization }) => organization),
-  )
-  return {
-    height,
-    hash: tip.hash,
-    proof: {
-      header: toBase64(tip.bytes),
-      certificate: certificateDocument(certificate),
-      views: links.map(viewLinkDocument),
-    },
-    administrators: administrators.map(({ key, standing, ...administrator }) => ({
-      ...administrator,
-      key: provenRecordDocument(key),
-      standing: provenRecordDocument(standing),
-    })),
-  }
 }

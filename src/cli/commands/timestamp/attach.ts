@@ -1,14 +1,11 @@
-import { existsSync, mkdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
-import { replaceFile } from '../../../node/replace-file.js'
-import { attachments } from '../../../timestamp/attach.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { attachments, writeAttachments } from '../../../timestamp/attach.js'
 import { StampFolder } from '../../../timestamp/folder.js'
 import { judgeAge } from '../../../verify/age/verdict.js'
 import { headersOf } from '../../../verify/proven.js'
 import { checking } from '../../command.js'
-import { readTextFile } from '../../files.js'
 import { genesisOf } from '../../network.js'
-import { printResult, say, sayError, usage } from '../../output.js'
+import { printResult, say, sayError } from '../../output.js'
 import { PART } from '../../wrapped-file.js'
 import { openEvidence } from '../verify/evidence-file.js'
 
@@ -26,13 +23,7 @@ export const attach = checking('attach')
     const headers = await headersOf(await openEvidence(path, part), genesis, proof && readTextFile(proof))
     const files = attachments(folder, headers, sayError)
     judgeAge({ genesis, headers, files, trust: undefined, distrustAfterMs: undefined })
-    const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
-    const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []
-    if (other !== undefined)
-      throw usage(`${other} exists with other content`, 'After a renewal, write into a new folder.')
-    mkdirSync(out, { recursive: true })
-    for (const [name, bytes] of entries) replaceFile(name, bytes, 0o666)
-    const names = entries.map(([name]) => name)
+    const names = writeAttachments(out, files)
     printResult(json, { heights: [...headers.values()], files: names }, names.join('\n'))
     say('these copies are not renewed; attach again before the certificates of their authorities expire')
   })

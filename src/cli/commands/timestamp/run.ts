@@ -1,19 +1,18 @@
-import { setTimeout as pause } from 'node:timers/promises'
 import { timeText } from '../../../base/time-text.js'
 import { refuseFormat2 } from '../../../codec/format-2.js'
 import { createLogger } from '../../../node/logger.js'
 import { registryOfFamilies } from '../../../node/metric-families.js'
 import { guardStandardStreams } from '../../../node/standard-streams.js'
+import { BlockReader } from '../../../tasks/block-reader.js'
 import { Authority } from '../../../timestamp/authority.js'
 import { StampFolder } from '../../../timestamp/folder.js'
 import { healthOf, TIMESTAMP_METRICS } from '../../../timestamp/metrics.js'
 import { Stamper, type StamperOptions } from '../../../timestamp/stamper.js'
 import { type TrustStore, trustStoreOf } from '../../../verify/x509/trust.js'
-import { BlockReader } from '../../block-reader.js'
 import { readTrustFiles } from '../../certificate-files.js'
 import { collect, command, reading } from '../../command.js'
 import { serveMetrics } from '../../metrics-server.js'
-import { endpointsOf, genesisOf } from '../../network.js'
+import { genesisOf, urlsOf } from '../../network.js'
 import {
   EXIT,
   errorDocument,
@@ -28,9 +27,6 @@ import {
 import { handleSignals } from '../../signals.js'
 import { optionalReader } from '../../submitter.js'
 import { card } from '../../table.js'
-
-/** Time between two looks at the network, ms. Replicas that prune must keep their blocks for longer. */
-const FOLLOW_MS = 60_000
 
 const DATA = ['--data <dir>', 'folder for the headers and their time stamps'] as const
 const TSA = [
@@ -68,11 +64,7 @@ export const run = reading('timestamp')
     const options = stamperOptions(flags)
     const genesis = genesisOf(flags)
     refuseFormat2(genesis)
-    const network = new BlockReader(
-      genesis,
-      endpointsOf(flags).map(({ url }) => url),
-      optionalReader(flags),
-    )
+    const network = new BlockReader(genesis, urlsOf(flags), optionalReader(flags))
     await withStamper(new StampFolder(data, genesis), options, json, async (stamper) => {
       const metrics = await serveMetrics(
         flags,
@@ -85,7 +77,7 @@ export const run = reading('timestamp')
       void handleSignals()().then(() => process.exit(EXIT.ok))
       if (json === true) printJson({ kind: 'started', metrics, pid: process.pid })
       else say(`stamping into ${data}${metrics === null ? '' : `, metrics at ${metrics}`}`)
-      for (;;) await Promise.all([stamper.pass(network, false), pause(Math.min(FOLLOW_MS, options.everyMs))])
+      await stamper.follow(network)
     })
   })
 

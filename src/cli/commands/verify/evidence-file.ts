@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, join, resolve } from 'node:path'
 import { encodingOf, fileText } from '../../../base/file-text.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../readers/whole-file.js'
 import { type EvidenceKind, HEAD_BYTES, kindOf, kindOfHead } from '../../../verify/kind.js'
 import { headOf, isWrapperFile } from '../../../wrappers/file.js'
 import type { Wrapper } from '../../../wrappers/unwrap.js'
 import { readCertificateBytes } from '../../certificate-files.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../files.js'
 import { readUnwrapped } from '../../wrapped-file.js'
 
 /** A file whose kind is known. An export of blocks may be larger than the memory, so it is read line by line later. */

@@ -1,7 +1,8 @@
 import { EtalonError } from '../../../base/errors.js'
 import { fileText } from '../../../base/file-text.js'
 import { KINDS } from '../../../verify/kind.js'
-import { genesisOf } from '../../network.js'
+import { checkOptions } from '../../../verify/options.js'
+import type { Check } from '../../check.js'
 import { CheckFailed, errorDocument, failUnless, printJson, printResult, say, sayError, usage } from '../../output.js'
 import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
@@ -10,16 +11,10 @@ import { declared, type VerifyOptions } from './options.js'
 export const verify = declared.action(async (path, options) => {
   try {
     const evidence = await openEvidence(path, options.part)
-    refuseOthers(path, evidence.kind, options)
-    const asksAge = (options.timestamps ?? options.distrustAfter) !== undefined
-    if (!asksAge && evidence.kind !== 'certificate' && (options.tsaTrust ?? options.crl) !== undefined) {
-      throw usage(
-        `${options.crl ? '--crl' : '--tsa-trust'} does not apply to ${path} without --timestamps`,
-        'Add that option, or omit this one.',
-      )
-    }
-    const stamps = asksAge ? await (await import('./age.js')).ageOf(evidence, options) : undefined
-    const failed = await print(evidence, path, options, stamps?.age ?? {}).catch((error: unknown) => {
+    const stamps = checkFlags(path, evidence.kind, options)
+      ? new (await import('./age.js')).AgeCheck(options)
+      : undefined
+    const failed = await print(evidence, path, options, stamps).catch((error: unknown) => {
       if (error instanceof CheckFailed) return error
       throw error
     })
@@ -48,37 +43,28 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
   distrustAfter: 'distrustAfterMs',
 }
 
-/** Refuses an option that does not apply, because its user would believe in a check that was not made. */
-function refuseOthers(path: string, kind: Evidence['kind'], { json: _, part: __, ...options }: VerifyOptions): void {
-  const { name, options: allowed } = ALL_KINDS[kind]
-  const other = Object.keys(options).find((key) => !allowed.some((own) => own === (APPLIES_LIKE[key] ?? key)))
-  if (other === undefined) return
-  const flag = declared.options.find((option) => option.attributeName() === other)?.long
-  throw usage(
-    `${flag} does not apply to ${path}, which is ${name}`,
-    'Check that this is the right file, or omit the option.',
-  )
+/** Returns whether the flags ask for the age of the file. @throws EtalonError `verify/bad-option` */
+function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, ...flags }: VerifyOptions): boolean {
+  const { name, options } = ALL_KINDS[kind]
+  const flagOf = (key: string): string => declared.options.find((it) => it.attributeName() === key)?.long ?? key
+  const given = Object.keys(flags).map((key) => [APPLIES_LIKE[key] ?? key, flagOf(key)] as const)
+  return checkOptions({ name: `${path}, which is ${name}`, options }, given, flagOf)
 }
 
-/** Loads only what the kind needs, which takes longer than most verifications. @param more further members in JSON */
-async function print(evidence: Evidence, path: string, options: VerifyOptions, more: object): Promise<void> {
+/** Loads only what the kind needs, which takes longer than most verifications. */
+async function print(evidence: Evidence, path: string, options: VerifyOptions, check?: Check): Promise<void> {
   switch (evidence.kind) {
     case 'certificate':
       return (await import('./certificate.js')).printCertificate(evidence, options)
     case 'records':
       return (await import('./records.js')).printRecords(evidence, options)
     case 'series':
-      return await (await import('./series.js')).printSeries(
-        genesisOf(options),
-        fileText(evidence.bytes),
-        options,
-        more,
-      )
+      return await (await import('./series.js')).printSeries(fileText(evidence.bytes), options, check)
     case 'ledger': {
       const { printLedger } = await import('../ledger.js')
       return await printLedger({ ...options, data: evidence.data }, (valid) => ({ kind: evidence.kind, valid }))
     }
     default:
-      return await (await import('./proven.js')).printProven(evidence, path, options, more)
+      return await (await import('./proven.js')).printProven(evidence, path, options, check)
   }
 }

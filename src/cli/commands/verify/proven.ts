@@ -1,13 +1,14 @@
 import { fileText } from '../../../base/file-text.js'
-import { LightClient, readStateFile, signedTimeOfReceipt } from '../../../client/index.js'
+import { readStateFile, signedTimeOfReceipt } from '../../../client/index.js'
 import { nativeSuite } from '../../../crypto/native.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { linesOf } from '../../../tasks/export/file.js'
+import { writeNewFile } from '../../../tasks/new-file.js'
 import { verifyExport } from '../../../verify/block-export.js'
 import { verifyLogExport } from '../../../verify/log-export.js'
 import { verifyReceipt } from '../../../verify/receipt.js'
 import type { ReceiptSummary } from '../../../verify/receipt-summary.js'
-import { linesOf } from '../../export-file.js'
-import { readTextFile, writeNewFile } from '../../files.js'
-import { genesisOf } from '../../network.js'
+import { type Check, plainCheck } from '../../check.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { receiptText } from '../../receipt-text.js'
 import { columns, escaped, indent } from '../../table.js'
@@ -22,21 +23,21 @@ export async function printProven(
   { kind, bytes }: Exclude<Evidence, { readonly kind: 'ledger' | 'records' | 'certificate' | 'series' }>,
   path: string,
   options: VerifyOptions,
-  more: object,
+  check: Check = plainCheck(options),
 ): Promise<void> {
   const text = bytes === undefined ? '' : fileText(bytes)
   if (kind === 'batch-record' || kind === 'fleet-record') {
-    return (await import('../meter/batch.js')).printBatchRecord(text, options, { kind, ...more })
+    return (await import('../meter/batch.js')).printBatchRecord(text, options, kind, check)
   }
-  const light = new LightClient(genesisOf(options), nativeSuite)
+  const { light } = check
   switch (kind) {
     case 'receipt':
-      return printReceipt(light, text, options, more)
+      return printReceipt(check, text, options)
     case 'state':
-      return printState(light, text, options, more)
+      return printState(check, text, options)
     case 'log-export': {
       const { printLogExport } = await import('../log/entries.js')
-      return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...more })
+      return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...check.finish() })
     }
     case 'block-export': {
       const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
@@ -46,19 +47,16 @@ export async function printProven(
   }
 }
 
-function printReceipt(
-  light: LightClient,
-  text: string,
-  { proof: name, page, json }: VerifyOptions,
-  more: object,
-): void {
+function printReceipt(check: Check, text: string, { proof: name, page, json }: VerifyOptions): void {
   const proof = name === undefined ? undefined : { name, text: readTextFile(name) }
+  const { light } = check
   const verdict = verifyReceipt(light, text, proof)
   const { valid, status, reformatted, verdicts } = verdict
   if (proof !== undefined && verdicts === undefined) {
     const remedy = 'Omit it. Of a batch, use `etalon meter check-record`.'
     throw usage('--proof belongs to receipts of anchored records', remedy)
   }
+  const more = check.finish()
   const title = !valid
     ? verdicts?.legal.verdict === 'undecided'
       ? 'NOT DECIDED: the time zone of the record is not signed'
@@ -93,10 +91,10 @@ function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, s
 }
 
 /** Prints a value of the state. @throws EtalonError if its proof is invalid */
-function printState(light: LightClient, text: string, { json }: VerifyOptions, more: object): void {
-  const { key, value, height } = readStateFile(light, nativeSuite.sha256, text)
+function printState(check: Check, text: string, { json }: VerifyOptions): void {
+  const { key, value, height } = readStateFile(check.light, nativeSuite.sha256, text)
   const present = value !== undefined
   const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
   const shown = present ? `${title}\n${indent(valueText(value))}` : title
-  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height, ...more }, shown)
+  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height, ...check.finish() }, shown)
 }

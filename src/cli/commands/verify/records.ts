@@ -1,7 +1,7 @@
 import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
+import { readInstrumentPublicKey } from '../../../readers/instrument-key.js'
 import { verifyRecords } from '../../../verify/record-file.js'
 import type { GivenKey } from '../../../verify/records.js'
-import { readInstrumentPublicKey } from '../../instrument-key.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { textOf } from '../meter/verify-offline.js'
 import type { Evidence } from './evidence-file.js'
@@ -29,7 +29,5 @@ export function printRecords(
 function givenKey({ publicKey, curve: name }: VerifyOptions): GivenKey | undefined {
   const curve = KEY_CURVES.find((it) => it === name)
   if (curve !== name) throw usage(`--curve cannot be ${name}`, `Use ${KEY_CURVES.join(', ')}.`)
-  if (publicKey !== undefined) return (pointCurve) => readInstrumentPublicKey(publicKey, curve, pointCurve)
-  if (curve === undefined) return undefined
-  throw usage('--curve needs --public-key', 'Pass the public key, or omit --curve.')
+  return publicKey === undefined ? undefined : (pointCurve) => readInstrumentPublicKey(publicKey, curve, pointCurve)
 }

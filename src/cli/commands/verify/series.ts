@@ -1,37 +1,24 @@
-import { LightClient } from '../../../client/light-client.js'
 import { readSeries, type SeriesVerdict } from '../../../client/series/verdict.js'
 import { nativeSuite } from '../../../crypto/native.js'
-import type { Genesis } from '../../../types/index.js'
+import { readTextFile } from '../../../readers/whole-file.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
 import { seriesPage } from '../../../verify/bill/page.js'
 import { type SeriesReport, seriesReport } from '../../../verify/bill/report.js'
 import { readBillPeriod, readZone } from '../../bill-period.js'
-import { readTextFile, refuseExisting, writeNewFile } from '../../files.js'
+import { type Check, plainCheck } from '../../check.js'
 import { failUnless, printJson, printResult, say } from '../../output.js'
 import { indent, wrap } from '../../table.js'
 import type { VerifyOptions } from './options.js'
 
-type SeriesFlags = {
-  readonly [Name in 'billed' | 'register' | 'from' | 'to' | 'zone' | 'proof' | 'page' | 'json']?:
-    | VerifyOptions[Name]
-    | undefined
-}
-
-/**
- * Verifies a series, compares it with the bill, and prints the verdict.
- * @param more further members of the result in JSON
- */
-export async function printSeries(
-  genesis: Genesis,
-  text: string,
-  flags: SeriesFlags,
-  more: object = {},
-): Promise<void> {
+/** Verifies a series, compares it with the bill, and prints the verdict. */
+export async function printSeries(text: string, flags: VerifyOptions, check: Check = plainCheck(flags)): Promise<void> {
   const { billed, register, page, json } = flags
   const period = readBillPeriod(flags)
   refuseExisting(page)
   const proof = flags.proof === undefined ? undefined : readTextFile(flags.proof)
-  const light = new LightClient(genesis, nativeSuite)
+  const { light } = check
   const verdict = await readSeries(light, nativeSuite, text, { ...period, billed, register, proof })
+  const more = check.finish()
   if (page !== undefined) {
     writeNewFile(page, seriesPage(verdict, readZone(flags.zone), light, flags))
     say(`page written to ${page}`)

@@ -1,0 +1,15 @@
+import { LightClient } from '../client/light-client.js'
+import { nativeSuite } from '../crypto/native.js'
+import type { NetworkOptions } from './command.js'
+import { genesisOf } from './network.js'
+
+/** How a command verifies a file that a network has signed. */
+export interface Check {
+  readonly light: LightClient
+  /** Returns further members of the result in JSON. Call it after verifying, and before any output: it may reject the file. */
+  finish(): object
+}
+
+export const lightOf = (options: NetworkOptions): LightClient => new LightClient(genesisOf(options), nativeSuite)
+
+export const plainCheck = (options: NetworkOptions): Check => ({ light: lightOf(options), finish: () => ({}) })

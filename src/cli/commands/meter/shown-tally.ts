@@ -1,0 +1,64 @@
+import { droppedFields } from '../../../readers/table/dropped.js'
+import { Tally } from '../../../tasks/lists/tally.js'
+import { errorDocument } from '../../output.js'
+import { card } from '../../table.js'
+
+const BAR_WIDTH = 20
+
+export const grouped = (count: number): string => count.toLocaleString('en-US')
+
+/** The numbers of a run in words. */
+export class ShownTally extends Tally {
+  readonly #verb: string
+  readonly #isDry: boolean
+
+  /** @param verb what a run does to a row, as a past participle */
+  constructor(verb: string, isDry: boolean) {
+    super()
+    this.#verb = verb
+    this.#isDry = isDry
+  }
+
+  /** Returns the line of progress, which has a bar on a terminal. */
+  progress(elapsedMs: number, hasBar: boolean): string {
+    const { rows, settled, refused } = this
+    const filled = Math.floor((BAR_WIDTH * settled) / rows)
+    const bar = hasBar ? `[${'#'.repeat(filled).padEnd(BAR_WIDTH, '-')}] ` : ''
+    const counts = `${bar}${grouped(settled)} of ${grouped(rows)} rows, ${grouped(refused)} refused`
+    if (settled === 0) return counts
+    const seconds = Math.ceil((elapsedMs * (rows - settled)) / settled / 1_000)
+    return `${counts}, ${seconds < 120 ? `${seconds} s` : `${Math.round(seconds / 60)} min`} left`
+  }
+
+  /** @param stopped why the run ended early */
+  result(path: string, report: string | undefined, stopped: unknown): { readonly json: object; readonly text: string } {
+    const { rows, done, already, refused, unknown } = this
+    const unsent = rows - this.settled
+    const dropped = [...this.dropped.values()]
+    const verb = this.#verb
+    const json = {
+      dryRun: this.#isDry,
+      ...{ rows, done, already, refused, unknown, unsent },
+      codes: Object.fromEntries(this.codes),
+      firstRefused: this.first,
+      dropped,
+      report: report ?? null,
+      ...(stopped === undefined ? {} : { error: errorDocument(stopped) }),
+    }
+    const codes = [...this.codes].map(([code, count]) => `${grouped(count)} ${code}`).join(', ')
+    const row = (count: number, label: string, more = '') =>
+      count === 0 ? [] : [[label, grouped(count) + more] as const]
+    const hint = refused + unknown > this.first.length ? [['report', 'use --report FILE for all rows'] as const] : []
+    const text = card(`${this.#isDry ? 'dry run of ' : ''}${path}: ${grouped(rows)} ${rows === 1 ? 'row' : 'rows'}`, [
+      [this.#isDry ? `would be ${verb}` : verb, grouped(done)],
+      ...row(already, `already ${verb}`),
+      ...row(refused, 'refused', ` (${codes})`),
+      ...row(unknown, 'outcome unknown', '; a second run finds it out'),
+      ...row(unsent, this.#isDry ? 'not checked' : 'not sent', this.#isDry ? '' : '; a second run continues'),
+      ...droppedFields(dropped),
+      ...this.first.map(({ line, code, reason }) => [`line ${line}`, `${code}: ${reason}`] as const),
+      ...(report === undefined ? hint : [['report', report] as const]),
+    ])
+    return { json, text }
+  }
+}

@@ -1,0 +1,145 @@
+import { EtalonError } from '../../../base/errors.js'
+import { dialersOf } from '../../../client/failover.js'
+import { Sender } from '../../../client/sender.js'
+import { nativeSuite } from '../../../crypto/native.js'
+import { cellsReader } from '../../../readers/lists/cells.js'
+import { type Defaults, demandFields, type ListFile, openList } from '../../../readers/lists/list-file.js'
+import { inFile, quoted } from '../../../readers/table/records.js'
+import { titleList } from '../../../readers/table/table.js'
+import type { Action } from '../../../tasks/lists/action.js'
+import { runList } from '../../../tasks/lists/list-run.js'
+import { Registry } from '../../../tasks/lists/registry.js'
+import { Rehearsal } from '../../../tasks/lists/rehearsal.js'
+import { REPORT_TITLES, Report } from '../../../tasks/lists/report.js'
+import { METHODS, readerFor, rowsToRun, survey } from '../../../tasks/lists/rows.js'
+import { refuseExisting } from '../../../tasks/new-file.js'
+import { CheckFailed, EXIT, printResult, readDuration, say, sayError, usage, WaitText } from '../../output.js'
+import { readerOf, submittingClient } from '../../submit-call.js'
+import type { ListOptions } from './list-options.js'
+import { grouped, ShownTally } from './shown-tally.js'
+
+/** Time between two lines of progress on a terminal, and elsewhere, ms. */
+const PROGRESS_MS = { terminal: 200, plain: 10_000 } as const
+
+/**
+ * Reads a list twice: first to find its duplicates, and then to send its rows. Prints the result.
+ * @throws CheckFailed unless every row is done. Any other error comes before the first transaction.
+ */
+export async function submitList(
+  path: string,
+  action: Action,
+  defaults: Defaults,
+  options: ListOptions,
+): Promise<void> {
+  const timeoutMs = readDuration(options.timeout ?? '1m')
+  const submitting = submittingClient(options)
+  const { organization } = submitting.submitter.identity
+  refuseExisting(options.report)
+  const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
+  demandFields(list, action, defaults)
+  const read = readerFor(action, cellsReader(list, defaults, options))
+  sayColumns(list)
+  const [stop, abandon] = [new AbortController(), new AbortController()]
+  const client = readerOf(options, submitting.submitter)
+  const registry = new Registry(client, await client.height(), stop.signal)
+  const { roles, signed } = METHODS[action.method]
+  await registry.demandRole(organization, roles)
+  if (signed === true && submitting.submitter.token !== undefined) {
+    throw usage(`${action.method} needs the signature of a member`, 'Use --key FILE in place of the token.')
+  }
+
+  const isDry = options.dryRun === true
+  const tally = new ShownTally(action.done, isDry)
+  const hide = showing(() => `${grouped(tally.rows)} rows checked`)
+  const duplicates = await survey(list, read, tally).catch(inFile(path)).finally(hide)
+  const sender = isDry
+    ? await Rehearsal.of(submitting.client, submitting.genesis, action.method, registry)
+    : senderOf(submitting, action, stop.signal, abandon.signal)
+  const sending = sender instanceof Sender ? sender : undefined
+  const report = options.report === undefined ? undefined : new Report(options.report, list)
+  const unwatch = watch({ tally, stop, abandon, timeoutMs, obstacle: () => sending?.obstacle })
+  await runList(rowsToRun(list, read, duplicates), {
+    ...{ action, organization, registry, sender, tally, stop },
+    onRefused(rows) {
+      for (const [{ line }, refusal] of rows) tally.list(line, refusal)
+      report?.add(rows)
+    },
+  })
+  unwatch()
+  sending?.close()
+
+  const { json, text } = tally.result(path, report?.close(), stop.signal.reason)
+  printResult(options.json, json, text)
+  if (stop.signal.aborted) sayError(stop.signal.reason)
+  if (tally.unknown > 0) throw new CheckFailed(EXIT.unknown)
+  if (tally.done + tally.already < tally.rows) throw new CheckFailed()
+}
+
+/** Most of a registration cannot be corrected, so the user must see which columns count. */
+function sayColumns({ columns, titles }: ListFile): void {
+  const used = [...columns].map(([field, i]) =>
+    titles[i] === field ? field : `${quoted(titles[i] ?? '')} as ${field}`,
+  )
+  const indexes = new Set(columns.values())
+  const ignored = titles.filter((title, i) => !indexes.has(i) && title !== '' && !REPORT_TITLES.includes(title))
+  say(`columns: ${used.join(', ')}${ignored.length === 0 ? '' : `; ignored: ${titleList(ignored)}`}`)
+}
+
+function senderOf(
+  { client, submitter, urls }: ReturnType<typeof submittingClient>,
+  { method }: Action,
+  stopping: AbortSignal,
+  abandoned: AbortSignal,
+): Sender {
+  const replicas = dialersOf({ urls, suite: nativeSuite, ...submitter }, client.light)
+  return new Sender({ encode: (args) => client.encode('pki', method, args), replicas, stopping, abandoned })
+}
+
+/** Shows a text from time to time, until the returned function is called. */
+function showing(text: (isTerminal: boolean) => string): () => void {
+  const wait = new WaitText()
+  const isTerminal = process.stderr.isTTY === true
+  const timer = setInterval(() => wait.show(text(isTerminal)), PROGRESS_MS[isTerminal ? 'terminal' : 'plain'])
+  return () => {
+    clearInterval(timer)
+    wait.end()
+  }
+}
+
+interface Watched {
+  readonly tally: ShownTally
+  readonly stop: AbortController
+  readonly abandon: AbortController
+  readonly timeoutMs: number
+  obstacle(): string | undefined
+}
+
+/** Shows the progress, and stops the run on a signal or without progress. Returns the function that ends this. */
+function watch({ tally, stop, abandon, timeoutMs, obstacle }: Watched): () => void {
+  const startMs = performance.now()
+  const hide = showing((isTerminal) => {
+    const line = tally.progress(performance.now() - startMs, isTerminal)
+    return stop.signal.aborted ? `stopping at ${tally.settled} rows; Ctrl-C again gives up the answers in flight` : line
+  })
+  // Time is counted in checks, so that a process that was paused does not blame the network.
+  const checks = 10
+  let [settled, idle] = [0, 0]
+  const timer = setInterval(() => {
+    idle = tally.settled === settled ? idle + 1 : 0
+    settled = tally.settled
+    if (idle < checks) return
+    const cause = obstacle() === undefined ? '' : `; the last obstacle was: ${obstacle()}`
+    stop.abort(new EtalonError('list/stopped', `the network answered no row for ${timeoutMs / 1_000} s${cause}`))
+    abandon.abort()
+  }, timeoutMs / checks)
+  const onSignal = (signal: string): void => {
+    if (stop.signal.aborted) abandon.abort()
+    stop.abort(new EtalonError('list/stopped', `interrupted by ${signal}`))
+  }
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  return () => {
+    process.off('SIGINT', onSignal).off('SIGTERM', onSignal)
+    clearInterval(timer)
+    hide()
+  }
+}

@@ -1,0 +1,58 @@
+import { EtalonError } from '../base/errors.js'
+
+const TIMEOUT_MS = 8_000
+
+/**
+ * Sends a request to one replica. The answer has no proof.
+ * @returns parsed JSON
+ * @throws EtalonError `client/unreachable`, `client/unexpected-answer`, or the error of the replica
+ */
+export async function askReplica(url: string, path: string, init: RequestInit = {}): Promise<unknown> {
+  const { ok, status, text } = await answerOf(url, path, init)
+  let document: unknown
+  try {
+    document = JSON.parse(text)
+  } catch {
+    throw unexpected(`${url} did not answer with JSON (HTTP status ${status})`)
+  }
+  if (ok) return document
+  const { code, detail, remedy } = (document ?? {}) as Readonly<Record<string, unknown>>
+  if (typeof code !== 'string' || typeof detail !== 'string') throw unexpected(`${url} answered HTTP status ${status}`)
+  throw EtalonError.reported(code, detail, typeof remedy === 'string' ? remedy : 'See docs/reference/errors.md.')
+}
+
+/** Tries the addresses in turn until a replica can be reached. */
+export async function askFirst<T>(urls: readonly string[], ask: (url: string) => Promise<T>) {
+  let last: unknown
+  for (const url of urls) {
+    try {
+      return { url, answer: await ask(url) }
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'client/unreachable')) throw error
+      last = error
+    }
+  }
+  throw last
+}
+
+async function answerOf(url: string, path: string, init: RequestInit) {
+  try {
+    const response = await fetch(`${url}${path}`, { signal: AbortSignal.timeout(TIMEOUT_MS), ...init })
+    return { ok: response.ok, status: response.status, text: await response.text() }
+  } catch (cause) {
+    throw new EtalonError('client/unreachable', `${url} does not answer`, { cause })
+  }
+}
+
+function unexpected(message: string): EtalonError {
+  return new EtalonError('client/unexpected-answer', message)
+}
+
+/** Returns the request for a query with these arguments. */
+export const queryWith = (args: unknown): RequestInit => ({
+  method: 'POST',
+  headers: { 'content-type': 'application/json' },
+  body: JSON.stringify(args),
+})
+
+export type Ask = typeof askReplica

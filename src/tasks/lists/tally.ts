@@ -1,0 +1,46 @@
+import type { DroppedLines } from '../../readers/table/dropped.js'
+import type { Dropped } from '../../readers/table/table.js'
+import type { Refusal } from './action.js'
+
+/** The numbers of a run. */
+
+/** What became of a row. `unsent`: the run stopped before it. */
+export type Outcome = 'done' | 'already' | 'unsent' | Refusal
+
+export const UNKNOWN = 'transaction/outcome-unknown'
+/** Refused rows, and dropped lines of each kind, that the result lists. */
+const LISTED_MAX = 10
+
+export class Tally {
+  rows = 0
+  done = 0
+  already = 0
+  refused = 0
+  unknown = 0
+  readonly codes = new Map<string, number>()
+  readonly first: (Refusal & { readonly line: number })[] = []
+  readonly dropped = new Map<string, DroppedLines>()
+
+  get settled(): number {
+    return this.done + this.already + this.refused + this.unknown
+  }
+
+  count(outcome: Outcome): void {
+    if (outcome === 'unsent') return
+    if (typeof outcome === 'string') this[outcome] += 1
+    else if (outcome.code === UNKNOWN) this.unknown += 1
+    else {
+      this.refused += 1
+      this.codes.set(outcome.code, (this.codes.get(outcome.code) ?? 0) + 1)
+    }
+  }
+
+  list(line: number, refusal: Refusal): void {
+    if (this.first.length < LISTED_MAX) this.first.push({ line, ...refusal })
+  }
+
+  drop({ line, reason }: Dropped): void {
+    const { count, lines } = this.dropped.get(reason) ?? { count: 0, lines: [] }
+    this.dropped.set(reason, { reason, count: count + 1, lines: count < LISTED_MAX ? [...lines, line] : lines })
+  }
+}
