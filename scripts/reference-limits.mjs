@@ -26,7 +26,7 @@ const SECTIONS = [
   ['Formats', /^(formats|sealed|crypto|domain)\/|^verify\/loose-keys/],
   ['Calibration certificates', /^verify\/dcc\//],
   ['Signers and time stamps', /^(timestamp|verify\/(age|x509))\//],
-  ['Files and tables of the command line', /^(cli|readers|wrappers|tables|verify\/bill)\//],
+  ['Files and tables of the command line', /^(cli|tasks|readers|wrappers|tables|verify\/bill)\//],
 ]
 
 /** Comments for constants of src/sealed, whose files never change. */
