@@ -7,8 +7,10 @@ import { assert } from '../src/base/assert.js'
 import { type Channel, type EncodedTransaction, EtalonClient, readMemberKey } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
 import { type Meter, makeMeter, proposal, signText } from '../src/demo/meter.js'
+import { ocmfTime } from '../src/demo/ocmf.js'
 import { recordStatement } from '../src/domain/pki/statements.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
+import { chargingSession } from './charging.js'
 
 export interface DiskOptions {
   readonly readings: number
@@ -98,15 +100,8 @@ function reading(meter: Meter, counter: number, wattHours: number) {
   return { format: 'etalon-1', counter, message, signature } as const
 }
 
-/** A charging session with its begin and end. */
 function session(meter: Meter, counter: number, beginWh: number, endWh: number) {
-  const TM = `${new Date().toISOString().slice(0, -1).replace('.', ',')}+0000 S`
-  const RD = [
-    { TM, TX: 'B', RV: beginWh / 1_000, RI: '1-b:1.8.0', RU: 'kWh', RT: 'DC', EF: '', ST: 'G' },
-    { TM, TX: 'E', RV: endWh / 1_000, ST: 'G' },
-  ]
-  const user = { IS: true, IT: 'ISO14443', ID: randomInt(2 ** 32).toString(16) }
-  const payload = JSON.stringify({ FV: '1.0', GI: 'bench', GS: '1', PG: `T${counter}`, MS: meter.id, ...user, RD })
-  const signature = JSON.stringify({ SE: 'base64', SD: signText(meter, payload) })
-  return { format: 'ocmf', message: `OCMF|${payload}|${signature}` } as const
+  const header = { PG: `T${counter}`, MS: meter.id, IS: true, IT: 'ISO14443', ID: randomInt(2 ** 32).toString(16) }
+  const values = { TM: ocmfTime(Date.now()), begin: beginWh / 1_000, end: endWh / 1_000 }
+  return chargingSession(header, values, (payload) => signText(meter, payload))
 }

@@ -2,6 +2,7 @@ import { createECDH, type ECDH, hash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { toHex } from '../src/base/bytes.js'
 import { CURVES } from '../src/crypto/curves.js'
+import { energyReading, ocmfRecord } from '../src/demo/ocmf.js'
 import { possessionStatement, timedRecordStatement } from '../src/domain/pki/statements.js'
 
 /** Curves of meters in the field, with their names in OpenSSL and in OCMF. */
@@ -95,22 +96,18 @@ export class Fleet {
     const meter = this.meterAt(this.#sent)
     const counter = Math.floor(this.#sent / this.size) + 1
     this.#sent += 1
-    const { format, curve } = this.#order
+    const { format } = this.#order
     const instrument = idOf(meter)
-    const value = ((((meter * 7_919) % 9_000_000) + counter * (50 + (meter % 400))) / 1_000).toFixed(3)
+    const wattHours = ((meter * 7_919) % 9_000_000) + counter * (50 + (meter % 400))
     const timeMs = Date.now()
     if (format === 'etalon-2') {
-      const message = `{"value":${value},"unit":"\\\\kilo\\\\watt\\\\hour","obis":"1-0:1.8.0"}`
+      const message = `{"value":${(wattHours / 1_000).toFixed(3)},"unit":"\\\\kilo\\\\watt\\\\hour","obis":"1-0:1.8.0"}`
       const clock = 'synchronized'
       const signature = this.#sign(meter, timedRecordStatement(instrument, counter, timeMs, clock, message))
       return { instrument, format, counter, timeMs, clock, message, signature: signature.toString('base64') }
     }
-    const time = `${new Date(timeMs).toISOString().slice(0, 23).replace('.', ',')}+0000 S`
-    const reading = `{"TM":"${time}","RV":${value},"RI":"1-b:1.8.0","RU":"kWh","RT":"AC","EF":"","ST":"G"}`
-    const payload = `{"FV":"1.0","GI":"bench","GV":"1.4","PG":"F${counter}","MV":"bench","MS":"${serialOf(meter)}","RD":[${reading}]}`
-    const signature = this.#sign(meter, payload, 'sha256').toString('hex')
-    const message = `OCMF|${payload}|{"SA":"ECDSA-${FLEET_CURVES[curve][1]}-SHA256","SD":"${signature}"}`
-    return { instrument, format, message }
+    const header = { GI: 'bench', GV: '1.4', PG: `F${counter}`, MV: 'bench' }
+    return { instrument, format, message: this.#ocmf(meter, header, timeMs, wattHours) }
   }
 
   /** Returns the meter that sends a reading, by its position among all. */
@@ -125,12 +122,16 @@ export class Fleet {
   householdReading(meter: number, counter: number, timeMs: number): AnchorArguments {
     const usual = 50 + (meter % 400)
     const wattHours = ((meter * 7_919) % 9_000_000) + counter * usual + ((counter * counter * 7_919 + meter) % usual)
-    const time = `${new Date(timeMs).toISOString().slice(0, 23).replace('.', ',')}+0000 S`
-    const reading = `{"TM":"${time}","RV":${(wattHours / 1_000).toFixed(3)},"RI":"1-b:1.8.0","RU":"kWh","RT":"AC","EF":"","ST":"G"}`
-    const payload = `{"FV":"1.0","GV":"1.4","PG":"F${counter}","MV":"EMH","MM":"eHZ","MS":"${serialOf(meter)}","RD":[${reading}]}`
-    const signature = this.#sign(meter, payload, 'sha256', counter).toString('hex')
-    const seal = `{"SA":"ECDSA-${FLEET_CURVES[this.#order.curve][1]}-SHA256","SD":"${signature}"}`
-    return { instrument: idOf(meter), message: ['OCMF', payload, seal].join('|') }
+    const header = { GV: '1.4', PG: `F${counter}`, MV: 'EMH', MM: 'eHZ' }
+    return { instrument: idOf(meter), message: this.#ocmf(meter, header, timeMs, wattHours, counter) }
+  }
+
+  #ocmf(meter: number, header: object, timeMs: number, wattHours: number, nonce = 0): string {
+    const reading = energyReading(timeMs, wattHours, { RT: 'AC', EF: '' })
+    return ocmfRecord({ ...header, MS: serialOf(meter) }, [reading], (payload) => ({
+      SA: `ECDSA-${FLEET_CURVES[this.#order.curve][1]}-SHA256`,
+      SD: this.#sign(meter, payload, 'sha256', nonce).toString('hex'),
+    }))
   }
 
   #nonce(number: number): { readonly r: bigint; readonly inverse: bigint } {

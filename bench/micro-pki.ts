@@ -4,6 +4,7 @@ import { ownScheme } from '../src/domain/pki/signed-record.js'
 import { possessionStatement, recordStatement } from '../src/domain/pki/statements.js'
 import { isProblem } from '../src/formats/frozen/problem.js'
 import { type PublicKey, parsePublicKey } from '../src/formats/frozen/public-key.js'
+import { chargingSession } from './charging.js'
 
 /** Instruments with keys of each algorithm, and a sequence of records that they sign. */
 export interface PkiCase {
@@ -59,27 +60,14 @@ function ownCase(instrument: Instrument): PkiCase {
   }
 }
 
-/** A transaction of a charging station, with its begin and end. */
 function ocmfCase(instrument: Instrument): PkiCase {
   return {
     name: `${instrument.publicKey.curve}, ocmf`,
     proposal: proposalOf(instrument),
     record(n) {
-      const time = '2026-03-01T08:00:00,000+0100 U'
-      const reading = { TM: time, TX: 'B', RV: 1000 + n, RI: '1-b:1.8.0', RU: 'kWh', RT: 'DC', EF: '', ST: 'G' }
-      const readings = [reading, { TM: time, TX: 'E', RV: 1001 + n, ST: 'G' }]
-      const payload = JSON.stringify({
-        FV: '1.0',
-        GI: 'bench',
-        GS: '1',
-        PG: `T${n + 1}`,
-        MS: '1',
-        IS: false,
-        IT: 'NONE',
-        RD: readings,
-      })
-      const signature = JSON.stringify({ SE: 'base64', SD: instrument.signText(payload) })
-      return { instrument: INSTRUMENT, format: 'ocmf', message: `OCMF|${payload}|${signature}` }
+      const header = { PG: `T${n + 1}`, MS: '1', IS: false, IT: 'NONE' }
+      const values = { TM: '2026-03-01T08:00:00,000+0100 U', begin: 1000 + n, end: 1001 + n }
+      return { instrument: INSTRUMENT, ...chargingSession(header, values, instrument.signText) }
     },
   }
 }

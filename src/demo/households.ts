@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
 import { replaceFile } from '../node/replace-file.js'
 import { type Meter, makeMeter, newKey, proposal } from './meter.js'
+import { energyReading, ocmfRecord } from './ocmf.js'
 import type { Stage } from './stage.js'
 
 /** Households whose meters send a reading every 15 minutes to a gateway. The manufacturer operates them. */
@@ -59,10 +60,9 @@ export async function deliver(gateway: string, all: readonly Household[]): Promi
 }
 
 function recordOf({ meter, serial, counter, wattHours }: Household, timeMs: number): string {
-  const time = `${new Date(timeMs).toISOString().slice(0, -1).replace('.', ',')}+0000 S`
-  const reading = `{"TM":"${time}","RV":${(wattHours / 1_000).toFixed(3)},"RI":"1-b:1.8.0","RU":"kWh","ST":"G"}`
-  const payload = `{"FV":"1.0","MV":"demo","MS":"${serial}","PG":"F${counter}","RD":[${reading}]}`
-  return `OCMF|${payload}|{"SD":"${sign('sha256', Buffer.from(payload), meter.privateKey).toString('hex')}"}`
+  return ocmfRecord({ MV: 'demo', MS: serial, PG: `F${counter}` }, [energyReading(timeMs, wattHours)], (payload) => ({
+    SD: sign('sha256', Buffer.from(payload), meter.privateKey).toString('hex'),
+  }))
 }
 
 /**
