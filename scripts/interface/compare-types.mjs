@@ -1,4 +1,8 @@
 // Compares two texts of print-types.mjs by structure, so a type may get another name.
+//
+// The compiler's test of assignability cannot replace this. It accepts a removed or renamed optional member, a lost
+// parameter, a narrower parameter of a method, and a result that became `any`. It rejects an unchanged class with private
+// members, and a result that gained a case.
 import ts from 'typescript'
 
 /**
