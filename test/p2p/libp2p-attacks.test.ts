@@ -1,5 +1,7 @@
 import { randomBytes } from 'node:crypto'
+import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
+import { connect as connectTls } from 'node:tls'
 import type { Connection, Libp2p, PrivateKey, Stream } from '@libp2p/interface'
 import { tcp } from '@libp2p/tcp'
 import { tls } from '@libp2p/tls'
@@ -97,6 +99,18 @@ describe('an unknown peer', () => {
     await expect(attempt).rejects.toThrow()
     await until('it is counted', () => a.count('refused.unknownPeer') === 1)
     expect(a.count('framesIn.consensus')).toBe(0)
+    await expectAlive(a, b)
+  })
+
+  it('without a certificate is refused', async () => {
+    const [a, b] = await honestPair()
+    const socket = await openSocket(a)
+    const proposal = '\x13/multistream/1.0.0\n\x0b/tls/1.0.0\n'
+    socket.write(proposal)
+    while (socket.bytesRead < proposal.length) await once(socket, 'data')
+    const secured = connectTls({ socket, rejectUnauthorized: false }).on('error', () => {})
+    await once(secured.resume(), 'secureConnect')
+    await until('it is closed', () => secured.destroyed)
     await expectAlive(a, b)
   })
 })

@@ -1,4 +1,5 @@
 import { Socket } from 'node:net'
+import { setImmediate } from 'node:timers/promises'
 import { connect, type SecureContextOptions, TLSSocket } from 'node:tls'
 import {
   type ConnectionEncrypter,
@@ -87,8 +88,11 @@ class TlsEncrypter implements ConnectionEncrypter {
     options: SecureConnectionOptions | undefined,
   ): Promise<SecuredConnection> {
     try {
-      await handshake(socket, options?.signal)
-      const remotePeer = await ownerOf(socket, options?.remotePeer)
+      // Node reports the end of the handshake from within OpenSSL, which can crash the process if a peer is refused
+      // there. So nothing may act on the outcome in the same turn of the event loop.
+      const remotePeer = await handshake(socket, options?.signal)
+        .then(() => ownerOf(socket, options?.remotePeer))
+        .finally(() => setImmediate())
       const streamMuxer = this.#muxers.get(socket.alpnProtocol || NO_MUXER)
       const connection = new TlsConnection(raw, socket)
       return { connection, remotePeer, ...(streamMuxer === undefined ? {} : { streamMuxer }) }
