@@ -1,9 +1,9 @@
-import 'reflect-metadata'
-import { webcrypto } from 'node:crypto'
+import { generateKeyPairSync, sign, X509Certificate } from 'node:crypto'
 import { publicKeyFromProtobuf, publicKeyToProtobuf } from '@libp2p/crypto/keys'
 import type { PeerId, PrivateKey } from '@libp2p/interface'
 import { peerIdFromPublicKey } from '@libp2p/peer-id'
-import * as x509 from '@peculiar/x509'
+import { AsnConvert, OctetString as ExtensionValue } from '@peculiar/asn1-schema'
+import * as asn from '@peculiar/asn1-x509'
 import { fromBER, OctetString, Sequence } from 'asn1js'
 import { concatBytes, utf8 } from '../../base/bytes.js'
 
@@ -17,7 +17,7 @@ import { concatBytes, utf8 } from '../../base/bytes.js'
 
 const EXTENSION = '1.3.6.1.4.1.53594.1.1'
 const PREFIX = utf8('libp2p-tls-handshake:')
-const ALGORITHM = { name: 'ECDSA', namedCurve: 'P-256', hash: 'SHA-256' }
+const ECDSA_WITH_SHA256 = new asn.AlgorithmIdentifier({ algorithm: '1.2.840.10045.4.3.2' })
 /** Other implementations check the period, so it covers all times. The end means "no expiration" (RFC 5280, 4.1.2.5). */
 const PERIOD = { notBefore: new Date('1970-01-01T00:00:00Z'), notAfter: new Date('9999-12-31T23:59:59Z') }
 
@@ -30,8 +30,11 @@ export interface Certificate {
 
 /** Makes a certificate for a transport key. */
 export async function createCertificate(transportKey: PrivateKey): Promise<Certificate> {
-  const keys = (await webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify'])) as CryptoKeyPair
-  const spki = new Uint8Array(await webcrypto.subtle.exportKey('spki', keys.publicKey))
+  const { publicKey: spki, privateKey: key } = generateKeyPairSync('ec', {
+    namedCurve: 'P-256',
+    publicKeyEncoding: { type: 'spki', format: 'der' },
+    privateKeyEncoding: { type: 'pkcs8', format: 'pem' },
+  })
   const signature = await transportKey.sign(concatBytes(PREFIX, spki))
   const signedKey = new Sequence({
     value: [
@@ -39,18 +42,18 @@ export async function createCertificate(transportKey: PrivateKey): Promise<Certi
       new OctetString({ valueHex: signature }),
     ],
   })
-  const certificate = await x509.X509CertificateGenerator.createSelfSigned(
-    {
-      serialNumber: '01',
-      ...PERIOD,
-      signingAlgorithm: ALGORITHM,
-      keys,
-      extensions: [new x509.Extension(EXTENSION, true, signedKey.toBER())],
-    },
-    webcrypto as unknown as Crypto,
-  )
-  const pkcs8 = await webcrypto.subtle.exportKey('pkcs8', keys.privateKey)
-  return { cert: certificate.toString('pem'), key: x509.PemConverter.encode(pkcs8, 'PRIVATE KEY') }
+  const extension = { extnID: EXTENSION, critical: true, extnValue: new ExtensionValue(signedKey.toBER()) }
+  const tbsCertificate = new asn.TBSCertificate({
+    version: asn.Version.v3,
+    serialNumber: Uint8Array.of(1).buffer,
+    signature: ECDSA_WITH_SHA256,
+    validity: new asn.Validity(PERIOD),
+    subjectPublicKeyInfo: AsnConvert.parse(spki, asn.SubjectPublicKeyInfo),
+    extensions: new asn.Extensions([new asn.Extension(extension)]),
+  })
+  const signatureValue = new Uint8Array(sign('sha256', derOf(tbsCertificate), key)).buffer
+  const certificate = new asn.Certificate({ tbsCertificate, signatureAlgorithm: ECDSA_WITH_SHA256, signatureValue })
+  return { cert: new X509Certificate(derOf(certificate)).toString(), key }
 }
 
 /**
@@ -58,20 +61,23 @@ export async function createCertificate(transportKey: PrivateKey): Promise<Certi
  * above or one of its signatures is wrong.
  */
 export async function certificateOwner(der: Uint8Array): Promise<PeerId> {
-  const certificate = new x509.X509Certificate(new Uint8Array(der))
-  if (!(await certificate.isSelfSigned(webcrypto as unknown as Crypto))) {
+  const certificate = new X509Certificate(der)
+  const { subject, issuer, subjectPublicKeyInfo, extensions } = AsnConvert.parse(der, asn.Certificate).tbsCertificate
+  if (!derOf(subject).equals(derOf(issuer)) || !certificate.verify(certificate.publicKey)) {
     throw new Error('the certificate of the peer is not self-signed')
   }
-  const extension = certificate.getExtension(EXTENSION)
-  const unknown = certificate.extensions.find(({ critical, type }) => critical && type !== EXTENSION)
-  if (extension === null || unknown !== undefined) throw new Error('the certificate of the peer names no transport key')
-  const [key, signature] = octetStrings(extension.value)
+  const extension = extensions?.find(({ extnID }) => extnID === EXTENSION)
+  const hasUnknown = extensions?.some(({ critical, extnID }) => critical && extnID !== EXTENSION)
+  if (extension === undefined || hasUnknown) throw new Error('the certificate of the peer names no transport key')
+  const [key, signature] = octetStrings(extension.extnValue.buffer)
   if (key === undefined || signature === undefined) throw new Error('the transport key of the peer cannot be read')
   const publicKey = publicKeyFromProtobuf(key)
-  const signed = concatBytes(PREFIX, new Uint8Array(certificate.publicKey.rawData))
+  const signed = concatBytes(PREFIX, derOf(subjectPublicKeyInfo))
   if (!(await publicKey.verify(signed, signature))) throw new Error('the transport key did not sign the certificate')
   return peerIdFromPublicKey(publicKey)
 }
+
+const derOf = (value: object): Buffer => Buffer.from(AsnConvert.serialize(value))
 
 function octetStrings(der: ArrayBuffer): Uint8Array[] {
   const { result } = fromBER(der)

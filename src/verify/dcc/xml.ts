@@ -40,7 +40,11 @@ export const XML_ATTRIBUTES_MAX = 128
 export const XML_NAMESPACES_MAX = 64
 
 /** The text is decoded before it is guarded, so the parser must not decode it in another way. */
-const OPTION = ParseOption.XML_PARSE_IGNORE_ENC | ParseOption.XML_PARSE_NONET | ParseOption.XML_PARSE_NO_XXE
+const OPTION =
+  ParseOption.XML_PARSE_IGNORE_ENC |
+  ParseOption.XML_PARSE_NONET |
+  ParseOption.XML_PARSE_NO_XXE |
+  ParseOption.XML_PARSE_BIG_LINES
 
 /**
  * Parses a file, and frees the document when `read` has returned.
