@@ -74,7 +74,7 @@ const COMMANDS = {
   'more-releases': () => againstReleases('more-releases', releasesSince('1e5742b').slice(0, -1)),
   // From the compiled declarations, which is seven times as fast as from the sources.
   api: () => [bin('typedoc/bin/typedoc')],
-  'pack-client': () => [join(root, 'scripts/pack-client.mjs'), ...rest],
+  pack: () => [join(root, 'scripts/pack.mjs'), ...rest],
 }
 
 /** Signals go on to the child, which ends in its own time; its exit status becomes ours. */

@@ -8,6 +8,7 @@ import { gzipSync } from 'node:zlib'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { ERRORS } from '../src/base/error-catalogue.js'
+import { installPackage } from './support/install-package.js'
 import { RealNode } from './support/real-node.js'
 
 const run = promisify(execFile)
@@ -37,19 +38,12 @@ channel.close()
 console.log(...verdicts, kind)
 `
 
-/** Installs the package in an empty project, as its users do, but without a registry. */
 describe('the package etalon-client', () => {
   const project = mkdtempSync(join(tmpdir(), 'etalon-client-'))
   const built = join(project, 'built')
   const node = RealNode.create()
 
-  beforeAll(async () => {
-    await run(process.execPath, ['scripts/pack-client.mjs', built])
-    const { stdout } = await run('npm', ['pack', '--json', '--pack-destination', project, built])
-    const [{ filename }] = JSON.parse(stdout) as [{ readonly filename: string }]
-    writeFileSync(join(project, 'package.json'), '{ "type": "module" }')
-    await run('npm', ['install', '--offline', '--no-audit', '--no-fund', `./${filename}`], { cwd: project })
-  })
+  beforeAll(() => installPackage('client', project))
 
   afterAll(async () => {
     await (await node).close()

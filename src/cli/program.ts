@@ -1,6 +1,6 @@
-import { Command, CommanderError, type CommandUnknownOpts } from '@commander-js/extra-typings'
+import { Command, type CommandUnknownOpts } from '@commander-js/extra-typings'
 import { RELEASE } from '../base/release.js'
-import { CheckFailed, EXIT, errorDocument, exitOf, printJson, sayError } from './output.js'
+import { runCommand } from './run-command.js'
 
 const AFTER_HELP = `
 Your commands (docs/README.md has your pages):
@@ -195,19 +195,5 @@ export async function createProgram(names = Object.keys(COMMANDS)): Promise<Comm
 export async function run(args: readonly string[]): Promise<number> {
   const called = args.find((arg) => arg !== 'help' && !arg.startsWith('-'))
   const program = await createProgram(called === undefined ? [] : [called])
-  let json = false
-  program.hook('preAction', (_, action) => {
-    json = action.opts().json === true
-  })
-  try {
-    await program.parseAsync(args, { from: 'user' })
-    return EXIT.ok
-  } catch (error) {
-    if (error instanceof CheckFailed) return error.exit
-    // Commander has already printed the help or the error.
-    if (error instanceof CommanderError) return error.exitCode === 0 ? EXIT.ok : EXIT.usage
-    sayError(error)
-    if (json) printJson({ error: errorDocument(error) })
-    return exitOf(error)
-  }
+  return await runCommand(program, args)
 }

@@ -7,7 +7,7 @@ import { isFormat2 } from '../codec/format-2.js'
 import type { ProvenBlockDocument } from '../codec/proven-block.js'
 import { readViewLink } from '../codec/view-links.js'
 import { nativeSuite } from '../crypto/native.js'
-import type { ArchiveCheck, StateLine, UnprovenLine } from '../format-2/index.js'
+import type { ArchiveCheck, StateLine, UnprovenLine } from '../format-2/archive.js'
 import type { Height } from '../types/index.js'
 
 /** Verifies the JSON lines of `etalon export`. */
@@ -45,7 +45,9 @@ export async function verifyExport(
   name: string,
 ): Promise<ExportSummary> {
   for await (const text of readLines()) if (text.includes('"etalon-view-1"')) light.learnLinks([text])
-  const archive = isFormat2(light.genesis) ? new (await import('../format-2/index.js')).ArchiveCheck(light) : undefined
+  const archive = isFormat2(light.genesis)
+    ? new (await import('../format-2/archive.js')).ArchiveCheck(light)
+    : undefined
   let range: { readonly from: Height; readonly to: Height } | undefined
   let transactions = 0
   let number = 0

@@ -3,9 +3,10 @@ import type { BatchRecordVerdict, FleetRecordVerdict, LogExport, ProvenState, Se
 import type { KeyCurve } from '../formats/frozen/public-key.js'
 import type { Genesis } from '../types/index.js'
 import type { ExportSummary } from './block-export.js'
-import type { CertificateVerdict } from './dcc/verdict.js'
+import type { Certificate } from './dcc/certificate.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
+import type { SignatureReport } from './x509/report.js'
 
 /** What the caller trusts. Each option applies to some kinds of files, and is an error with the others. */
 export interface EvidenceOptions {
@@ -36,6 +37,14 @@ export interface EvidenceOptions {
   readonly register?: string | undefined
   /** File of a ZIP archive, attachment of a PDF document or sheet of a workbook. It is needed if there are several. */
   readonly part?: string | undefined
+}
+
+/** The verdict on a calibration certificate without its registry, which alone knows whether it was revoked or superseded. */
+export interface CertificateVerdict {
+  /** The signature is valid for the whole file. If trust anchors or revocation lists are given, the signer is also trusted. */
+  readonly valid: boolean
+  readonly certificate: Certificate
+  readonly signature: SignatureReport
 }
 
 /** The kind of a file, whether it is valid, and what it contains. */

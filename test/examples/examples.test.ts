@@ -50,7 +50,7 @@ function printed(child: ChildProcess, pattern: RegExp): Promise<RegExpExecArray>
 }
 
 beforeAll(async () => {
-  await run(process.execPath, ['scripts/pack-client.mjs', join(folder, 'dist/client-package')])
+  await run(process.execPath, ['scripts/pack.mjs', 'client', join(folder, 'dist/client-package')])
   const types: Readonly<Record<string, string>> = { '.html': 'text/html', '.js': 'text/javascript' }
   site = createServer((request, response) => {
     const { pathname } = new URL(request.url ?? '', 'http://localhost')

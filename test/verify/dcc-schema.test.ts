@@ -6,7 +6,7 @@ import { temporaryFolder } from '../cli/support.js'
 
 const at = temporaryFolder()
 const schema = (body: string): string => `<schema xmlns="http://www.w3.org/2001/XMLSchema">${body}</schema>`
-const ELEMENT = '<element name="a" type="int"/>'
+const ELEMENT = '<element xmlns="http://www.w3.org/2001/XMLSchema" name="a" type="int"/>'
 const INCLUDING = schema('<include schemaLocation="v1/1.xsd"/>')
 
 const problemOf = (xml: string, ...schemas: readonly string[]): string | undefined =>

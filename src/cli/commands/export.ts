@@ -5,13 +5,14 @@ import { BlockReader } from '../../tasks/block-reader.js'
 import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../tasks/export/file.js'
 import { refuseExisting } from '../../tasks/new-file.js'
 import type { Genesis, Height } from '../../types/index.js'
-import { type ExportSummary, verifyExport } from '../../verify/block-export.js'
+import { verifyExport } from '../../verify/block-export.js'
 import { lightOf } from '../check.js'
 import { checking, type OptionsOf, reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
-import { failUnless, printResult, say, usage, wholeNumber } from '../output.js'
+import { printResult, say, usage, wholeNumber } from '../output.js'
 import { optionalReader } from '../submitter.js'
 import { card } from '../table.js'
+import { printExport } from './verify/block-export.js'
 
 const verify = checking('verify')
   .description('verify an exported file offline, against the genesis alone')
@@ -20,19 +21,6 @@ const verify = checking('verify')
     const summary = await verifyExport(lightOf(options), () => linesOf(path), path)
     printExport(options.json, summary)
   })
-
-export function printExport(json: boolean | undefined, summary: ExportSummary): void {
-  const { valid, from, to, transactions, state, problem } = summary
-  const stateText = state ? `${state.keys} keys at height ${state.height}` : 'none'
-  const rows = [
-    ['blocks', from === undefined ? 'none' : `${from} to ${to}`],
-    ['transactions', String(transactions)],
-    ...(state === undefined ? [] : [['state', stateText] as const]),
-    ...(problem === undefined ? [] : [['problem', problem] as const]),
-  ] as const
-  printResult(json, summary, card(valid ? 'valid' : 'NOT VALID', rows))
-  failUnless(valid)
-}
 
 const declared = reading('export')
   .enablePositionalOptions()

@@ -5,6 +5,7 @@ import { FILE_BYTES_MAX, readBinaryFile } from '../../../readers/whole-file.js'
 import { findRecord, fitting, flawOf } from '../../../tasks/certificate-registry.js'
 import type { Certificate } from '../../../verify/dcc/certificate.js'
 import { readCertificateFile, reportSignature } from '../../../verify/dcc/file.js'
+import { schemaProblem } from '../../../verify/dcc/schema.js'
 import type { SignatureReport } from '../../../verify/x509/report.js'
 import { trustStoreOf } from '../../../verify/x509/trust.js'
 import { readCertificateBytes, readTrustFiles } from '../../certificate-files.js'
@@ -69,7 +70,7 @@ const check = reading('check')
   .option('--schema <file>', 'XML schema that the file must match, followed by those that it imports', collect)
   .action(async (file, options) => {
     const { certificate, signature: finding, xml } = readCertificateFile(await readCertificateBytes(file, options.part))
-    const mismatch = await mismatchOf(xml, options.schema)
+    const mismatch = mismatchOf(xml, options.schema)
     const store = trustStoreOf(readTrustFiles(options.trust), readTrustFiles(options.crl))
     const client = readerOf(options)
     const { status, record, height } = await findRecord(client, certificate, options.issuer)
@@ -98,11 +99,9 @@ const check = reading('check')
   })
 
 /** Compares the file with the schemas, if any were given. */
-async function mismatchOf(xml: Uint8Array, schemas: readonly string[] | undefined) {
+function mismatchOf(xml: Uint8Array, schemas: readonly string[] | undefined) {
   if (schemas === undefined) return undefined
-  // Few commands need the validator, which is large.
-  const { schemaProblem } = await import('../../../verify/dcc/schema.js')
-  const problem = await schemaProblem(
+  const problem = schemaProblem(
     xml,
     schemas.map((path) => ({ name: basename(path), bytes: readBinaryFile(path, FILE_BYTES_MAX.record) })),
   )

@@ -1,4 +1,5 @@
-import { type CertificateVerdict, verifyCertificate } from '../../../verify/dcc/verdict.js'
+import { verifyCertificate } from '../../../verify/dcc/verdict.js'
+import type { CertificateVerdict } from '../../../verify/interface.js'
 import { trustStoreOf } from '../../../verify/x509/trust.js'
 import { readTrustFiles } from '../../certificate-files.js'
 import { failUnless, printResult } from '../../output.js'

@@ -15,6 +15,7 @@ import { columns, escaped, indent } from '../../table.js'
 import { valueText } from '../../value-text.js'
 import { signedTimeText, verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
+import { printExport } from './block-export.js'
 import type { Evidence } from './evidence-file.js'
 import type { VerifyOptions } from './options.js'
 
@@ -42,7 +43,7 @@ export async function printProven(
     case 'block-export': {
       const lines = () => (bytes === undefined ? linesOf(path) : text.split(/\r\n?|\n/))
       const summary = { kind, ...(await verifyExport(light, lines, path)) }
-      return (await import('../export.js')).printExport(options.json, summary)
+      return printExport(options.json, summary)
     }
   }
 }

@@ -1,0 +1,134 @@
+// Writes a part of etalon as an npm package of its own, without the dependencies of a replica.
+//
+//   node scripts/pack.mjs client|verify [FOLDER]    the default folder is dist/client-package or dist/verify-package
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative, resolve } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import { rolldown } from 'rolldown'
+import ts from 'typescript'
+import { licensesOf } from './licenses.mjs'
+
+const root = fileURLToPath(new URL('..', import.meta.url))
+const compiled = join(root, 'dist/src')
+const [part, folder = join(root, `dist/${part}-package`)] = process.argv.slice(2)
+const out = resolve(folder)
+const comments = { jsdoc: false, legal: true }
+const CATALOGUE = join(compiled, 'base/error-catalogue.js')
+const WIRE = join(compiled, 'codec/generated/wire.js')
+
+const { version, license, engines, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
+
+/** Bundles an entry point of the client with everything but the WebSocket. The result runs in Node and in browsers. */
+async function bundle(entry, file, { minify = false, ...options } = {}) {
+  const input = join(compiled, 'client', entry)
+  // protobufjs requires `long`, but codec/protobuf.ts turns it off.
+  const build = await rolldown({ input, platform: 'browser', resolve: { alias: { long: false } }, ...options })
+  const { output } = await build.write({ file: join(out, file), codeSplitting: false, minify, comments })
+  return output
+}
+
+/** Reduces the catalogue to the errors that a bundle raises. A replica sends its errors with their remedies. */
+async function onlyErrorsOf(output) {
+  const { ERRORS } = await import(CATALOGUE)
+  const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
+  const sources = modules.filter(([id]) => id !== CATALOGUE).map(([, { code }]) => code ?? '')
+  const raised = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(`"${code}"`)))
+  const errors = Object.fromEntries(raised.map(([code, { remedy }]) => [code, { remedy }]))
+  const load = (id) => (id === CATALOGUE ? `export const ERRORS = ${JSON.stringify(errors)}` : undefined)
+  return { name: 'only-errors-of-client', load }
+}
+
+/** Removes the messages of the protocol between replicas: all that neither a bundle nor one of its messages names. */
+function onlyMessagesOf(output) {
+  const modules = output.flatMap((chunk) => Object.entries(chunk.modules))
+  const generated = readFileSync(WIRE, 'utf8')
+  const definition = /^ {4}etalon\.(\w+) = \(function\(\) \{$.*?^ {4}\}\)\(\);$/gms
+  const messages = new Map([...generated.matchAll(definition)].map(([code, name]) => [name, code]))
+  const namesIn = (code) => [...code.matchAll(/\b(?:wire|etalon)\.([A-Z]\w*)/g)].map(([, name]) => name)
+  const used = new Set(modules.flatMap(([id, { code }]) => (id === WIRE ? [] : namesIn(code ?? ''))))
+  for (const name of used) for (const part of namesIn(messages.get(name) ?? '')) used.add(part)
+  const code = generated.replace(definition, (whole, name) => (used.has(name) ? whole : ''))
+  return { name: 'only-messages-of-client', load: (id) => (id === WIRE ? code : undefined) }
+}
+
+/** etalon.proto defines no services. */
+const withoutRpc = {
+  name: 'without-rpc',
+  load: (id) => (id.endsWith('/protobufjs/src/rpc.js') ? 'module.exports = {}' : undefined),
+}
+
+async function client() {
+  const output = await bundle('index.js', 'index.js', { external: ['#web-socket'] })
+  const draft = await bundle('browser/index.js', 'browser.js')
+  const plugins = [withoutRpc, await onlyErrorsOf(draft), onlyMessagesOf(draft)]
+  await bundle('browser/index.js', 'browser.js', { minify: true, plugins })
+  cpSync(join(compiled, 'client/browser/web-socket.js'), join(out, 'web-socket.js'))
+  return {
+    output,
+    external: 'ws',
+    description: 'Client of etalon networks: submits transactions, and verifies receipts and state',
+    sideEffects: false,
+    exports: {
+      '.': { types: './types/client/index.d.ts', default: './index.js' },
+      './browser': { types: './types/client/browser/index.d.ts', default: './browser.js' },
+    },
+    imports: { '#web-socket': { browser: './web-socket.js', default: 'ws' } },
+  }
+}
+
+/** Leaves out the other commands, and the reader of data folders. */
+const onlyVerifier = {
+  name: 'only-verifier',
+  /** @type {(path: string, importer?: string) => string | undefined} */
+  resolveId(path, importer = root) {
+    const file = relative(compiled, resolve(dirname(importer), path))
+    return ['cli/program.js', 'cli/commands/ledger.js'].includes(file) ? join(compiled, 'cli/verifier.js') : undefined
+  },
+}
+
+/** The package has no libsodium, so OpenSSL verifies Ed25519, with the same verdicts. */
+async function verify() {
+  const external = 'libxml2-wasm'
+  const input = { main: join(compiled, 'cli/main.js'), index: join(compiled, 'verify/index.js') }
+  const build = await rolldown({ input, platform: 'node', external, plugins: [onlyVerifier] })
+  // The folders are those of dist, because `--page` finds its template by a relative path.
+  const { output } = await build.write({ dir: join(out, 'bundle/cli'), chunkFileNames: '[name].js', comments })
+  cpSync(join(root, 'dist/dashboard/verify.html'), join(out, 'dashboard/verify.html'))
+  return {
+    output,
+    external,
+    description: 'Verifies receipts, proofs, signed meter records and calibration certificates offline',
+    bin: { 'etalon-verify': 'bundle/cli/main.js' },
+    exports: { '.': { types: './types/verify/index.d.ts', default: './bundle/cli/index.js' } },
+  }
+}
+
+/** Copies the declarations of this project that the exports need. @param {Record<string, { types: string }>} exports */
+function copyTypes(exports) {
+  const paths = Object.values(exports).map(({ types }) => join(compiled, relative('types', types)))
+  const program = ts.createProgram(paths, { module: ts.ModuleKind.NodeNext, noLib: true, types: [] })
+  for (const { fileName } of program.getSourceFiles())
+    if (fileName.startsWith(compiled)) cpSync(fileName, join(out, 'types', relative(compiled, fileName)))
+}
+
+/** Each writes its code, and returns the bundle, the one package that stays outside it, and its fields of package.json. */
+const write = { client, verify }[part]
+if (write === undefined) throw new Error(`the package must be client or verify, not ${part}`)
+rmSync(out, { recursive: true, force: true })
+const { output, external, ...fields } = await write()
+const manifest = {
+  name: `etalon-${part}`,
+  version,
+  license,
+  type: 'module',
+  engines,
+  ...fields,
+  dependencies: { [external]: dependencies[external] },
+  bundleDependencies: [external],
+}
+copyTypes(fields.exports)
+for (const path of [`node_modules/${external}`, 'LICENSE'])
+  cpSync(join(root, path), join(out, path), { recursive: true })
+cpSync(join(root, 'src', part, 'README.md'), join(out, 'README.md'))
+writeFileSync(join(out, 'licenses.txt'), licensesOf(output))
+writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`)

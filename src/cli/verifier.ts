@@ -1,0 +1,20 @@
+import { RELEASE } from '../base/release.js'
+import { verify } from './commands/verify/index.js'
+import { usage } from './output.js'
+import { runCommand } from './run-command.js'
+
+/** In the package `etalon-verify`, scripts/pack.mjs puts this module in the place of program.ts and commands/ledger.ts. */
+
+export function run(args: readonly string[]): Promise<number> {
+  return runCommand(
+    verify.name('etalon-verify').description('verify a file of evidence offline').version(RELEASE),
+    args,
+  )
+}
+
+export function printLedger({ data }: { readonly data: string }): never {
+  throw usage(
+    `${data} is the data folder of a replica, which etalon-verify cannot read`,
+    'Install the package etalon, and run `etalon verify`.',
+  )
+}
