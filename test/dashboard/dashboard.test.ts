@@ -255,7 +255,11 @@ test.skipIf(!isInstalled)(
 )
 
 test.skipIf(!isInstalled)('the explorer names instrument and submitter, and filters by them', async () => {
-  const page = await open('blocks/60')
+  // The last scene proposes the meters of houses, at a height that depends on the speed of the machine.
+  const receipts = async (height: number) => (await fetch(`${processes.url(0)}/v1/blocks/${height}/receipts`)).text()
+  let below = 1
+  while (below < 60 && !(await receipts(below)).includes('house-')) below++
+  const page = await open(`blocks/${below}`)
   const column = (name: string) => page.locator(`td[data-label="${name}"]`)
   await page.getByLabel('Submitted by').fill('maker')
   await page.getByLabel('Event').fill('pki/proposed')

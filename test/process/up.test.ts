@@ -63,11 +63,12 @@ function up(duration: string, onText: (text: string, pid: number) => void = () =
   })
 }
 
-/** Runs `etalon up` until it reports final transactions, and then stops it as a terminal does. */
+/** Runs `etalon up` until it reports final transactions and has saved a receipt, and then stops it as a terminal does. */
 async function upUntilFinal(): Promise<UpResult> {
   let sent = false
   const ended = await up('200s', (text, pid) => {
     if (sent || !/finalized heights [1-9].* [1-9]\d* transactions proven/.test(text)) return
+    if (!existsSync(join(folder, 'last-receipt.json'))) return
     sent = true
     process.kill(-pid, 'SIGINT')
   })
