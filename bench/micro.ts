@@ -13,7 +13,7 @@ import {
   paillierPublicPart,
   possessionStatement,
 } from '../src/client/index.js'
-import { encodeReceipt, makeValue } from '../src/codec/block.js'
+import { decodeReceipt, encodeReceipt, makeValue } from '../src/codec/block.js'
 import { DEFAULT_PARAMETERS, networkIdOf } from '../src/codec/genesis.js'
 import { batchDigest } from '../src/codec/statements.js'
 import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '../src/codec/transaction.js'
@@ -149,7 +149,7 @@ async function makeWorld(): Promise<World> {
       },
     ],
     replicas: [{ id: 0, organization: 'org', consensusKey: clientPublicKey(1), peerId: 'peer', addresses: [] }],
-    parameters: { ...DEFAULT_PARAMETERS, endorsements: 0 },
+    parameters: { ...DEFAULT_PARAMETERS, endorsements: 0, proposalCostMax: 1_000_000 },
   }
   const networkId = networkIdOf(sha256, genesis)
   const { sign } = createSigner(clientSeed(0))
@@ -280,6 +280,9 @@ async function block(
       transactions: ids,
       staged,
     } = await executor.execute({ height, value, batches: [batch] }, below)
+    // A call that is skipped or refused would spoil the figure.
+    const last = receipts.length === transactions.length ? decodeReceipt(receipts.at(-1) as Uint8Array) : undefined
+    if (last?.status !== 'done') throw new Error(`${name}: a call was not executed (${last?.code ?? 'skipped'})`)
     const signed = { view: 0, cid: height, regency: 1, digest: value.digest, signatures: [] }
     const certificate = { kind: 'accept', ...signed, header: sealed.hash } as const
     await ledger.append([{ sealed, body: blockBody, certificate, transactions: ids, receipts, staged }])
