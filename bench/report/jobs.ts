@@ -44,8 +44,7 @@ export async function runJobs(
       process.exitCode = 1
       return { failed: true }
     })
-    // Results repeat their options, and a temporary path has no place in a report.
-    results.push({ command, result: { ...result, keep: undefined } })
+    results.push({ command, result })
   }
   return results
 }

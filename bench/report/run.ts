@@ -66,7 +66,8 @@ async function resultOf({ name }: Checkout, args: readonly string[], preload?: U
   if (status !== 0 || !last.startsWith('{')) {
     throw new BenchError(`the benchmark of ${name} failed:\n${stderr.slice(-2_000)}`)
   }
-  return JSON.parse(last) as object
+  // Results repeat their options, and a path of this machine has no place in a report.
+  return { ...JSON.parse(last), checkout: undefined, keep: undefined }
 }
 
 function run(
