@@ -54,7 +54,7 @@ export async function clearSynced(
   }
 }
 
-/** While one buffer is written out, a second one fills. A smaller one causes more compaction (docs/performance.md). */
+/** While one buffer is written out, a second one fills. A smaller one causes more compaction. */
 const WRITE_BUFFER_BYTES_MAX = 32 * 1024 * 1024
 /**
  * Reads make LevelDB merge each new table into all tables below it. It skips a range of keys without changes, such as the
