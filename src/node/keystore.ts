@@ -1,5 +1,5 @@
 import { randomBytes } from 'node:crypto'
-import { chmodSync, existsSync, type Stats, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, type Stats, statSync } from 'node:fs'
 import Type from 'typebox'
 import { Compile } from 'typebox/compile'
 import { fromHex, toHex } from '../base/bytes.js'
@@ -7,6 +7,7 @@ import { EtalonError } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { newerFormat, newerText, refuseNewer } from '../base/formats.js'
 import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from './bounded-file.js'
+import { createFile } from './create-file.js'
 import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
 import { readPassphrase } from './passphrase.js'
 import { replaceFile } from './replace-file.js'
@@ -96,7 +97,7 @@ export function writeSecretFile(path: string, document: unknown): void {
 /** Writes a text with mode 0600. Never overwrites a file. @throws EtalonError `keys/exists` */
 export function writeSecretText(path: string, text: string): void {
   try {
-    writeFileSync(path, text, { mode: 0o600, flag: 'wx' })
+    createFile(path, text, 0o600)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
     throw new EtalonError('keys/exists', `${path} exists`, { cause: error })

@@ -1,10 +1,11 @@
-import { existsSync, writeFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { EtalonError } from '../base/errors.js'
+import { createFile } from '../node/create-file.js'
 
 /** Writes a new file. @throws EtalonError `cli/exists` */
 export function writeNewFile(path: string, text: string): void {
   try {
-    writeFileSync(path, text, { flag: 'wx' })
+    createFile(path, text)
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') throw exists(path)
     throw error

@@ -77,7 +77,8 @@ async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>)
       const frame = encodeFrame({ kind: 'snapshot-reply', reply })
       const length = new Uint8Array(FRAME_HEADER_BYTES)
       writeFrameHeader(length, 0, frame.length)
-      await file.writev([length, frame])
+      // `writev` would report success for a part of the frame if the disk fills.
+      await file.appendFile(Buffer.concat([length, frame]))
       bytes += length.length + frame.length
     }
     await file.sync()

@@ -1,10 +1,9 @@
-import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { recordedAnswer } from '../support/recorded-replica.js'
-import { BUILT, inProcess, lastJson, temporaryFolder } from './support.js'
+import { inProcess, lastJson, temporaryFolder, withFileLimit } from './support.js'
 
 const at = temporaryFolder()
 const GENESIS = ['--genesis', 'test/fixtures/33160e8/network/genesis.json']
@@ -39,10 +38,7 @@ describe('an export', () => {
   )
 
   it('leaves a file that verifies if the disk fills', async () => {
-    const command = [process.execPath, BUILT, 'export', '--out', at('cut'), ...GENESIS, ...(await replica(1))]
-    const stderr = await new Promise((resolve) => {
-      execFile('sh', ['-c', 'trap "" XFSZ; ulimit -f 15; exec "$@"', 'sh', ...command], (_, __, text) => resolve(text))
-    })
+    const { stderr } = await withFileLimit(15, 'export', '--out', at('cut'), ...GENESIS, ...(await replica(1)))
     const { valid, to } = lastJson(await inProcess('export', 'verify', at('cut'), ...GENESIS, '--json'))
     expect([valid, stderr]).toEqual([true, expect.stringContaining(`has the blocks 1 to ${to};`)])
   })

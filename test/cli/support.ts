@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process'
+import { execFile, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
@@ -16,6 +16,16 @@ export interface Outcome {
 
 /** The compiled program. `npm test` compiles before it tests. */
 export const BUILT = resolve('dist/bundle/cli/main.js')
+
+/** Runs the compiled program as if the disk were full once a file has so many blocks of 512 bytes. */
+export function withFileLimit(blocks: number, ...args: readonly string[]): Promise<Outcome> {
+  const script = `trap "" XFSZ; ulimit -f ${blocks}; exec "$@"`
+  return new Promise((done) => {
+    const child = execFile('sh', ['-c', script, 'sh', process.execPath, BUILT, ...args], (_, stdout, stderr) =>
+      done({ exit: child.exitCode, stdout, stderr }),
+    )
+  })
+}
 
 /** Runs a command line in this process. */
 export async function inProcess(...args: readonly string[]): Promise<Outcome> {
