@@ -22,7 +22,7 @@ const compiled: Plugin = {
 }
 
 /** Tests that replace modules, which works with sources only, and in a process of their own. */
-const MOCKING = 'test/node/tracing-missing.test.ts'
+const MOCKING = ['test/node/tracing-missing.test.ts', 'test/cli/pending.test.ts']
 
 /** Tests that need the released builds or the registry. Only `npm run test:releases` runs them. */
 const RELEASES = 'test/releases/**/*.test.ts'
@@ -103,10 +103,10 @@ function projectsOf(tier = ''): TestProjectInlineConfiguration[] {
   if (tier === 'searches') return [project('searches', { include: [...CAMPAIGNS, ...searches()] })]
   const leftOut = { quick: [...LONG, ...SLOW], short: [...LONG, ...CAMPAIGNS] }[tier] ?? []
   // One project, because each one starts its own workers, which load the program again.
-  const exclude = [MOCKING, RELEASES, ...leftOut]
+  const exclude = [...MOCKING, RELEASES, ...leftOut]
   return [
     project('checkout', { include: ['test/**/*.test.ts'], exclude }),
-    { extends: true, test: { name: 'mocking', include: [MOCKING], isolate: true } },
+    { extends: true, test: { name: 'mocking', include: MOCKING, isolate: true } },
   ]
 }
 

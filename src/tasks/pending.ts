@@ -1,4 +1,4 @@
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -12,6 +12,7 @@ import {
   type VerifiedReceipt,
 } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
+import { replaceFile } from '../node/replace-file.js'
 import type { Say } from './progress.js'
 
 /**
@@ -30,10 +31,10 @@ const hashOf = (intent: Intent): string =>
   toHex(nativeSuite.sha256(utf8(JSON.stringify(intent)))).slice(0, INTENT_LENGTH)
 const nameOf = (intent: Intent, { id }: EncodedTransaction): string => `${hashOf(intent)}-${id}.json`
 
-/** Names of all files, or none if there is no folder. */
+/** Names of all finished files, or none if there is no folder. */
 function names(): readonly string[] {
   try {
-    return readdirSync(folder())
+    return readdirSync(folder()).filter((name) => name.endsWith('.json'))
   } catch {
     return []
   }
@@ -78,11 +79,12 @@ export const pendingTransaction = (id: string): EncodedTransaction | undefined =
 function remember(intent: Intent, transaction: EncodedTransaction, progress: Progress, say?: Say): void {
   const { id, bytes, validUntilMs } = transaction
   const text = JSON.stringify({ format: FORMAT, id, validUntilMs, bytes: toBase64(bytes), ...progress })
+  const path = join(folder(), nameOf(intent, transaction))
   try {
     mkdirSync(folder(), { recursive: true, mode: 0o700 })
-    writeFileSync(join(folder(), nameOf(intent, transaction)), `${text}\n`, { mode: 0o600 })
+    replaceFile(path, `${text}\n`)
   } catch {
-    say?.(`${folder()} cannot be written: the same command would submit a second transaction`)
+    if (!existsSync(path)) say?.(`${folder()} cannot be written: the same command would submit a second transaction`)
   }
 }
 

@@ -11,6 +11,11 @@ import {
 import { pendingTransaction, submitOnce } from '../../src/tasks/pending.js'
 import { temporaryFolder } from './support.js'
 
+vi.mock('node:fs', async (original) => {
+  const fs = await original<typeof import('node:fs')>()
+  return { ...fs, writeFileSync: vi.fn(fs.writeFileSync) }
+})
+
 const at = temporaryFolder()
 const INTENT = ['network', 'maker', 'key', 'logbook', 'append', { subject: 'scale-1' }]
 const receipt = (transaction: string) => ({ transaction }) as VerifiedReceipt
@@ -100,4 +105,22 @@ it('keeps a transaction whose refusal is unconfirmed, and forgets one that f + 1
   const client = clientWith({ submit: receipt('c') })
   await submitOnce(client, ['refused'], async () => transaction('d'))
   expect(client.submitEncoded).toHaveBeenCalledExactlyOnceWith(transaction('c'))
+})
+
+it.each([0, 1_000])('continues once with a transaction whose note failed to update after %i bytes', async (bytes) => {
+  const intent = ['full disk', bytes]
+  const failing = clientWith({})
+  failing.submitEncoded.mockImplementation(async (sent) => {
+    vi.mocked(writeFileSync).mockImplementationOnce((path, text) => {
+      writeFileSync(path, String(text).slice(0, bytes))
+      throw new Error('ENOSPC')
+    })
+    throw new OutcomeUnknownError(sent, 'no answer')
+  })
+  const say = vi.fn()
+  await expect(submitOnce(failing, intent, async () => transaction('e'), say)).rejects.toThrow('no answer')
+  const client = clientWith({ submit: receipt('new'), outcome: receipt('earlier') })
+  expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('earlier'))
+  expect(await submitOnce(client, intent, async () => transaction('f'))).toEqual(receipt('new'))
+  expect(say).not.toHaveBeenCalled()
 })
