@@ -47,7 +47,7 @@ program
   .action(async (options: StorageOptions) => {
     const result = await runStorage({ ...options, signal: abort.signal }, say)
     print(result, program.opts().json)
-    if (result.violations.length > 0 || result.ran === 0) process.exitCode = 1
+    if (result.violations.length > 0 || result.ran === 0 || abort.signal.aborted) process.exitCode = 1
   })
 
 try {

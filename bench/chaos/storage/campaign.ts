@@ -68,6 +68,8 @@ export async function runStorage(options: StorageOptions, say: (text: string) =>
       if (reaction === undefined) result.missed.push(name)
       else result.reactions[reaction] = (result.reactions[reaction] ?? 0) + 1
     } catch (error) {
+      // An interrupt also reaches the replicas, so this trial proves nothing.
+      if (options.signal?.aborted) break
       const { message } = error as Error
       result.violations.push(`${name}: ${message.split('\n')[0]}`)
       reaction = `VIOLATION: ${message}`
