@@ -34,15 +34,32 @@ const REQUESTS = `
 202 POST /v1/records?wait=false unreadable
 `
 
+/** Requests that follow in builds with archives. */
+const ARCHIVE_REQUESTS = `
+200 POST /v1/instruments/meter-17/records afterGap
+200 GET /v1/instruments/meter-17/records/9/proof
+200 GET /v1/findings?instrument=meter-17&code=counter-gap
+200 DELETE /v1/findings?instrument=meter-17&code=counter-gap
+200 POST /v1/closings
+200 GET /v1/instruments/meter-17/records?from=0&to=NOW
+200 GET /v1/instruments/meter-17/series?from=0&to=NOW
+200 GET /v1/instruments/meter-17/series?from=0&to=NOW&counters=7&user=anna
+200 PUT /v1/instruments/meter-17/holds?from=0&to=1000
+200 GET /v1/holds
+200 DELETE /v1/instruments/meter-17/holds?from=0&to=1000
+200 DELETE /v1/instruments/meter-17/records?from=0&to=1000
+200 GET /v1/erasures?after=a
+`
+
 /** What a gateway answers while it is still at work. */
 const EARLY_STATUSES = [202, 409, 503]
 
-/** @param {string} url of a gateway @param {Record<string, string>} bodies */
-async function* answerFacts(url, bodies) {
+/** @param {string} url of a gateway @param {Record<string, string>} bodies @param {string} lines */
+async function* answerFacts(url, bodies, lines) {
   let id = ''
-  for (const line of REQUESTS.trim().split('\n')) {
+  for (const line of lines.split('\n').filter(Boolean)) {
     const [expected, method, path, body] = line.split(' ')
-    const send = () => fetch(url + path.replace('ID', id), { method, body: bodies[body] })
+    const send = () => fetch(url + path.replace('ID', id).replace('NOW', Date.now()), { method, body: bodies[body] })
     let response = await send()
     const endMs = Date.now() + WAIT_MS_MAX
     while (`${response.status}` !== expected && EARLY_STATUSES.includes(response.status) && Date.now() < endMs) {
@@ -60,10 +77,11 @@ async function* answerFacts(url, bodies) {
 /**
  * Needs the network, the variables and the files that `observe` has made in the working folder.
  * @param {string} main the compiled command line
- * @param {string} record of meter-17 with the counter 7
+ * @param {readonly string[]} records of meter-17 with the counters 7 and 9
+ * @param {(url: string) => Promise<void>} [withArchive] runs at the end, in builds with archives
  * @returns {Promise<{ facts: [string, string[]][], metrics: string }>}
  */
-export async function observeGateway(main, record) {
+export async function observeGateway(main, [record, afterGap], withArchive) {
   const args = 'gateway --data gateway --wait 0s --port 0 --key utility/admin.key.json --json'.split(' ')
   const hook = `data:text/javascript,${encodeURIComponent(PRINT_ROUTES)}`
   const child = spawn(process.execPath, ['--import', hook, main, ...args], { stdio: ['ignore', 'pipe', 'ignore'] })
@@ -76,8 +94,10 @@ export async function observeGateway(main, record) {
         continue
       }
       if (printed.url === undefined) throw new Error(`the gateway did not start: ${line}`)
-      const bodies = { good: record, forged: record.replace('"message":"', '$&1'), unreadable: 'no record' }
-      for await (const fact of answerFacts(printed.url, bodies)) facts.push(fact)
+      const bodies = { good: record, forged: record.replace('"message":"', '$&1'), unreadable: 'no record', afterGap }
+      const lines = REQUESTS + (withArchive === undefined ? '' : ARCHIVE_REQUESTS)
+      for await (const fact of answerFacts(printed.url, bodies, lines)) facts.push(fact)
+      await withArchive?.(printed.url)
       const metrics = await (await fetch(`${printed.url}/metrics`)).text()
       return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics }
     }

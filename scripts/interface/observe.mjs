@@ -88,6 +88,20 @@ export verify: blocks.jsonl
 export --format: parquet --out tables
 `
 
+/** Returns the command lines that run beside the gateway, in builds with archives. @param {string} url of the gateway */
+const archiveCommands = (url) => `
+meter series: meter-17 --from 2020-01-01T00:00:00Z --to ${new Date().toISOString()} --gateway ${url} --out series.json
+verify series.json:
+gateway backup: --data gateway --out gateway-backup
+gateway restore: gateway-backup --data restored
+gateway export: --data restored --out tables
+meter set-verification: meter-17 --until 2999-01-01T00:00:00Z as:notified
+meter correct-serial: meter-17 --serial S-17 --reason misread as:notified
+meter correct-endorsement: meter-17 --since 2020-01-01T00:00:00Z --reason misread as:notified
+meter transfer: meter-18 --to utility as:nmi
+meter exchange: meter-17 --successor meter-18 --at ${new Date().toISOString()} as:utility
+`
+
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
@@ -114,6 +128,19 @@ async function answerOf(run, args) {
   return parse(onlyFile === undefined ? printed.out.join('') : readFileSync(onlyFile, 'utf8'))
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run @param {string} lines */
+async function commandAnswers(run, lines) {
+  const answers = []
+  for (const line of lines.split('\n').filter(Boolean)) {
+    const args = line
+      .replace(':', '')
+      .replace(/as:(\w+)/, '--key $1/admin.key.json')
+      .split(' ')
+    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args)))
+  }
+  return answers
+}
+
 /** @param {string} url of a replica @param {(args: string[]) => Promise<number | undefined>} run @param {string} lines */
 async function answersOf(url, run, lines) {
   Object.assign(process.env, { ETALON_URL: url, ETALON_GENESIS: 'genesis.json' })
@@ -124,14 +151,7 @@ async function answersOf(url, run, lines) {
     format: 'der',
   })
   writeFileSync('meters.csv', `instrument,public-key\nmeter-18,${other.toString('base64')}\n`)
-  const answers = []
-  for (const line of lines.split('\n').filter(Boolean)) {
-    const args = line
-      .replace(':', '')
-      .replace(/as:(\w+)/, '--key $1/admin.key.json')
-      .split(' ')
-    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args)))
-  }
+  const answers = await commandAnswers(run, lines)
   answers.push(...shapeFacts('receipt file', parse(readFileSync('receipt.json', 'utf8'))))
   for (const route of [...ROUTES, 'nothing']) {
     answers.push(...shapeFacts(`GET /v1/${route}`, parse(await (await fetch(`${url}/v1/${route}`)).text())))
@@ -168,8 +188,14 @@ export async function observe(load, main) {
     node = await createNode(readConfig('nmi/config.json'), { logger: createLogger('error') })
     const answers = await answersOf(node.url, run, COMMANDS + (main === undefined ? '' : LATER_COMMANDS))
     const metrics = await (await fetch(`${node.url}/metrics`)).text()
-    const sign = 'meter sign meter-17 44 --format etalon-1 --counter 7 --instrument-key meter.pem'.split(' ')
-    const gateway = main && (await observeGateway(main, JSON.stringify(await answerOf(run, sign))))
+    const signed = async (counter) => {
+      const sign = `meter sign meter-17 44 --format etalon-1 --counter ${counter} --instrument-key meter.pem`
+      return JSON.stringify(await answerOf(run, sign.split(' ')))
+    }
+    const withArchive =
+      (await load('gateway/archive/keeper.js')) &&
+      (async (url) => void answers.push(...(await commandAnswers(run, archiveCommands(url)))))
+    const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
     await node?.stop()
