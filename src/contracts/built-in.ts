@@ -8,6 +8,7 @@ import { declarationHash } from './engine/registry.js'
 import { createEngine } from './engine/runtime.js'
 import type { SystemContracts } from './engine/system-contracts.js'
 import { fuel } from './fuel/contract.js'
+import { fuel11 } from './fuel/v1-1/contract.js'
 import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
 import { governance23 } from './governance/v2-3/contract.js'
@@ -35,6 +36,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   pki21,
   pki22,
   governance23,
+  fuel11,
 ]
 
 const SYSTEM: SystemContracts = {

@@ -109,6 +109,22 @@ export type {
   SuspicionBasis,
   VehicleRecord,
 } from './fuel/records.js'
+export { type Judged, judgeStation } from './fuel/v1-1/judge.js'
+export type { JudgedStation } from './fuel/v1-1/queries.js'
+export type {
+  EarlierFinding,
+  FuelProduct,
+  ReportedResult,
+  StationEvidence,
+  StationFinding,
+  StationInspection,
+  StationListing,
+  StationRegister,
+  StationVerdict,
+  SurveyMethod,
+  SurveyRecord,
+  SurveyResult,
+} from './fuel/v1-1/records.js'
 export type {
   BuiltInCalls,
   FuelMethods,

@@ -2,6 +2,7 @@ import { expectTypeOf, it } from 'vitest'
 import { type Contract, defineMethod, type Json, type Method, type Query } from '../../src/contracts/engine/contract.js'
 import { object } from '../../src/contracts/engine/type.js'
 import type { fuel } from '../../src/contracts/fuel/contract.js'
+import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.js'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.js'
 import type { governance } from '../../src/contracts/governance/contract.js'
 import type { identity } from '../../src/contracts/identity/contract.js'
@@ -18,7 +19,7 @@ type Calls = Record<'methods' | 'queries', object>
 type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K], keyof N[K]> & N[K] }
 
 interface Contracts {
-  readonly fuel: typeof fuel
+  readonly fuel: Changed<typeof fuel, typeof fuel11>
   readonly governance: typeof governance
   readonly identity: typeof identity
   readonly logbook: typeof logbook

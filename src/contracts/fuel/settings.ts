@@ -15,7 +15,7 @@ export const Country = Type.String({ minLength: 2, maxLength: 16, pattern: '^[a-
 const ppm = (maximum: number, minimum = 0) => Type.Integer({ minimum, maximum })
 const duration = (maximum: number) => Type.Integer({ minimum: 1_000, maximum })
 
-const schema = object({
+export const settingProperties = {
   /** Maximum permissible errors: delivered volume above (`over`) or below (`short`) the declared one. */
   countries: Type.Array(object({ country: Country, overMpePpm: ppm(100_000, 100), shortMpePpm: ppm(10_000, 100) }), {
     minItems: 1,
@@ -70,7 +70,9 @@ const schema = object({
   soundMilli: Type.Integer({ minimum: 500, maximum: 100_000 }),
   /** Shortage that the verdict `conforming` excludes. */
   soundShortagePpm: ppm(100_000, 1_000),
-})
+}
+
+const schema = object(settingProperties)
 
 export type Settings = Static<typeof schema>
 

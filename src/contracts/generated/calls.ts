@@ -17,6 +17,17 @@ import type {
   SuspicionBasis,
   VehicleRecord,
 } from '../fuel/records.js'
+import type { JudgedStation } from '../fuel/v1-1/queries.js'
+import type {
+  EarlierFinding,
+  StationFinding,
+  StationInspection,
+  StationListing,
+  StationRegister,
+  StationVerdict,
+  SurveyRecord,
+  SurveyResult,
+} from '../fuel/v1-1/records.js'
 import type {
   CandidatesRecord,
   ParametersRecord,
@@ -150,6 +161,62 @@ export interface FuelMethods {
 
   /** Judges all dispensers of a region by their readings: estimates, evidence, and verdicts. */
   analyse(args: { readonly region: string }): AnalysisRecord
+
+  /** Lists stations of an official register, or updates them. Their owners take no part, and evidence stays. */
+  listStations(args: {
+    readonly region: string
+    readonly stations: readonly {
+      readonly id: string
+      readonly name: string
+      readonly address?: string
+      readonly city?: string
+      readonly area?: string
+      readonly taxId?: string
+      readonly closed?: boolean
+    }[]
+  }): {
+    readonly region: string
+    readonly added: number
+    readonly updated: number
+  }
+
+  /** Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product. */
+  reportSurvey(args: {
+    readonly survey: string
+    readonly region: string
+    readonly from: string
+    readonly to: string
+    readonly calculation: number
+    /** Number of results in the whole report. */
+    readonly total: number
+    /** Number of results that earlier calls have reported. */
+    readonly offset: number
+    readonly results: readonly {
+      readonly station: string
+      readonly product: 'diesel' | 'ethanol' | 'gasoline'
+      readonly method: 'counter' | 'level' | 'odometer'
+      readonly deviationPpm: number
+      readonly uncertaintyPpm: number
+      readonly refuels: number
+      readonly vehicles: number
+    }[]
+  }): {
+    readonly survey: string
+    readonly received: number
+    readonly total: number
+    readonly counted: number
+  }
+
+  /** Withdraws the results of the caller's organization at some stations, for example after a wrong match. */
+  withdrawResults(args: { readonly stations: readonly string[] }): {
+    readonly stations: number
+  }
+
+  /** Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible. */
+  inspectStation(args: { readonly station: string; readonly passed: boolean; readonly note?: string }): {
+    readonly station: string
+    readonly earlierVerdict: 'inconclusive' | 'lead' | 'suspect' | null
+  }
 }
 
 /** Queries of the contract `fuel`. */
@@ -296,6 +363,38 @@ export interface FuelQueries {
     /** Shortage that the verdict `conforming` excludes. */
     readonly soundShortagePpm: number
   }
+
+  /** Listed stations of a region in the order in which to inspect them, optionally those of one city or area. */
+  stationRanking(args: {
+    readonly region: string
+    readonly timeMs: number
+    readonly limit?: number
+    readonly place?: string
+  }): {
+    readonly register: StationRegister
+    readonly stations: readonly JudgedStation[]
+    readonly complete: boolean
+  }
+
+  /** The verdict on a listed station, with the result of each organization and the last inspection. */
+  stationVerdict(args: { readonly station: string; readonly timeMs: number }): StationListing & {
+    readonly stationVerdict: StationVerdict
+    /** `null` if no result counts. */
+    readonly finding: StationFinding | null
+    readonly inspection: StationInspection | null
+    readonly earlier: EarlierFinding | null
+  } & {
+    readonly results: readonly SurveyResult[]
+  }
+
+  /** The next page of the stations that an authority has listed in a region. An empty page ends the list. */
+  listedStations(args: { readonly region: string; readonly after?: string }): {
+    readonly register: StationRegister
+    readonly stations: readonly StationListing[]
+  }
+
+  /** A report of a fleet: its period, how much of it has arrived, and the hash of its results. */
+  survey(args: { readonly organization: string; readonly survey: string }): SurveyRecord
 }
 
 /** Methods of the contract `governance`. */

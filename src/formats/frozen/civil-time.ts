@@ -17,7 +17,7 @@ function daysBeforeYear(year: number): number {
 }
 
 /** Days since 1970-01-01, negative before. Returns `undefined` for dates that do not exist. */
-function daysOf(year: number, month: number, day: number): number | undefined {
+export function daysOf(year: number, month: number, day: number): number | undefined {
   const length = (MONTH_DAYS[month - 1] ?? 0) + (month === 2 && isLeap(year) ? 1 : 0)
   if (year < 1 || day < 1 || day > length) return undefined
   const before = MONTH_DAYS.slice(0, month - 1).reduce((sum, days) => sum + days, 0)

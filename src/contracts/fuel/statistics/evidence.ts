@@ -26,7 +26,10 @@ const INFORMATION_ONE = 1_000_000_000_000_000
 /** Smallest accepted variance, ppm^2: 100 ppm squared. */
 const VARIANCE_PPM2_MIN = 10_000
 
-export function scoreOf({ errorPpm, deviationPpm }: Estimate, shortMpePpm: number): Score {
+export function scoreOf(
+  { errorPpm, deviationPpm }: Pick<Estimate, 'errorPpm' | 'deviationPpm'>,
+  shortMpePpm: number,
+): Score {
   const variance = Math.max(VARIANCE_PPM2_MIN, deviationPpm * deviationPpm)
   return {
     score: mulDiv(-errorPpm - shortMpePpm, SCORE_ONE, variance),

@@ -8,6 +8,10 @@ from typing import Any, Generic, Literal, TypedDict, TypeVar
 Submitted = TypeVar("Submitted")
 Answered = TypeVar("Answered")
 
+_FuelListStationsStationsRequired = TypedDict("_FuelListStationsStationsRequired", {"id": str, "name": str})
+_FuelListStationsStationsOptional = TypedDict("_FuelListStationsStationsOptional", {"address": str, "city": str, "area": str, "taxId": str, "closed": bool}, total=False)
+class FuelListStationsStations(_FuelListStationsStationsRequired, _FuelListStationsStationsOptional): ...
+FuelReportSurveyResults = TypedDict("FuelReportSurveyResults", {"station": str, "product": Literal["diesel", "gasoline", "ethanol"], "method": Literal["level", "counter", "odometer"], "deviationPpm": int, "uncertaintyPpm": int, "refuels": int, "vehicles": int})
 GovernanceProposeChangesAdd = TypedDict("GovernanceProposeChangesAdd", {"kind": Literal["add"], "organization": str, "consensusKey": str, "peerId": str, "addresses": Sequence[str]})
 GovernanceProposeChangesRemove = TypedDict("GovernanceProposeChangesRemove", {"kind": Literal["remove"], "replica": int})
 GovernanceProposeChangesRotate = TypedDict("GovernanceProposeChangesRotate", {"kind": Literal["rotate"], "replica": int, "consensusKey": str})
@@ -82,7 +86,7 @@ class _Calls(Generic[Submitted, Answered]):
 
 
 class Fuel(_Calls[Submitted, Answered]):
-    """Field surveillance of fuel dispensers by the vehicles that refuel at them."""
+    """Surveillance of fuel stations by fleets' statements, and of dispensers by the vehicles that refuel at them."""
 
     def open_region(self, *, region: str, country: str) -> Submitted:
         """Opens a region. Its dispensers are analysed together, with the limits of one country."""
@@ -128,6 +132,22 @@ class Fuel(_Calls[Submitted, Answered]):
         """Judges all dispensers of a region by their readings: estimates, evidence, and verdicts."""
         return self._submit("fuel", "analyse", _given({"region": region}))
 
+    def list_stations(self, *, region: str, stations: Sequence[FuelListStationsStations]) -> Submitted:
+        """Lists stations of an official register, or updates them. Their owners take no part, and evidence stays."""
+        return self._submit("fuel", "listStations", _given({"region": region, "stations": stations}))
+
+    def report_survey(self, *, survey: str, region: str, from_: str, to: str, calculation: int, total: int, offset: int, results: Sequence[FuelReportSurveyResults]) -> Submitted:
+        """Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product."""
+        return self._submit("fuel", "reportSurvey", _given({"survey": survey, "region": region, "from": from_, "to": to, "calculation": calculation, "total": total, "offset": offset, "results": results}))
+
+    def withdraw_results(self, *, stations: Sequence[str]) -> Submitted:
+        """Withdraws the results of the caller's organization at some stations, for example after a wrong match."""
+        return self._submit("fuel", "withdrawResults", _given({"stations": stations}))
+
+    def inspect_station(self, *, station: str, passed: bool, note: str | None = None) -> Submitted:
+        """Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible."""
+        return self._submit("fuel", "inspectStation", _given({"station": station, "passed": passed, "note": note}))
+
     def verdict(self, *, dispenser: str, confirmed: bool = False) -> Answered:
         """The verdict on a dispenser with its evidence, its last inspection, and the analysis."""
         return self._query("fuel", "verdict", _given({"dispenser": dispenser}), confirmed)
@@ -159,6 +179,22 @@ class Fuel(_Calls[Submitted, Answered]):
     def parameters(self, *, confirmed: bool = False) -> Answered:
         """The current settings, including the limits of each country."""
         return self._query("fuel", "parameters", _given({}), confirmed)
+
+    def station_ranking(self, *, region: str, time_ms: int, limit: int | None = None, place: str | None = None, confirmed: bool = False) -> Answered:
+        """Listed stations of a region in the order in which to inspect them, optionally those of one city or area."""
+        return self._query("fuel", "stationRanking", _given({"region": region, "timeMs": time_ms, "limit": limit, "place": place}), confirmed)
+
+    def station_verdict(self, *, station: str, time_ms: int, confirmed: bool = False) -> Answered:
+        """The verdict on a listed station, with the result of each organization and the last inspection."""
+        return self._query("fuel", "stationVerdict", _given({"station": station, "timeMs": time_ms}), confirmed)
+
+    def listed_stations(self, *, region: str, after: str | None = None, confirmed: bool = False) -> Answered:
+        """The next page of the stations that an authority has listed in a region. An empty page ends the list."""
+        return self._query("fuel", "listedStations", _given({"region": region, "after": after}), confirmed)
+
+    def survey(self, *, organization: str, survey: str, confirmed: bool = False) -> Answered:
+        """A report of a fleet: its period, how much of it has arrived, and the hash of its results."""
+        return self._query("fuel", "survey", _given({"organization": organization, "survey": survey}), confirmed)
 
 
 class Governance(_Calls[Submitted, Answered]):

@@ -1,0 +1,61 @@
+import type { Refusals } from '../../engine/contract.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
+import { IDENTITY } from '../../identity/records.js'
+import { fuel } from '../contract.js'
+import { inspectStation, listStations } from './list.js'
+import { listedStations, stationRanking, stationVerdict, survey } from './queries.js'
+import { reportSurvey, withdrawResults } from './report.js'
+import { settings } from './settings.js'
+
+const refusals = {
+  'fuel/unknown-register': {
+    title: 'No authority has listed stations in this region',
+    remedy: 'Check the region with `etalon fuel ranking`, or have an authority run `etalon fuel import`.',
+  },
+  'fuel/foreign-register': {
+    title: 'Another authority keeps the list of this region',
+    remedy: 'Have the authority that the detail names update it, or choose another region.',
+  },
+  'fuel/unlisted-station': {
+    title: 'No authority has listed a station with this id',
+    remedy: 'Write the id as REGION/ID, or have the authority list the station.',
+  },
+  'fuel/bad-period': {
+    title: 'A report covers 3 to 12 whole months that have ended, and is not older than `lifeMonths` of the settings',
+    remedy: 'Choose another period, or use a newer statement.',
+  },
+  'fuel/survey-mismatch': {
+    title: 'The results do not continue the report with this id',
+    remedy: 'Read the report with `etalon query fuel survey`, and continue after the results that it has received.',
+  },
+  'fuel/unknown-survey': {
+    title: 'The organization has no report with this id',
+    remedy: 'Check the organization and the id. The report may never have been submitted.',
+  },
+  'fuel/no-result': {
+    title: 'The organization has no current result at the station',
+    remedy: 'Check the id with `etalon fuel verdict`. The result may have expired.',
+  },
+} as const satisfies Refusals
+
+/** @internal The types of calls are generated from this export. */
+export const changes = {
+  version: '1.1.0',
+  summary:
+    "Surveillance of fuel stations by fleets' statements, and of dispensers by the vehicles that refuel at them.",
+  reads: [...fuel.reads, IDENTITY],
+  methods: { listStations, reportSurvey, withdrawResults, inspectStation },
+  queries: { stationRanking, stationVerdict, listedStations, survey },
+  events: {
+    'fuel/station-listed': 'An authority listed a station, or updated it.',
+    'fuel/surveyed': 'A fleet reported its result for a station and product.',
+    'fuel/results-withdrawn': 'A fleet withdrew its results at a station.',
+    'fuel/station-inspected': 'An authority inspected a listed station on site.',
+    'fuel/station-judged': 'The verdict on a listed station after its evidence changed.',
+  },
+  refusals,
+  settings,
+} satisfies ContractChanges<keyof typeof refusals>
+
+/** Adds surveys: authorities list stations, and fleets report on them without the help of their owners. */
+export const fuel11 = nextVersion(fuel, changes)

@@ -1,0 +1,79 @@
+import { defineMethod } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Id } from '../arguments.js'
+import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
+import { EvidenceWriter, isExpelled } from './evidence.js'
+import { listings, registers, type StationInspection, type StationListing, stationEvidence } from './records.js'
+
+/** What an authority does: it lists stations, and inspects them. */
+
+/**
+ * Stations in one call of `listStations`.
+ * @limit stations: `runtime/invalid-arguments`
+ */
+export const LISTED_STATIONS_MAX = 24
+
+const text = (field: keyof typeof LISTING_LENGTHS_MAX) => Type.Optional(Line(LISTING_LENGTHS_MAX[field]))
+
+export const listStations = defineMethod({
+  summary: 'Lists stations of an official register, or updates them. Their owners take no part, and evidence stays.',
+  args: object({
+    region: Id,
+    stations: Type.Array(
+      object({
+        id: Id,
+        name: Line(LISTING_LENGTHS_MAX.name),
+        address: text('address'),
+        city: text('city'),
+        area: text('area'),
+        taxId: text('taxId'),
+        closed: Type.Optional(Type.Boolean()),
+      }),
+      { minItems: 1, maxItems: LISTED_STATIONS_MAX },
+    ),
+  }),
+  roles: ['nmi', 'surveillance'],
+  cost: 128,
+  events: ['fuel/station-listed', 'fuel/station-judged'],
+  refusals: ['fuel/foreign-register'],
+  handler(ctx, { region, stations }) {
+    const { organization } = ctx.caller
+    const register = registers.get(ctx.state, region) ?? { region, organization, stations: 0, surveyed: 0 }
+    if (register.organization !== organization && !isExpelled(ctx, register.organization)) {
+      return ctx.refuse('fuel/foreign-register', `${register.organization} keeps the list of ${region}`)
+    }
+    const writer = new EvidenceWriter(ctx)
+    let added = 0
+    for (const { id, name, address = '', city = '', area = '', taxId = '', closed = false } of stations) {
+      const station = `${region}/${id}`
+      const listing: StationListing = { station, name, address, city, area, taxId, closed }
+      if (!listings.has(ctx.state, station)) added += 1
+      listings.set(ctx.state, station, listing)
+      ctx.emit('fuel/station-listed', { ...listing, region, organization })
+      if (stationEvidence.has(ctx.state, station)) writer.save(writer.open(listing), {})
+    }
+    registers.set(ctx.state, region, { ...register, organization, stations: register.stations + added })
+    return { region, added, updated: stations.length - added }
+  },
+})
+
+export const inspectStation = defineMethod({
+  summary:
+    'Records an inspection of a listed station. Only periods that begin later count, and an earlier accusation stays visible.',
+  args: object({ station: ListedStation, passed: Type.Boolean(), note: Type.Optional(Line(200)) }),
+  roles: ['nmi', 'surveillance'],
+  signed: true,
+  cost: 8,
+  events: ['fuel/station-inspected', 'fuel/station-judged'],
+  refusals: ['fuel/unlisted-station'],
+  handler(ctx, { station, passed, note = '' }) {
+    const { organization, member: inspector } = ctx.caller
+    const listing = listings.need(ctx, station, 'fuel/unlisted-station')
+    const at = { height: ctx.height, timeMs: ctx.timeMs }
+    const inspection: StationInspection = { organization, inspector, at, passed, note }
+    ctx.emit('fuel/station-inspected', { station, organization, inspector, passed, note })
+    const writer = new EvidenceWriter(ctx)
+    const { earlier } = writer.save(writer.open(listing), { inspection })
+    return { station, earlierVerdict: earlier?.finding.stationVerdict ?? null }
+  },
+})

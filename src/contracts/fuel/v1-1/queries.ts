@@ -1,0 +1,146 @@
+import type { TimeMs } from '../../../types/index.js'
+import { Hash, Limit, Name, PAGE_MAX, Time } from '../../engine/argument-types.js'
+import { OUTPUT_LENGTH_MAX } from '../../engine/call.js'
+import { encodeCanonical } from '../../engine/canonical.js'
+import { defineQuery, type Json, type QueryContext } from '../../engine/contract.js'
+import { object, Type } from '../../engine/type.js'
+import { Id } from '../arguments.js'
+import { LISTING_LENGTHS_MAX, Line, ListedStation } from './arguments.js'
+import { judgeStation, rankAt } from './judge.js'
+import {
+  type EarlierFinding,
+  listings,
+  registers,
+  type StationEvidence,
+  type StationFinding,
+  type StationInspection,
+  type StationListing,
+  type StationRegister,
+  type StationVerdict,
+  type SurveyRecord,
+  type SurveyResult,
+  stationEvidence,
+  stationRanks,
+  surveys,
+} from './records.js'
+
+/** A query has no clock, so the caller says at which time to judge. */
+
+/** A station with its verdict. */
+export type JudgedStation = StationListing & {
+  readonly stationVerdict: StationVerdict
+  /** `null` if no result counts. */
+  readonly finding: StationFinding | null
+  readonly inspection: StationInspection | null
+  readonly earlier: EarlierFinding | null
+}
+
+/**
+ * Stations that one ranking judges.
+ * @limit stations: The ranking has `complete: false`.
+ */
+const JUDGED_STATIONS_MAX = 1_000
+/**
+ * Surveyed stations among which one ranking looks for those of a place.
+ * @limit stations: The ranking has `complete: false`.
+ */
+const SEARCHED_STATIONS_MAX = 50_000
+/** Stations on one page of a register, unless their texts fill the answer earlier. */
+const REGISTER_PAGE_MAX = 400
+
+function judged(evidence: StationEvidence, timeMs: TimeMs): JudgedStation {
+  const { listing, inspection, earlier } = evidence
+  const finding = judgeStation(evidence, timeMs)
+  return { ...listing, stationVerdict: finding?.stationVerdict ?? 'inconclusive', finding, inspection, earlier }
+}
+
+/** Returns the first rows that fit into an answer. */
+function fitting<Row extends Json>(rows: readonly Row[]): readonly Row[] {
+  let room = OUTPUT_LENGTH_MAX - 1_024
+  for (const [i, row] of rows.entries()) {
+    room -= encodeCanonical(row).length + 1
+    if (room < 0) return rows.slice(0, i)
+  }
+  return rows
+}
+
+interface Search {
+  readonly region: string
+  readonly timeMs: TimeMs
+  readonly limit: number
+  readonly place: string | undefined
+}
+
+/** Only A to Z are folded, because the case of other letters depends on the version of Unicode. */
+const folded = (text: string): string => text.replaceAll(/[A-Z]/g, (letter) => letter.toLowerCase())
+
+/** Reads stations in the order of their best ranks, until no further one can be among the first. */
+async function mostUrgent(ctx: QueryContext, { region, timeMs, limit, place }: Search) {
+  const found = new Map<string, { readonly key: string; readonly evidence: StationEvidence }>()
+  const first = () => [...found.values()].sort((a, b) => (a.key < b.key ? -1 : 1)).slice(0, limit)
+  let after: string | undefined
+  let read = 0
+  for (let searched = 0; searched < SEARCHED_STATIONS_MAX && read < JUDGED_STATIONS_MAX; searched += PAGE_MAX) {
+    const page = await stationRanks.list(ctx, { within: region, after })
+    const last = first()[limit - 1]?.key
+    for (const { station, rank, city, area } of page) {
+      after = `${rank}/${station}`
+      if (last !== undefined && after > last) return { first: first(), complete: true }
+      if (place !== undefined && ![city, area].map(folded).includes(folded(place))) continue
+      read += 1
+      const evidence = stationEvidence.expect(ctx.state, station)
+      const current = rankAt(evidence, timeMs)
+      if (current !== null) found.set(station, { key: `${current}/${station}`, evidence })
+    }
+    if (page.length < PAGE_MAX) return { first: first(), complete: true }
+  }
+  return { first: first(), complete: false }
+}
+
+export const stationRanking = defineQuery({
+  summary: 'Listed stations of a region in the order in which to inspect them, optionally those of one city or area.',
+  args: object({
+    region: Id,
+    timeMs: Time,
+    limit: Type.Optional(Limit),
+    place: Type.Optional(Line(LISTING_LENGTHS_MAX.city)),
+  }),
+  refusals: ['fuel/unknown-register'],
+  async handler(ctx, { region, timeMs, limit = 20, place }) {
+    const register: StationRegister = registers.need(ctx, region, 'fuel/unknown-register')
+    const { first, complete } = await mostUrgent(ctx, { region, timeMs, limit, place })
+    const stations = fitting(first.map(({ evidence }) => judged(evidence, timeMs)))
+    return { register, stations, complete: complete && stations.length === first.length }
+  },
+})
+
+export const stationVerdict = defineQuery({
+  summary: 'The verdict on a listed station, with the result of each organization and the last inspection.',
+  args: object({ station: ListedStation, timeMs: Time }),
+  refusals: ['fuel/unlisted-station'],
+  handler(ctx, { station, timeMs }): JudgedStation & { readonly results: readonly SurveyResult[] } {
+    const listing = listings.need(ctx, station, 'fuel/unlisted-station')
+    const evidence = stationEvidence.get(ctx.state, station)
+    if (evidence !== undefined) return { ...judged(evidence, timeMs), results: evidence.results }
+    return { ...listing, stationVerdict: 'inconclusive', finding: null, inspection: null, earlier: null, results: [] }
+  },
+})
+
+export const listedStations = defineQuery({
+  summary: 'The next page of the stations that an authority has listed in a region. An empty page ends the list.',
+  args: object({ region: Id, after: Type.Optional(ListedStation) }),
+  refusals: ['fuel/unknown-register'],
+  async handler(ctx, { region, after }) {
+    const register: StationRegister = registers.need(ctx, region, 'fuel/unknown-register')
+    const last = after === undefined ? undefined : listings.key(after)
+    const entries = await ctx.list<StationListing>(listings.key(`${region}/`), REGISTER_PAGE_MAX, last)
+    return { register, stations: fitting(entries.map(({ value }) => value)) }
+  },
+})
+
+export const survey = defineQuery({
+  summary: 'A report of a fleet: its period, how much of it has arrived, and the hash of its results.',
+  args: object({ organization: Name, survey: Hash }),
+  refusals: ['fuel/unknown-survey'],
+  handler: (ctx, args): SurveyRecord => surveys.need(ctx, [args.organization, args.survey], 'fuel/unknown-survey'),
+})

@@ -1,0 +1,135 @@
+import type { CryptoSuite } from '../../../crypto/suite.js'
+import type { Digest } from '../../../types/index.js'
+import { Hash } from '../../engine/argument-types.js'
+import { encodeCanonical } from '../../engine/canonical.js'
+import { defineMethod } from '../../engine/contract.js'
+import { hashText } from '../../engine/text.js'
+import { object, Type } from '../../engine/type.js'
+import { Id } from '../arguments.js'
+import { ListedStation, Month } from './arguments.js'
+import { EvidenceWriter } from './evidence.js'
+import { evidenceOf, standingOf } from './judge.js'
+import { monthNumber, monthStartMs, periodProblem } from './months.js'
+import { listings, type ReportedResult, regionOf, type SurveyRecord, type SurveyResult, surveys } from './records.js'
+import type { SurveySettings } from './settings.js'
+
+/** What a fleet does: it reports a survey, and withdraws a result that it matched to the wrong station. */
+
+/**
+ * Results in one call of `reportSurvey`, or stations in one of `withdrawResults`.
+ * @limit results: `runtime/invalid-arguments`
+ */
+export const REPORTED_RESULTS_MAX = 16
+/**
+ * Current results at one station. Each organization has at most one for each product.
+ * @limit results: The result does not count (`station-full`).
+ */
+export const STATION_RESULTS_MAX = 144
+/**
+ * Fewest vehicles behind a result. A result of fewer would show where one driver refuels.
+ * @limit vehicles: The result is not published.
+ */
+export const RESULT_VEHICLES_MIN = 3
+/** Largest deviation and uncertainty of a result. */
+export const RESULT_PPM_MAX = 1_000_000
+
+const COUNT_MAX = 100_000_000
+const COST = 128
+
+const Result = object({
+  station: ListedStation,
+  product: Type.Union([Type.Literal('diesel'), Type.Literal('gasoline'), Type.Literal('ethanol')]),
+  method: Type.Union([Type.Literal('level'), Type.Literal('counter'), Type.Literal('odometer')]),
+  deviationPpm: Type.Integer({ minimum: -RESULT_PPM_MAX, maximum: RESULT_PPM_MAX }),
+  uncertaintyPpm: Type.Integer({ minimum: 1, maximum: RESULT_PPM_MAX }),
+  refuels: Type.Integer({ minimum: RESULT_VEHICLES_MIN, maximum: COUNT_MAX }),
+  vehicles: Type.Integer({ minimum: RESULT_VEHICLES_MIN, maximum: COUNT_MAX }),
+})
+
+/** Continues the hash chain of a report, which begins with its id. How the results are divided into calls does not matter. */
+export const digestAfter = (crypto: CryptoSuite, digest: Digest, results: readonly ReportedResult[]): Digest =>
+  results.reduce(
+    (last, result) => hashText(crypto, `etalon fuel survey 1\n${last}\n${encodeCanonical(result)}`),
+    digest,
+  )
+
+export const reportSurvey = defineMethod({
+  summary:
+    "Reports the next results of a fleet's survey. Each replaces the organization's result for that station and product.",
+  args: object({
+    survey: Hash,
+    region: Id,
+    from: Month,
+    to: Month,
+    calculation: Type.Integer({ minimum: 1, maximum: 1_000_000 }),
+    /** Number of results in the whole report. */
+    total: Type.Integer({ minimum: 1, maximum: COUNT_MAX }),
+    /** Number of results that earlier calls have reported. */
+    offset: Type.Integer({ minimum: 0, maximum: COUNT_MAX }),
+    results: Type.Array(Result, { minItems: 1, maxItems: REPORTED_RESULTS_MAX }),
+  }),
+  roles: ['enroller'],
+  signed: true,
+  cost: COST,
+  events: ['fuel/surveyed', 'fuel/station-judged'],
+  refusals: ['fuel/bad-period', 'fuel/survey-mismatch', 'fuel/unlisted-station'],
+  handler(ctx, { offset, results, ...head }) {
+    const { organization } = ctx.caller
+    const { survey, region, from, to, total } = head
+    const { marginsPpm, lifeMonths } = ctx.settings<SurveySettings>().surveys
+    const problem = periodProblem(from, to, lifeMonths, ctx.timeMs)
+    if (problem !== undefined) return ctx.refuse('fuel/bad-period', problem)
+    const begun = { height: ctx.height, timeMs: ctx.timeMs }
+    const empty: SurveyRecord = { ...head, organization, received: 0, digest: survey, begun }
+    const record = surveys.get(ctx.state, [organization, survey]) ?? empty
+    if (encodeCanonical({ ...record, ...head }) !== encodeCanonical(record)) {
+      return ctx.refuse('fuel/survey-mismatch', 'the report began with another region, period, calculation or total')
+    }
+    const received = offset + results.length
+    if (offset !== record.received || received > total) {
+      return ctx.refuse('fuel/survey-mismatch', `the ledger has ${record.received} of its ${total} results`)
+    }
+    const untilMs = monthStartMs(monthNumber(to) + 1 + lifeMonths)
+    const writer = new EvidenceWriter(ctx)
+    let counted = 0
+    for (const { station, ...reported } of results) {
+      if (regionOf(station) !== region) return ctx.refuse('fuel/unlisted-station', `${station} is not in ${region}`)
+      const evidence = writer.open(listings.need(ctx, station, 'fuel/unlisted-station'))
+      const evidenceMilli = evidenceOf(reported, marginsPpm[reported.method])
+      const result: SurveyResult = { ...reported, organization, survey, from, to, evidenceMilli, untilMs }
+      const others = evidence.results.filter((it) => it.organization !== organization || it.product !== result.product)
+      const isFull = others.length >= STATION_RESULTS_MAX
+      const standing = isFull ? 'station-full' : standingOf(result, evidence, ctx.timeMs)
+      if (standing === 'counts') counted += 1
+      ctx.emit('fuel/surveyed', { station, ...result, standing })
+      if (!isFull) writer.save(evidence, { results: [...others, result] })
+    }
+    const digest = digestAfter(ctx.crypto, record.digest, results)
+    surveys.set(ctx.state, [organization, survey], { ...record, received, digest })
+    return { survey, received, total, counted }
+  },
+})
+
+export const withdrawResults = defineMethod({
+  summary: "Withdraws the results of the caller's organization at some stations, for example after a wrong match.",
+  args: object({ stations: Type.Array(ListedStation, { minItems: 1, maxItems: REPORTED_RESULTS_MAX }) }),
+  roles: 'any',
+  signed: true,
+  cost: COST,
+  events: ['fuel/results-withdrawn', 'fuel/station-judged'],
+  refusals: ['fuel/unlisted-station', 'fuel/no-result'],
+  handler(ctx, { stations }) {
+    const { organization } = ctx.caller
+    const writer = new EvidenceWriter(ctx)
+    for (const station of stations) {
+      const evidence = writer.open(listings.need(ctx, station, 'fuel/unlisted-station'))
+      const results = evidence.results.filter((it) => it.organization !== organization)
+      if (results.length === evidence.results.length) {
+        return ctx.refuse('fuel/no-result', `${organization} has no result at ${station}`)
+      }
+      ctx.emit('fuel/results-withdrawn', { station, organization })
+      writer.save(evidence, { results })
+    }
+    return { stations: stations.length }
+  },
+})

@@ -1,0 +1,303 @@
+import { describe, expect, it } from 'vitest'
+import { Random } from '../../../src/base/random.js'
+import { settings as released } from '../../../src/contracts/fuel/settings.js'
+import { fuel11 } from '../../../src/contracts/fuel/v1-1/contract.js'
+import { evidenceOf, rankAt } from '../../../src/contracts/fuel/v1-1/judge.js'
+import { digestAfter } from '../../../src/contracts/fuel/v1-1/report.js'
+import { SURVEY_RULES } from '../../../src/contracts/fuel/v1-1/settings.js'
+import { codeHashOf, type ReportedResult, type StationEvidence } from '../../../src/contracts/index.js'
+import { nativeSuite } from '../../../src/crypto/native.js'
+import { hashOf } from '../support.js'
+import { at, FLEETS, result, SurveyChain } from './survey-chain.js'
+
+const withRules = (changes: object) => ({
+  kind: 'parameters',
+  contract: 'fuel',
+  values: JSON.stringify({ ...released.defaults, surveys: { ...SURVEY_RULES, ...changes } }),
+})
+
+function accused(fleets: readonly string[] = ['bus', 'cab'], changes: object = {}): SurveyChain {
+  const chain = new SurveyChain()
+  for (const fleet of fleets) chain.report(fleet, [result('a', -10, changes)])
+  return chain
+}
+
+describe('the evidence of one result', () => {
+  it.each([
+    [0, 10_000, 10_000],
+    [-50_000, 10_000, 10_000],
+    [-100_000, 35_000, 30_000],
+    [-30_000, 300_000, 30_000],
+    [80_000, 5_000, 10_000],
+  ])('equals the formula for %i +/- %i ppm', (deviationPpm, uncertaintyPpm, margin) => {
+    const ratios = [2e4, 4e4, 8e4].map((it) => Math.exp((it * (-deviationPpm - margin - it / 2)) / uncertaintyPpm ** 2))
+    const expected = Math.log(0.1 + (0.9 * ratios.reduce((a, b) => a + b)) / 3)
+    expect(evidenceOf({ deviationPpm, uncertaintyPpm }, margin) / 1_000).toBeCloseTo(expected, 1.7)
+  })
+
+  it('raises an uncertainty to half the margin', () => {
+    const of = (uncertaintyPpm: number) => evidenceOf({ deviationPpm: -25_000, uncertaintyPpm }, 10_000)
+    expect(of(1)).toBe(of(5_000))
+    expect(of(6_000)).toBeLessThan(of(5_000))
+  })
+})
+
+describe('the verdict on a station', () => {
+  it('is suspect by two fleets, although the owner never registered', async () => {
+    expect(await accused().verdict('a')).toMatchObject({
+      name: 'Posto a',
+      address: 'Rua a 1',
+      stationVerdict: 'suspect',
+      finding: { product: 'diesel', deviationPpm: -100_000, organizations: 2, vehicles: 20, loneAccuser: null },
+    })
+  })
+
+  it('names an organization that accuses alone, however often it reports', async () => {
+    const chain = accused(['bus', 'bus', 'bus'], { deviationPpm: -1_000_000, uncertaintyPpm: 1 })
+    chain.report('bus', [result('a', -50, { product: 'gasoline' }), result('a', -50, { product: 'ethanol' })])
+    const { stationVerdict, finding, results } = await chain.verdict('a')
+    expect([stationVerdict, finding?.loneAccuser, results.length]).toEqual(['lead', 'bus', 3])
+  })
+
+  it('lets no organization clear a station, or bend its deviation', async () => {
+    const chain = accused()
+    chain.report('van', [result('a', 50, { uncertaintyPpm: 1, vehicles: 9_999, refuels: 99_999 })])
+    expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'suspect', finding: { deviationPpm: -100_000 } })
+  })
+
+  it('is never suspect by odometers, also with one fleet that claims levels', async () => {
+    const chain = accused(FLEETS.slice(1), { method: 'odometer', deviationPpm: -250_000 })
+    chain.report('bus', [result('a', -25)])
+    expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: null } })
+  })
+
+  it('does not combine different products', async () => {
+    const chain = accused(['bus'])
+    chain.report('cab', [result('a', -10, { product: 'ethanol' })])
+    expect((await chain.verdict('a')).stationVerdict).toBe('lead')
+  })
+
+  it('ends a year after the period', async () => {
+    const chain = accused()
+    const endMs = Date.parse('2027-07-01')
+    expect(await chain.verdict('a', endMs - 1)).toMatchObject({
+      stationVerdict: 'suspect',
+      finding: { untilMs: endMs },
+    })
+    expect(await chain.verdict('a', endMs)).toMatchObject({ stationVerdict: 'inconclusive', finding: null })
+    expect(await chain.order({ timeMs: endMs })).toEqual([])
+  })
+
+  it('loses a result that its fleet withdraws or replaces, and no other', async () => {
+    const chain = accused(['bus', 'cab', 'van'])
+    chain.must('withdrawResults', 'bus', { stations: ['sp/a'] })
+    expect((await chain.verdict('a')).finding?.organizations).toBe(2)
+    chain.report('cab', [result('a', 0)])
+    expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'lead', finding: { loneAccuser: 'van' } })
+  })
+
+  it('loses the results of an expelled organization, and follows new settings, at the next change', async () => {
+    const chain = accused(['bus', 'cab', 'van'])
+    chain.decide({ kind: 'expel', organization: 'van' })
+    chain.list(['a'])
+    expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'suspect', finding: { organizations: 2 } })
+    chain.decide(withRules({ leftOut: 2 }))
+    chain.list(['a'])
+    expect((await chain.verdict('a')).stationVerdict).toBe('lead')
+  })
+
+  it('keeps its evidence when the register renames and closes the station', async () => {
+    const chain = accused()
+    expect(chain.list(['a', 'd'], { name: 'New', closed: true }).value).toEqual({ region: 'sp', added: 1, updated: 1 })
+    const { stations, register } = await chain.ranking()
+    expect(stations).toMatchObject([{ name: 'New', closed: true, stationVerdict: 'suspect' }])
+    expect(register).toEqual({ region: 'sp', organization: 'watch', stations: 4, surveyed: 1 })
+  })
+})
+
+describe('an inspection', () => {
+  const inspect = (chain: SurveyChain) => chain.must('inspectStation', 'watch', { station: 'sp/a', passed: true })
+
+  it('keeps the earlier suspicion visible, also after a second one and after clean reports', async () => {
+    const chain = accused()
+    chain.report('bus', [result('b', -2)])
+    inspect(chain)
+    const earlier = {
+      finding: { stationVerdict: 'suspect' },
+      inspection: { organization: 'watch', inspector: 'admin' },
+    }
+    expect(await chain.verdict('a')).toMatchObject({ stationVerdict: 'inconclusive', finding: null, earlier })
+    chain.timeMs = at('2026-11-02')
+    for (const fleet of ['bus', 'cab']) chain.report(fleet, [result('a', 0)], { from: '2026-08', to: '2026-10' })
+    expect((await chain.verdict('a')).finding?.organizations).toBe(2)
+    inspect(chain)
+    expect(await chain.verdict('a')).toMatchObject({ earlier })
+    expect(await chain.order()).toEqual(['a', 'b'])
+  })
+
+  it('cannot hide an accusation by coming before the reports', async () => {
+    const chain = new SurveyChain()
+    inspect(chain)
+    chain.timeMs = at('2026-10-02')
+    for (const fleet of ['bus', 'cab']) {
+      expect(chain.report(fleet, [result('a', -10)], { from: '2026-07', to: '2026-09' }).value.counted).toBe(0)
+    }
+    const { stations } = await chain.ranking()
+    expect(stations).toMatchObject([
+      { stationVerdict: 'inconclusive', earlier: { finding: { stationVerdict: 'suspect' } } },
+    ])
+  })
+})
+
+describe('the ranking', () => {
+  it('puts what several fleets found before the leads of one', async () => {
+    const chain = new SurveyChain()
+    chain.list(['d'], { city: 'Itu', area: 'SP' })
+    for (const fleet of ['bus', 'cab', 'post']) {
+      chain.report(fleet, [result('a', 0), result('c', -6), result('d', -15, { method: 'odometer' })])
+    }
+    chain.report('van', [result('b', -90)])
+    expect(await chain.order()).toEqual(['c', 'd', 'b', 'a'])
+    expect(await chain.order({ limit: 2 })).toEqual(['c', 'd'])
+    expect(await chain.order({ place: 'santos' })).toEqual(['c', 'b', 'a'])
+    expect(await chain.order({ place: 'SP' })).toEqual(['d'])
+  })
+
+  it('equals a sort of all stations at any time, while results expire', async () => {
+    const random = new Random(5)
+    const chain = new SurveyChain()
+    const ids = Array.from({ length: 320 }, (_, i) => `s${i}`)
+    for (let first = 0; first < ids.length; first += 16) {
+      const some = ids.slice(first, first + 16)
+      chain.list(some)
+      for (const fleet of FLEETS) {
+        const results = some.map((id) => result(id, 1 - random.below(500) / 100))
+        chain.report(fleet, results, { from: '2025-10', to: `2026-0${1 + random.below(6)}` })
+      }
+    }
+    const all = ids.map((id) => {
+      const stored = chain.state.get(`fuel/station-evidence/sp/${id}`)
+      return [id, JSON.parse(new TextDecoder().decode(stored)) as StationEvidence] as const
+    })
+    const firsts = new Set<string>()
+    for (const timeMs of ['2026-08-01', '2027-02-15', '2027-04-15', '2027-06-15'].map(at)) {
+      const ranked = all
+        .filter(([, it]) => rankAt(it, timeMs) !== null)
+        .map(([id, it]) => `${rankAt(it, timeMs)}/${id}`)
+      const expected = ranked.sort().map((it) => it.split('/')[1])
+      expect(await chain.order({ timeMs, limit: 30 })).toEqual(expected.slice(0, 30))
+      firsts.add(expected.slice(0, 30).join())
+    }
+    expect(firsts.size).toBe(4)
+    expect([...chain.state.entries.keys()].filter((key) => key.startsWith('fuel/station-ranks/'))).toHaveLength(320)
+  })
+
+  it('says so if long texts leave no room for all stations, and pages through them', async () => {
+    const chain = new SurveyChain()
+    for (let first = 0; first < 160; first += 16) {
+      const ids = Array.from({ length: 16 }, (_, i) => `s${first + i}`)
+      chain.list(ids, { name: '"'.repeat(120), address: '\\'.repeat(200) })
+      const results = ids.map((id) => result(id, 0))
+      chain.report('bus', results)
+    }
+    const { stations, complete } = await chain.ranking({ limit: 100 })
+    expect([stations.length > 40, stations.length < 100, complete]).toEqual([true, true, false])
+    const listed: string[] = []
+    for (let size = -1; size < listed.length; ) {
+      size = listed.length
+      const page = await chain.read<{ stations: { station: string }[] }>('listedStations', {
+        region: 'sp',
+        ...(size === 0 ? {} : { after: listed.at(-1) }),
+      })
+      listed.push(...page.stations.map(({ station }) => station))
+    }
+    expect([listed.length, new Set(listed).size]).toEqual([163, 163])
+  })
+})
+
+describe('a report in several calls', () => {
+  it('leaves the hash of all its results, and takes no part twice or out of order', async () => {
+    const chain = new SurveyChain()
+    const survey = hashOf('statement')
+    const results = ['a', 'b', 'c'].map((id) => result(id, -1))
+    const send = (offset: number, end: number, changes: object = {}) =>
+      chain.do(
+        'reportSurvey',
+        'bus',
+        chain.reportArgs(results.slice(offset, end), { survey, total: 3, offset, ...changes }),
+      )
+    const codes = [
+      send(1, 2),
+      send(0, 2),
+      send(0, 2),
+      send(2, 3, { to: '2026-05' }),
+      send(2, 3),
+      send(2, 3, { offset: 3 }),
+    ]
+    expect(codes.map(({ code }) => code === 'fuel/survey-mismatch')).toEqual([true, false, true, true, false, true])
+    const digest = digestAfter(nativeSuite, survey, results as ReportedResult[])
+    expect(await chain.read('survey', { organization: 'bus', survey })).toMatchObject({ received: 3, total: 3, digest })
+  })
+})
+
+describe('refusals', () => {
+  const reporting =
+    (changes: object, from = 'bus') =>
+    (chain: SurveyChain) =>
+      chain.do('reportSurvey', from, chain.reportArgs([result('a', -1)], changes)).code
+  const calling = (method: string, from: string, args: object) => (chain: SurveyChain) =>
+    chain.do(method, from, args).code
+  const asking = (query: string, args: object) => (chain: SurveyChain) =>
+    chain.read(query, args).catch((error: Error) => error.message)
+  const list = { region: 'sp', stations: [{ id: 'a', name: 'x', closed: true }] }
+
+  it.each([
+    ['fuel/bad-period', reporting({ from: '2026-05' })],
+    ['fuel/bad-period', reporting({ from: '2025-06' })],
+    ['fuel/bad-period', reporting({ to: '2026-07' })],
+    ['fuel/bad-period', reporting({ from: '2025-01', to: '2025-06' })],
+    ['fuel/unlisted-station', reporting({ results: [result('x', 0)] })],
+    ['fuel/unlisted-station', reporting({ region: 'rj' })],
+    ['runtime/invalid-arguments', reporting({ results: [result('a', 0, { vehicles: 2 })] })],
+    ['identity/not-authorized', reporting({}, 'oil')],
+    ['identity/not-authorized', calling('listStations', 'oil', list)],
+    ['fuel/foreign-register', calling('listStations', 'inmetro', list)],
+    ['runtime/invalid-arguments', calling('listStations', 'watch', { ...list, stations: [{ id: 'a', name: 'a\nb' }] })],
+    ['identity/not-authorized', calling('inspectStation', 'body', { station: 'sp/a', passed: true })],
+    ['fuel/unlisted-station', calling('inspectStation', 'watch', { station: 'sp/x', passed: true })],
+    ['fuel/unlisted-station', calling('withdrawResults', 'bus', { stations: ['sp/x'] })],
+    ['fuel/no-result', calling('withdrawResults', 'oil', { stations: ['sp/a'] })],
+    ['fuel/unknown-register', asking('stationRanking', { region: 'rj', timeMs: 0 })],
+    ['fuel/unknown-register', asking('listedStations', { region: 'rj' })],
+    ['fuel/unlisted-station', asking('stationVerdict', { station: 'sp/x', timeMs: 0 })],
+    ['fuel/unknown-survey', asking('survey', { organization: 'bus', survey: hashOf('') })],
+  ])('%s, case %#', async (code, produce) => {
+    const chain = accused()
+    expect(await produce(chain)).toBe(code)
+    expect(chain.faults).toEqual([])
+  })
+
+  it('lets another authority take over the list of an expelled one', () => {
+    const chain = new SurveyChain()
+    chain.decide({ kind: 'expel', organization: 'watch' })
+    expect(chain.do('listStations', 'inmetro', list).code).toBe('')
+  })
+})
+
+describe('the switch from 1.0.0', () => {
+  it('keeps voted settings and stations, and still takes settings without those of surveys', async () => {
+    const chain = new SurveyChain('1.0.0')
+    const values = (samplesMin: number) => JSON.stringify({ ...released.defaults, samplesMin })
+    chain.decide({ kind: 'parameters', contract: 'fuel', values: values(7) })
+    chain.must('openRegion', 'watch', { region: 'sp', country: 'br' })
+    expect(() => chain.list(['a'])).toThrow('runtime/unknown-method')
+    const from = chain.height + 5_000
+    chain.decide({ kind: 'contract', contract: 'fuel', version: '1.1.0', code: codeHashOf(fuel11, nativeSuite), from })
+    chain.height = from
+    chain.list(['a'])
+    chain.must('registerStation', 'oil', { station: 'a', region: 'sp' })
+    expect(await chain.read('parameters', {})).toMatchObject({ samplesMin: 7, surveys: SURVEY_RULES })
+    chain.decide({ kind: 'parameters', contract: 'fuel', values: values(9) })
+    expect(await chain.read('parameters', {})).toMatchObject({ samplesMin: 9, surveys: SURVEY_RULES })
+  })
+})
