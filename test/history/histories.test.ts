@@ -15,11 +15,13 @@ import { replay } from './replay.js'
 const PINNED: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '88ae084528eec6d8cdcad909c6781d610b60ee45950276cdf678876e0406c17d',
   'governance@2.2.0': '02dcd1a6b41fecb38b1cf352c3a51560791906bbb1db8b154d7218da0aac7d26',
+  'governance@2.3.0': '5dab588a0b1b0d4098e2c93196d9dd5b75299a7e6dfe3c288afaaad410b1fe09',
   'identity@2.0.0': '042f6c18d913412bb142e702b02022b7c0962653f236e7ab384a8b431a6d5060',
   'logbook@2.0.0': '41c6ba27a325268792cfc2df3c7ed46dc82bf4777fb24bde6b1bc021d948554f',
   'measuring@1.0.0': '458ceebe54aeff7d599fd1616bebd3546bdb708b13b791a69f33d805c2559a33',
   'pki@2.0.0': 'e3529eddb77cb4de122a6bed4fa894755582eb2ca582124c5e8e7f52a36329ab',
   'pki@2.1.0': '2c609e0f81325cbb18e150614b9420092cb4833fd7f139b1a9e8302a916dbc6f',
+  'pki@2.2.0': '46c03393555e472f0ce1c87db51754ca0e10204459dca561f3b40fcae0925c97',
   'privacy@1.0.0': 'b836040d870255583ef8cb91f8e7f2c6e5bceca85a576a53a85e0013fc5f9d5a',
   'runtime@1e5742b': '0934907bc0f6d59ab809b4d52bcc10171dda63eed2b0d54a104b3cd671a14f91',
 }
@@ -110,6 +112,10 @@ describe('the histories', () => {
     expect([...formats]).toEqual(expect.arrayContaining(['alfen', 'pcdf', 'sml', 'mennekes', 'signed-meter-value']))
   })
 
+  it('anchor records after the period of verification, which pki 2.2.0 added', () => {
+    expect(eventsOf('pki@2.2.0', 'pki/anchored').flatMap(({ findings }) => findings)).toContain('verification-expired')
+  })
+
   it('measure with every algorithm', () => {
     const results = entriesOf('measuring@1.0.0').flatMap(([, { transactions = [] }]) => transactions)
     const used = results.flatMap((it) => ('result' in it ? (/"algorithm":"([^"]+)"/.exec(it.result)?.[1] ?? []) : []))
@@ -134,7 +140,7 @@ describe('the histories', () => {
 it.each(
   shortOrLong(
     ['measuring@1.0.0', 'pki@2.1.0'],
-    ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'privacy@1.0.0'],
+    ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
 )('has the same outcomes with worker threads: %s', async (name) => {
   const { WorkerPool } = await import('../../dist/src/node/worker-pool.js')
@@ -151,8 +157,9 @@ it.each(
   expect(outputs.filter((output) => output !== undefined).length).toBeGreaterThan(20)
 })
 
-// The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519.
-it.each(shortOrLong(['governance@2.2.0'], ['pki@2.0.0', 'pki@2.1.0', 'governance@2.2.0']))(
+// The scenario of pki has every curve and every form of a signature. Governance verifies Ed25519 and P-256.
+const GOVERNANCE = ['governance@2.2.0', 'governance@2.3.0']
+it.each(shortOrLong(GOVERNANCE, ['pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', ...GOVERNANCE]))(
   'has the same outcomes with the suite of noble: %s',
   async (name) => {
     const entries = entriesOf(name)

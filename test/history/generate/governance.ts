@@ -1,10 +1,11 @@
-import { keyStatement } from '../../../src/codec/key-statement.js'
+import { admissionStatement, keyStatement } from '../../../src/codec/key-statement.js'
 import { readyStatement } from '../../../src/codec/ready-statement.js'
 import type * as records from '../../../src/contracts/governance/records.js'
 import { ROLES } from '../../../src/types/index.js'
+import type { Driver } from '../driver.js'
 import { memberKey } from './identity.js'
 import { mutatedValue } from './mutate.js'
-import { DAY_MS, hexSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.js'
+import { DAY_MS, hexSignature, memberSignature, ORGANIZATIONS, settingsOf, signerOf } from './network.js'
 import type { Drafter, Repertoire, World } from './world.js'
 
 function replicasOf({ driver }: World): readonly records.ReplicaRecord[] {
@@ -27,6 +28,17 @@ function settings(world: World): object {
   return { kind: 'parameters', contract, values: JSON.stringify(values) ?? '{}' }
 }
 
+/** Whether an admission may prove the possession of its key. A genesis that names no version means the first one. */
+export const provesAdmissions = ({ genesis }: Driver): boolean => (genesis.contracts?.governance ?? '2.2.0') !== '2.2.0'
+
+function admission(world: World): object {
+  const [organization, name, granted, key] = [world.name('late'), world.text(), roles(world), memberKey(world)]
+  const change = { kind: 'admit', organization, name, roles: granted, admin: { name: 'admin', ...key } }
+  if (!provesAdmissions(world.driver)) return change
+  const statement = admissionStatement(world.mostly(organization, 'other'), key.publicKey)
+  return { ...change, possession: world.maybe(0.7, memberSignature(signerOf(key.publicKey), statement)) }
+}
+
 const CHANGES: readonly ((world: World) => object)[] = [
   settings,
   settings,
@@ -45,13 +57,7 @@ const CHANGES: readonly ((world: World) => object)[] = [
     bytesMax: world.maybe(0.4, world.pick([2 ** 21, 2 ** 20])),
     costMax: world.maybe(0.4, world.pick([4_096, 5_000])),
   }),
-  (world) => ({
-    kind: 'admit',
-    organization: world.name('late'),
-    name: world.text(),
-    roles: roles(world),
-    admin: { name: 'admin', ...memberKey(world) },
-  }),
+  admission,
   (world) => ({ kind: 'expel', organization: newcomer(world) }),
   (world) => ({ kind: 'roles', organization: newcomer(world), roles: roles(world) }),
   // A version that a build lacks would stop it, so this contract is one that no network has.

@@ -11,7 +11,7 @@ const KEYS = new Map<string, TestKey>()
 const derived = remembered((name: string): TestKey => {
   const [curve, seed] = name.split(' ')
   const key = testKey(curve as KeyCurve, Number(seed))
-  KEYS.set(key.key, key)
+  KEYS.set(key.key, key).set(key.compressed, key)
   return key
 })
 
@@ -22,6 +22,16 @@ export const signerOf = (publicKey = ''): TestKey => KEYS.get(publicKey) ?? keyA
 
 export const hexSignature = (key: TestKey, text: string): string =>
   Buffer.from(key.signRaw(Buffer.from(text))).toString('hex')
+
+export const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n
+
+/** Signs as a member. A signature of P-256 has two forms, of which only that with the low `s` counts. */
+export function memberSignature(key: TestKey, text: string, form: 'low' | 'high' = 'low'): string {
+  const signature = hexSignature(key, text)
+  const s = BigInt(`0x${signature.slice(64)}`)
+  if (key.curve !== 'p256' || s <= P256_ORDER / 2n === (form === 'low')) return signature
+  return signature.slice(0, 64) + (P256_ORDER - s).toString(16).padStart(64, '0')
+}
 
 export const ORGANIZATIONS: Readonly<Record<string, readonly Role[]>> = {
   inmetro: ['nmi'],

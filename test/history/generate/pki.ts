@@ -1,4 +1,5 @@
 import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.js'
+import { type ArchiveRecord, NO_DIGEST } from '../../../src/domain/pki/archive.js'
 import { defaultKey, type InstrumentRecord, KEY_USAGES, standingOf } from '../../../src/domain/pki/key-status.js'
 import { batchStatement, possessionStatement, rotationStatement } from '../../../src/domain/pki/statements.js'
 import { KEY_CURVES } from '../../../src/formats/frozen/public-key.js'
@@ -79,6 +80,33 @@ const anchorBatch = on(['active'], (world, chosen) => {
   const stream = world.maybe(0.3, world.pick(['record', 'ocmf-T', 'ocmf-F']))
   return { from: party(world, chosen), args: { ...chosen.scope, ...batch, signature, stream } }
 })
+
+const exchange = on(LIVING, (world, { record: { instrument, operator } }) => {
+  const next = world.some<InstrumentRecord>(
+    'pki/instruments',
+    (it) => it.operator === operator && it.instrument !== instrument,
+  )
+  return { from: operator, args: { instrument, successor: next?.instrument ?? instrument, sinceMs: world.past() } }
+})
+
+const correctEndorsement = on(LIVING, (world, { record, scope }) => ({
+  from: record.history.findLast(({ event }) => event === 'endorsed')?.by,
+  args: { ...scope, sinceMs: world.past(), reason: world.text() },
+}))
+
+const openArchive: Drafter = (world) => {
+  const from = world.pick(['grid', 'oil'])
+  const current = world.driver.get<ArchiveRecord>(`pki/archives/${from}`)?.archive ?? 0
+  return { from, args: { archive: current + world.mostly(1, 0, 2), id: world.hash() } }
+}
+
+const closeArchive: Drafter = (world) => {
+  const archive = world.some<ArchiveRecord>('pki/archives')
+  if (archive === undefined) return undefined
+  const { closing, root } = archive.last ?? { closing: 0, root: NO_DIGEST }
+  const next = { closing: closing + world.mostly(1, 0, 2), previous: world.mostly(root, world.hash()) }
+  return { from: archive.organization, args: { id: archive.id, ...next, root: world.hash() } }
+}
 
 /** Returns a time and a height at which the status of a key may change. */
 function turningPoint(world: World, { record, edgeMs }: Chosen) {
@@ -167,6 +195,33 @@ export const PKI: Repertoire = {
     ],
     anchorBatch: [4, anchorBatch],
     anchorRecords: [3, (world) => ({ from: 'grid', args: { root: world.hash(), count: world.between(1, 9) } })],
+    openArchive: [1, openArchive],
+    closeArchive: [3, closeArchive],
+    setVerification: [
+      3,
+      on([], (world, { record: { instrument } }) => ({
+        args: {
+          instrument,
+          sinceMs: world.maybe(0.5, world.past()),
+          untilMs: world.mostly(world.future(), world.past()),
+        },
+      })),
+    ],
+    transfer: [
+      2,
+      on([], (world, { record: { instrument, operator } }) => ({
+        from: world.mostly(operator, 'inmetro'),
+        args: { instrument, operator: world.pick(['grid', 'oil']), reason: world.maybe(0.5, world.text()) },
+      })),
+    ],
+    exchange: [2, exchange],
+    correctSerial: [
+      2,
+      on([], (world, { record: { instrument } }) => ({
+        args: { instrument, serial: world.mostly('S-1', 'S-2', world.text()), reason: 'misread' },
+      })),
+    ],
+    correctEndorsement: [2, correctEndorsement],
   },
   queries: {
     instrument: (world) => ({ instrument: world.idOf('pki/instruments', 'instrument') }),
@@ -174,6 +229,12 @@ export const PKI: Repertoire = {
     directory: (world) => ({ after: world.maybe(0.5, world.idOf('pki/instruments', 'instrument')) }),
     lookUp: (world) => ({ instruments: world.several(1, 3, () => world.idOf('pki/instruments', 'instrument')) }),
     anchoredRoot: (world) => ({ organization: 'grid', root: world.hash() }),
+    archives: (world) => world.page('grid'),
+    archive: (world) => ({ organization: world.pick(['grid', 'oil']), archive: world.between(1, 3) }),
+    bySerial: (world) => ({
+      serial: world.mostly('S-1', 'S-2'),
+      ...world.page(world.idOf('pki/instruments', 'instrument')),
+    }),
     keyOwner(world) {
       const { publicKey, curve } = world.pick(keyTexts(someInstrument(world)?.signer ?? signerOf()))
       return { publicKey: world.mostly(publicKey, mutatedText(world, publicKey)), curve }

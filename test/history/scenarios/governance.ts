@@ -1,6 +1,8 @@
+import { admissionStatement } from '../../../src/codec/key-statement.js'
 import { readyStatement } from '../../../src/codec/ready-statement.js'
 import type { Call, Driver } from '../driver.js'
-import { call, DAY_MS, enact, hexSignature, keyAt, proposal, VOTERS } from '../generate/network.js'
+import { provesAdmissions } from '../generate/governance.js'
+import { call, DAY_MS, enact, hexSignature, keyAt, memberSignature, proposal, VOTERS } from '../generate/network.js'
 
 const list = <T>(length: number, make: (index: number) => T): T[] => Array.from({ length }, (_, index) => make(index))
 
@@ -151,7 +153,50 @@ async function largestView(driver: Driver): Promise<void> {
   for (const query of ['governance.audit', 'identity.organizations']) await driver.ask(query)
 }
 
+/** Admits an admin who proves to hold a key, which a member enrolls before or after the proposal. */
+async function possession(driver: Driver): Promise<void> {
+  for (const keyType of ['ed25519', 'p256'] as const) {
+    const signer = keyAt(keyType, 2_300)
+    const key = { keyType, publicKey: signer.compressed }
+    const proven = (organization: string, signedFor = organization, by = signer) => ({
+      ...{ ...admission(0), organization, admin: { name: 'admin', ...key } },
+      possession: memberSignature(by, admissionStatement(signedFor, key.publicKey)),
+    })
+    const squat = (kind: string): Call => call('identity.enroll', 'lab', { name: 'squatter', kind, ...key })
+    const ofSquatter = (method: string, args: object = {}): Call =>
+      call(`identity.${method}`, 'lab', { name: 'squatter', ...args })
+    await driver.tryEach(
+      [
+        [proven('late', 'other')],
+        [proven('late', 'late', keyAt(keyType, 2_301))],
+        [{ ...proven('late'), possession: '0'.repeat(128) }],
+        [{ ...proven('late'), possession: memberSignature(signer, admissionStatement('late', key.publicKey), 'high') }],
+        [proven('late'), proven('other')],
+      ].map((changes) => proposal(driver, changes)),
+    )
+    const rotation = ofSquatter('rotate', { keyType, publicKey: keyAt(keyType, 2_301).compressed })
+    const id = register(driver).proposals
+    const votes = VOTERS.slice(0, 3).map((from) => vote(id, from))
+    for (const change of [proven('late'), { ...proven('late'), possession: undefined }]) {
+      const proposed = proposal(driver, [change])
+      for (const calls of [
+        [proposed],
+        [squat('admin'), proposed],
+        [proposed, squat('operator')],
+        [proposed, squat('admin'), ofSquatter('retire')],
+        [proposed, squat('admin'), rotation],
+      ]) {
+        await driver.aside(() => driver.block([...calls, ...votes, ofSquatter('retire')]))
+      }
+    }
+    await driver.aside(async () => {
+      for (const organization of ['late', 'other']) await enact(driver, proven(organization))
+    })
+  }
+}
+
 export async function governanceScenario(driver: Driver): Promise<void> {
   await admit(driver, 97)
   for (const part of [deadlines, room, conflicts, largestView]) await driver.aside(() => part(driver))
+  if (provesAdmissions(driver)) await possession(driver)
 }

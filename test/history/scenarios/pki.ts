@@ -4,11 +4,12 @@ import type { Call, Driver } from '../driver.js'
 import { contractOf } from '../generate/generate.js'
 import { keyTexts, pemOf } from '../generate/key-texts.js'
 import { ODD_JSON } from '../generate/mutate.js'
-import { call, keyAt } from '../generate/network.js'
+import { call, keyAt, P256_ORDER } from '../generate/network.js'
 import { OBIS_CODES } from '../generate/quantities.js'
 import { CLOCKS, JWS_ALGORITHMS, jws, ODD_PAYLOAD, ODD_READING, ocmf, ocmfTime } from '../generate/records.js'
 import { ODD_CHARACTERS } from '../generate/world.js'
 import { pkiField } from './pki-field.js'
+import { pkiLife } from './pki-life.js'
 import { enliven, pkiLimits } from './pki-limits.js'
 
 const P256 = keyAt('p256', 1)
@@ -111,19 +112,18 @@ async function keys(driver: Driver): Promise<void> {
 /** Returns encodings of one signature of P-256: strict DER, its lenient forms, and broken ones. */
 function signatureForms(text: string): string[] {
   const compact = Buffer.from(P256.signRaw(Buffer.from(text))).toString('hex')
-  const order = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n
   const [r, s] = [compact.slice(0, 64), compact.slice(64)]
   const node = (tag: string, hex: string): string => `${tag}${(hex.length / 2).toString(16).padStart(2, '0')}${hex}`
   const minimal = (hex: string): string => (hex >= '8' ? `00${hex}` : hex)
   const pair = (a: string, b: string): string => node('30', `${node('02', a)}${node('02', b)}`)
   const der = pair(minimal(r), minimal(s))
-  const mirrored = (order - BigInt(`0x${s}`)).toString(16).padStart(64, '0')
+  const mirrored = (P256_ORDER - BigInt(`0x${s}`)).toString(16).padStart(64, '0')
   return [
     ...[der, pair(minimal(r), minimal(mirrored)), compact, pair(r, s), pair(r, mirrored), pair(`0000${r}`, `00${s}`)],
     ...[`3081${der.slice(2)}`, `${der}00`, der.slice(0, -2), `31${der.slice(2)}`, der.replace('02', '03'), pair('', s)],
     ...[
       pair('00', minimal(s)),
-      pair(minimal(r), `00${order.toString(16)}`),
+      pair(minimal(r), `00${P256_ORDER.toString(16)}`),
       pair(`01${r}`, minimal(s)),
       pair('01', '01'),
     ],
@@ -289,4 +289,5 @@ async function otherRecords(driver: Driver): Promise<void> {
 export async function pkiScenario(driver: Driver): Promise<void> {
   for (const part of [curves, keys, signatures, ocmfRecords, sessions, otherRecords, pkiLimits]) await part(driver)
   if (contractOf(driver, 'pki').version !== '2.0.0') await pkiField(driver)
+  if ('transfer' in contractOf(driver, 'pki').methods) await pkiLife(driver)
 }
