@@ -1,12 +1,14 @@
-import { toHex } from '../base/bytes.js'
+import { assert } from '../base/assert.js'
+import { fromBase64, toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
 import { withoutMark } from '../base/file-text.js'
 import { newerFormat, refuseNewer } from '../base/formats.js'
+import { decodeHeader } from '../codec/block.js'
 import { isSameJson } from '../codec/same-json.js'
 import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../codec/view-links.js'
 import type { CryptoSuite } from '../crypto/index.js'
-import type { ViewLink } from '../types/index.js'
+import type { TimeMs, ViewLink } from '../types/index.js'
 import { isEachView, type LightClient } from './light-client.js'
 import { readFiledAnswer, UnknownView, type VerifiedState } from './state-answer.js'
 
@@ -64,6 +66,14 @@ export function readStateFile(light: LightClient, sha256: CryptoSuite['sha256'],
     const why = error instanceof UnknownView ? 'the links to its view are missing' : (error as Error).message
     throw new EtalonError('proof/not-proven', why, { cause: error })
   }
+}
+
+/** Returns the time of the block of a state file that `readStateFile` has verified. */
+export function blockTimeOf(sha256: CryptoSuite['sha256'], text: string): TimeMs {
+  const header = fromBase64(String(parse(text).answer?.header))
+  const sealed = header && decodeHeader(sha256, header)
+  assert(sealed !== undefined, 'a verified state file has a header')
+  return sealed.header.timeMs
 }
 
 /** Reports a file that contains more than its proof covers, or too few links. */

@@ -18,6 +18,7 @@ export type { ChargeDetailVerdict, RecordsBill, StatedTime } from './bill/record
 export type { ExportSummary } from './block-export.js'
 export type { Certificate } from './dcc/certificate.js'
 export { verifyEvidence } from './evidence.js'
+export type { FuelEvidence, StationWithResults } from './fuel/evidence.js'
 export type { CertificateVerdict, EvidenceOptions, EvidenceVerdict } from './interface.js'
 export type { AnchoredVerdicts, ReceiptVerdict } from './receipt.js'
 export type { ReceiptSummary, RecoverySummary } from './receipt-summary.js'

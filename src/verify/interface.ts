@@ -4,6 +4,7 @@ import type { KeyCurve } from '../formats/frozen/public-key.js'
 import type { Genesis } from '../types/index.js'
 import type { ExportSummary } from './block-export.js'
 import type { Certificate } from './dcc/certificate.js'
+import type { FuelEvidence } from './fuel/evidence.js'
 import type { ReceiptVerdict } from './receipt.js'
 import type { RecordsVerdict } from './record-file.js'
 import type { SignatureReport } from './x509/report.js'
@@ -50,7 +51,7 @@ export interface CertificateVerdict {
 /** The kind of a file, whether it is valid, and what it contains. */
 export type EvidenceVerdict =
   | ({ readonly kind: 'receipt' } & ReceiptVerdict)
-  | ({ readonly kind: 'state'; readonly valid: true } & ProvenState)
+  | ({ readonly kind: 'state'; readonly valid: true; readonly fuel?: FuelEvidence } & ProvenState)
   | ({ readonly kind: 'batch-record'; readonly valid: boolean } & BatchRecordVerdict)
   | ({ readonly kind: 'fleet-record'; readonly valid: boolean } & FleetRecordVerdict)
   | ({ readonly kind: 'log-export'; readonly valid: true } & LogExport)

@@ -1,3 +1,4 @@
+import { defined } from '../base/defined.js'
 import { usage } from '../base/errors.js'
 import { fileText } from '../base/file-text.js'
 import { outcomeOf } from '../client/batch-record.js'
@@ -6,6 +7,7 @@ import { nativeSuite } from '../crypto/native.js'
 import type { Digest, Genesis, Height } from '../types/index.js'
 import { NotingClient } from './age/noting-client.js'
 import { verifyExport } from './block-export.js'
+import { fuelEvidenceOf } from './fuel/evidence.js'
 import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
 import type { EvidenceKind } from './kind.js'
 import { verifyLogExport } from './log-export.js'
@@ -51,8 +53,10 @@ export async function verifyProven(
       if (proof === undefined || verdict.verdicts !== undefined) return { kind, ...verdict }
       throw badOption('the option proof applies only to the receipt of an anchored record')
     }
-    case 'state':
-      return { kind, valid: true, ...readStateFile(light, nativeSuite.sha256, text) }
+    case 'state': {
+      const state = readStateFile(light, nativeSuite.sha256, text)
+      return { kind, valid: true, ...state, ...defined({ fuel: fuelEvidenceOf(state, text) }) }
+    }
     case 'batch-record': {
       const verdict = readBatchRecord(light, nativeSuite, text, proof)
       return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }

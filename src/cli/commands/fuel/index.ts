@@ -1,7 +1,9 @@
 import { group } from '../../command.js'
+import { ranking } from './ranking.js'
 import { read } from './read.js'
 import { commit, declare, reveal } from './refuel.js'
-import { ranking, verdict } from './verdicts.js'
+import { inspect, withdraw } from './stations.js'
+import { verdict } from './verdicts.js'
 
 export const fuel = group('fuel')
   .addCommand(read)
@@ -10,3 +12,5 @@ export const fuel = group('fuel')
   .addCommand(reveal)
   .addCommand(ranking)
   .addCommand(verdict)
+  .addCommand(inspect)
+  .addCommand(withdraw)

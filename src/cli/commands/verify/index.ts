@@ -47,7 +47,9 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
 function checkFlags(path: string, kind: Evidence['kind'], { json: _, part: __, ...flags }: VerifyOptions): boolean {
   const { name, options } = ALL_KINDS[kind]
   const flagOf = (key: string): string => declared.options.find((it) => it.attributeName() === key)?.long ?? key
-  const given = Object.keys(flags).map((key) => [APPLIES_LIKE[key] ?? key, flagOf(key)] as const)
+  // Whether a proof of the state has a page depends on its key.
+  const like: typeof APPLIES_LIKE = kind === 'state' ? { ...APPLIES_LIKE, page: 'genesis' } : APPLIES_LIKE
+  const given = Object.keys(flags).map((key) => [like[key] ?? key, flagOf(key)] as const)
   return checkOptions({ name: `${path}, which is ${name}`, options }, given, flagOf)
 }
 

@@ -7,7 +7,7 @@ export const declared = checking('verify')
   .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
   .option(
     '--page <file>',
-    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given; for a series, a page that shows the verdict to a customer',
+    'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given; for a series or the evidence on a fuel station or dispenser, a page that shows the verdict',
   )
   .option(
     '--billed <amount>',

@@ -1,6 +1,5 @@
 import { fileText } from '../../../base/file-text.js'
-import { readStateFile, signedTimeOfReceipt } from '../../../client/index.js'
-import { nativeSuite } from '../../../crypto/native.js'
+import { signedTimeOfReceipt } from '../../../client/index.js'
 import { readTextFile } from '../../../readers/whole-file.js'
 import { linesOf } from '../../../tasks/export/file.js'
 import { writeNewFile } from '../../../tasks/new-file.js'
@@ -11,8 +10,7 @@ import type { ReceiptSummary } from '../../../verify/receipt-summary.js'
 import { type Check, plainCheck } from '../../check.js'
 import { failUnless, printResult, say, usage } from '../../output.js'
 import { receiptText } from '../../receipt-text.js'
-import { columns, escaped, indent } from '../../table.js'
-import { valueText } from '../../value-text.js'
+import { columns, indent } from '../../table.js'
 import { signedTimeText, verdictRows } from '../../verdict-text.js'
 import { verificationPage } from '../../verification-page.js'
 import { printExport } from './block-export.js'
@@ -35,7 +33,7 @@ export async function printProven(
     case 'receipt':
       return printReceipt(check, text, options)
     case 'state':
-      return printState(check, text, options)
+      return (await import('./state.js')).printState(check, text, options)
     case 'log-export': {
       const { printLogExport } = await import('../log/entries.js')
       return printLogExport(options.json, verifyLogExport(light, text), { kind, valid: true, ...check.finish() })
@@ -89,13 +87,4 @@ function unprovenRows({ events }: ReceiptSummary): readonly (readonly [string, s
   }
   if (!events.some(({ name }) => name === 'pki/batch-anchored')) return []
   return [['not checked', 'the signatures of the records in the batch; see `etalon meter check-record`']]
-}
-
-/** Prints a value of the state. @throws EtalonError if its proof is invalid */
-function printState(check: Check, text: string, { json }: VerifyOptions): void {
-  const { key, value, height } = readStateFile(check.light, nativeSuite.sha256, text)
-  const present = value !== undefined
-  const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
-  const shown = present ? `${title}\n${indent(valueText(value))}` : title
-  printResult(json, { valid: true, key, present, ...(present ? { value } : {}), height, ...check.finish() }, shown)
 }

@@ -1,0 +1,126 @@
+import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
+import type { QueryResult } from '../../../client/typed.js'
+import type { JudgedStation } from '../../../contracts/index.js'
+import { percent, readingsText } from '../../../verify/fuel/dispenser-report.js'
+import { oddsText } from '../../../verify/fuel/report.js'
+import {
+  accuserText,
+  coverageText,
+  deviationText,
+  earlierText,
+  listingText,
+} from '../../../verify/fuel/station-report.js'
+import { type OptionsOf, reading } from '../../command.js'
+import { urlsOf } from '../../network.js'
+import { printResult, readInteger, say, usage } from '../../output.js'
+import { askingAs } from '../../read-access.js'
+import { readerOf } from '../../submit-call.js'
+import { columns, escaped } from '../../table.js'
+
+/** Maximum number of entries in a ranking. */
+const LIMIT_MAX = 100
+
+/** Version 1.0.0 of the contract does not know the query. */
+const NO_STATIONS = ['fuel/unknown-register', 'runtime/unknown-query']
+const NO_DISPENSERS = ['fuel/unknown-region', 'fuel/not-analysed']
+
+const declared = reading('ranking')
+  .description('list stations and dispensers in the order in which to inspect them')
+  .argument('[region]', 'id of the region; without it, all regions are listed')
+  .option('--place <name>', 'only the listed stations in this city or area')
+  .option('--limit <n>', 'maximum number of stations, and of dispensers', '20')
+
+export const ranking = declared.action(async (region, options) => {
+  const { place } = options
+  if (region === undefined) {
+    if (place !== undefined) throw usage('--place needs a region', 'Name one that `etalon fuel ranking` lists.')
+    await listRegions(options)
+    return
+  }
+  const limit = readInteger('--limit', options.limit, 1, LIMIT_MAX)
+  const client = readerOf(options)
+  const timeMs = Date.now()
+  const listed = await client
+    .query('fuel', 'stationRanking', { region, timeMs, limit, ...defined({ place }) })
+    .catch(ignoring(place === undefined ? NO_STATIONS : []))
+  const analysed = await client
+    .query('fuel', 'ranking', { region, limit })
+    .catch(ignoring(listed === undefined ? [] : NO_DISPENSERS))
+  const empty = { analysis: null, dispensers: [], register: null, stations: [], complete: true }
+  const texts = [listed && stationsText(listed, limit, place), analysed && dispensersText(region, analysed)]
+  printResult(options.json, { ...empty, ...analysed, ...listed }, texts.filter((it) => it !== undefined).join('\n\n'))
+  say('answer of one replica, without proof; `etalon fuel verdict --out` writes the evidence with its proof')
+})
+
+const ignoring =
+  (codes: readonly string[]) =>
+  (error: unknown): undefined => {
+    if (error instanceof EtalonError && codes.includes(error.code)) return undefined
+    throw error
+  }
+
+function stationsText(answer: QueryResult<'fuel', 'stationRanking'>, limit: number, place: string | undefined): string {
+  const { register, stations, complete } = answer
+  const lines = [
+    `${register.region}: ${register.surveyed} of ${register.stations} listed stations surveyed or inspected`,
+  ]
+  const head = ['', 'station', 'verdict', 'product', 'deviation', 'odds of a shortage', 'coverage']
+  const [titles = '', ...rows] = columns([head, ...stations.map(stationCells)]).split('\n')
+  const margin = ' '.repeat(titles.indexOf('station'))
+  if (stations.length === 0)
+    lines.push(escaped(`found no station with a current result in ${place ?? register.region}`))
+  else lines.push(titles)
+  for (const [i, station] of stations.entries()) {
+    lines.push(rows[i] ?? '', ...notesOn(station).map((note) => margin + escaped(note)))
+  }
+  if (!complete) lines.push('NOT COMPLETE: more urgent stations may be missing; narrow it with --place or --limit')
+  else if (stations.length === limit) lines.push(`These are the first ${limit}; --limit changes the number.`)
+  lines.push('A survey says where to inspect, and proves no fraud.')
+  return lines.join('\n')
+}
+
+function stationCells({ station, stationVerdict, finding }: JudgedStation, index: number): readonly string[] {
+  const cells = [String(index + 1), station, stationVerdict]
+  if (finding === null) return [...cells, '-', '-', '-', 'no result counts']
+  return [...cells, finding.product, deviationText(finding), oddsText(finding.evidenceMilli), coverageText(finding)]
+}
+
+function notesOn(station: JudgedStation): readonly string[] {
+  const { finding, earlier } = station
+  const notes = [listingText(station)]
+  if (finding?.loneAccuser) notes.push(accuserText(finding))
+  if (earlier !== null) notes.push(`earlier: ${earlierText(earlier)}`)
+  return notes
+}
+
+function dispensersText(region: string, { analysis, dispensers }: QueryResult<'fuel', 'ranking'>): string {
+  const rows = dispensers.map((it) => [
+    String(it.rank),
+    it.dispenser,
+    it.verdict,
+    percent(it.errorPpm),
+    percent(it.deviationPpm),
+    percent(it.conformingPpm),
+    readingsText(it),
+  ])
+  const head = ['', 'dispenser', 'verdict', 'error', '+/-', 'conforms', 'readings']
+  const title = `${region}: ${analysis.suspects} suspect of ${analysis.dispensers}, ${analysis.readings} readings, ${analysis.anchors} anchors`
+  return `${title}\n${columns([head, ...rows])}`
+}
+
+/** In JSON, `regions` has only those for dispensers, because programs pass them to the queries on dispensers. */
+async function listRegions(options: OptionsOf<typeof declared>): Promise<void> {
+  const [url = ''] = urlsOf(options)
+  const ask = askingAs(options)
+  const idsAfter = async (prefix: string): Promise<readonly string[]> => {
+    const answer = await ask(url, `/v1/entries?prefix=${encodeURIComponent(prefix)}`)
+    const { entries } = answer as { readonly entries: readonly { readonly key: string }[] }
+    return entries.map(({ key }) => key.slice(prefix.length))
+  }
+  const regions = await idsAfter('fuel/regions/')
+  const registers = await idsAfter('fuel/registers/')
+  const all = [...new Set([...regions, ...registers])].sort()
+  printResult(options.json, { regions, registers }, all.length === 0 ? 'no regions' : all.join('\n'))
+  say(`answer of ${url} without proof`)
+}

@@ -1,0 +1,42 @@
+import { defined } from '../../../base/defined.js'
+import type { MethodResult } from '../../../client/typed.js'
+import { REPORTED_RESULTS_MAX } from '../../../contracts/fuel/v1-1/report.js'
+import { submitting } from '../../command.js'
+import { usage } from '../../output.js'
+import { submitCall } from '../../submit-call.js'
+
+/** Commands that change the evidence on listed stations. */
+
+function checkStation(id: string): void {
+  if (id.includes('/')) return
+  throw usage(`${id} is not the id of a listed station`, 'Write it as REGION/ID, as `etalon fuel ranking` shows it.')
+}
+
+export const inspect = submitting('inspect')
+  .description('record an inspection of a listed station')
+  .argument('<station>', 'REGION/ID of the station')
+  .option('--passed', 'the station measured correctly')
+  .option('--failed', 'it did not')
+  .option('--note <text>', 'remark for all who can read the ledger, up to 200 characters')
+  .action(async (station, options) => {
+    checkStation(station)
+    const { passed = false, failed = false, note } = options
+    if (passed === failed) throw usage('an inspection needs one outcome', 'Pass either --passed or --failed.')
+    await submitCall('fuel', 'inspectStation', { station, passed, ...defined({ note }) }, options, ({ result }) => {
+      const { earlierVerdict } = result as MethodResult<'fuel', 'inspectStation'>
+      const earlier = earlierVerdict === null ? '' : `; the earlier verdict ${earlierVerdict} stays visible`
+      return `${station} ${passed ? 'passed' : 'failed'}; only periods that begin later count${earlier}`
+    })
+  })
+
+export const withdraw = submitting('withdraw')
+  .description("withdraw your organization's results at listed stations, for example after a wrong match")
+  .argument('<stations...>', `REGION/ID of up to ${REPORTED_RESULTS_MAX} stations`)
+  .action(async (ids, options) => {
+    const stations = [...new Set(ids)]
+    for (const station of stations) checkStation(station)
+    if (stations.length > REPORTED_RESULTS_MAX) {
+      throw usage(`${stations.length} stations are too many`, `Name at most ${REPORTED_RESULTS_MAX} at a time.`)
+    }
+    await submitCall('fuel', 'withdrawResults', { stations }, options, () => `withdrawn at ${stations.join(', ')}`)
+  })

@@ -1,0 +1,49 @@
+import { timeText } from '../../../base/time-text.js'
+import { readStateFile } from '../../../client/index.js'
+import { nativeSuite } from '../../../crypto/native.js'
+import { writeNewFile } from '../../../tasks/new-file.js'
+import { dispenserReport, groupReport } from '../../../verify/fuel/dispenser-report.js'
+import { type FuelEvidence, fuelEvidenceOf } from '../../../verify/fuel/evidence.js'
+import { fuelPage } from '../../../verify/fuel/page.js'
+import type { FuelReport } from '../../../verify/fuel/report.js'
+import { noEvidenceReport, stationReport } from '../../../verify/fuel/station-report.js'
+import type { Check } from '../../check.js'
+import { fuelText } from '../../fuel-text.js'
+import { printResult, say, usage } from '../../output.js'
+import { escaped, indent } from '../../table.js'
+import { valueText } from '../../value-text.js'
+import type { VerifyOptions } from './options.js'
+
+/** Prints a value of the state, or the verdict that it holds. @throws EtalonError if its proof is invalid */
+export function printState(check: Check, text: string, { json, page }: VerifyOptions): void {
+  const state = readStateFile(check.light, nativeSuite.sha256, text)
+  const { key, value, height } = state
+  const present = value !== undefined
+  const fuel = fuelEvidenceOf(state, text)
+  if (fuel === undefined && page !== undefined) {
+    throw usage(`--page does not apply to a proof of ${key}`, 'Omit it, or pass a file of `etalon fuel verdict --out`.')
+  }
+  const result = { valid: true, key, present, ...(present ? { value } : {}), height, fuel, ...check.finish() }
+  if (fuel === undefined) {
+    const title = `valid\n  ${escaped(key)} ${present ? 'had this value' : 'was absent'} at height ${height}`
+    printResult(json, result, present ? `${title}\n${indent(valueText(value))}` : title)
+    return
+  }
+  const own = reportOf(fuel)
+  const asOf = `${timeText(fuel.timeMs)}, the time of block ${height}; the file knows nothing later`
+  const report: FuelReport = { ...own, summary: [...own.summary, ['as of', asOf]] }
+  if (page !== undefined) {
+    writeNewFile(page, fuelPage(report, check.light))
+    say(`page written to ${page}`)
+  }
+  printResult(json, result, `valid\n${fuelText(report)}`)
+}
+
+function reportOf(fuel: FuelEvidence): FuelReport {
+  if (fuel.kind === 'station') {
+    return fuel.judged === null ? noEvidenceReport(fuel.station) : stationReport(fuel.judged, fuel.timeMs)
+  }
+  const { region, findings } = fuel
+  const asked = findings.find(({ dispenser }) => dispenser === fuel.dispenser)
+  return asked === undefined ? groupReport(region, findings) : dispenserReport(region, asked, findings)
+}
