@@ -1,6 +1,6 @@
-import type { MethodContext } from '../../engine/contract.js'
+import type { Json, MethodContext } from '../../engine/contract.js'
 import { IDENTITY, organizations } from '../../identity/records.js'
-import { bestRankFrom, type Judged, judgeResults, judgeStation, standingOf, URGENCY } from './judge.js'
+import { bestRank, type Judged, judgeResults, outlookFrom, type Prospect, standingOf, URGENCY } from './judge.js'
 import {
   type EarlierFinding,
   regionOf,
@@ -52,7 +52,8 @@ export class EvidenceWriter {
     const { state, timeMs } = this.#ctx
     const changed = { ...opened, ...change }
     const judged = { ...changed, earlier: earlierFinding(changed, timeMs) }
-    const evidence = { ...judged, rank: bestRankFrom(judged, timeMs) }
+    const outlook = outlookFrom(judged, timeMs)
+    const evidence = { ...judged, rank: bestRank(outlook) }
     const { station, city, area } = evidence.listing
     const region = regionOf(station)
     if (this.#new.has(station)) {
@@ -64,12 +65,13 @@ export class EvidenceWriter {
     const { rank, earlier } = evidence
     if (opened.rank !== null) stationRanks.delete(state, `${region}/${opened.rank}/${station}`)
     if (rank !== null) stationRanks.set(state, `${region}/${rank}/${station}`, { station, city, area, rank })
-    const finding = judgeStation(evidence, timeMs)
+    const finding = outlook[0]?.finding ?? null
     this.#ctx.emit('fuel/station-judged', {
       station,
       stationVerdict: finding?.stationVerdict ?? 'inconclusive',
       finding,
       earlierVerdict: earlier?.finding.stationVerdict ?? null,
+      outlook: outlook.map(abridged),
     })
     return evidence
   }
@@ -79,6 +81,13 @@ export class EvidenceWriter {
     this.#expelled.set(organization, expelled)
     return expelled
   }
+}
+
+/** Lets readers of events follow a verdict as results expire. Whole findings could exceed the length of an event. */
+function abridged({ fromMs, finding, rank }: Prospect): Json {
+  if (finding === null) return { fromMs, rank, stationVerdict: 'inconclusive' }
+  const { strongest: _, measuredMilli: __, untilMs: ___, ...figures } = finding
+  return { fromMs, rank, ...figures }
 }
 
 /**

@@ -146,8 +146,7 @@ export function judgeStation(evidence: Judged, timeMs: TimeMs): StationFinding |
 }
 
 /** Returns a text that sorts stations in the order in which to inspect them, or `null` if nothing ranks the station. */
-export function rankAt(evidence: Judged, timeMs: TimeMs): string | null {
-  const finding = judgeStation(evidence, timeMs)
+export function rankAt(evidence: Judged, timeMs: TimeMs, finding = judgeStation(evidence, timeMs)): string | null {
   const earlier = evidence.earlier?.finding
   return firstOf([
     finding === null ? null : findingKey(finding),
@@ -155,11 +154,25 @@ export function rankAt(evidence: Judged, timeMs: TimeMs): string | null {
   ])
 }
 
-/** Returns the best rank from a time on. A station rises when a result that speaks for it expires. */
-export function bestRankFrom(evidence: Judged, timeMs: TimeMs): string | null {
-  const times = new Set([timeMs, ...evidence.results.map(({ untilMs }) => untilMs)])
-  return firstOf([...times].map((it) => rankAt(evidence, it)))
+/** A verdict that holds from a time on, unless the evidence changes. */
+export type Prospect = {
+  readonly fromMs: TimeMs
+  readonly finding: StationFinding | null
+  readonly rank: string | null
 }
+
+/** Returns the verdict at a time, and at each later one at which a part of the evidence expires. */
+export function outlookFrom(evidence: Judged, timeMs: TimeMs): readonly Prospect[] {
+  const ends = [...evidence.results.map(({ untilMs }) => untilMs), evidence.earlier?.finding.untilMs ?? timeMs]
+  const times = new Set([timeMs, ...ends.filter((it) => it > timeMs).sort((a, b) => a - b)])
+  return [...times].map((fromMs) => {
+    const finding = judgeStation(evidence, fromMs)
+    return { fromMs, finding, rank: rankAt(evidence, fromMs, finding) }
+  })
+}
+
+/** A station rises when a result that speaks for it expires, so its best rank may be a later one. */
+export const bestRank = (outlook: readonly Prospect[]): string | null => firstOf(outlook.map(({ rank }) => rank))
 
 const firstOf = (ranks: readonly (string | null)[]): string | null =>
   ranks.filter((it) => it !== null).sort()[0] ?? null
