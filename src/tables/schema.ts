@@ -12,6 +12,7 @@ import {
   text,
   time,
 } from './columns.js'
+import { STATIONS } from './stations.js'
 
 export type { ColumnType } from './cells.js'
 export type { Column, Table } from './columns.js'
@@ -19,7 +20,7 @@ export type { Column, Table } from './columns.js'
 /** The tables of the ledger. docs/reference/tables.md is generated from this file. */
 
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
-export const SCHEMA_VERSION: number = 2
+export const SCHEMA_VERSION: number = 3
 
 const INSTRUMENT = text('instrument', 'data.instrument', 'id of the instrument')
 const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
@@ -315,7 +316,7 @@ const LEGAL_LIFE = {
   }),
 }
 
-const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE }
+const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE, ...STATIONS }
 
 export type TableName = keyof typeof ALL
 

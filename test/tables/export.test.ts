@@ -34,7 +34,7 @@ describe('etalon export --format', () => {
       refuels: 1,
       measuring_values: 5,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 2, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 3, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )

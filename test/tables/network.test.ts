@@ -1,8 +1,11 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import type { JudgedStation } from '../../src/contracts/index.js'
 import { TABLE_NAMES } from '../../src/tables/schema.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { Nodes } from '../support/processes.js'
+import { ODD_NAME } from '../support/surveyed-stations.js'
 import { type Database, ODD_CELL, openExport, populate, questions } from './support.js'
 
 const at = temporaryFolder()
@@ -10,10 +13,24 @@ const ID = expect.stringMatching(/^[0-9a-f]{64}$/)
 const TIME = expect.any(Number)
 const saying = (words: string) => expect.stringContaining(words)
 const KWH = '\\kilo\\watt\\hour'
+/** Today, after the results of one organization have expired, and after all. */
+const DAYS = [0, 320, 400]
+const FIGURES = [
+  'product',
+  'deviationPpm',
+  'uncertaintyPpm',
+  'evidenceMilli',
+  'loneAccuser',
+  'organizations',
+  'vehicles',
+  'refuels',
+] as const
 
 let network: Nodes
 let parquet: Database
 let csv: Database
+/** The ranking of the contract, a number of days from now. */
+const rankings = new Map<number, readonly JudgedStation[]>()
 
 async function exported(name: string, ...options: readonly string[]): Promise<Database> {
   const { exit, stderr } = await inProcess('export', '--out', at(name), ...options)
@@ -33,6 +50,10 @@ beforeAll(async () => {
     '--genesis',
     join(folder, 'genesis.json'),
   )
+  for (const days of DAYS) {
+    const args = { region: 'sp', timeMs: Date.now() + days * 86_400_000 }
+    rankings.set(days, (await network.client(0).query('fuel', 'stationRanking', args)).stations)
+  }
   await network.cluster.stop()
   const last = String((await parquet.query('SELECT max(height) FROM blocks'))[0]?.[0])
   csv = await exported('stopped', '--format=csv', '--to', last, '--config', join(folder, 'nmi/config.json'))
@@ -99,6 +120,31 @@ describe('the tables of a network', () => {
   it('find a meter by its current serial number', async () => {
     const [sql = ''] = questions('Find a meter')
     for (const database of [parquet, csv]) expect(await database.query(sql)).toEqual([['lapsed']])
+  })
+
+  it('rank the fuel stations like the contract, also when results have expired since the last report', async () => {
+    const [sql = ''] = questions('Rank the fuel stations')
+    expect(DAYS.map((days) => rankings.get(days)?.[0]?.stationVerdict)).toEqual(['suspect', 'lead', undefined])
+    for (const [days, stations] of rankings) {
+      const expected = stations.map(({ station, name, address, city, stationVerdict, finding, earlier }) => [
+        ...[station, name, address, city, stationVerdict],
+        ...FIGURES.map((figure) => finding?.[figure] ?? null),
+        earlier?.finding.stationVerdict ?? null,
+      ])
+      const later = sql.replace('max(block_time)', `max(block_time) + INTERVAL '${days} days'`)
+      for (const database of [parquet, csv]) expect(await database.query(later)).toEqual(expected)
+    }
+  })
+
+  it('hold results, withdrawals and inspections of stations, and no formula for a spreadsheet', async () => {
+    const results = "SELECT organization, method, deviation_ppm FROM station_results WHERE station = 'sp/mistaken'"
+    expect(await csv.query(results)).toEqual([['nmi', 'level', -223_144]])
+    expect(await csv.query('SELECT station, organization FROM station_withdrawals')).toEqual([['sp/mistaken', 'nmi']])
+    expect(await csv.query('SELECT inspector, passed, note FROM station_inspections')).toEqual([
+      ['admin', true, ODD_NAME],
+    ])
+    for (const table of ['station_listings', 'station_inspections'])
+      expect(readFileSync(at('stopped', table, '000000000001.csv'), 'utf8')).toContain(`"'=1+1 <img`)
   })
 
   it('keep a number that does not fit as text', async () => {

@@ -25,6 +25,7 @@ import { createSigner } from '../../src/node/signer.js'
 import type { Row } from '../../src/tables/rows.js'
 import { TABLE_NAMES, TABLES, type TableName } from '../../src/tables/schema.js'
 import { eventually } from '../support/processes.js'
+import { surveyStations } from '../support/surveyed-stations.js'
 
 /** Returns the five queries of the how-to in its order, or those under another heading. */
 export function questions(heading = 'Five questions'): readonly string[] {
@@ -101,6 +102,7 @@ export async function populate(network: {
   }
   const refused = clientOf('nmi').submit('logbook', 'revokeDcc', { identifier: 'no "such"\0file', reason: 'none' })
   await Promise.all([meters(submit), fuel(submit), measuring(submit, clientOf('maker')), logbook(submit), refused])
+  await surveyStations(network)
 }
 
 async function meters(submit: Submit): Promise<void> {

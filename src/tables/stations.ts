@@ -1,0 +1,87 @@
+import { boolean, eventTable, integer, text, time } from './columns.js'
+
+/** The tables of listed fuel stations and their surveys. */
+
+const STATION = text('station', 'data.station', 'id of the listed station, `REGION/ID`')
+const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
+
+export const STATIONS = {
+  station_listings: eventTable({
+    about: 'One row per listed or updated station. The newest row of a station counts. Stations need fuel 1.1.0.',
+    added: 3,
+    events: ['fuel/station-listed'],
+    columns: [
+      STATION,
+      text('region', 'data.region', 'id of the region'),
+      text('name', 'data.name', 'name in the register'),
+      text('address', 'data.address', 'street and number'),
+      text('city', 'data.city', 'city'),
+      text('area', 'data.area', 'state or province'),
+      text('tax_id', 'data.taxId', 'tax number, or empty'),
+      boolean('closed', 'data.closed', 'whether the register no longer has the station'),
+      ORGANIZATION,
+    ],
+  }),
+  station_results: eventTable({
+    about:
+      "One row per result of a fleet's survey. It replaces the organization's result for that station and product.",
+    added: 3,
+    events: ['fuel/surveyed'],
+    columns: [
+      STATION,
+      ORGANIZATION,
+      text('survey', 'data.survey', 'id of the report'),
+      text('product', 'data.product', '`diesel`, `gasoline` or `ethanol`'),
+      text('method', 'data.method', '`level`, `counter` or `odometer`'),
+      text('first_month', 'data.from', 'first month of the period, such as `2026-01`'),
+      text('last_month', 'data.to', 'its last month'),
+      integer('deviation_ppm', 'data.deviationPpm', 'natural logarithm of delivered to billed volume'),
+      integer('uncertainty_ppm', 'data.uncertaintyPpm', 'its standard uncertainty'),
+      integer('evidence_milli', 'data.evidenceMilli', 'natural logarithm of the odds for a shortage, in thousandths'),
+      integer('vehicles', 'data.vehicles', 'number of vehicles'),
+      integer('refuels', 'data.refuels', 'number of refuels'),
+      text('standing', 'data.standing', 'at this height: `counts`, `before-inspection`, or `station-full` if not kept'),
+      time('valid_until', 'data.untilMs', 'time at which the result expires'),
+    ],
+  }),
+  station_withdrawals: eventTable({
+    about: 'One row per station at which an organization withdrew its results.',
+    added: 3,
+    events: ['fuel/results-withdrawn'],
+    columns: [STATION, ORGANIZATION],
+  }),
+  station_inspections: eventTable({
+    about: 'One row per inspection of a listed station.',
+    added: 3,
+    events: ['fuel/station-inspected'],
+    columns: [
+      STATION,
+      ORGANIZATION,
+      text('inspector', 'data.inspector', 'member who called'),
+      boolean('passed', 'data.passed', 'whether the station measured correctly'),
+      text('note', 'data.note', 'remark of the inspector, or empty'),
+    ],
+  }),
+  station_verdicts: eventTable({
+    about:
+      'One row per change of the evidence on a station, and one for each later time at which a part of it expires. [The newest row whose time has come](../how-to/query-with-sql.md#rank-the-fuel-stations) counts.',
+    added: 3,
+    events: ['fuel/station-judged'],
+    items: 'data.outlook',
+    columns: [
+      STATION,
+      time('valid_from', 'item.fromMs', 'time from which the row holds, unless the evidence changes before'),
+      text('verdict', 'item.stationVerdict', '`suspect`, `lead` or `inconclusive`'),
+      text('sort_key', 'item.rank', 'sorts stations in the order in which to inspect them; null if nothing ranks it'),
+      text('product', 'item.product', 'product with the worst results; null, like the figures, if no result counts'),
+      integer('deviation_ppm', 'item.deviationPpm', 'natural logarithm of delivered to billed volume, as the median'),
+      integer('uncertainty_ppm', 'item.uncertaintyPpm', 'its standard uncertainty'),
+      integer('evidence_milli', 'item.evidenceMilli', 'as in `station_results`, for all but the strongest accusers'),
+      text('lone_accuser', 'item.loneAccuser', 'organization on whose word alone a lead rests'),
+      integer('organizations', 'item.organizations', 'number of organizations whose results count'),
+      integer('vehicles', 'item.vehicles', 'number of their vehicles'),
+      integer('refuels', 'item.refuels', 'number of their refuels'),
+      text('earlier_verdict', 'data.earlierVerdict', '`suspect` or `lead` for periods that began before an inspection'),
+    ],
+  }),
+}
