@@ -29,10 +29,11 @@ span{display:inline-block}
 main:has(table){max-width:56rem}
 table{width:100%;border-collapse:collapse;font-size:.85rem}
 th,td{padding:.25rem .5rem .25rem 0;text-align:left;vertical-align:top;overflow-wrap:normal;border-top:1px solid var(--line)}
-@media screen and (max-width:40rem){thead{display:none}tr{display:block;padding:.4rem 0;border-top:1px solid var(--line)}
+@media print,(min-width:56rem){td:not(:first-child,:last-child){white-space:nowrap}}
+@media screen and (max-width:55.9rem){thead{display:none}tr{display:block;padding:.4rem 0;border-top:1px solid var(--line)}
 td{display:flex;padding:0;border:0;overflow-wrap:anywhere}td::before{content:attr(data-label);flex:0 0 7rem;color:var(--soft)}}
 @media print,(min-width:40rem){.compact dl{display:grid;grid-template-columns:8rem 1fr}.compact dd{margin-bottom:.25rem}}
-@media print{html{font-size:13px}body{font-size:1rem;background:none}section:has(table){break-inside:auto}}`
+@media print{html{font-size:13px}body{font-size:1rem;background:none}table{font-size:.75rem}section:has(table){break-inside:auto}}`
 
 /** Text from a file stays text, and cannot change the direction of what follows it. */
 export const html = (text: string): string =>

@@ -55,7 +55,7 @@ export async function verifyProven(
     }
     case 'state': {
       const state = readStateFile(light, nativeSuite.sha256, text)
-      return { kind, valid: true, ...state, ...defined({ fuel: fuelEvidenceOf(state, text) }) }
+      return { kind, valid: true, ...state, ...defined({ fuel: fuelEvidenceOf(nativeSuite.sha256, state, text) }) }
     }
     case 'batch-record': {
       const verdict = readBatchRecord(light, nativeSuite, text, proof)

@@ -2,6 +2,8 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { ConfirmingClient } from '../../src/cli/confirming-client.js'
+import { emptyFinding } from '../../src/contracts/fuel/methods/analyse.js'
+import { dispenserReport, groupReport } from '../../src/verify/fuel/dispenser-report.js'
 import { oddsText } from '../../src/verify/fuel/report.js'
 import { verifyEvidence } from '../../src/verify/index.js'
 import { resume } from '../stored/resume.js'
@@ -118,7 +120,7 @@ describe('the evidence on a station', () => {
 
   it('says which station, which verdict, how much, on what evidence, and what is not proven', async () => {
     const text = oneLine((await inProcess('verify', await evidenceOn('sp/short'))).stdout)
-    expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets received about 9\.0 % less/)
+    expect(text).toMatch(/^valid The station sp\/short \(Posto short\) is SUSPECT: fleets report about 9\.0 % less/)
     expect(text).toMatch(/holds until \d{4}-\d\d-01.* as of \d{4}-.*Z, the time of block \d+/)
     expect(text).toMatch(/nmi diesel level \S+ to \S+ -10\.0 % \+\/- 1\.0 % over 1,000,000 to 1 10 30 yes utility/)
     expect(text).toContain('A survey says where to inspect, and proves no fraud.')
@@ -174,6 +176,15 @@ describe('the evidence on a dispenser', () => {
     expect(stdout.split('\n').slice(0, 2)).toEqual(['valid', sentence])
     expect(readFileSync(`${path}.html`, 'utf8')).toContain(`<h1>${sentence}</h1>`)
     expect(Object.keys(JSON.parse(readFileSync(path, 'utf8')))).toEqual(['format', 'network', 'key', 'answer', 'views'])
+  })
+
+  it('says by how much a suspect is short, and lists it first', () => {
+    const short = { ...emptyFinding('p2', 0), verdict: 'suspect', errorPpm: -52_000, deviationPpm: 9_000 } as const
+    const all = [emptyFinding('p1', 0), short]
+    expect(dispenserReport('north', short, all).sentence).toContain('p2 SUSPECT: vehicles measured about 5.20 % less')
+    const { sentence, table } = groupReport('north', all)
+    expect(sentence).toContain('found these SUSPECT: p2.')
+    expect(table.rows[1]?.slice(0, 3)).toEqual(['p2', 'suspect', '-5.20 % +/- 0.90 %'])
   })
 
   it('comes with a warning if an inspection has ended its finding', async () => {

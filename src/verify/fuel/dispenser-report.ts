@@ -48,7 +48,7 @@ export function dispenserReport(
 ): FuelReport {
   const { dispenser, verdict, errorPpm } = finding
   const isShort = verdict === 'suspect' && errorPpm !== null && errorPpm < 0
-  const amount = isShort ? `: vehicles received about ${percent(-errorPpm)} less than it declared` : ''
+  const amount = isShort ? `: vehicles measured about ${percent(-errorPpm)} less than it declared` : ''
   const word = verdict === 'suspect' ? 'SUSPECT' : verdict
   const others = all.filter((it) => it !== finding)
   return {

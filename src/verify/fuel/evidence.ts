@@ -3,7 +3,7 @@ import type { DispenserFinding, FindingsRecord } from '../../contracts/fuel/reco
 import { judgeStation } from '../../contracts/fuel/v1-1/judge.js'
 import type { JudgedStation } from '../../contracts/fuel/v1-1/queries.js'
 import type { StationEvidence, SurveyResult } from '../../contracts/fuel/v1-1/records.js'
-import { nativeSuite } from '../../crypto/native.js'
+import type { CryptoSuite } from '../../crypto/suite.js'
 import type { TimeMs } from '../../types/index.js'
 
 /** What a file of `etalon fuel verdict --out` proves. It is a state file. */
@@ -43,17 +43,21 @@ const markedPosition = (file: string): number => file.slice(file.trimEnd().lengt
  * Returns the verdict in a state file, or `undefined` if its key is of another kind.
  * @param file the text that `readStateFile` has verified
  */
-export function fuelEvidenceOf({ key, value }: ProvenState, file: string): FuelEvidence | undefined {
+export function fuelEvidenceOf(
+  sha256: CryptoSuite['sha256'],
+  { key, value }: ProvenState,
+  file: string,
+): FuelEvidence | undefined {
   const station = STATION_KEY.exec(key)?.[1]
   if (station !== undefined) {
-    const timeMs = blockTimeOf(nativeSuite.sha256, file)
+    const timeMs = blockTimeOf(sha256, file)
     const judged = value === undefined ? null : judgedAt(value as StationEvidence, timeMs)
     return { kind: 'station', timeMs, station, judged }
   }
   const region = FINDINGS_KEY.exec(key)?.[1]
   if (region === undefined || value === undefined) return undefined
   const { findings } = value as FindingsRecord
-  const timeMs = blockTimeOf(nativeSuite.sha256, file)
+  const timeMs = blockTimeOf(sha256, file)
   const dispenser = findings[markedPosition(file)]?.dispenser ?? null
   return { kind: 'dispensers', timeMs, region, dispenser, findings: findings.filter((it) => it !== null) }
 }

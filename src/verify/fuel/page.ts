@@ -8,7 +8,7 @@ export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient
   const { subject, tone, sentence, summary, notProven } = report
   const { title, rows } = report.table
   return webPage(`Evidence on ${subject}`, [
-    `<section class="${tone}"><h1>${html(sentence)}</h1></section>`,
+    `<section class="${tone}"><h1>${html(sentence).replaceAll(' %', '&nbsp;%')}</h1></section>`,
     `<section class="compact">${fields(summary)}</section>`,
     rows.length < 2 ? '' : section(title, table(rows)),
     section('What is not proven', list(notProven)),

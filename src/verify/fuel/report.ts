@@ -1,4 +1,5 @@
 import { timeText } from '../../base/time-text.js'
+import { ODDS_MAX, roundedOdds } from './figures.js'
 
 /** A verdict of the contract fuel in words. A terminal and a page show the same ones. */
 
@@ -15,19 +16,10 @@ export interface FuelReport {
   readonly notProven: readonly string[]
 }
 
-/** Odds beyond this say more about the model than about the station. */
-const ODDS_MAX = 1_000_000
-
-/**
- * Formats evidence as odds with two digits. They are rounded towards 1 to 1, so they reach no threshold that the
- * evidence misses.
- * @param evidenceMilli natural logarithm of the odds, in thousandths
- * @example oddsText(7_000) // '1,000 to 1'
- */
+/** @example oddsText(7_000) // '1,000 to 1' */
 export function oddsText(evidenceMilli: number): string {
-  const odds = Math.min(Math.exp(Math.abs(evidenceMilli) / 1_000), ODDS_MAX)
-  const step = 10 ** (Math.floor(Math.log10(odds)) - 1)
-  const number = (Math.floor(odds / step) * step).toLocaleString('en')
+  const odds = roundedOdds(evidenceMilli)
+  const number = odds.toLocaleString('en')
   const text = odds === ODDS_MAX ? `over ${number}` : number
   return evidenceMilli < 0 ? `1 to ${text}` : `${text} to 1`
 }

@@ -7,14 +7,12 @@ import type {
   SurveyResult,
 } from '../../contracts/fuel/v1-1/records.js'
 import type { StationWithResults } from './evidence.js'
+import { deviationOf, holdsUntilMs } from './figures.js'
 import { counted, dayText, type FuelReport, oddsText, type Row } from './report.js'
 
 /** The verdict on a listed station in words. */
 
 const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)} %`
-
-/** The ledger has the logarithm of delivered to billed volume, which would overstate a large shortage. */
-const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
 
 /** @example deviationText({ deviationPpm: -105_361, uncertaintyPpm: 10_000 }) // '-10.0 % +/- 1.0 %' */
 export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
@@ -44,7 +42,7 @@ function sentenceOf({ station, name, finding, earlier }: StationWithResults): st
   const subject = `The station ${station} (${name})`
   if (finding?.stationVerdict === 'suspect') {
     const shortage = percent(-deviationOf(finding.deviationPpm))
-    return `${subject} is SUSPECT: fleets received about ${shortage} less ${finding.product} than it billed.`
+    return `${subject} is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed.`
   }
   if (finding?.stationVerdict === 'lead') {
     const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
@@ -72,17 +70,16 @@ const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odd
 const NOT_PROVEN = [
   'That anybody cheats. A survey says where to inspect, and proves no fraud.',
   "That the fleets' figures are right. Drivers who charge more than they fill in, poor fuel or hilly routes can look like a shortage.",
+  'How probable a shortage is. The odds say how much better it explains the results than correct measure does.',
   'That the station is honest, if it is inconclusive. One short dispenser of several, or fraud on some days, is easily missed.',
 ]
 
 /** @param timeMs the time at which the station was judged */
 export function stationReport(judged: StationWithResults, timeMs: number): FuelReport {
   const { station, stationVerdict, finding, inspection, earlier, results } = judged
-  const counting = results.filter((it) => standingOf(it, judged, timeMs) === 'counts')
   const summary: Row[] = [['station', listingText(judged)]]
   if (finding !== null) {
-    // The end of a result for another product can change the verdict too.
-    const until = dayText(Math.min(...counting.map(({ untilMs }) => untilMs)))
+    const until = dayText(holdsUntilMs(judged, timeMs))
     summary.push(...findingRows(finding))
     summary.push(['holds until', `${until}, when a result expires, or until the next report, withdrawal or inspection`])
   }

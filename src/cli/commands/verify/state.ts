@@ -19,7 +19,7 @@ export function printState(check: Check, text: string, { json, page }: VerifyOpt
   const state = readStateFile(check.light, nativeSuite.sha256, text)
   const { key, value, height } = state
   const present = value !== undefined
-  const fuel = fuelEvidenceOf(state, text)
+  const fuel = fuelEvidenceOf(nativeSuite.sha256, state, text)
   if (fuel === undefined && page !== undefined) {
     throw usage(`--page does not apply to a proof of ${key}`, 'Omit it, or pass a file of `etalon fuel verdict --out`.')
   }
