@@ -10,6 +10,8 @@ import { readStateFile } from '../../src/client/state-file.js'
 import { verifiedReceipt } from '../../src/client/verified-receipt.js'
 import { parseGenesis } from '../../src/codec/genesis.js'
 import { nobleSuite } from '../../src/crypto/index.js'
+import { fuelEvidenceOf } from '../../src/verify/fuel/evidence.js'
+import { ProvenFuel } from './fuel/proven.js'
 import { type SeriesJudge, seriesJudge } from './judge-series.js'
 import { originOf } from './origin.js'
 import { BatchRecord, recordSentence } from './parts/batch-record.js'
@@ -142,17 +144,24 @@ function judgeRecord({ light }: Network, text: string, stateOf: StateOf): Omit<J
 /** @returns also the sentence for a state that is the only file, and its key and height if it is proven */
 function judgeState(network: Network, text: string) {
   try {
-    const { key, height, value } = readStateFile(network.light, nobleSuite.sha256, text)
+    const state = readStateFile(network.light, nobleSuite.sha256, text)
+    const { key, height, value } = state
+    const fuel = fuelEvidenceOf(nobleSuite.sha256, state, text)
     const origin = originOf(network.light, text)
     const note = originText(origin)
     const details = (
-      <Card title={key}>
-        <Value value={value} />
-        <OriginFields of={origin} />
-      </Card>
+      <>
+        <ProvenFuel of={fuel} />
+        <Card title={key}>
+          <Value value={value} />
+          <OriginFields of={origin} />
+        </Card>
+      </>
     )
     const sentence = { isGood: true, text: t('validState', { key, height }), note }
-    return { network, key, height, sentence, alone: { text: t('proofAlone', { key, height }), note }, details }
+    // The colour of success would speak for a suspect station.
+    const alone = { text: t(fuel === undefined ? 'proofAlone' : 'validState', { key, height }), note }
+    return { network, key, height, sentence, alone, details }
   } catch (error) {
     const { sentence } = failure('proofNotUsed', error)
     return { network, key: undefined, height: 0, sentence, alone: sentence }

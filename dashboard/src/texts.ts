@@ -5,6 +5,7 @@ import { EVIDENCE } from './texts/evidence.js'
 import { FUEL } from './texts/fuel.js'
 import { INSTRUMENTS } from './texts/instruments.js'
 import { NETWORK } from './texts/network.js'
+import { STATIONS } from './texts/stations.js'
 
 /** All texts of the dashboard, in the order of `LANGUAGES`. `{name}` is replaced by a value. */
 const TEXTS = {
@@ -14,6 +15,7 @@ const TEXTS = {
   ...FUEL,
   ...INSTRUMENTS,
   ...NETWORK,
+  ...STATIONS,
 } as const satisfies Record<string, readonly [string, string, string]>
 
 export type TextKey = keyof typeof TEXTS

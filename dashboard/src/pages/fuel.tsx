@@ -7,6 +7,7 @@ import { OutlookOf } from '../fuel/outlook-card.js'
 import { Ranking } from '../fuel/ranking.js'
 import { loadReadings } from '../fuel/readings.js'
 import { allRegions, loadRegion, loadRegions, type RegionData, type RegionRow } from '../fuel/region.js'
+import { Stations } from '../fuel/stations.js'
 import { useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { Count, stateColumn } from '../parts/cells.js'
@@ -15,8 +16,15 @@ import { Loaded } from '../parts/loaded.js'
 import { type Column, Table } from '../parts/table.js'
 import { t } from '../texts.js'
 
-/** Which fuel dispensers to inspect first, and why. */
-export function FuelPage() {
+/** Which fuel stations and dispensers to inspect first, and why. */
+export const FuelPage = () => (
+  <>
+    <Stations />
+    <DispenserRegions />
+  </>
+)
+
+function DispenserRegions() {
   const { filters } = useAddress()
   const regions = useCurrent(loadRegions, '')
   return (

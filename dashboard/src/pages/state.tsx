@@ -1,5 +1,7 @@
 import { readStateFile } from '../../../src/client/state-file.js'
 import { nobleSuite } from '../../../src/crypto/noble.js'
+import { fuelEvidenceOf } from '../../../src/verify/fuel/evidence.js'
+import { ProvenFuel } from '../fuel/proven.js'
 import { useData } from '../live.js'
 import { originOf } from '../origin.js'
 import { Card } from '../parts/card.js'
@@ -13,8 +15,10 @@ import { t } from '../texts.js'
 async function provenEntry(stateKey: string) {
   const client = await verifyingClient()
   const file = await client.stateFile(stateKey)
+  const state = readStateFile(client.light, nobleSuite.sha256, file)
   return {
-    ...readStateFile(client.light, nobleSuite.sha256, file),
+    ...state,
+    fuel: fuelEvidenceOf(nobleSuite.sha256, state, file),
     file,
     origin: originOf(client.light, file),
     genesis: await genesisText(),
@@ -26,10 +30,11 @@ export function StatePage({ stateKey }: { readonly stateKey: string }) {
   const { data, error } = useData(() => provenEntry(stateKey), stateKey)
   if (error !== undefined) return <Verdict isGood={false} text={t('entryNotProven', { problem: error })} />
   if (data === undefined) return <Verdict text={t('loading')} />
-  const { height, value, file, origin, genesis } = data
+  const { height, value, fuel, file, origin, genesis } = data
   return (
     <>
       <Verdict isGood text={t(value === undefined ? 'provenAbsent' : 'provenState', { height })} />
+      <ProvenFuel of={fuel} />
       <Card title={stateKey}>
         <Value value={value} />
         <OriginFields of={origin} />

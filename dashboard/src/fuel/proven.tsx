@@ -1,0 +1,17 @@
+import type { FuelEvidence } from '../../../src/verify/fuel/evidence.js'
+import { Card } from '../parts/card.js'
+import { Value } from '../parts/value.js'
+import { Station } from './station.js'
+
+/** The station or the dispenser that a proof of the state is about, as `etalon verify` shows it. */
+export function ProvenFuel({ of }: { readonly of: FuelEvidence | undefined }) {
+  if (of === undefined) return null
+  if (of.kind === 'station') return of.judged && <Station judged={of.judged} timeMs={of.timeMs} />
+  const asked = of.findings.find(({ dispenser }) => dispenser === of.dispenser)
+  if (asked === undefined) return null
+  return (
+    <Card title={asked.dispenser}>
+      <Value value={asked} />
+    </Card>
+  )
+}

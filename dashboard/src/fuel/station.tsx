@@ -1,0 +1,110 @@
+import { standingOf } from '../../../src/contracts/fuel/v1-1/judge.js'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
+import type { StationFinding, StationInspection, SurveyResult } from '../../../src/contracts/fuel/v1-1/records.js'
+import type { StationWithResults } from '../../../src/verify/fuel/evidence.js'
+import { deviationOf, holdsUntilMs, ODDS_MAX, roundedOdds } from '../../../src/verify/fuel/figures.js'
+import { formatDate, formatNumber, formatPpm, formatTime } from '../format.js'
+import { Card } from '../parts/card.js'
+import { Fields } from '../parts/fields.js'
+import { Mark } from '../parts/mark.js'
+import { type Column, PlainTable } from '../parts/table.js'
+import { t } from '../texts.js'
+
+/** The verdict on a listed station. The page about fuel and the verification page show the same one. */
+
+export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
+  formatPpm(1e6 * deviationOf(it.deviationPpm), it.uncertaintyPpm)
+
+export function oddsText(evidenceMilli: number): string {
+  const odds = roundedOdds(evidenceMilli)
+  const number = `${odds === ODDS_MAX ? '>' : ''}${formatNumber(odds)}`
+  return (evidenceMilli < 0 ? ['1', number] : [number, '1']).join('\u00a0:\u00a0')
+}
+
+export const addressOf = ({ address, city, area, closed }: JudgedStation): string =>
+  [address, city, area, closed ? t('stationClosed') : ''].filter((it) => it !== '').join(', ')
+
+const accuserText = ({ loneAccuser, strongest }: StationFinding): string =>
+  loneAccuser === null ? '' : t('loneAccuser', { loneAccuser, odds: oddsText(strongest.evidenceMilli) })
+
+const inspectionText = ({ at, passed, inspector, organization }: StationInspection): string =>
+  `${formatDate(at.timeMs)}, ${inspector} (${organization}), ${t(passed ? 'passed' : 'failed')}`
+
+/** Returns what a reader must know besides the verdict: a lone accuser, and an accusation before an inspection. */
+export function remarksOn({ finding, earlier }: JudgedStation): string {
+  const current = finding === null ? '' : accuserText(finding)
+  if (earlier === null) return current
+  const verdict = t(earlier.finding.stationVerdict)
+  const before = t('earlierVerdict', { verdict, inspection: inspectionText(earlier.inspection) })
+  return `${current} ${before} ${accuserText(earlier.finding)}`.trim()
+}
+
+export const StationVerdict = ({ of }: { readonly of: JudgedStation }) => (
+  <>
+    <Mark isGood={of.stationVerdict === 'suspect' ? false : undefined}>{t(of.stationVerdict)}</Mark>
+    <small class="remark">{remarksOn(of)}</small>
+  </>
+)
+
+/** @param timeMs the time at which the station was judged */
+export function Station({ judged, timeMs }: { readonly judged: StationWithResults; readonly timeMs: number }) {
+  const { station, name, finding, inspection } = judged
+  const results = judged.results.toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
+  const rangePpm = Math.max(...results.map((it) => Math.abs(it.deviationPpm) + 2 * it.uncertaintyPpm))
+  const columns: readonly Column<SurveyResult>[] = [
+    { title: t('organization'), cell: ({ organization }) => organization },
+    { title: t('product'), cell: ({ product, method }) => `${t(product)}, ${t(`by-${method}`)}` },
+    { title: t('period'), cell: ({ from, to }) => `${from} – ${to}` },
+    {
+      title: t('deviation'),
+      cell: (result) => (
+        <>
+          {deviationText(result)}
+          <Interval of={result} rangePpm={rangePpm} />
+        </>
+      ),
+    },
+    { title: t('shortageOdds'), cell: ({ evidenceMilli }) => oddsText(evidenceMilli) },
+    { title: t('coverage'), cell: (result) => t('resultCoverage', result) },
+    { title: t('status'), cell: (result) => t(`result-${standingOf(result, judged, timeMs)}`) },
+  ]
+  const figures = finding && [
+    [t('deviation'), `${deviationText(finding)}, ${t(finding.product)}`] as const,
+    [t('shortageOdds'), oddsText(finding.evidenceMilli)] as const,
+    [t('coverage'), t('findingCoverage', finding)] as const,
+    [t('validUntil'), t('verdictUntil', { time: formatTime(holdsUntilMs(judged, timeMs)) })] as const,
+  ]
+  return (
+    <Card title={`${t('station')} ${station}`} note={t('surveyNote')}>
+      <Fields
+        of={[
+          [t('stationName'), name],
+          [t('address'), addressOf(judged)],
+          [t('verdict'), <StationVerdict key="verdict" of={judged} />],
+          ...(figures ?? []),
+          [t('lastInspection'), inspection === null ? '–' : `${inspectionText(inspection)}. ${inspection.note}`],
+          [t('judgedAt'), formatTime(timeMs)],
+        ]}
+      />
+      {results.length === 0 ? null : (
+        <>
+          <PlainTable rows={results} keyOf={(it) => `${it.organization} ${it.product}`} columns={columns} />
+          <p class="note">{t('intervalNote')}</p>
+        </>
+      )}
+    </Card>
+  )
+}
+
+/** Draws a result with two standard uncertainties to each side. All results of a station have the same scale. */
+function Interval({ of, rangePpm }: { readonly of: SurveyResult; readonly rangePpm: number }) {
+  const at = (uncertainties: number): string =>
+    `${50 + (48 * (of.deviationPpm + uncertainties * of.uncertaintyPpm)) / rangePpm}%`
+  return (
+    <svg class="interval" aria-hidden="true">
+      <line x1="50%" x2="50%" y2="100%" stroke-dasharray="2" />
+      <line x1={at(-2)} x2={at(2)} y1="50%" y2="50%" />
+      <circle cx={at(0)} cy="50%" r="3" />
+    </svg>
+  )
+}

@@ -1,0 +1,130 @@
+import { useEffect, useRef } from 'preact/hooks'
+import type { QueryResult } from '../../../src/client/typed.js'
+import type { JudgedStation } from '../../../src/contracts/fuel/v1-1/queries.js'
+import type { StationRegister } from '../../../src/contracts/fuel/v1-1/records.js'
+import type { StationWithResults } from '../../../src/verify/fuel/evidence.js'
+import { deviationOf } from '../../../src/verify/fuel/figures.js'
+import { filtered, setFilters, useAddress } from '../address.js'
+import { useCurrent } from '../live.js'
+import { Card } from '../parts/card.js'
+import { percentField, stateColumn } from '../parts/cells.js'
+import { TextFilter } from '../parts/filters.js'
+import { Loaded } from '../parts/loaded.js'
+import { type Column, Table } from '../parts/table.js'
+import { entries, query } from '../replica.js'
+import { t } from '../texts.js'
+import { addressOf, deviationText, oddsText, remarksOn, Station, StationVerdict } from './station.js'
+
+type Ranking = QueryResult<'fuel', 'stationRanking'>
+
+const RANKED_MAX = 25
+
+/** The ranking of listed stations, and one station of it. Shows nothing on a network without a register. */
+export function Stations() {
+  const registers = useCurrent(() => entries<StationRegister>('fuel/registers/'), '')
+  return (
+    <Loaded of={registers}>
+      {(found) => (found.length === 0 ? null : <Register registers={found.map(({ value }) => value)} />)}
+    </Loaded>
+  )
+}
+
+function Register({ registers }: { readonly registers: readonly StationRegister[] }) {
+  const { filters } = useAddress()
+  const region = filters.register ?? registers.toSorted((a, b) => b.surveyed - a.surveyed)[0]?.region
+  const place = filters.place?.trim() || undefined
+  const ranking = useCurrent(
+    () => query<Ranking>('fuel', 'stationRanking', { region, place, limit: RANKED_MAX, timeMs: Date.now() }),
+    `${region} ${place}`,
+  )
+  const station = filters.station ?? ranking.data?.value.stations[0]?.station
+  return (
+    <>
+      <Card title={t('stationRanking')} note={t('stationRankingNote')}>
+        <div class="query">
+          <label>
+            {t('register')}
+            <select
+              value={region}
+              onChange={({ currentTarget }) => setFilters({ register: currentTarget.value, station: '' })}
+            >
+              {registers.map((it) => (
+                <option key={it.region}>{it.region}</option>
+              ))}
+            </select>
+          </label>
+          <TextFilter name="place" label={t('cityOrArea')} />
+        </div>
+        <Loaded of={ranking}>{({ value }) => <Ranked {...value} isFiltered={place !== undefined} />}</Loaded>
+      </Card>
+      {station === undefined ? null : <Chosen station={station} isAsked={filters.station !== undefined} />}
+    </>
+  )
+}
+
+function Ranked({ register, stations, complete, isFiltered }: Ranking & { readonly isFiltered: boolean }) {
+  const columns: readonly Column<JudgedStation>[] = [
+    { title: t('rank'), cell: (row) => stations.indexOf(row) + 1 },
+    {
+      title: t('station'),
+      cell: (row) => (
+        <>
+          <a href={filtered({ station: row.station })}>{row.name || row.station}</a>
+          <small class="note">{addressOf(row)}</small>
+        </>
+      ),
+      csv: (row) => ({ [t('station')]: row.station, [t('stationName')]: row.name, [t('address')]: addressOf(row) }),
+    },
+    {
+      title: t('verdict'),
+      cell: (row) => <StationVerdict of={row} />,
+      csv: (row) => ({ [t('verdict')]: t(row.stationVerdict), [t('reason')]: remarksOn(row) }),
+    },
+    { title: t('product'), cell: ({ finding }) => (finding === null ? '–' : t(finding.product)) },
+    {
+      title: t('deviation'),
+      cell: ({ finding }) => (finding === null ? '–' : deviationText(finding)),
+      csv: ({ finding }) => ({
+        ...percentField(t('deviation'), finding && 1e6 * deviationOf(finding.deviationPpm)),
+        ...percentField(t('uncertainty'), finding?.uncertaintyPpm),
+      }),
+    },
+    { title: t('shortageOdds'), cell: ({ finding }) => (finding === null ? '–' : oddsText(finding.evidenceMilli)) },
+    { title: t('coverage'), cell: ({ finding }) => (finding === null ? '–' : t('findingCoverage', finding)) },
+    stateColumn(({ station }) => `fuel/station-evidence/${station}`),
+  ]
+  return (
+    <>
+      <Table
+        label={t('stationRanking')}
+        rows={stations}
+        isFiltered={isFiltered}
+        keyOf={({ station }) => station}
+        columns={columns}
+      />
+      <p class="note">
+        {t('surveyedStations', register)} {stations.length === RANKED_MAX && t('firstStations', { count: RANKED_MAX })}
+      </p>
+      {complete ? null : <p class="problem">{t('rankingIncomplete')}</p>}
+    </>
+  )
+}
+
+function Chosen({ station, isAsked }: { readonly station: string; readonly isAsked: boolean }) {
+  const verdict = useCurrent(async () => {
+    const timeMs = Date.now()
+    const { value } = await query<StationWithResults>('fuel', 'stationVerdict', { station, timeMs })
+    return { judged: value, timeMs }
+  }, station)
+  const card = useRef<HTMLDivElement>(null)
+  const shown = verdict.data?.judged.station
+  // Below a long ranking, the station is out of sight.
+  useEffect(() => {
+    if (isAsked) card.current?.scrollIntoView()
+  }, [isAsked, shown])
+  return (
+    <div ref={card}>
+      <Loaded of={verdict}>{(loaded) => <Station {...loaded} />}</Loaded>
+    </div>
+  )
+}
