@@ -101,6 +101,7 @@ export {
 export type { Counting } from './fuel/reading.js'
 export type {
   AnalysisRecord,
+  DispenserFinding,
   DispenserStatus,
   DispenserVerdict,
   InconclusiveReason,
