@@ -5,8 +5,9 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { archives, timestamps } from './fixtures/archives.mjs'
 import { gateways, tables } from './fixtures/services.mjs'
-import { firstView, secondView } from './fixtures/story.mjs'
+import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
 
@@ -131,11 +132,18 @@ async function record1e5742b(studio, { beforePruning = [], beforeCrash = [] } = 
 /** Adds gateways and tables. The crashed ledgers have format 6. @param {Studio} studio */
 const record33160e8 = (studio) => record1e5742b(studio, { beforePruning: [gateways, tables], beforeCrash: [journal] })
 
+/** Adds the legal life, archives with their series, and time stamps. @param {Studio} studio */
+const recordF2da1a4 = (studio) =>
+  record1e5742b(studio, {
+    beforePruning: [() => gateways(studio, '1s'), legalLife, archives, tables, timestamps],
+    beforeCrash: [() => journal(studio, 400)],
+  })
+
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
-async function journal(studio) {
+async function journal(studio, keys = 160) {
   const client = await clientOf(studio)
   const record = (_, i) => client.submit('logbook', 'record', { category: 'note', subject: `s-${i}`, payload: '' })
-  await Promise.all(Array.from({ length: 160 }, record))
+  await Promise.all(Array.from({ length: keys }, record))
   // The ledger writes final blocks later, and no route shows when.
   await pause(5_000)
 }
@@ -180,7 +188,9 @@ function keep({ build, folder }, target) {
 }
 
 const [, , release = ''] = process.argv
-const record = { '138621a': record138621a, '1e5742b': record1e5742b, '33160e8': record33160e8 }[release]
+const record = { '138621a': record138621a, '1e5742b': record1e5742b, '33160e8': record33160e8, f2da1a4: recordF2da1a4 }[
+  release
+]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))
 if (existsSync(target)) throw new Error(`${target} exists, and the files of a release are never recorded again`)

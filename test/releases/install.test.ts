@@ -150,6 +150,7 @@ describe.each(WAYS)('the package %s', (way) => {
   it.each([
     ['1e5742b', 'meter-gateway.mjs'],
     ['33160e8', 'anchor-batch.mjs'],
+    ['f2da1a4', 'anchor-batch.mjs'],
   ])('takes a record from the meter to the inspector with the examples of %s', async (release, anchoring) => {
     cpSync(join(at(release), 'examples'), join(here.app, release), { recursive: true })
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `${release}/${name}`, ...args)
@@ -160,7 +161,7 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
   })
 
-  // 1e5742b and 33160e8 have the same files for these.
+  // 1e5742b, 33160e8 and f2da1a4 have the same files for these.
   describe('with the other examples of the releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 

@@ -35,6 +35,20 @@ const KINDS = [
       'tables/feed.sql',
     ],
   },
+  {
+    since: 'f2da1a4',
+    snapshots: ['timestamp'],
+    stored: [
+      'files/exchanged.proof.json',
+      'archives/folder/data/store',
+      'archives/folder/backup/manifest.json',
+      'archives/folder/export/readings',
+      'archives/folder/series.json',
+      'archives/postgres/data.sql',
+      'timestamps/folder/rounds',
+      'timestamps/attached',
+    ],
+  },
 ]
 
 describe('every release', () => {

@@ -139,7 +139,8 @@ describe.each(RELEASES)('the files of %s', (release) => {
     ['big-endian UTF-16', (text: string) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
   ])('open after an editor saved them with %s', async (_, encode) => {
     const saved = copy(release)
-    await etalon(saved, 'export --config /network/utility/config.json --from 80 --out /export.jsonl')
+    const from = Math.max(80, Number(jsonOf(at('printed/ledger-utility.json')).oldest))
+    await etalon(saved, `export --config /network/utility/config.json --from ${from} --out /export.jsonl`)
     const files = ['network/genesis.json', 'network/nmi/config.json', 'network/nmi/keys.json', 'receipts/vouched.json']
     for (const path of [...files, 'export.jsonl']) writeFileSync(saved(path), encode(textOf(saved(path))))
     for (const line of [

@@ -26,6 +26,7 @@ const copy = fixtureCopies()
 const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stateKeys: number; crashed: number }>> = {
   '1e5742b': { tip: 98, transactions: 92, stateKeys: 70, crashed: 5 },
   '33160e8': { tip: 127, transactions: 241, stateKeys: 244, crashed: 6 },
+  f2da1a4: { tip: 170, transactions: 531, stateKeys: 513, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
 
@@ -84,6 +85,18 @@ describe.each(FIXTURES)('the data of $release', ({ release, tip, transactions })
     const sign = 'recovery sign /files/recovery.json --key /network/nmi/admin.key.json --out /signed.json G'
     expect((await etalon(at, sign)).exit).toBe(0)
   })
+})
+
+it.each(releasesSince('f2da1a4'))('the proof of an exchanged meter of %s entitles it until then', async (release) => {
+  const at = copy(release)
+  const { sinceMs } = jsonOf(at('receipts/pki-exchange.json')).result as { sinceMs: number }
+  const statusAt = async (timeMs: number) =>
+    (await etalon(at, `meter check /files/exchanged.proof.json --at ${new Date(timeMs).toISOString()} G`)).json.status
+  // The correction of its endorsement moved the start to this day.
+  const correctedMs = Date.UTC(2024, 11, 1)
+  const statuses = []
+  for (const timeMs of [correctedMs, sinceMs, sinceMs + 1]) statuses.push(await statusAt(timeMs))
+  expect(statuses).toEqual(['active', 'active', 'retired'])
 })
 
 /** Returns the number of a ledger's format. LevelDB rewrites the files of the folder. */

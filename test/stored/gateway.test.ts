@@ -108,9 +108,12 @@ describe.each(releasesSince('33160e8'))('the gateways of %s', (release) => {
         await outcomeOf(lines[6])
         await expectProof(pathOf(7), '47')
 
-        // Its network runs pki 2.1.0.
         const closing = await fetch(`${gateway.url}/v1/closings`, { method: 'POST' })
-        expect(await closing.json()).toMatchObject({ status: 409, detail: expect.stringContaining('pki 2.2.0') })
+        expect(await closing.json()).toMatchObject(
+          genesis.contracts?.pki === '2.1.0'
+            ? { status: 409, detail: expect.stringContaining('pki 2.2.0') }
+            : { archive: 1, height: expect.any(Number) },
+        )
 
         const network = `--url ${urls[0]} G`
         const propose = 'meter propose late --type energy --operator utility --instrument-key /gateway/late.pem'
