@@ -7,10 +7,16 @@ import { licensesOf } from './licenses.mjs'
 
 const root = fileURLToPath(new URL('../dashboard', import.meta.url))
 const out = fileURLToPath(new URL('../dist/dashboard', import.meta.url))
+/** protobufjs requires `long`, but codec/protobuf.ts turns it off. */
+const withoutLong = {
+  name: 'without-long',
+  load: (id) => (id.includes('/node_modules/long/') ? 'module.exports = null' : undefined),
+}
 const common = {
   root,
   configFile: false,
   logLevel: 'warn',
+  plugins: [withoutLong],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }
