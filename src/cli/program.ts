@@ -6,6 +6,7 @@ const AFTER_HELP = `
 Your commands (docs/README.md has your pages):
   customer                verify
   inspector               verify, meter show, meter readings, fuel ranking, export
+  fleet                   fuel survey, fuel report
   operator of meters      meter import, gateway, meter series
   operator of a replica   init, start, status, why, doctor, backup, org
   programmer              up, contracts, tx, query, state, events
@@ -121,7 +122,7 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/measure/index.js')).measure,
   },
   fuel: {
-    description: 'surveillance of fuel dispensers by the vehicles that refuel there',
+    description: 'find fuel stations that deliver too little, from what fleets were billed',
     load: async () => (await import('./commands/fuel/index.js')).fuel,
   },
   log: {

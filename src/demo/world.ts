@@ -20,8 +20,7 @@ import type { Scene, Stage, Submit } from './stage.js'
 const PAUSE_MS = 200
 const SEED = 1
 const JOURNAL_FILE = 'demo.json'
-/** In this order, because the first one grants roles that the second one needs. */
-const SCENES: readonly Scene[] = [governanceScene, fuelScene, measuringScene, logbookScene, privacyScene]
+const SCENES: readonly Scene[] = [fuelScene, measuringScene, logbookScene, privacyScene]
 
 /**
  * Submits demo transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations take
@@ -33,6 +32,7 @@ export class DemoWorld {
   readonly #cluster: LocalCluster
   readonly #say: (problem: string) => void
   readonly #journal: Journal
+  readonly #scenes: readonly Scene[]
   readonly #clients = new Map<string, EtalonClient>()
   #running = true
   #done: Promise<unknown> = Promise.resolve()
@@ -41,7 +41,10 @@ export class DemoWorld {
   /** Receipt of the newest reading. */
   lastReceipt: VerifiedReceipt | undefined
 
-  constructor(cluster: LocalCluster, say: (problem: string) => void) {
+  /** @param added scenes that need the layers above this one */
+  constructor(cluster: LocalCluster, say: (problem: string) => void, added: readonly Scene[] = []) {
+    // The first scene grants roles that the others need.
+    this.#scenes = [governanceScene, ...added, ...SCENES]
     this.#cluster = cluster
     this.#say = say
     this.#journal = new Journal(join(cluster.folder, JOURNAL_FILE))
@@ -96,7 +99,7 @@ export class DemoWorld {
 
   /** Plays the scenes that are not finished. A scene that fails does not stop the others. */
   async #playScenes(): Promise<void> {
-    for (const { name, mark, play } of SCENES) {
+    for (const { name, mark, play } of this.#scenes) {
       if (!this.#running) return
       try {
         await this.#journal.once(name, async () => {

@@ -47,6 +47,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['fleet-record', 'new', 'verify /new G'],
   ['founder', 'new', 'init genesis --network next --out /out /new'],
   ['fuel-opening', 'new', `fuel reveal /new ${SUBMIT}`],
+  ['fuel-report', 'new', 'fuel repeat /new /new G'],
   ['gateway', 'gateway.json', `gateway --data /. --port 0 ${SUBMIT}`],
   ['gateway-backup', 'manifest.json', 'gateway restore /. --data /out'],
   ['genesis', 'new', 'genesis /new'],

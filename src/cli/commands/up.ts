@@ -7,6 +7,7 @@ import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { replaceFile } from '../../node/replace-file.js'
 import { readGenesisFile } from '../../readers/whole-file.js'
+import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../tasks/surveys/demo.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
 import { failUnless, printJson, readDuration, readInteger, say, wholeNumber } from '../output.js'
@@ -70,7 +71,7 @@ async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<voi
     ? await startDemoGateway(cluster, started[0]?.url.endsWith(`:${PORT_DEFAULT}`) === true)
     : undefined
   welcome(cluster, started, options, restarted, gateway?.url)
-  const demo = options.demo ? new DemoWorld(cluster, say) : undefined
+  const demo = options.demo ? new DemoWorld(cluster, say, [surveyScene]) : undefined
   demo?.start(gateway?.url)
   const receiptPath = join(options.data, 'last-receipt.json')
   const report = setInterval(() => {
@@ -122,6 +123,10 @@ function welcome(
   say(`  keys       ${join(options.data, '<organization>')}/*.json, tokens in client.token`)
   say(`  logs       ${join(options.data, 'replicas.log')}`)
   if (options.demo) say(`  receipt    ${join(options.data, 'last-receipt.json')}, updated every few seconds`)
+  if (options.demo) {
+    const statement = join(options.data, 'maker', DEMO_STATEMENT)
+    say(`  survey     ${statement}, a fleet's fuel card; see \`etalon fuel ranking ${DEMO_REGION}\``)
+  }
   if (gateway !== undefined) {
     say(`  gateway    ${gateway}, of ${HOUSEHOLD_OPERATOR}, with three households`)
     say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week, in a few seconds`)

@@ -1,16 +1,23 @@
 import { group } from '../../command.js'
+import { importRegister } from './import.js'
 import { ranking } from './ranking.js'
 import { read } from './read.js'
 import { commit, declare, reveal } from './refuel.js'
+import { repeat, report } from './report.js'
 import { inspect, withdraw } from './stations.js'
+import { survey } from './survey.js'
 import { verdict } from './verdicts.js'
 
 export const fuel = group('fuel')
+  .addCommand(survey)
+  .addCommand(report)
+  .addCommand(withdraw)
+  .addCommand(importRegister)
+  .addCommand(ranking)
+  .addCommand(verdict)
+  .addCommand(repeat)
+  .addCommand(inspect)
   .addCommand(read)
   .addCommand(commit)
   .addCommand(declare)
   .addCommand(reveal)
-  .addCommand(ranking)
-  .addCommand(verdict)
-  .addCommand(inspect)
-  .addCommand(withdraw)

@@ -1,0 +1,58 @@
+import { EtalonError } from '../../../base/errors.js'
+import type { EtalonClient } from '../../../client/index.js'
+import type { StationListing } from '../../../contracts/index.js'
+import { REGISTER_COLUMNS, readRegister } from '../../../readers/fuel/register.js'
+import { atMostEvery } from '../../../tasks/progress.js'
+import { listStations, planImport, readListings, surveyRules } from '../../../tasks/surveys/listings.js'
+import { fileRows } from '../../../tasks/surveys/summary.js'
+import { collect, submittingAs } from '../../command.js'
+import { printResult, say } from '../../output.js'
+import { readerOf, submittingClient } from '../../submit-call.js'
+import { card } from '../../table.js'
+
+export const importRegister = submittingAs('import')
+  .description("list the stations of an authority's register, or update them")
+  .argument('<register>', 'table (CSV or xlsx) with the id, name and address of each station')
+  .requiredOption('--region <id>', 'name of the list, such as `it`; a station is then called REGION/ID')
+  .option('--close-missing', 'mark the listed stations that the file lacks as closed; their evidence stays')
+  .option('--dry-run', 'show what would change, and submit nothing')
+  .option(
+    '--column <name=title>',
+    `title or number of a column, may be repeated: ${REGISTER_COLUMNS.join(', ')}`,
+    collect,
+  )
+  .option('--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several')
+  .action(async (path, options) => {
+    const { region, dryRun = false, closeMissing = false } = options
+    const register = await readRegister(path, options)
+    const { client, submitter } = submittingClient(options)
+    const { added, updated, unchanged, missing } = planImport(
+      register.entries,
+      await listed(readerOf(options, submitter), region),
+    )
+    const closed = closeMissing ? missing : []
+    if (!dryRun) await listStations(client, region, [...added, ...updated, ...closed], atMostEvery(2_000, say))
+    const counts = {
+      added: added.length,
+      updated: updated.length,
+      unchanged,
+      missing: missing.length,
+      closed: closed.length,
+    }
+    const title = `${path}: ${register.entries.length} stations of ${region}${dryRun ? '; nothing was submitted' : ''}`
+    const rows = Object.entries(counts).map(([name, count]) => [name, String(count)] as const)
+    const json = { region, dryRun, ...counts, columns: register.columns, dropped: register.leftOut.reasons }
+    printResult(options.json, json, card(title, [...rows, ...fileRows(register)]))
+    if (missing.length > closed.length) say('the missing stations stay listed; --close-missing marks them as closed')
+  })
+
+/** The first import finds no list. */
+async function listed(client: EtalonClient, region: string): Promise<readonly StationListing[]> {
+  await surveyRules(client)
+  try {
+    return await readListings(client, region)
+  } catch (error) {
+    if (error instanceof EtalonError && String(error.code) === 'fuel/unknown-register') return []
+    throw error
+  }
+}

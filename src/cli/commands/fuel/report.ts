@@ -1,0 +1,113 @@
+import { atMostEvery } from '../../../tasks/progress.js'
+import { type Computed, prepareReport, repeatReport, submitReport } from '../../../tasks/surveys/report.js'
+import {
+  defaultPathOf,
+  keepReport,
+  type ReportFile,
+  readReportFile,
+  surveyIdOf,
+} from '../../../tasks/surveys/report-file.js'
+import { filesJson, placeText, resultJson } from '../../../tasks/surveys/summary.js'
+import { counted } from '../../../verify/fuel/report.js'
+import { deviationText, listingText } from '../../../verify/fuel/station-report.js'
+import { reading, submittingAs } from '../../command.js'
+import { CheckFailed, failUnless, printResult, say } from '../../output.js'
+import { readerOf, submittingClient } from '../../submit-call.js'
+import { columns, escaped, indent, wrap } from '../../table.js'
+import { STATEMENTS, withStatementOptions } from './survey.js'
+
+export const report = withStatementOptions(
+  submittingAs('report')
+    .description("match a fleet's stations to the ledger's list, show what would be published, and submit it")
+    .argument(...STATEMENTS)
+    .requiredOption('--region <id>', 'region in which an authority has listed the stations')
+    .option('--matches <file>', 'table of the matches, which the command writes and you correct', 'fuel-matches.csv')
+    .option('--submit', 'publish the results; without it, nothing is sent')
+    .option('--out <file>', 'file to keep for an inspector (default: fuel-report-MONTH-HASH.json)'),
+).action(async (paths, options) => {
+  const { client, submitter } = submittingClient(options)
+  const { organization } = submitter.identity
+  const prepared = await prepareReport(readerOf(options, submitter), paths, { ...options, organization })
+  const { published, unmatched } = prepared
+  const json = { ...reportJson(prepared.report, prepared), files: filesJson(prepared.statement.files) }
+  const what = `Of each result, the columns from "station" to "vehicles" are published. The report adds its period and a salted hash of the statement. No vehicle, driver or time of a refuel leaves this machine.`
+  const text = `${reportText(prepared.report, prepared)}\n\n${wrap(what)}`
+  if (options.submit === undefined || published.length === 0) {
+    printResult(options.json, { ...json, submitted: false }, text)
+    if (unmatched.length > 0) say(`to match a station, write its id into the column "listed" of ${options.matches}`)
+    say(
+      published.length === 0 ? 'there is nothing to publish' : 'nothing was sent; check the matches, then add --submit',
+    )
+    failUnless(options.submit === undefined)
+    return
+  }
+  const file = options.out ?? defaultPathOf(prepared.report)
+  const kept = keepReport(file, prepared.report)
+  say(`keep ${file} and the statement unchanged; with them, an inspector repeats the report`)
+  const sent = await submitReport(client, kept, prepared, atMostEvery(2_000, say))
+  const outcome = `${counted(sent.sent, 'result')} submitted, ${sent.already} were on the ledger before; report ${surveyIdOf(kept)}`
+  printResult(
+    options.json,
+    { ...json, submitted: true, survey: surveyIdOf(kept), file, ...sent },
+    `${text}\n\n${outcome}`,
+  )
+  if (sent.counted < sent.sent) {
+    say(
+      `${sent.sent - sent.counted} of them do not count, usually because the station was inspected since the period began`,
+    )
+  }
+})
+
+export const repeat = reading('repeat')
+  .description("compute a fleet's report again from its statement, and compare it with the ledger")
+  .argument('<report>', 'file that `etalon fuel report --submit` wrote')
+  .argument(...STATEMENTS)
+  .action(async (path, paths, options) => {
+    const kept = readReportFile(path)
+    const { problem, ...computed } = await repeatReport(readerOf(options), kept, paths)
+    const verdict =
+      problem === null
+        ? `confirmed: these files give exactly the results that ${kept.organization} has published. That does not prove that the files are the card issuer's, or that the fleet's own matches are right.`
+        : `not confirmed: ${problem}`
+    const details = computed.published.length === 0 ? '' : `\n\n${reportText(kept, computed)}`
+    const json = { confirmed: problem === null, problem, survey: surveyIdOf(kept), ...reportJson(kept, computed) }
+    printResult(options.json, json, wrap(verdict) + details)
+    if (problem !== null) throw new CheckFailed()
+  })
+
+const reportJson = (
+  { organization, region, from, to, calculation }: ReportFile,
+  { published, unmatched }: Computed,
+) => ({
+  organization,
+  region,
+  from,
+  to,
+  calculation,
+  results: published.map(({ result }) => result),
+  /** Stations whose match rests on the fleet's word. */
+  corrected: [...new Set(published.filter(({ isCorrected }) => isCorrected).map(({ result }) => result.station))],
+  unmatched: unmatched.map(resultJson),
+})
+
+function reportText({ organization, region, from, to }: ReportFile, { published, unmatched }: Computed): string {
+  const head = ['station', 'product', 'method', 'deviation', 'refuels', 'vehicles', 'listed as', 'in the statement']
+  const rows = published.map(({ result, listing, places, isCorrected }) => [
+    result.station,
+    result.product,
+    result.method,
+    deviationText(result),
+    String(result.refuels),
+    String(result.vehicles),
+    listing === undefined ? 'not listed' : listingText(listing),
+    `${isCorrected ? 'matched by the fleet: ' : ''}${places.map((place) => placeText({ place })).join('; ')}`,
+  ])
+  const withheld = unmatched.map((it) => [it.verdict, it.product, deviationText(it), placeText(it)])
+  return [
+    escaped(`${organization} on ${region}, ${from} to ${to}: ${counted(rows.length, 'result')}`),
+    ...(rows.length === 0 ? [] : [indent(columns([head, ...rows]))]),
+    ...(withheld.length === 0
+      ? []
+      : [`\nNot published, because the station has no match:\n${indent(columns(withheld))}`]),
+  ].join('\n')
+}

@@ -1,0 +1,66 @@
+import { readStatement, STATEMENT_COLUMNS, type StatementOptions } from '../../../readers/fuel/statement.js'
+import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
+import { surveyPage } from '../../../tasks/surveys/page.js'
+import { type PeriodOptions, periodOf } from '../../../tasks/surveys/period.js'
+import {
+  fileRows,
+  filesJson,
+  headline,
+  NOT_PROVEN,
+  resultJson,
+  resultRows,
+  sensitivityOf,
+  summaryRows,
+} from '../../../tasks/surveys/summary.js'
+import { CALCULATION, surveyRefuels } from '../../../tasks/surveys/survey.js'
+import { addingOptions, collect, command } from '../../command.js'
+import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
+import { card, columns, wrap } from '../../table.js'
+
+export const STATEMENTS = ['<files...>', 'statements of fuel cards (CSV or xlsx); they may overlap'] as const
+
+export const withStatementOptions = addingOptions<StatementOptions & PeriodOptions>({
+  from: ['--from <month>', 'first month, such as 2026-01'],
+  to: ['--to <month>', 'last month'],
+  column: [
+    '--column <name=title>',
+    `title or number of a column, may be repeated: ${STATEMENT_COLUMNS.join(', ')}`,
+    collect,
+  ],
+  product: [
+    '--product <name=kind>',
+    'what a product is, may be repeated: diesel, gasoline, ethanol, gas or other; a kind alone is for rows without a product',
+    collect,
+  ],
+  dates: ['--dates <order>', 'dmy or mdy: whether 03/04/2026 has the day or the month first'],
+  part: ['--part <name>', 'sheet of a workbook (xlsx) or file of a ZIP, if there are several'],
+})
+
+export const survey = withStatementOptions(
+  command('survey')
+    .description("find stations that deliver too little in a fleet's own statement, without a network")
+    .argument(...STATEMENTS)
+    .option('--page <file>', 'write a web page with a plot of the stations')
+    .option('--limit <n>', 'number of results to print; leads are always printed', '10'),
+).action(async (paths, options) => {
+  const limit = readInteger('--limit', options.limit, 0, LISTED_MAX)
+  refuseExisting(options.page)
+  const { files, refuels } = await readStatement(paths, options)
+  const period = periodOf(refuels, options)
+  const found = surveyRefuels(refuels, period)
+  const { results, ...totals } = found
+  const shown = results.filter(({ verdict }, i) => i < limit || verdict === 'lead')
+  const more = results.length > shown.length ? `\nand ${results.length - shown.length} more; --limit prints them` : ''
+  const parts = [
+    card(headline(found), summaryRows(found, period)),
+    ...(shown.length === 0 ? [] : [columns(resultRows(shown)) + more]),
+    ...files.map((file) => card(file.path, fileRows(file))),
+    ...NOT_PROVEN.map((text) => wrap(text)),
+  ]
+  const stations = results.map(resultJson)
+  const json = { stations, ...period, ...totals, detectable: sensitivityOf(found), calculation: CALCULATION }
+  printResult(options.json, { ...json, files: filesJson(files) }, parts.join('\n\n'))
+  if (options.page === undefined) return
+  writeNewFile(options.page, surveyPage(found, period, files))
+  say(`page written to ${options.page}`)
+})

@@ -1,0 +1,36 @@
+import type { Observation } from './observations.js'
+import { groupBy, median } from './statistics.js'
+
+/** Fewest refuels of a vehicle at one station that show how its consumption changes over the months. */
+const VISITS_MIN = 4
+/** Fewest such refuels of the fleet from which a month gets a correction. */
+const MONTH_REFUELS_MIN = 30
+
+function monthOf({ refuel }: Observation): number {
+  const date = new Date(refuel.timeMs)
+  return 12 * date.getUTCFullYear() + date.getUTCMonth()
+}
+
+/**
+ * Vehicles use more fuel in some months, so by odometer a station would look short if it was used only then. Refuels of
+ * one vehicle at one station show the months' effect without that of the station.
+ * @param series observations of each vehicle
+ * @returns what to subtract from the value of an observation
+ */
+export function seasonOf(series: readonly (readonly Observation[])[]): (observation: Observation) => number {
+  const residuals = new Map<number, number[]>()
+  for (const observations of series) {
+    for (const visits of groupBy(observations, ({ place }) => place).values()) {
+      if (visits.length < VISITS_MIN) continue
+      const middle = median(visits.map(({ value }) => value))
+      for (const visit of visits) {
+        const ofMonth = residuals.get(monthOf(visit)) ?? []
+        residuals.set(monthOf(visit), ofMonth)
+        ofMonth.push(visit.value - middle)
+      }
+    }
+  }
+  const known = [...residuals].filter(([, values]) => values.length >= MONTH_REFUELS_MIN)
+  const effects = new Map(known.map(([month, values]) => [month, median(values)]))
+  return (observation) => effects.get(monthOf(observation)) ?? 0
+}
