@@ -250,6 +250,24 @@ program
   })
 
 program
+  .command('statement')
+  .description('time and memory of etalon fuel survey, on an invented statement')
+  .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)
+  .option('--columns <n>', 'columns of the file; WEX exports 77', number(10, 200), 10)
+  .action(async ({ rows, columns }: Readonly<Record<'rows' | 'columns', number>>) => {
+    printJson(await (await import('./surveys.js')).benchStatement(rows, columns))
+  })
+
+program
+  .command('region')
+  .description('CPU time of a replica for listing stations, for reports of fleets on all of them, and for a ranking')
+  .option('--stations <n>', 'listed stations', number(16, 100_000), 8_000)
+  .option('--fleets <n>', 'fleets', number(1, 100), 20)
+  .action(async ({ stations, fleets }: Readonly<Record<'stations' | 'fleets', number>>) => {
+    printJson(await (await import('./surveys.js')).benchRegion(stations, fleets, say))
+  })
+
+program
   .command('delays')
   .description('time to finality in one-way delays, in the simulator')
   .option('--replicas <n>', 'replicas', number(4, 31), 4)

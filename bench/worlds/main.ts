@@ -7,6 +7,8 @@ import { columns } from '../../src/cli/table.js'
 import { WorkerPool } from '../../src/sim/worker-pool.js'
 import { reportOf, type WorldReport } from './report.js'
 import type { Outcome } from './run-world.js'
+import type { SurveyOutcome } from './survey-run.js'
+import { SURVEY_WORLDS, type SurveyReport, type SurveyWorld, surveyReport, surveyTable } from './survey-worlds.js'
 import type { Job } from './worker.js'
 import { DELAYS, WORLD_BY_NAME, WORLDS } from './worlds.js'
 
@@ -60,6 +62,31 @@ async function run({ world: names, seeds, firstSeed, workers, json }: Flags): Pr
   if (Object.values(worlds).some(({ missed }) => missed.length > 0)) process.exitCode = 1
 }
 
+function surveyWorldsNamed(name: string): string[] {
+  const names = Object.keys(SURVEY_WORLDS)
+  if (name !== 'all' && !names.includes(name)) throw new InvalidArgumentError(`all, or one of ${names.join(', ')}`)
+  return name === 'all' ? names : [name]
+}
+
+async function runSurveys(flags: Flags & { readonly monthly?: boolean }): Promise<void> {
+  const { world: names, seeds, firstSeed, workers, json, monthly = false } = flags
+  const worlds: Record<string, SurveyReport> = {}
+  const pool = new WorkerPool<Job, SurveyOutcome>(new URL('./worker.js', import.meta.url), workers)
+  try {
+    for (const world of names) {
+      const jobs = Array.from({ length: seeds }, (_, i) => ({ world, seed: firstSeed + i, surveys: { monthly } }))
+      const report = surveyReport(SURVEY_WORLDS[world] as SurveyWorld, await pool.run(jobs))
+      worlds[world] = report
+      say(`${world}: ${seeds} seeds${report.missed.map((it) => `; missed: ${it}`).join('')}`)
+    }
+  } finally {
+    await pool.close()
+  }
+  if (json === true) printJson({ worlds, seeds, firstSeed, monthly, commit: commit(), node: process.versions.node })
+  else process.stdout.write(`${columns(surveyTable(worlds))}\n`)
+  if (Object.values(worlds).some(({ missed }) => missed.length > 0)) process.exitCode = 1
+}
+
 /** Commit of the checkout. `null` without one. */
 function commit(): string | null {
   const { status, stdout } = spawnSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' })
@@ -88,15 +115,24 @@ function withInterval(report: WorldReport, name: keyof WorldReport['intervals'])
 
 const program = new Command('npm run worlds --').exitOverride().showHelpAfterError()
 
-program
-  .command('fuel')
+const worldsCommand = (name: string, seeds: number): Command =>
+  program
+    .command(name)
+    .option('--seeds <n>', 'worlds of each', integer(1, 100_000), seeds)
+    .option('--first-seed <s>', 'seed of the first', integer(0, 0xffff_ffff), 1)
+    .option('--workers <n>', 'threads', integer(1, 64), Math.min(WORKERS_MAX, availableParallelism()))
+    .option('--json', 'the result as one line of JSON')
+
+worldsCommand('fuel', 20)
   .description('statistical acceptance of the fuel contract, through its own methods, in seeded worlds')
   .option('--world <name>', 'name of a world, all, or delays', worldsNamed, Object.keys(WORLDS))
-  .option('--seeds <n>', 'worlds of each', integer(1, 100_000), 20)
-  .option('--first-seed <s>', 'seed of the first', integer(0, 0xffff_ffff), 1)
-  .option('--workers <n>', 'threads', integer(1, 64), Math.min(WORKERS_MAX, availableParallelism()))
-  .option('--json', 'the result as one line of JSON')
   .action(run)
+
+worldsCommand('surveys', 5)
+  .description("statistical acceptance of surveys, from fleets' statements through the contract")
+  .option('--world <name>', 'name of a world, or all', surveyWorldsNamed, Object.keys(SURVEY_WORLDS))
+  .option('--monthly', 'fleets report after each month, and a station counts if it was ever marked')
+  .action(runSurveys)
 
 try {
   await program.parseAsync()

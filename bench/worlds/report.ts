@@ -35,14 +35,14 @@ export type Interval = readonly [number, number]
 /** Standard errors on each side of a mean that include it with a probability of 95 %. */
 const CONFIDENCE = 1.96
 
-function intervalOf(values: readonly number[]): Interval {
+export function intervalOf(values: readonly number[]): Interval {
   const mean = values.reduce((sum, value) => sum + value, 0) / values.length
   const squares = values.reduce((sum, value) => sum + (value - mean) ** 2, 0)
   const margin = CONFIDENCE * Math.sqrt(squares / Math.max(1, values.length - 1) / values.length)
   return [rounded(mean - margin), rounded(mean + margin)]
 }
 
-const rounded = (value: number): number => Number(value.toFixed(4))
+export const rounded = (value: number): number => Number(value.toFixed(4))
 
 export function reportOf(name: string, outcomes: readonly Outcome[]): WorldReport {
   const sum = (of: (outcome: Outcome) => number): number => outcomes.reduce((total, outcome) => total + of(outcome), 0)

@@ -1,13 +1,18 @@
 import '../../src/base/polyfill.js'
 import { parentPort } from 'node:worker_threads'
 import { runSeed } from './run-world.js'
+import { runSurveyWorld } from './survey-run.js'
+import { SURVEY_WORLDS, type SurveyWorld } from './survey-worlds.js'
 
 /** Runs one seed of one world. */
 export interface Job {
   readonly world: string
   readonly seed: number
+  /** Set for a world of surveys. */
+  readonly surveys?: { readonly monthly: boolean }
 }
 
-parentPort?.on('message', ({ world, seed }: Job) => {
-  parentPort?.postMessage(runSeed(world, seed))
+parentPort?.on('message', async ({ world, seed, surveys }: Job) => {
+  if (surveys === undefined) parentPort?.postMessage(runSeed(world, seed))
+  else parentPort?.postMessage(await runSurveyWorld(SURVEY_WORLDS[world] as SurveyWorld, seed, surveys.monthly))
 })

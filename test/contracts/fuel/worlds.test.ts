@@ -2,6 +2,8 @@ import { describe, expect, it } from 'vitest'
 import { makeCity } from '../../../bench/worlds/city.js'
 import { reportOf } from '../../../bench/worlds/report.js'
 import { runWorld } from '../../../bench/worlds/run-world.js'
+import { runSurveyWorld } from '../../../bench/worlds/survey-run.js'
+import { SURVEY_WORLDS, type SurveyWorld, surveyReport } from '../../../bench/worlds/survey-worlds.js'
 import { looksOf, WORLDS, type World } from '../../../bench/worlds/worlds.js'
 
 /**
@@ -47,5 +49,26 @@ describe('worlds of the fuel contract', () => {
   it('name a missed target', () => {
     const outcome = runWorld('small', { ...SMALL, vehicles: 40 }, 10)
     expect(reportOf('baseline', [outcome]).missed.join()).toContain('sensitivity')
+  })
+})
+
+describe('worlds of surveys', () => {
+  const small = (name: string): SurveyWorld => ({
+    ...(SURVEY_WORLDS[name] as SurveyWorld),
+    stations: 40,
+    fleets: 5,
+    vehicles: 50,
+  })
+
+  it('find the short stations despite a liar, who makes only leads', async () => {
+    const world = small('one-liar')
+    const { missed, counts } = surveyReport(world, [await runSurveyWorld(world, 1, false)])
+    expect([missed, counts.honestMarked]).toEqual([[], 0])
+    expect(Math.min(counts.coveredShort, counts.honestLeads)).toBeGreaterThan(0)
+  })
+
+  it('miss their target if two fleets lie', async () => {
+    const world = { ...small('one-liar'), liars: 2 }
+    expect(surveyReport(world, [await runSurveyWorld(world, 1, false)]).missed.join()).toContain('falseDiscoveryRate')
   })
 })

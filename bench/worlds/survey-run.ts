@@ -1,0 +1,167 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Random } from '../../src/base/random.js'
+import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
+import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
+import {
+  BUILT_IN_CONTRACTS,
+  judgeStation,
+  type ReportedResult,
+  type StationEvidence,
+} from '../../src/contracts/index.js'
+import { type InventedFleet, type InventedStation, inventStations, statementLines } from '../../src/demo/statements.js'
+import { type Refuel, readStatement } from '../../src/readers/fuel/statement.js'
+import { chunks } from '../../src/tasks/surveys/listings.js'
+import type { Period } from '../../src/tasks/surveys/period.js'
+import { groupBy } from '../../src/tasks/surveys/statistics.js'
+import { surveyRefuels } from '../../src/tasks/surveys/survey.js'
+import { MemoryLedger, resultOf } from './memory-ledger.js'
+import type { SurveyWorld } from './survey-worlds.js'
+
+/** One year in one city: the statements of its fleets, their surveys, and the verdicts of the contract. */
+
+/** Numbers of stations. One is covered if three fleets have refuelled there, 100 times in all. */
+export type SurveyOutcome = Readonly<
+  Record<
+    | 'covered'
+    | 'coveredShort'
+    | 'coveredFound'
+    | 'coveredLeads'
+    | 'honest'
+    | 'marked'
+    | 'honestMarked'
+    | 'honestLeads'
+    | 'suspects',
+    number
+  >
+>
+
+const REGION = 'city'
+const YEAR = 2026
+const REFUELS = 40
+const SHORT_SHARE = 0.05
+
+const isTenth = ({ id }: InventedStation): boolean => Number(id) % 10 === 0
+
+export async function runSurveyWorld(world: SurveyWorld, seed: number, monthly: boolean): Promise<SurveyOutcome> {
+  const random = new Random(seed)
+  const stations = inventStations(random, world.stations, world.bias)
+  const short = new Set(stations.filter(() => random.chance(SHORT_SHARE) && world.shortage > 0))
+  const fleets = await statementsOf(world, random, stations, short)
+  const organizations = fleets.map((_, i) => [`fleet-${i}`, ['enroller']] as const)
+  const ledger = new MemoryLedger(BUILT_IN_CONTRACTS, '1.1.0', [['authority', ['surveillance']], ...organizations])
+  for (const some of chunks(stations, LISTED_STATIONS_MAX)) {
+    const listed = some.map(({ id, name }) => ({ id, name }))
+    ledger.block([ledger.call('authority', 'listStations', { region: REGION, stations: listed })])
+  }
+  const ever = {
+    suspect: new Set<InventedStation>(),
+    lead: new Set<InventedStation>(),
+    inconclusive: new Set<InventedStation>(),
+  }
+  for (let months = monthly ? 3 : 12; months <= 12; months++) {
+    const period = { from: `${YEAR}-01`, to: `${YEAR}-${String(months).padStart(2, '0')}` }
+    ledger.timeMs = Date.UTC(YEAR, months, 2)
+    for (const [i, refuels] of fleets.entries()) {
+      report(ledger, `fleet-${i}`, period, i < (world.liars ?? 0) ? lies(stations, short) : resultsOf(refuels, period))
+    }
+    for (const station of stations) ever[verdictOn(ledger, station, world)].add(station)
+  }
+  const marked = world.method === 'odometer' ? new Set([...ever.lead, ...ever.suspect]) : ever.suspect
+  const covered = coveredOf(fleets, stations)
+  const honest = stations.filter((it) => !short.has(it))
+  const count = (some: readonly InventedStation[], ...sets: readonly ReadonlySet<InventedStation>[]): number =>
+    some.filter((it) => sets.every((set) => set.has(it))).length
+  return {
+    covered: covered.length,
+    coveredShort: count(covered, short),
+    coveredFound: count(covered, short, marked),
+    coveredLeads: count(covered, ever.lead),
+    honest: honest.length,
+    marked: marked.size,
+    honestMarked: count(honest, marked),
+    honestLeads: count(honest, ever.lead),
+    suspects: ever.suspect.size,
+  }
+}
+
+/** Writes the statement of each fleet, and reads it as the command does. */
+async function statementsOf(
+  world: SurveyWorld,
+  random: Random,
+  stations: readonly InventedStation[],
+  short: ReadonlySet<InventedStation>,
+) {
+  const isCheated = (timeMs: number): boolean => {
+    if (world.cheats === 'weekends') return new Date(timeMs).getUTCDay() % 6 === 0
+    return world.cheats === undefined || random.chance(1 / 4)
+  }
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-worlds-'))
+  const fleets: (readonly Refuel[])[] = []
+  try {
+    for (let i = 0; i < world.fleets; i++) {
+      const shortage: InventedFleet['shortage'] = (station, timeMs, vehicle) => {
+        const isOvercharged = world.driversCheat === true && i === 0 && vehicle % 2 === 0 && isTenth(station)
+        return (short.has(station) && isCheated(timeMs) ? world.shortage : 0) + (isOvercharged ? 1 - 1 / 1.15 : 0)
+      }
+      const year = { refuels: REFUELS, fromMs: Date.UTC(YEAR, 0), untilMs: Date.UTC(YEAR + 1, 0) }
+      const fleet = { ...world, ...year, name: `F${i}`, habit: world.bias, shortage }
+      const path = join(folder, `${i}.csv`)
+      writeFileSync(path, [...statementLines(random, stations, fleet)].join(''))
+      fleets.push((await readStatement([path])).refuels)
+    }
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+  return fleets
+}
+
+const resultsOf = (refuels: readonly Refuel[], period: Period): ReportedResult[] =>
+  surveyRefuels(refuels, period).results.map(
+    ({ place, evidenceMilli: _e, verdict: _v, detectablePpm: _d, ...result }) => ({
+      ...result,
+      station: `${REGION}/${place.id}`,
+    }),
+  )
+
+/** A liar claims the best method and the smallest uncertainty. */
+const lies = (stations: readonly InventedStation[], short: ReadonlySet<InventedStation>): ReportedResult[] =>
+  stations
+    .filter((station) => short.has(station) || isTenth(station))
+    .map((station) => ({
+      station: `${REGION}/${station.id}`,
+      product: 'diesel',
+      method: 'level',
+      deviationPpm: short.has(station) ? 20_000 : -100_000,
+      uncertaintyPpm: 1,
+      refuels: 500,
+      vehicles: 100,
+    }))
+
+function report(ledger: MemoryLedger, fleet: string, period: Period, all: readonly ReportedResult[]): void {
+  const survey = ledger.serial.toString(16).padStart(64, '0')
+  const head = { survey, region: REGION, ...period, calculation: 1, total: all.length }
+  const parts = chunks(all, REPORTED_RESULTS_MAX).map((results, i) => ({
+    ...head,
+    offset: i * REPORTED_RESULTS_MAX,
+    results,
+  }))
+  ledger.block(parts.map((args) => ledger.call(fleet, 'reportSurvey', args, true)))
+}
+
+function verdictOn(ledger: MemoryLedger, { id }: InventedStation, { leftOut }: SurveyWorld) {
+  const stored = ledger.state.get(`fuel/station-evidence/${REGION}/${id}`)
+  if (stored === undefined) return 'inconclusive'
+  const evidence = resultOf<StationEvidence>(stored)
+  const rules = { ...evidence.rules, leftOut: leftOut ?? evidence.rules.leftOut }
+  return judgeStation({ ...evidence, rules }, ledger.timeMs)?.stationVerdict ?? 'inconclusive'
+}
+
+function coveredOf(fleets: readonly (readonly Refuel[])[], stations: readonly InventedStation[]): InventedStation[] {
+  const visits = fleets.map((refuels) => groupBy(refuels, ({ place }) => place?.id))
+  return stations.filter(({ id }) => {
+    const counts = visits.flatMap((ofFleet) => ofFleet.get(id)?.length ?? [])
+    return counts.length >= 3 && counts.reduce((sum, count) => sum + count) >= 100
+  })
+}
