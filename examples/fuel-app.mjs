@@ -2,7 +2,8 @@
 //
 //   node examples/fuel-app.mjs market-1 north
 //
-// The dispenser and the region are those of the demo that `npm start` runs.
+// The dispenser and the region are those of the demo that `npm start` runs. The cars of its institute stand for a fleet, which
+// would sign with a member key of its own organization: see docs/how-to/survey-stations.md.
 import { randomBytes } from 'node:crypto'
 import {
   commitArguments,

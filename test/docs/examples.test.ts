@@ -11,8 +11,8 @@ import { Terminal } from '../support/terminal.js'
 /** The worked examples of docs/contracts, command by command, against a network of four replica processes. */
 
 const PAGES = 'docs/explanation/contracts'
-/** Pages without an example of their own. */
-const WITHOUT: readonly string[] = ['fuel-worlds.md']
+/** Pages without an example, and the one that fuel.test.ts runs after its fleet has joined. */
+const WITHOUT: readonly string[] = ['fuel-worlds.md', 'fuel.md']
 /** Changes who takes part, so it comes last. */
 const LAST = 'governance.md'
 

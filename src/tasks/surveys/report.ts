@@ -103,7 +103,8 @@ export async function prepareReport(client: EtalonClient, paths: readonly string
   const { from, to } = periodOf(statement.refuels, options, Date.now())
   const problem = periodProblem(from, to, lifeMonths, Date.now())
   if (problem !== undefined) {
-    const remedy = 'Use a statement of at least three recent months, or choose them with --from and --to.'
+    const remedy =
+      'Use a statement of at least three recent months, or choose them with --from and --to. For a study of older ones, the network can vote for a higher `lifeMonths`: see docs/how-to/survey-stations.md.'
     throw EtalonError.reported('fuel/bad-period', problem, remedy)
   }
   const matches = await matchPlaces(statement.refuels, listings, region, options.matches)
