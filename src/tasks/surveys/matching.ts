@@ -35,7 +35,9 @@ const addressKey = ({ address, city }: Place | StationListing): string =>
   `${wordsOf(address).join(' ')}|${plainText(city)}`
 
 const cityWords = ({ name, address, city }: Place | StationListing): string[] =>
-  [...new Set(wordsOf(`${name} ${address}`))].map((word) => `${word}|${plainText(city)}`)
+  [...new Set(wordsOf(`${name} ${address}`))]
+    .filter((word) => /\d/.test(word) || !COMMON_WORDS.test(word))
+    .map((word) => `${word}|${plainText(city)}`)
 
 export class Matcher {
   readonly #byTaxId: ReadonlyMap<string, readonly StationListing[]>
