@@ -29,6 +29,7 @@ export interface StatusDocument {
 
 /** The response of GET /v1/blocks/:height. */
 export interface BlockDocument {
+  readonly timeMs: number
   readonly height: number
   readonly hash: string
   readonly previous: string

@@ -147,6 +147,7 @@ export type InconclusiveReason =
 /** Method that found a dispenser suspect. */
 export type SuspicionBasis = 'sequential' | 'posterior' | 'cusum'
 
+/** What an analysis found on one dispenser. */
 export type DispenserFinding = {
   readonly dispenser: string
   readonly epoch: number
