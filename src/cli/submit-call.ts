@@ -36,6 +36,11 @@ export function submittingClient(options: SubmitOptions) {
   return { client, endpoints, genesis, submitter, urls }
 }
 
+/** What a command adds to the JSON of its receipt. */
+interface OwnFields {
+  readonly fields?: Readonly<Record<string, unknown>>
+}
+
 /** How long a submission waits for the replica that later commands read from, ms. */
 const REACHED_MS_MAX = 1_000
 
@@ -48,7 +53,7 @@ export async function submitCall(
   contract: string,
   method: string,
   args: unknown,
-  options: SubmitOptions,
+  options: SubmitOptions & OwnFields,
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): Promise<void> {
   const { client, endpoints, submitter, urls } = submittingClient(options)
@@ -83,7 +88,7 @@ async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: Ver
 export function printReceipt(
   { light: { genesis, networkId } }: EtalonClient,
   receipt: VerifiedReceipt,
-  options: { readonly json?: boolean | undefined; readonly out?: string | undefined },
+  options: { readonly json?: boolean | undefined; readonly out?: string | undefined } & OwnFields,
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): void {
   if (options.out !== undefined) writeNewFile(options.out, receipt.file)
@@ -93,7 +98,7 @@ export function printReceipt(
   // The submitter knows the data of the events. `etalon verify` shows them.
   const events = summary.events.map(({ name }) => ({ name, data: null }))
   const whole = receiptText(genesis, { ...summary, events }, anchoredRows(summary))
-  printResult(options.json, { ...summary, ...file }, own === undefined ? whole : `${own}\n${whole}`)
+  printResult(options.json, { ...summary, ...file, ...options.fields }, own === undefined ? whole : `${own}\n${whole}`)
   if (options.out !== undefined) say(`receipt written to ${options.out}; anyone can verify it with \`etalon verify\``)
   if (receipt.status === 'done') return
   say(`error ${receipt.code}: ${refusalText(receipt.detail)}`)

@@ -5,6 +5,7 @@ import { EtalonError } from '../../src/base/errors.js'
 import { measuredVolume } from '../../src/client/index.js'
 import { readTankLog } from '../../src/readers/tank/index.js'
 import { inTank, type LevelOptions, readLevels } from '../../src/readers/tank/levels.js'
+import { ageWarnings } from '../../src/readers/tank/warnings.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { cases } from '../support/search.js'
 
@@ -223,6 +224,75 @@ describe('fuel that is burnt around a refuel', () => {
     expect(readLevels('log', apart('Time', ['08:00', '12:00']), ROWS).notes).toEqual(warning)
     expect(readTankLog(logOf('Fuel (%)', String)).notes).toEqual(warning)
     expect(readTankLog(apart('Time,Odometer', ['08:00,7', '12:00,7']))).toMatchObject({ refuels: [{}], notes: [] })
+  })
+})
+
+describe('what a log says besides its levels', () => {
+  const clock = (i: number) => new Date(Date.UTC(2026, 1, 17, 9) + i * 10_000).toISOString()
+  /** Each part has a number of samples and the cells after their time. */
+  function timed(header: string, ...parts: readonly (readonly [number, string])[]): string {
+    const rows = parts.flatMap(([count, cells]) => Array.from({ length: count }, () => cells))
+    return [`Time,${header}`, ...rows.map((cells, i) => `${clock(i)},${cells}`)].join('\n')
+  }
+
+  it.each([
+    ['ends while it is parked', timed('Ignition,Fuel (%)', [40, '1,40'], [40, '0,86']), []],
+    ['begins while it is parked', timed('Zündung,Fuel (%)', [40, 'aus,5'], [40, 'an,40']), []],
+    ['shows a fixed value near the true one', timed('ACC,Fuel (%)', [9, 'on,40'], [9, 'off,86'], [9, 'on,80']), [20]],
+    ['measures with the ignition off', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,40'], [9, '0,70']), [15]],
+    ['sleeps while it is filled', timed('Ignition,Fuel (%)', [9, '1,40'], [9, '0,70'], [9, '1,70']), [15]],
+    ['ends in a dip', timed('Fuel (%)', [40, '40'], [40, '70'], [90, '5']), [15]],
+    ['parks often', timed('Fuel (%)', [9, '40'], [90, '86'], [9, '40'], [90, '86'], [9, '40']), []],
+  ])('has only its true refuels if the vehicle %s', (_, text, litres) => {
+    expect(volumes(text)).toEqual(litres.map((it) => it * 1e6))
+  })
+
+  it('refuses chosen rows that are a dip, and names the false lines', () => {
+    const text = timed('Fuel (%)', [40, '70'], [6, '5'], [40, '70'])
+    expect(() => committed(text, { rows: '41-46,47-86' })).toThrow('a range has only a level that jumps away and back')
+    expect(readTankLog(text).dropped).toMatchObject([{ count: 6, lines: [42, 43, 44, 45, 46, 47] }])
+  })
+
+  it('takes only the samples at rest, and marks a side without any', () => {
+    const refuelOf = (...parts: readonly (readonly [number, string])[]) =>
+      readTankLog(timed('Speed (mph),Fuel (%)', ...parts), {}, TANK).refuels
+    expect(refuelOf([40, '30,39'], [4, '0,40'], [40, '0,70'])).toMatchObject([{ samples: 4, volumeMicrolitre: 15e6 }])
+    expect(refuelOf([40, '0,40'], [40, '30,70'])).toMatchObject([{ moving: true }])
+  })
+
+  it('drops a refuel after whose pause the vehicle is already on the road', () => {
+    const text = logOf('Time (min),Speed (km/h),Fuel (%)', (it, i) => (i < 6 ? `${i},0,${it}` : `${i + 13},130,${it}`))
+    expect(() => committed(text)).toThrow('drives at 130 km/h next to a pause of 14 minutes')
+  })
+
+  it.each(['deviceId', 'IMEI', 'Unit ID', 'License plate', 'Fahrzeug-Nr.'])('refuses several values of %s', (title) => {
+    const text = logOf(`Vehicle,${title},Fuel (%)`, (it, i) => `van,${i < 6 ? 7 : 8},${it}`)
+    expect(() => volumes(text)).toThrow('several vehicles')
+  })
+
+  it.each(['févr.', 'dic', 'juil.', 'mrt', 'lut', '2月'])('finds a long pause in dates with the month %s', (month) => {
+    const text = logOf(
+      'Device Time,Fuel (%)',
+      (it, i) => `17-${month}-2026 ${i < 6 ? '09' : 15}:00:${10 + i}.120,${it}`,
+    )
+    expect(() => committed(text)).toThrow('6 hours lie between')
+  })
+
+  it('says that it cannot read the times', () => {
+    const { notes } = readTankLog(logOf('Time,Fuel (%)', (it, i) => `day 3 at ${i} h,${it}`))
+    expect(notes).toContainEqual(expect.stringContaining('"day 3 at 0 h" cannot be read'))
+  })
+
+  it.each([
+    ['dates', logOf('Time,Fuel (%)', (it, i) => `2019-03-04 10:00:${10 + i},${it}`)],
+    ['ambiguous dates', logOf('Time,Fuel (%)', (it, i) => `04/03/2019 10:00:${10 + i},${it}`)],
+    ['Unix times', logOf('Time,Fuel (%)', (it, i) => `${1_551_693_600 + i},${it}`)],
+    ['days of a spreadsheet', logOf('Time,Fuel (%)', (it, i) => `${43_528.4 + i / 1e4},${it}`)],
+    ['a date above the header', `# StartTime = 03/04/2019 10:00:00 AM\n${plain()}`],
+  ])('warns of a refuel long before or after today, from %s', (_, text) => {
+    const reasonsAt = (day: string) =>
+      ageWarnings(readLevels('log', text, {}).momentsMs ?? [], Date.parse(day)).map(({ reason }) => reason)
+    expect(['2026-01-01', '2019-03-05', '2019-01-01'].map(reasonsAt)).toEqual([['old-refuel'], [], ['future-refuel']])
   })
 })
 

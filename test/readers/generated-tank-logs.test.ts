@@ -137,3 +137,63 @@ it('a generated log gives its known volume, or the true cause', { timeout: 900_0
   expect(Math.abs(bias / counts.read)).toBeLessThan(0.001)
   console.log(counts, bias / counts.read)
 })
+
+/** What real sensors do besides showing the level. */
+const HABITS = ['parked', 'parked at the pump', 'dip', 'slow dip', 'dip at the pump', 'sloshing', 'braking'] as const
+
+/** Returns a log of three trips. With a rise, the vehicle refuels between the second and the third. */
+function habitLog(random: Random, habits: ReadonlySet<(typeof HABITS)[number]>, rise: number) {
+  const stepMs = random.pick([2_000, 10_000])
+  const [hasSpeed, hasIgnition] = [random.chance(0.5), random.chance(0.5)]
+  const fixed = random.pick([0.02, 0.99])
+  let [ms, level] = [Date.UTC(2026, 1, 17, 6), 0.3 + random.below(100) / 1e3]
+  const rows: string[] = []
+  const record = (count: number, speed: number, shown: (i: number) => number, ignition = 1): void => {
+    for (let i = 0; i < count; i += 1) {
+      ms += ignition === 1 ? stepMs : 20_000
+      level -= (speed * stepMs) / 3_600_000 / 700
+      const more = [...(hasSpeed ? [speed] : []), ...(hasIgnition ? [ignition] : [])]
+      rows.push([iso(ms), ...more, (shown(i) * 100).toFixed(2)].join())
+    }
+  }
+  const wave = () => (habits.has('sloshing') ? (random.below(81) + random.below(81) - 80) / 1e3 : 0)
+  const drive = () => record(160 + random.below(100), 50, () => level + wave())
+  const stand = () => record(4 + random.below(36), 0, () => level)
+  const park = (countMax: number) => record(4 + random.below(countMax), 0, () => fixed, 0)
+  const dip = () => record(4 + random.below(12), 0, () => 0.05)
+  drive()
+  stand()
+  if (habits.has('parked')) park(400)
+  stand()
+  if (habits.has('dip')) dip()
+  stand()
+  drive()
+  if (habits.has('slow dip')) record(24, 50, (i) => level - Math.min(0.2, 0.025 * Math.min(i, 24 - i)))
+  drive()
+  if (habits.has('braking')) record(8, 25, (i) => level - Math.min(0.13, 0.03 * (i + 1)))
+  stand()
+  if (habits.has('parked at the pump')) park(20)
+  else if (habits.has('dip at the pump')) dip()
+  level += rise
+  stand()
+  drive()
+  const header = ['Time', ...(hasSpeed ? ['Speed (km/h)'] : []), ...(hasIgnition ? ['Ignition'] : []), 'Fuel level (%)']
+  return [header.join(), ...(random.chance(0.2) ? rows.reverse() : rows)].join('\n')
+}
+
+it('the habits of a sensor neither make a refuel nor change its volume', { timeout: 900_000 }, () => {
+  for (let seed = 0; seed < shortOrLong(60, 1_000); seed += 1) {
+    const random = new Random(seed)
+    const habits = new Set(HABITS.filter(() => random.chance(0.35)))
+    const rise = random.chance(0.3) ? 0 : 0.2 + random.below(250) / 1_000
+    const text = habitLog(random, habits, rise)
+    const { refuels } = readTankLog(text, {}, TANK)
+    const name = `seed ${seed}: ${[...habits]}`
+    const rises = refuels.map((it) => (it.volumeMicrolitre ?? 0) / TANK)
+    expect.soft(rises, name).toEqual(rise === 0 ? [] : [expect.closeTo(rise, 2)])
+    for (const { rows, volumeMicrolitre } of refuels) {
+      const levels = readLevels('log', text, { rows: rows ?? '' })
+      expect.soft(measuredVolume(levels, TANK)?.volumeMicrolitre, name).toBe(volumeMicrolitre)
+    }
+  }
+})

@@ -12,10 +12,11 @@ export interface Moment {
   readonly ms: number
 }
 
-/** Beginnings of the names of months in English, German and Portuguese. */
-const MONTHS = 'jan fe[bv] m(?:ar|är|rz) a[pb]r ma[yi] jun jul a(?:ug|go) se[pt] o[cku]t nov de[cz]'
-  .split(' ')
-  .map((start) => new RegExp(`^${start}`, 'i'))
+/** Beginnings of the names of months in English, German, Portuguese, Spanish, French, Italian and Dutch. */
+const MONTHS =
+  'j[aä]n|ene|gen f[eé][bv] m(?:aa?r|är|r[zt]) a[pbv]r m(?:a[yig]|ei) jui?n|giu jui?l|lug a(?:ug|go|o[uû]) se[pt] o[ckut]t nov d[eéi][cz]'
+    .split(' ')
+    .map((start) => new RegExp(`^(?:${start})`, 'i'))
 
 const CLOCK = /(?:T|,? |^)(\d{1,2}):(\d\d)(?::(\d\d)(?:[.,](\d{1,9}))?)?(?: ?([ap])\.?m\.?| uhr)?/i
 /** Denmark and Finland write `13.45` after a date. A cell with only `13.45` is a number, so `readClock` does not take it. */

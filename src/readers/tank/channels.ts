@@ -1,4 +1,5 @@
 import { usage } from '../../base/errors.js'
+import { isBlank } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, type Table, titleList } from '../table/table.js'
 
@@ -142,15 +143,21 @@ export function lastChannel(channels: readonly Channel[]): Channel | undefined {
 export const noLevelChannel = (channels: readonly Channel[]): Error =>
   badTable(`no column is named as the fuel level; the table has ${listOf(channels)}`, 'Choose one with --column.')
 
-const VEHICLE = /^(?:vehicle|car|vin|plate|fahrzeug|kennzeichen|veiculo|placa)(?: id| name)?$/
+/** Titles that name a vehicle, or the tracker in it. */
+const VEHICLE =
+  /^(?:(?:vehicle|veh|car|truck|bus|asset|object|device|tracker|logger|terminal|fahrzeug|kfz|gera?e?te?|veiculo|dispositivo|rastreador) ?(?:id|name|number|no|nr|nummer|serial|#)?|(?:unit|fleet) ?(?:id|number|no|#)|id (?:d[eo] )?(?:veiculo|dispositivo)|(?:\w+ )?(?:vin|imei|plate|kennzeichen|placa|registration|reg)(?: id| name| number| no)?)$/
 
 /** Refuses a log of several vehicles, in which a change of the vehicle looks like a refuel. */
 export function refuseSeveralVehicles({ header }: Table, rows: readonly Row[]): void {
-  const index = header.findIndex((title) => VEHICLE.test(plainTitle(title)))
-  const named = rows.map(({ line, cells }) => ({ line, name: cells[index] ?? '' })).filter(({ name }) => name !== '')
-  const first = named[0]?.name ?? ''
-  const other = named.find(({ name }) => name !== first && plainTitle(name) !== plainTitle(first))
-  if (other === undefined) return
-  const why = `the log has several vehicles: ${quoted(first)} and ${quoted(other.name)}`
-  throw badTable(why, 'Export one vehicle at a time.', other.line)
+  for (const [index, title] of header.entries()) {
+    if (!VEHICLE.test(plainTitle(title))) continue
+    const named = rows
+      .map(({ line, cells }) => ({ line, name: cells[index] ?? '' }))
+      .filter(({ name }) => !isBlank(name))
+    const first = named[0]?.name ?? ''
+    const other = named.find(({ name }) => name !== first && plainTitle(name) !== plainTitle(first))
+    if (other === undefined) continue
+    const why = `the log has several vehicles: ${quoted(first)} and ${quoted(other.name)} in the column ${quoted(title)}`
+    throw badTable(why, 'Export one vehicle at a time.', other.line)
+  }
 }

@@ -75,7 +75,7 @@ function distanceChannel(channels: readonly Channel[]): Channel | undefined {
 }
 
 /** Returns the index of the first cell on or after a line. */
-function firstFrom(cells: readonly { readonly line: number }[], line: number): number {
+export function firstFrom(cells: readonly { readonly line: number }[], line: number): number {
   let [low, high] = [0, cells.length]
   while (low < high) {
     const middle = (low + high) >> 1

@@ -1,34 +1,24 @@
+import { type Evidence, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './evidence.js'
 import type { Sample } from './log.js'
+import { median } from './side-level.js'
+import {
+  beginsWithWave,
+  crossingOf,
+  DRIFT_SHARE,
+  fillingCount,
+  quietCount,
+  SLOSH_SHARE,
+  sloshes,
+  USUAL_SHARE,
+} from './waves.js'
 
 /** Finds the refuels among the levels of a log. */
 
-/**
- * Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much.
- * @limit of the tank: A smaller refuel is not found in a log.
- */
-export const RISE_SHARE_MIN = 0.1
-/**
- * Fewest samples on each side of a refuel in a log.
- * @limit samples: The refuel is not found.
- */
-export const SIDE_SAMPLES_MIN = 3
-/** Most samples that are used on each side of a refuel. The contract counts a reading from this number on. */
-export const SIDE_SAMPLES_MAX = 31
-/** Samples on each side over which a rise must last if the fuel sloshes. */
+/** Samples and time on each side over which a rise must last, as far as the log reaches. */
 const LASTING_SAMPLES = 300
-/** Share of the tank by which the level may drift within one side. */
-const DRIFT_SHARE = 0.03
-/** Share of the tank, and number of rises by it near a refuel, from which the fuel is taken to slosh. */
-const SLOSH_SHARE = 0.01
-const SLOSH_RISES = 8
+const LASTING_MS = 1_800_000
 /** Share of the tank by which a wave can raise the level for half a minute. */
 const WAVE_SHARE = 0.25
-
-export interface Refuel {
-  /** Both sides have the oldest sample first. */
-  readonly before: readonly Sample[]
-  readonly after: readonly Sample[]
-}
 
 export interface Rises {
   readonly refuels: readonly Refuel[]
@@ -36,89 +26,203 @@ export interface Rises {
   readonly unsteady: readonly Sample[]
 }
 
+/** A log with its levels as shares of the tank. */
+interface Course {
+  readonly levels: readonly number[]
+  /** The levels without spikes. */
+  readonly smooth: readonly number[]
+  /** Time from the sample before. */
+  readonly stepsMs: readonly (number | undefined)[]
+  readonly stands: readonly (boolean | undefined)[]
+}
+
+/** The indexes of the samples before and after a rise, each from the rise outwards. */
+type Sides = readonly [before: readonly number[], after: readonly number[]]
+
 /**
- * Returns each lasting rise with the steady samples before and after it. Samples taken while filling belong to neither.
+ * Returns each lasting rise with the samples at rest before and after it, or else with the steady ones. Samples taken
+ * while filling belong to neither side.
  * @param samples the oldest first
- * @param full level of a full tank
  */
-export function findRefuels(samples: readonly Sample[], full: number): Rises {
-  const levels = samples.map(({ level }) => level)
-  const smooth = levels.map((_, i) => {
-    const reach = Math.min(2, i, levels.length - 1 - i)
-    return median(levels.slice(i - reach, i + reach + 1))
-  })
+export function findRefuels(samples: readonly Sample[], evidence: Evidence): Rises {
+  const course = courseOf(samples, evidence)
+  const { levels, smooth } = course
   const refuels: Refuel[] = []
   const unsteady: Sample[] = []
-  let floor = 0
+  let [floor, lastRefuel] = [0, 0]
   let low = Number.POSITIVE_INFINITY
   for (let i = 0; i < samples.length; i += 1) {
     const level = smooth[i] ?? 0
     low = Math.min(low, level)
-    if (level - low < RISE_SHARE_MIN * full) continue
-    const start = nearest(levels, rampEnd(smooth, i - 1, -1, floor, full), i - 1, full)
-    const end = nearest(levels, rampEnd(smooth, i, 1, samples.length - 1, full), i, full)
-    const [from, to] = sidesOf(smooth, start, end, floor, full)
-    const [before, after] = [samples.slice(from, start + 1), samples.slice(end, to + 1)]
-    const rise = median(levels.slice(end, to + 1)) - median(levels.slice(from, start + 1))
-    if (Math.min(before.length, after.length) >= SIDE_SAMPLES_MIN && rise >= RISE_SHARE_MIN * full) {
-      refuels.push({ before, after })
+    if (level - low < RISE_SHARE_MIN) continue
+    const start = nearest(levels, rampEnd(course, i - 1, -1, floor), i - 1)
+    const end = nearest(levels, rampEnd(course, i, 1, samples.length - 1), i)
+    const [before, after] = sidesOf(course, start, end, lastRefuel) ?? [[], []]
+    const rise = median(pick(levels, after)) - median(pick(levels, before))
+    if (rise >= RISE_SHARE_MIN) {
+      refuels.push({ before: pick(samples, before).reverse(), after: pick(samples, after) })
+      lastRefuel = after[0] ?? end
     } else unsteady.push(...samples.slice(i, i + 1))
-    floor = end
-    i = end
-    low = smooth[end] ?? 0
+    floor = Math.max(end, lastRefuel)
+    i = floor
+    low = smooth[floor] ?? 0
   }
   return { refuels, unsteady }
 }
 
-function median(values: readonly number[]): number {
-  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0
+const pick = <Item>(all: readonly Item[], indexes: readonly number[]): Item[] => indexes.map((i) => all[i] as Item)
+
+function courseOf(samples: readonly Sample[], { full, timeline, motion }: Evidence): Course {
+  const levels = samples.map(({ level }) => level / full)
+  const smooth = levels.map((_, i) => {
+    const reach = Math.min(2, i, levels.length - 1 - i)
+    return median(levels.slice(i - reach, i + reach + 1))
+  })
+  const stepsMs = samples.map((sample, i) => timeline?.longestStepMs(samples[i - 1] ?? sample, sample))
+  return { levels, smooth, stepsMs, stands: samples.map(motion.stands) }
 }
 
 /** Follows a rise forwards (1) or backwards (-1), and returns the index at which the level has settled. */
-function rampEnd(smooth: readonly number[], from: number, step: 1 | -1, bound: number, full: number): number {
+function rampEnd({ smooth, stands }: Course, from: number, step: 1 | -1, bound: number): number {
+  // Nobody fills a tank while driving.
+  const isEnd = (i: number): boolean => i === bound || (stands[i] === true && stands[i + step] === false)
   let at = from
-  for (; at !== bound; at += step) {
+  for (; !isEnd(at); at += step) {
     const here = smooth[at] ?? 0
     const ahead: number[] = []
-    for (let i = at; i !== bound && ahead.length < SIDE_SAMPLES_MAX; ) {
+    for (let i = at; !isEnd(i) && ahead.length < SIDE_SAMPLES_MAX; ) {
       i += step
       const gain = ((smooth[i] ?? 0) - here) * step
       // Beyond a fall lies the next trip, with its own refuel.
-      if (gain < -DRIFT_SHARE * full) break
+      if (gain < -DRIFT_SHARE) break
       ahead.push(gain)
     }
-    if ((ahead[0] ?? 0) <= 0 && median(ahead) <= (SLOSH_SHARE * full) / 2) break
+    if ((ahead[0] ?? 0) <= 0 && median(ahead) <= SLOSH_SHARE / 2) break
   }
   return at
 }
 
 /** Noise makes a rise seem longer. Returns the index next to the jump if the level does not change until there. */
-function nearest(levels: readonly number[], settled: number, jump: number, full: number): number {
+function nearest(levels: readonly number[], settled: number, jump: number): number {
   const between = levels.slice(Math.min(settled, jump), Math.max(settled, jump) + 1)
   const isRamp = between.length > 2 && between.every((it, i) => it > (between[i - 1] ?? 0))
-  return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE * full) ? jump : settled
+  return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE) ? jump : settled
 }
 
-/** Returns the first index before and the last index after a rise. The sides are empty if the rise is sloshing fuel. */
-function sidesOf(smooth: readonly number[], start: number, end: number, floor: number, full: number): [number, number] {
-  const earlier = smooth.slice(Math.max(0, start + 1 - LASTING_SAMPLES), start + 1)
-  const later = smooth.slice(end, end + LASTING_SAMPLES)
-  const rises = (side: readonly number[]) =>
-    side.filter((it, i) => it - (side[i - 1] ?? it) > SLOSH_SHARE * full).length
-  const first = Math.max(floor, start + 1 - SIDE_SAMPLES_MAX)
-  const last = Math.min(smooth.length, end + SIDE_SAMPLES_MAX) - 1
-  if (rises(earlier) + rises(later) >= SLOSH_RISES) {
-    // The median of a short side may itself be a wave.
-    const isLong = Math.min(earlier.length, later.length) >= LASTING_SAMPLES / 2
-    const lasts = median(later) - median(earlier) >= (isLong ? RISE_SHARE_MIN : WAVE_SHARE) * full
-    const isTypical = (side: readonly number[], around: readonly number[]) =>
-      Math.abs(median(side) - median(around)) <= (RISE_SHARE_MIN * full) / 2
-    const isSteady = isTypical(smooth.slice(first, start + 1), earlier) && isTypical(smooth.slice(end, last + 1), later)
-    return lasts && isSteady ? [first, last] : [start + 1, end - 1]
+/** The samples on one side over which a level must last. */
+interface Window {
+  readonly indexes: readonly number[]
+  /** Whether they are so many that no wave is their median. */
+  readonly isLong: boolean
+}
+
+const windowsAt = (course: Course, start: number, end: number, floor: number): Sides => [
+  windowOf(course, start, -1, floor).indexes,
+  windowOf(course, end, 1, floor).indexes,
+]
+
+function windowOf({ stepsMs }: Course, edge: number, step: 1 | -1, floor: number): Window {
+  const indexes: number[] = []
+  let spanMs = 0
+  for (let i = edge; i >= floor && i < stepsMs.length && indexes.length < LASTING_SAMPLES; i += step) {
+    indexes.push(i)
+    const stepMs = stepsMs[step === 1 ? i + 1 : i] ?? 0
+    if (spanMs + stepMs > LASTING_MS && indexes.length >= SIDE_SAMPLES_MIN) break
+    spanMs += stepMs
   }
-  const isNear = (i: number, edge: number) => Math.abs((smooth[i] ?? 0) - (smooth[edge] ?? 0)) <= DRIFT_SHARE * full
-  let [from, to] = [start, end]
-  while (from > first && isNear(from - 1, start)) from -= 1
-  while (to < last && isNear(to + 1, end)) to += 1
-  return [from, to]
+  const isLong = indexes.length >= (spanMs >= LASTING_MS / 3 ? SIDE_SAMPLES_MAX / 2 : LASTING_SAMPLES / 2)
+  return { indexes, isLong }
+}
+
+/** Returns the first indexes that pass a test, as many as a side takes. */
+function leading(indexes: readonly number[], passes: (index: number) => boolean): readonly number[] {
+  const end = indexes.findIndex((index, i) => i === SIDE_SAMPLES_MAX || !passes(index))
+  return end < 0 ? indexes : indexes.slice(0, end)
+}
+
+/** Returns the part of a side during which the vehicle stands next to the refuel. It may be empty. */
+const standing = ({ stands }: Course, side: readonly number[]): readonly number[] =>
+  leading(side, (i) => stands[i] === true)
+
+/** Returns the sides of a rise, unless it is a wave, the end of a dip, or the start of a peak. */
+function sidesOf(course: Course, start: number, end: number, floor: number): Sides | undefined {
+  const { smooth, stepsMs } = course
+  const windows = windowsAt(course, start, end, floor)
+  const [earlier = [], later = []] = windows.map((indexes) => pick(smooth, indexes))
+  const before = steadySide(smooth, start, -1, floor)
+  const after = steadySide(smooth, end, 1, floor)
+  const around = [
+    smooth.slice(Math.max(0, start - LASTING_SAMPLES), start + 1),
+    smooth.slice(end, end + LASTING_SAMPLES),
+  ]
+  if (sloshes(around) || beginsWithWave(earlier, before.length) || beginsWithWave(later, after.length)) {
+    return sidesAmongWaves(course, windows, floor)
+  }
+  if (Math.min(before.length, after.length) < SIDE_SAMPLES_MIN) return undefined
+  // Without times, the samples farther away may be those of another day.
+  const reach = stepsMs[end] === undefined ? 2 * SIDE_SAMPLES_MAX : LASTING_SAMPLES
+  const [low = 0, high = 0] = [earlier[0], later[0]]
+  const isBackAt = (level: number, side: readonly number[]): boolean =>
+    Math.abs(median(side.slice(0, reach)) - level) < (high - low) / 3
+  if (isBackAt(high, earlier) || isBackAt(low, later)) return undefined
+  const atRest = (side: readonly number[]): readonly number[] =>
+    course.stands[side[0] ?? 0] ? standing(course, side) : side
+  return [atRest(before), atRest(after)]
+}
+
+function steadySide(smooth: readonly number[], edge: number, step: 1 | -1, floor: number): readonly number[] {
+  const indexes = Array.from({ length: SIDE_SAMPLES_MAX }, (_, i) => edge + i * step)
+  return leading(indexes, (i) => i >= floor && Math.abs((smooth[i] ?? -1) - (smooth[edge] ?? 0)) <= DRIFT_SHARE)
+}
+
+/** Returns the first index of the higher level among the samples of two windows, if their levels differ. */
+function crossingIn({ levels }: Course, [earlier, later]: Sides): number | undefined {
+  const [low = 0, high = 0] = [earlier, later].map((indexes) => median(pick(levels, indexes)))
+  const [first = 0, last = 0] = [earlier.at(-1), later.at(-1)]
+  if (high - low < RISE_SHARE_MIN / 2) return undefined
+  return first + crossingOf(levels.slice(first, last + 1), (low + high) / 2)
+}
+
+/** A wave next to a refuel seems to be part of its rise. So this looks for where the usual level changes. */
+function sidesAmongWaves(course: Course, windows: Sides, floor: number): Sides | undefined {
+  const guess = crossingIn(course, windows)
+  if (guess === undefined) return undefined
+  // The first windows lie around a wave, and may hardly reach the refuel.
+  const crossing = crossingIn(course, windowsAt(course, guess - 1, guess, floor))
+  if (crossing === undefined) return undefined
+  const before = roadSide(course, crossing - 1, -1, floor)
+  const after = roadSide(course, crossing, 1, floor)
+  if (Math.min(before.indexes.length, after.indexes.length) < SIDE_SAMPLES_MIN) return undefined
+  if (after.usual - before.usual < (before.isLong && after.isLong ? RISE_SHARE_MIN : WAVE_SHARE)) return undefined
+  // Noise can be quiet by chance, but hardly on both sides.
+  const isQuiet = [before, after].every(({ indexes }) => quietCount(pick(course.levels, indexes)) > 0)
+  const [lower, upper] = [before, after].map((side) => calmestPart(course, side, isQuiet))
+  return lower && upper && [lower, upper]
+}
+
+interface RoadSide extends Window {
+  /** Median of the window. */
+  readonly usual: number
+}
+
+/** Returns a window without the samples that were taken while filling. */
+function roadSide(course: Course, edge: number, step: 1 | -1, floor: number): RoadSide {
+  const { indexes, isLong } = windowOf(course, edge, step, floor)
+  const levels = pick(course.levels, indexes)
+  const usual = median(levels)
+  return { indexes: indexes.slice(fillingCount(levels, usual, step)), usual, isLong }
+}
+
+/** Returns the samples at rest by the speed, or by a quiet level, or else those beyond the wave next to the refuel. */
+function calmestPart(course: Course, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
+  const { levels } = course
+  const isUsual = (part: readonly number[], share: number): boolean =>
+    part.length > 0 && Math.abs(median(pick(levels, part)) - usual) <= share
+  const atRest = standing(course, indexes)
+  if (isUsual(atRest, 2 * USUAL_SHARE)) return atRest
+  const quiet = indexes.slice(0, Math.min(SIDE_SAMPLES_MAX, quietCount(pick(levels, indexes))))
+  if (isQuiet && isUsual(quiet, USUAL_SHARE)) return quiet
+  const settled = indexes.findIndex((i) => isUsual([i], DRIFT_SHARE))
+  const onRoad = indexes.slice(settled, settled + SIDE_SAMPLES_MAX)
+  return onRoad.length >= SIDE_SAMPLES_MIN && isUsual(onRoad, USUAL_SHARE) ? onRoad : undefined
 }

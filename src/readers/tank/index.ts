@@ -23,7 +23,7 @@ export interface TankRefuel {
   readonly risePpm: number | null
   /** Volume. Levels that are shares of the tank need the capacity for it. */
   readonly volumeMicrolitre: number | null
-  /** Set if the level falls or the odometer runs among the samples. Such a reading is not `stationary`. */
+  /** Set if the level falls, the odometer runs or the speed shows driving among the samples. Such a reading is not `stationary`. */
   readonly moving?: true
 }
 

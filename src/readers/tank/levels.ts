@@ -1,5 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
 import type { TankLevels } from '../../client/index.js'
+import { readDate } from '../table/dates.js'
 import { badTable, naming } from '../table/records.js'
 import { isVolume } from './channels.js'
 import { type Chosen, LEAVE_OUT, refuelInRows } from './chosen-rows.js'
@@ -21,9 +22,11 @@ export interface LevelOptions extends TankLogOptions {
  */
 export function readLevels(path: string, text: string, options: LevelOptions): Chosen {
   return naming(path, () => {
-    if (options.rows !== undefined) return refuelInRows(text, options.rows, options)
-    if (!isJson(text)) return onlyRefuel(text, options)
-    return { ...measureLevels(parseLists(text, options.percent === true), FULL_PPM), unit: 'ppm' }
+    if (options.rows === undefined && isJson(text)) {
+      return { ...measureLevels(parseLists(text, options.percent === true), FULL_PPM), unit: 'ppm' }
+    }
+    const levels = options.rows === undefined ? onlyRefuel(text, options) : refuelInRows(text, options.rows, options)
+    return levels.momentsMs?.length ? levels : { ...levels, momentsMs: firstDateIn(text) }
   })
 }
 
@@ -36,6 +39,16 @@ export function inTank(path: string, levels: Chosen, tankMicrolitre: number): Ta
     throw new EtalonError('cli/bad-arguments', why, { remedy: 'Check the vehicle and the unit of the levels.' })
   }
   return { before: levels.before.map(inPpm), after: levels.after.map(inPpm) }
+}
+
+/** Characters at the start of a log in which its date is searched. */
+const HEAD_LENGTH = 2_048
+
+/** Returns what the first date of a log can mean. Apps that count seconds state the start of the trip above the header. */
+function firstDateIn(text: string): number[] {
+  const [date = ''] =
+    /\b(?:\d{4}([-/.])\d\d?\1\d\d?|\d\d?([-/.])\d\d?\2\d{4})(?!\d)/.exec(text.slice(0, HEAD_LENGTH)) ?? []
+  return (['dmy', 'mdy'] as const).flatMap((order) => readDate(date, order)?.ms ?? [])
 }
 
 function onlyRefuel(text: string, options: LevelOptions): Chosen {

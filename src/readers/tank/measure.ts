@@ -1,9 +1,7 @@
 import type { TankLevels } from '../../client/index.js'
-import type { Distances } from './distance.js'
-import type { Refuel } from './find-refuels.js'
+import { type Evidence, type Refuel, SIDE_SAMPLES_MIN } from './evidence.js'
 import type { Sample } from './log.js'
-import { median, sideLevel } from './side-level.js'
-import type { Timeline } from './timeline.js'
+import { median, sideLevel, type Way } from './side-level.js'
 
 /** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
 
@@ -32,16 +30,10 @@ export interface Measured extends TankLevels {
   /** Whether the samples show that the vehicle did not stand. */
   readonly isMoving: boolean
   readonly notes: readonly string[]
+  /** The moments that the time after the refuel can mean, ms since 1970. */
+  readonly momentsMs?: readonly number[] | undefined
   /** Why the rise may not be the volume. A user who knows better can overrule a doubt that is not proven. */
   readonly doubt?: { readonly why: string; readonly isProven: boolean } | undefined
-}
-
-/** What a log has besides its levels. */
-export interface Evidence {
-  /** Level of a full tank. */
-  readonly full: number
-  readonly distances: Distances | undefined
-  readonly timeline: Timeline | undefined
 }
 
 const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
@@ -49,13 +41,9 @@ const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 /**
  * Returns the levels at the pump.
  * @param levels the oldest first
- * @param ways for each side on which the vehicle moved, the km from the pump, ascending
+ * @param ways those before and after the refuel
  */
-export function measureLevels(
-  levels: TankLevels,
-  full: number,
-  ways: readonly (readonly number[] | undefined)[] = [],
-): Measured {
+export function measureLevels(levels: TankLevels, full: number, ways: readonly Way[] = []): Measured {
   const [before = [], after = []] = [levels.before, levels.after].map((side) => side.filter((it) => it > 0))
   const low = sideLevel(before.toReversed(), full, ways[0])
   const high = sideLevel(
@@ -70,7 +58,8 @@ export function measureLevels(
   const isNoisy = plain > 0 && scatter > UNSEEN_SHARE_MAX * rise
   const notes = isNoisy ? [`the levels scatter, so the volume is uncertain by ${percent(scatter / rise)}`] : []
   if (plain <= 0 || rise - plain <= NEGLIGIBLE_SHARE * rise) {
-    return { ...levels, rise: plain, scatter, isMoving: ways.some((it) => it !== undefined), notes }
+    const isDriving = ways.some(({ kilometres, stands }) => kilometres !== undefined || stands === false)
+    return { ...levels, rise: plain, scatter, isMoving: isDriving || (low.sloshes ?? high.sloshes ?? false), notes }
   }
   const where = high.level === -median(after) ? 'before' : low.level === median(before) ? 'after' : 'on both sides of'
   const unseen = (low.step + high.step) / 2 / rise
@@ -94,9 +83,20 @@ export function measureLevels(
 }
 
 /** Returns the levels at the pump, and judges what lies between the two sides. */
-export function measureRefuel({ before, after }: Refuel, { full, distances, timeline }: Evidence): Measured {
+export function measureRefuel(refuel: Refuel, evidence: Evidence): Measured {
+  const measured = measureAcross(refuel, evidence)
+  const sides = [refuel.before, refuel.after]
+  const isBrief = sides.some((side) => side.length < SIDE_SAMPLES_MIN && side.every(evidence.motion.stands))
+  const brief = `a side has fewer than ${SIDE_SAMPLES_MIN} samples at rest, so the fuel may not have settled`
+  const [first] = refuel.after
+  const momentsMs = first && evidence.timeline?.momentsOf(first)
+  return { ...measured, momentsMs, notes: isBrief ? [...measured.notes, brief] : measured.notes }
+}
+
+function measureAcross({ before, after }: Refuel, evidence: Evidence): Measured {
+  const { full, distances, timeline, motion } = evidence
   const levels = { before: before.map(({ level }) => level), after: after.map(({ level }) => level) }
-  const ways = [before.toReversed(), after].map((side) => wayOf(side, distances))
+  const ways = [before.toReversed(), after].map((side) => wayOf(side, evidence))
   const measured = measureLevels(levels, full, ways)
   const [last, next] = [before.at(-1), after[0]]
   if (last === undefined || next === undefined || measured.rise <= 0) return measured
@@ -105,9 +105,13 @@ export function measureRefuel({ before, after }: Refuel, { full, distances, time
   const isLong = pauseMs !== undefined && pauseMs > PAUSE_MS_MAX
   const gap = [...(isLong ? [durationText(pauseMs)] : []), ...(km ? [`${Number(km.toFixed(1))} km`] : [])]
   const why = `${gap.join(' and ')} lie between the levels before and after`
-  if (km !== undefined) {
-    const isFar = (km / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
-    return isFar ? { ...measured, doubt: { why, isProven: true } } : measured
+  const isFar = (way: number): boolean => (way / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
+  if (km !== undefined) return isFar(km) ? { ...measured, doubt: { why, isProven: true } } : measured
+  const speed = Math.max(...[last, next].map((it) => (motion.stands(it) ? 0 : (motion.kmPerHour(it) ?? 0))))
+  // The vehicle is taken to have driven for half of the pause.
+  if (pauseMs !== undefined && isFar((speed * pauseMs) / 2 / 3_600_000)) {
+    const driving = `the vehicle drives at ${Math.round(speed)} km/h next to a pause of ${durationText(pauseMs)}`
+    return { ...measured, doubt: { why: driving, isProven: false } }
   }
   if (pauseMs !== undefined && !isLong) return measured
   const steps = [before, after].flatMap((side) =>
@@ -118,11 +122,15 @@ export function measureRefuel({ before, after }: Refuel, { full, distances, time
   return { ...measured, notes: [...measured.notes, `${open}; the volume is too low if the vehicle drove meanwhile`] }
 }
 
-function wayOf(side: readonly Sample[], distances: Distances | undefined): number[] | undefined {
+function wayOf(side: readonly Sample[], { distances, motion }: Evidence): Way {
   const all = side.flatMap(({ line }) => distances?.at(line) ?? [])
   const way = all.map((it) => Math.abs(it - (all[0] ?? 0)))
   const isSteady = way.length === side.length && way.every((it, i) => it >= (way[i - 1] ?? 0))
-  return isSteady && (way.at(-1) ?? 0) > STANDING_KM ? way : undefined
+  const states = side.map(motion.stands)
+  return {
+    kilometres: isSteady && (way.at(-1) ?? 0) > STANDING_KM ? way : undefined,
+    stands: states.includes(undefined) ? undefined : !states.includes(false),
+  }
 }
 
 function durationText(ms: number): string {

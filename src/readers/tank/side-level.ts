@@ -4,6 +4,8 @@
 const SPIKE_SHARE = 0.02
 /** Standard errors from which a slope is consumption and not noise. */
 const SIGNIFICANT = 3
+/** Share of the tank by which samples scatter if the fuel sloshes. A line through them would follow a wave. */
+const SLOSH_SCATTER_SHARE = 0.015
 /** Parts of a side between which the vehicle may start or stop. */
 const PARTS = 8
 
@@ -13,6 +15,16 @@ export interface SideLevel {
   readonly error: number
   /** Mean change from one sample to the next. It is 0 if the level is the median, or is at rest next to the pump. */
   readonly step: number
+  /** Set if waves show that the vehicle moved. The level is then the median. */
+  readonly sloshes?: true
+}
+
+/** What a log says about the vehicle during one side. */
+export interface Way {
+  /** Distance of each sample from the first, if the odometer runs. */
+  readonly kilometres?: readonly number[] | undefined
+  /** Whether the speed shows that it stood all the time. */
+  readonly stands?: boolean | undefined
 }
 
 export function median(values: readonly number[]): number {
@@ -25,9 +37,8 @@ const mean = (values: readonly number[]): number => values.reduce((sum, it) => s
 /**
  * Returns the level of the first sample without its noise.
  * @param samples the one next to the refuel first, and with the sign that makes them grow with consumption
- * @param kilometres distance of each sample from the first, if the vehicle is known to have moved
  */
-export function sideLevel(samples: readonly number[], full: number, kilometres?: readonly number[]): SideLevel {
+export function sideLevel(samples: readonly number[], full: number, { kilometres, stands }: Way = {}): SideLevel {
   const count = samples.length
   const levels = samples.map((level, i) => {
     const from = Math.max(0, Math.min(i - 1, count - 3))
@@ -36,10 +47,11 @@ export function sideLevel(samples: readonly number[], full: number, kilometres?:
   })
   const [first = 0] = levels
   const centre = mean(levels)
+  const deviation = Math.sqrt(mean(levels.map((it) => (it - centre) ** 2)))
   // The median of normal noise scatters a quarter more than its mean.
-  const error = 1.25 * Math.sqrt(mean(levels.map((it) => (it - centre) ** 2)) / count)
+  const error = (1.25 * deviation) / Math.sqrt(count)
   const atRest = { level: median(samples), error, step: 0 }
-  if (count < 3) return atRest
+  if (count < 3 || (stands === true && kilometres === undefined)) return atRest
   if (levels.every((level, i) => level >= (levels[i - 1] ?? level))) {
     const isResting = levels[2] === first
     const step = isResting ? 0 : ((levels.at(-1) ?? 0) - first) / (count - 1)
@@ -48,7 +60,10 @@ export function sideLevel(samples: readonly number[], full: number, kilometres?:
   }
   const fit = bestFit(levels, kilometres)
   // An odometer that runs is evidence of consumption by itself.
-  return fit !== undefined && fit.significance > (kilometres === undefined ? SIGNIFICANT : 1) ? fit : atRest
+  const isFalling = fit !== undefined && fit.significance > (kilometres === undefined ? SIGNIFICANT : 1)
+  const scatter = isFalling ? Math.sqrt(fit.squares) : deviation
+  if (scatter > SLOSH_SCATTER_SHARE * full) return { ...atRest, sloshes: true }
+  return isFalling ? fit : atRest
 }
 
 interface Fit extends SideLevel {

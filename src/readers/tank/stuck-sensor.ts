@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Distances } from './distance.js'
-import type { Refuel } from './find-refuels.js'
+import type { Refuel } from './evidence.js'
 import type { Log, Sample } from './log.js'
 
 /**

@@ -3,9 +3,12 @@ import { badTable } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
 import { isVolume } from './channels.js'
 import { distancesOf } from './distance.js'
-import { findRefuels, type Refuel } from './find-refuels.js'
+import type { Evidence, Refuel } from './evidence.js'
+import { trueLog } from './false-levels.js'
+import { findRefuels } from './find-refuels.js'
 import { FULL_PPM, type Log, parseLog, type TankLogOptions } from './log.js'
 import { type Measured, measureRefuel } from './measure.js'
+import { motionOf } from './motion.js'
 import { stuckCheck } from './stuck-sensor.js'
 import { type Timeline, timelineOf } from './timeline.js'
 
@@ -26,11 +29,15 @@ export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?
   if (dates !== undefined && dates !== 'dmy' && dates !== 'mdy') {
     throw usage(`--dates cannot be ${dates}`, 'Use dmy for the day first, or mdy for the month first.')
   }
-  const log = parseLog(text, options)
-  const timeline = timelineOf(log, dates)
+  const whole = parseLog(text, options)
+  const wholeTimeline = timelineOf(whole, dates)
   const origin = originOf(text)
-  const evidence = { full: fullLevel(log, tankMicrolitre), distances: distancesOf(log, options.distance), timeline }
-  const found = findRefuels(timeline.samples, evidence.full)
+  const wholeEvidence = evidenceOf(whole, wholeTimeline, options, tankMicrolitre)
+  const log = trueLog(whole, wholeTimeline.samples, wholeEvidence)
+  // The time of the false samples is a pause.
+  const timeline = log === whole ? wholeTimeline : timelineOf(log, dates)
+  const evidence = { ...wholeEvidence, timeline }
+  const found = findRefuels(timeline.samples, evidence)
   const checked = found.refuels.map(stuckCheck(log, evidence.distances, origin))
   const [firstStuck] = checked
   if (firstStuck !== undefined && !checked.includes(undefined)) throw firstStuck
@@ -51,6 +58,21 @@ export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?
   return { ...log, dropped: [...log.dropped, ...unsteady, ...unknown], notes, refuels, unknown }
 }
 
+/** @throws EtalonError `cli/bad-table`, `cli/usage` */
+export function evidenceOf(
+  log: Log,
+  timeline: Timeline | undefined,
+  { distance }: TankLogOptions,
+  tankMicrolitre?: number,
+): Evidence {
+  return {
+    full: fullLevel(log, tankMicrolitre),
+    distances: distancesOf(log, distance),
+    timeline,
+    motion: motionOf(log),
+  }
+}
+
 /** Returns the value of `--rows` for a refuel. */
 export function rowsOfRefuel({ before, after }: Refuel, origin: number): string {
   const sides = [before, after].map((side) => side.map(({ line }) => line - origin))
@@ -63,7 +85,7 @@ export function originOf(text: string): number {
 }
 
 /** Returns the level of a full tank. For litres in a tank of unknown size, this is the highest level. */
-export function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): number {
+function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): number {
   if (!isVolume(unit)) return FULL_PPM
   const full = tankMicrolitre ?? samples.reduce((highest, { level }) => Math.max(highest, level), 0)
   const over = samples.find(({ level }) => level > full)

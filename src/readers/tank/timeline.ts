@@ -1,5 +1,5 @@
 import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/dates.js'
-import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, isBlank, readingsWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { DAY_MS } from '../table/zones.js'
@@ -19,11 +19,20 @@ export interface Timeline {
   readonly notes: readonly string[]
   /** Returns the time as it is written, and in ISO 8601 if it is a date with one meaning. */
   timeOf(sample: Sample): { readonly time: string | null; readonly timeText: string | null }
+  /** Returns the moments that the time of a sample can mean, ms since 1970. A local time counts as UTC. */
+  momentsOf(sample: Sample): number[]
   /** Returns the longest time without a sample between two samples, unless one has no time or the clock restarts. */
   longestStepMs(earlier: Sample, later: Sample): number | undefined
 }
 
 const TIME = /\b(?:time|timestamp|date|datetime|seconds|zeit\w*|\w+zeit|datum|sekunden|data|hora|horario|tempo)\b/
+
+/** The time of day in a cell whose date cannot be read. */
+const CLOCK = /(?<![\d:+-])\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[ap]\.?m\.?)?/i
+/** Unix times begin in 2001, so that no time since the start of a trip is taken for one. */
+const UNIX_MS_MIN = 1e12
+/** Days from the epoch of spreadsheets to 1970. */
+const SPREADSHEET_DAYS = 25_569
 
 /** @throws EtalonError `cli/bad-table` if the rows are not in the order of time */
 export function timelineOf({ table, samples }: Log, stated: DateOrder | undefined): Timeline {
@@ -36,7 +45,7 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   const mark = isDated ? undefined : decimalMarkOf(texts)
   const courses = orders.map((it) => {
     const timeIn = (text: string) =>
-      isDated ? readDate(text, it)?.ms : (readingsWith(text, mark)[0] ?? readClock(text))
+      isDated ? readDate(text, it)?.ms : (readingsWith(text, mark)[0] ?? readClock(CLOCK.exec(text)?.[0] ?? text))
     const times = texts.map(timeIn)
     return { times, ...courseOf(times, isDated) }
   })
@@ -54,7 +63,15 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   const indexes = new Map(samples.map(({ line }, i) => [line, i]))
   const isClock = !isDated && texts.some((it) => it.includes(':'))
   const unitMs = isDated || isClock ? 1 : unitMsOf(title, course.times)
+  const isRead = (text: string, i: number): boolean =>
+    isBlank(text) || (course.times[i] !== undefined && (!isClock || readClock(text) !== undefined))
+  const unread = texts.find((text, i) => !isRead(text, i))
   return {
+    momentsOf({ line }) {
+      const times = ordered.flatMap(({ times }) => times[indexes.get(line) ?? -1] ?? [])
+      const moments = times.map((it) => (unitMs === DAY_MS ? it - SPREADSHEET_DAYS : it) * unitMs)
+      return isDated ? moments : moments.filter((it) => it >= UNIX_MS_MIN)
+    },
     longestStepMs(earlier, later) {
       const [from = 0, to = 0] = [earlier, later].map(({ line }) => indexes.get(line))
       const steps = ordered.flatMap(({ times }) => {
@@ -67,6 +84,9 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
     samples: course.isReversed ? samples.toReversed() : samples,
     notes: [
       ...(orders.length > 1 ? [`${ambiguous}, so they are shown as written; use --dates dmy or --dates mdy`] : []),
+      ...(unread === undefined
+        ? []
+        : [`the time ${quoted(unread)} cannot be read in full, so a pause may go unnoticed`]),
       ...(course.isReversed ? ['the newest row comes first, so the log is read from its end'] : []),
     ],
     timeOf: (sample) => ({

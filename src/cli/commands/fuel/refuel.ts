@@ -13,6 +13,7 @@ import { signDer } from '../../../readers/instrument-key.js'
 import { readTableText } from '../../../readers/table/records.js'
 import { badLevels } from '../../../readers/tank/json-levels.js'
 import { inTank, readLevels } from '../../../readers/tank/levels.js'
+import { ageWarnings, countingWarnings } from '../../../readers/tank/warnings.js'
 import { refuseExisting } from '../../../tasks/new-file.js'
 import { submitting } from '../../command.js'
 import { readInteger, say } from '../../output.js'
@@ -45,8 +46,9 @@ export const commit = submitting('commit')
     const { signer } = memberIdentity(options.vehicleKey)
     const levels = readLevels(options.levels, await readTableText(options.levels, options), options)
     for (const note of levels.notes) say(note)
-    if (levels.isMoving) say('the samples are those of a moving vehicle, so the measurement does not count')
-    const known = await readerOf(options).query('fuel', 'vehicle', { vehicle })
+    const reader = readerOf(options)
+    const known = await reader.query('fuel', 'vehicle', { vehicle })
+    const limits = await reader.query('fuel', 'parameters', {})
     const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')
     const opening = commitReading(nativeSuite, {
@@ -56,13 +58,14 @@ export const commit = submitting('commit')
       ...measured,
       stationary: options.moving !== true && !levels.isMoving,
     })
+    const warnings = [...ageWarnings(levels.momentsMs ?? [], Date.now()), ...countingWarnings(opening.reading, limits)]
+    for (const { message } of warnings) say(`warning: ${message}`)
     writeSecretFile(options.opening, { format: OPENING_FORMAT, ...opening })
     say(`opening saved to ${options.opening}; keep it secret until the dispenser has declared its volume`)
     const args = await commitArguments(opening, signer)
-    await submitCall('fuel', 'commit', args, options, () => {
-      const { volumeMicrolitre, samples } = opening.reading
-      return `${volumeMicrolitre} uL by medians of ${samples} samples, commitment ${opening.commitment}`
-    })
+    const { volumeMicrolitre, samples } = opening.reading
+    const text = `${volumeMicrolitre} uL by medians of ${samples} samples, commitment ${opening.commitment}`
+    await submitCall('fuel', 'commit', args, { ...options, fields: { warnings } }, () => text)
   })
 
 export const declare = submitting('declare')

@@ -1,0 +1,34 @@
+import type { Distances } from './distance.js'
+import type { Sample } from './log.js'
+import type { Motion } from './motion.js'
+import type { Timeline } from './timeline.js'
+
+/** What a refuel is, and what a log offers to find and measure one. */
+
+/**
+ * Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much.
+ * @limit of the tank: A smaller refuel is not found in a log.
+ */
+export const RISE_SHARE_MIN = 0.1
+/**
+ * Fewest samples on each side of a refuel in a log.
+ * @limit samples: The refuel is not found.
+ */
+export const SIDE_SAMPLES_MIN = 3
+/** Most samples that are used on each side of a refuel. The contract counts a reading from this number on. */
+export const SIDE_SAMPLES_MAX = 31
+
+export interface Refuel {
+  /** Both sides have the oldest sample first. */
+  readonly before: readonly Sample[]
+  readonly after: readonly Sample[]
+}
+
+/** What a log has besides its levels. */
+export interface Evidence {
+  /** Level of a full tank. */
+  readonly full: number
+  readonly distances: Distances | undefined
+  readonly timeline: Timeline | undefined
+  readonly motion: Motion
+}

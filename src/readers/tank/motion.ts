@@ -1,0 +1,74 @@
+import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { plainTitle } from '../table/table.js'
+import type { Channel } from './channels.js'
+import { firstFrom } from './distance.js'
+import type { Log, Sample } from './log.js'
+
+/** The speed and the ignition at each sample, if a log has them. */
+
+/** Speed below which a vehicle stands, km/h. The position of a standing receiver of GPS wanders. */
+const STANDING_KMH = 5
+
+const SPEED = /speed|geschwindigkeit|veloci|vitesse|^km ?\/?h\b|^mph\b/
+const OTHER_SPEED = /engine|motor|rpm|fan|turbo|wind|limit|aver|avg|mean|max|durchschn|media|cruise|diff|shaft/
+const IGNITION =
+  /\b(?:ign|ignition|zue?ndung|ignicao|klemme 15|kl ?15)\b|^(?:acc|engine|motor) ?(?:on|running|status|state)?$/
+const OFF = /^(?:0(?:[.,]0+)?|off|false|no|stopped|aus|nein|falsch|desligad[ao]|n[aã]o|falso)$/i
+const ON = /^(?:1(?:[.,]0+)?|on|true|yes|running|an|ein|ja|wahr|ligad[ao]|sim|verdadeiro)$/i
+
+export interface Motion {
+  kmPerHour(sample: Sample): number | undefined
+  /** Returns whether the vehicle stands. Without a speed, that is not known. */
+  stands(sample: Sample): boolean | undefined
+  isIgnitionOff(sample: Sample): boolean
+}
+
+export function motionOf({ channels, samples }: Log): Motion {
+  const firstLine = samples[0]?.line ?? 0
+  const speeds = channels
+    .filter(({ name, unit }) => SPEED.test(plainTitle(name)) && !OTHER_SPEED.test(`${plainTitle(name)} ${unit}`))
+    .map(speedsOf)
+    // A speed that is always 0 comes from a receiver without a signal.
+    .find((readings) => readings.some(({ value }) => value >= STANDING_KMH))
+  const states = channels
+    .filter(({ name }) => IGNITION.test(plainTitle(name)))
+    .map((channel) => readingsIn(channel, (cell) => (OFF.test(cell) ? 0 : ON.test(cell) ? 1 : undefined)))
+    .find((readings) => readings.some(({ value }) => value === 1))
+  const kmPerHour = ({ line }: Sample): number | undefined => speeds && valueAt(speeds, line, firstLine)
+  const isIgnitionOff = ({ line }: Sample): boolean => states !== undefined && valueAt(states, line, firstLine) === 0
+  return {
+    kmPerHour,
+    isIgnitionOff,
+    stands: (sample) => speeds && (kmPerHour(sample) ?? 0) < STANDING_KMH,
+  }
+}
+
+interface Reading {
+  readonly line: number
+  readonly value: number
+}
+
+function readingsIn({ rows, index }: Channel, read: (cell: string) => number | undefined): Reading[] {
+  return rows.flatMap(({ line, cells }) => {
+    const value = read(cells[index] ?? '')
+    return value === undefined ? [] : [{ line, value }]
+  })
+}
+
+function speedsOf(channel: Channel): Reading[] {
+  const words = `${plainTitle(channel.name)} ${channel.unit}`
+  const factor = /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? 1.609_344 : 1
+  const numberIn = (cell: string): string => cell.replace(/ ?(?:km\/?h|mph)$/i, '')
+  const mark = decimalMarkOf(channel.rows.map(({ cells }) => numberIn(cells[channel.index] ?? '')))
+  return readingsIn(channel, (cell) => {
+    const [value] = readingsWith(numberIn(cell), mark)
+    return value === undefined ? undefined : value * factor
+  })
+}
+
+/** In the long layout, a quantity stands either above or below the level of its moment, as it does the first time. */
+function valueAt(readings: readonly Reading[], line: number, firstLine: number): number | undefined {
+  const isAbove = (readings[0]?.line ?? 0) <= firstLine
+  const index = isAbove ? firstFrom(readings, line + 1) - 1 : firstFrom(readings, line)
+  return (readings[index] ?? readings.at(-1))?.value
+}

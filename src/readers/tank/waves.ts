@@ -1,0 +1,59 @@
+import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './evidence.js'
+import { median } from './side-level.js'
+
+/**
+ * The level next to a refuel while the fuel sloshes. Braking at the station makes the highest waves. A side has
+ * its levels as shares of the tank, with the sample next to the refuel first.
+ */
+
+/** Share of the tank by which the level may drift within one side. */
+export const DRIFT_SHARE = 0.03
+/** Share of the tank, and number of rises by it near a refuel, from which the fuel is taken to slosh. */
+export const SLOSH_SHARE = 0.01
+const SLOSH_RISES = 8
+/** Share of the tank by which a level at the pump may differ from the usual one on the road. */
+export const USUAL_SHARE = 0.05
+
+/** Returns whether smoothed levels rise again and again. Unlike a side, each list has the oldest level first. */
+export function sloshes(lists: readonly (readonly number[])[]): boolean {
+  return lists.flatMap((list) => list.filter((it, i) => it - (list[i - 1] ?? it) > SLOSH_SHARE)).length >= SLOSH_RISES
+}
+
+/** Returns whether the first samples leave a level that is steady beyond them. Consumption has no such end. */
+export function beginsWithWave(side: readonly number[], count: number): boolean {
+  if (side.length < SIDE_SAMPLES_MAX) return false
+  const near = median(side.slice(0, SIDE_SAMPLES_MAX))
+  const far = median(side.slice(SIDE_SAMPLES_MAX - 1, 2 * SIDE_SAMPLES_MAX))
+  const height = Math.abs(median(side.slice(0, count)) - near)
+  return height > DRIFT_SHARE && Math.abs(far - near) < height / 2
+}
+
+/** Returns the number of levels before the place that best parts those below a middle from those above it. */
+export function crossingOf(levels: readonly number[], middle: number): number {
+  let [lead, bestLead, best] = [0, 0, 0]
+  for (const [i, level] of levels.entries()) {
+    lead += level < middle ? 1 : -1
+    if (lead > bestLead) [bestLead, best] = [lead, i + 1]
+  }
+  return best
+}
+
+/**
+ * Returns the number of samples that were taken while filling.
+ * @param direction 1 for the side after the refuel, -1 for that before it
+ */
+export function fillingCount(side: readonly number[], usual: number, direction: 1 | -1): number {
+  return side.findIndex((level, i) => {
+    const missing = (usual - level) * direction
+    const isFilling = missing > 0 && ((side[i + 1] ?? level) - level) * direction > 0
+    return missing <= 2 * USUAL_SHARE && !(isFilling && (i > 0 || missing > USUAL_SHARE))
+  })
+}
+
+/** Returns the number of samples at the start that show one level, or 0 if they are too few to be at rest. */
+export function quietCount(side: readonly number[]): number {
+  const [first = 0] = side
+  const end = side.findIndex((level) => Math.abs(level - first) > SLOSH_SHARE / 4)
+  const count = end < 0 ? side.length : end
+  return count < SIDE_SAMPLES_MIN ? 0 : count
+}
