@@ -98,7 +98,7 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
   refusePartial(startMs, values.length, minutes)
   if (direction === null) checkUndirected(values, rows, settings, notes)
   const energyWattHour = wattHoursOf(values, unit, minutes, settings, notes)
-  checkJumps(values, unit, minutes, settings.values !== 'intervals', notes)
+  checkJumps(values, unit, minutes, isRegister ? 'register' : settings.values, notes)
   return {
     energy: { startMs, intervalMinutes: intervalMinutesOf(minutes), energyWattHour },
     ...{ column, unit, direction, timeColumns: stamps.columns.map((i) => header[i] ?? ''), times: edge },

@@ -1,7 +1,7 @@
 import { formatDecimal } from '../../formats/frozen/decimal.js'
 import { badTable } from '../table/records.js'
 import { DAY_MS } from '../table/zones.js'
-import type { Value } from './energies.js'
+import { READ_PARTS, type Value } from './energies.js'
 import { FACTORS, isPower, type Unit } from './units.js'
 
 /** What the values themselves show. Except for `isSurelyRegister`, these rules only raise doubts. */
@@ -53,18 +53,24 @@ export function looksLikeSolar(values: readonly Value[], locals: readonly number
   return isLit && night.length >= 4 && night.every((it) => it === 0)
 }
 
-/** A jump is this many times the next lower energy. From the first power it gets a note, and from the second it is refused. */
-const JUMP = { times: 20, notedKw: 30, refusedKw: 400 } as const
+/**
+ * A jump is this many times the next lower energy, and gets a note from the first power. Chargers of trucks draw up to
+ * 3.75 MW, so it is refused only from the last power, or from the second if it looks like a code.
+ */
+const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
+/** Values with which loggers mark a missing reading: nines, and the highest integers of 16 and 32 bits. */
+const CODE = /^(?:9{4,}|32767|65535|2147483647|4294967295)0*$/
 
 /**
  * Looks for single energies far above all others: an exchanged meter, a lost decimal mark, or a code such as 99999.
+ * @param kind of the values, if a title or an option states it
  * @throws EtalonError `cli/bad-table`
  */
 export function checkJumps(
   values: readonly Value[],
   unit: Unit,
   minutes: number,
-  mayRefuse: boolean,
+  kind: 'register' | 'intervals' | undefined,
   notes: string[],
 ): void {
   const powers = kilosOf(values, unit).map((it) => (isPower(unit) ? it : (it * 60) / minutes))
@@ -73,11 +79,10 @@ export function checkJumps(
   const jump = power === undefined ? undefined : values[powers.findIndex((it) => it >= power)]
   if (power === undefined || jump === undefined) return
   const why = `the jump of ${jump.text} ${unit} in one interval is more than ${JUMP.times} times the others`
-  if (!mayRefuse || power <= JUMP.refusedKw) notes.push(`line ${jump.line}: ${why}`)
-  else
-    throw badTable(
-      why,
-      'Check the value. If the meter was exchanged, read each part with --from and --until.',
-      jump.line,
-    )
+  const refusedKw = CODE.test(jump.text.replace(/\D/g, '')) ? JUMP.codeKw : JUMP.refusedKw
+  if (kind !== 'intervals' && power > refusedKw) {
+    const remedy = kind === 'register' ? READ_PARTS : 'Check the value. If it is a real peak, use --values intervals.'
+    throw badTable(why, remedy, jump.line)
+  }
+  notes.push(`line ${jump.line}: ${why}`)
 }
