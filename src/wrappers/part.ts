@@ -18,6 +18,8 @@ export const PARTS_MAX = 4_096
 
 export interface Part {
   readonly name: string
+  /** Other spellings of the name, by which the part can be chosen. */
+  readonly aliases?: readonly string[]
   /** @throws Refusal, or any error of a library if the part is damaged */
   read(): Promise<Uint8Array>
 }

@@ -18,7 +18,15 @@ interface Attached {
 export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attached> {
   const pdf = await load(bytes, budget)
   if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
+  // The library reads what it finds in a document that is cut off, which may be an older revision or a part of a file.
+  if (isCutOff(bufferOf(bytes))) throw new Error('its end is missing')
   return bounded(budget, () => attachedTo(pdf, budget))
+}
+
+/** Each revision ends with `startxref`, and no object follows the last one (ISO 32000-2, 7.5.5). */
+function isCutOff(bytes: Buffer): boolean {
+  const end = bytes.lastIndexOf('startxref')
+  return end < 0 || /\d\s+obj\b/.test(bytes.toString('latin1', end, end + 1_024))
 }
 
 async function load(bytes: Uint8Array, budget: Budget): Promise<PDF> {

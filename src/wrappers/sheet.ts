@@ -1,4 +1,5 @@
 import { type NumberText, numberText } from './cell-text.js'
+import { CELL_END, fillMerged, type Range } from './merged-cells.js'
 import { beyond } from './part.js'
 import { type Element, eachElement } from './xml-elements.js'
 
@@ -31,30 +32,50 @@ const GENERAL = numberText('General', 1900)
 export const isTextRun = ({ name, parent }: Element): boolean => name === 't' && parent?.name !== 'rPh'
 
 export function sheetText(xml: Uint8Array, book: Book, { bytesMax, cellBreak = '\n' }: SheetOptions): string {
-  const rows: { readonly text: string; readonly width: number }[] = []
+  const rows: string[] = []
+  const ranges: Range[] = []
   let cells: string[] = []
   let cell: Cell = { value: '', isFormula: false }
   let [row, column, width, length] = [0, 0, 0, 0]
+  const spend = (more: number): void => {
+    length += more
+    if (length + rows.length * width > bytesMax) throw beyond(bytesMax, 'bytes as text')
+  }
   eachElement(xml, (element) => {
     const { name, attributes } = element
     if (name === 'v' || isTextRun(element)) cell.value += element.text
     else if (name === 'f') cell.isFormula = true
     else if (name === 'c') {
       column = after(column, attributes.r === undefined ? undefined : columnOf(attributes.r))
-      const text = cellText(cell, attributes, book).replaceAll(/\r*\n|\r/g, cellBreak)
+      const text = cellText(cell, attributes, book)
+        .replaceAll(/\r*\n|\r/g, cellBreak)
+        .replaceAll(CELL_END, '')
       if (text !== '') cells[column - 1] = /[\t\n;|,"]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
-      length += text.length
       width = Math.max(width, cells.length)
+      spend(text.length)
       cell = { value: '', isFormula: false }
     } else if (name === 'row' && element.parent?.name === 'sheetData') {
       row = after(row, attributes.r === undefined ? undefined : Number(attributes.r))
-      if (cells.length > 0) rows[row - 1] = { text: cells.join(';'), width: cells.length }
+      if (cells.length > 0) rows[row - 1] = cells.join(CELL_END)
+      spend(0)
       cells = []
       column = 0
-    }
-    if (length + rows.length * width > bytesMax) throw beyond(bytesMax, 'bytes as text')
+    } else if (name === 'mergeCell') ranges.push(rangeOf(attributes.ref ?? ''))
   })
-  return Array.from(rows, (it) => (it === undefined ? '\n' : `${it.text}${';'.repeat(width - it.width)}\n`)).join('')
+  fillMerged(rows, ranges, spend)
+  return Array.from(rows, (it) => (it === undefined ? '\n' : lineOf(it.split(CELL_END), width))).join('')
+}
+
+const lineOf = (cells: readonly string[], width: number): string =>
+  `${cells.join(';')}${';'.repeat(width - cells.length)}\n`
+
+/** Reads a range such as `C2:C4`. */
+function rangeOf(reference: string): Range {
+  const [first = '', last = first] = reference.replaceAll('$', '').split(':')
+  const rowOf = (cell: string): number => Number(cell.replace(/^[A-Z]+/, '')) - 1
+  const range = { top: rowOf(first), left: columnOf(first) - 1, bottom: rowOf(last), right: columnOf(last) - 1 }
+  if (range.top >= 0 && range.left >= 0 && range.bottom >= range.top && range.right >= range.left) return range
+  throw new Error(`${reference} is no range of merged cells`)
 }
 
 /** Returns the number of the next row or column. Otherwise a later cell could replace an earlier one. */

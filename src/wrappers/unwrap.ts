@@ -131,10 +131,12 @@ function choose(
 ): { readonly part: Part; readonly inner: string | undefined } {
   if (parts.length === 0) throw new Refusal('it is empty', 'Get the file again.')
   const exact = parts.filter(({ name }) => name === wanted)
-  const [named, twin] = exact.length > 0 ? exact : parts.filter(({ name }) => wanted?.startsWith(`${name}/`))
+  const spellingOf = ({ name, aliases = [] }: Part): string | undefined =>
+    [name, ...aliases].find((it) => wanted !== undefined && `${wanted}/`.startsWith(`${it}/`))
+  const [named, twin] = exact.length > 0 ? exact : parts.filter((it) => spellingOf(it) !== undefined)
   if (twin !== undefined)
     throw new Refusal(`several ${noun}s have the name ${listOf([twin])}`, 'Save the right one with another program.')
-  if (named !== undefined) return { part: named, inner: wanted?.slice(named.name.length + 1) || undefined }
+  if (named !== undefined) return { part: named, inner: wanted?.slice(`${spellingOf(named)}/`.length) || undefined }
   const [only, other] =
     noun === 'sheet' || parts.length === 1 ? parts : parts.filter(({ name }) => !COMPANION.test(name))
   if (only !== undefined && other === undefined) return { part: only, inner: wanted }

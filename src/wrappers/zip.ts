@@ -1,24 +1,48 @@
+import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import yauzl, { type Entry, type ZipFile } from 'yauzl'
 import { type Budget, beyond, bufferOf, encrypted, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /** Folders, and the files that macOS and Windows add by themselves. */
-const NO_CONTENT = /\/$|(?:^|\/)(?:__MACOSX\/|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/
+const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/
 const [STORED, DEFLATED] = [0, 8]
+const UTF8_FLAG = 0x800
+/** Length of the record that ends an archive, without its comment. */
+const END_BYTES = 22
 
 /** Returns the files of a ZIP archive. Nothing is written to disk, so their names are only labels. */
 export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<readonly Part[]> {
   // The library stops an entry as soon as it exceeds its stated size, so the budget can rely on that size.
-  const zip = await yauzl.fromBufferPromise(bufferOf(bytes), { validateEntrySizes: true })
+  const zip = await yauzl.fromBufferPromise(withoutTail(bufferOf(bytes)), {
+    validateEntrySizes: true,
+    decodeStrings: false,
+  })
   if (zip.entryCount > PARTS_MAX) throw beyond(PARTS_MAX, 'entries')
   const parts: Part[] = []
   for await (const entry of zip.eachEntry()) {
-    if (!NO_CONTENT.test(entry.fileName)) parts.push({ name: entry.fileName, read: () => read(zip, entry, budget) })
+    const { fileNameRaw: raw, generalPurposeBitFlag: flags, extraFields } = entry
+    const stated = yauzl.getFileNameLowLevel(flags, raw, extraFields, false)
+    // Programs of Linux and macOS write UTF-8 without saying so.
+    const decoded = isUtf8(raw) ? yauzl.getFileNameLowLevel(flags | UTF8_FLAG, raw, extraFields, false) : stated
+    const name = decoded.replace(/^\/+/, '')
+    if (NO_CONTENT.test(name)) continue
+    const aliases = [stated, decoded, name.normalize('NFC'), name.normalize('NFD')]
+    parts.push({ name, aliases, read: () => read(zip, entry, name, budget) })
   }
   return parts
 }
 
-async function read(zip: ZipFile, entry: Entry, budget: Budget): Promise<Uint8Array> {
+/** Servers and transfers append padding or a line break to an archive, which the library takes for damage. */
+function withoutTail(bytes: Buffer): Buffer {
+  const at = bytes.lastIndexOf('PK\x05\x06', -END_BYTES, 'latin1')
+  if (at < 0) return bytes
+  const end = at + END_BYTES + bytes.readUInt16LE(at + END_BYTES - 2)
+  // In a file that is cut off, the record may be that of an archive within it.
+  const isOwn = bytes.readUInt32LE(at + 12) + bytes.readUInt32LE(at + 16) === at
+  return isOwn ? bytes.subarray(0, end) : bytes
+}
+
+async function read(zip: ZipFile, entry: Entry, name: string, budget: Budget): Promise<Uint8Array> {
   const { compressionMethod: method, uncompressedSize } = entry
   if (entry.isEncrypted()) throw encrypted()
   if (method !== STORED && method !== DEFLATED) {
@@ -28,6 +52,6 @@ async function read(zip: ZipFile, entry: Entry, budget: Budget): Promise<Uint8Ar
   const bytes = Buffer.alloc(uncompressedSize)
   let length = 0
   for await (const piece of await zip.openReadStreamPromise(entry)) length += (piece as Buffer).copy(bytes, length)
-  if (crc32(bytes) !== entry.crc32) throw new Error(`the checksum of ${entry.fileName} is wrong`)
+  if (crc32(bytes) !== entry.crc32) throw new Error(`the checksum of ${name} is wrong`)
   return bytes
 }

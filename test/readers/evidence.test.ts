@@ -34,6 +34,9 @@ const FACTOR = day('Wandlerfaktor;40\nZeit;kWh', '0,01')
 describe('the evidence in interval data', () => {
   it.each<[string, string | null, string, IntervalOptions?]>([
     ['the unit in the rows', 'import', day('Zeit;Read Value;Read Type', '400;Import (W)')],
+    ['a sum without a label', null, `${day('Zeit;kWh', '0,4')}\n;9,6`],
+    ['a sum in another language above the rows', null, day('Zeit;kWh\nYhteensä;9,6', '0,4')],
+    ['titles of groups', 'import', day('Zeit;Einspeisung;;Bezug;\n;kWh;Status;kWh;Status', '7;W;0,4;W')],
     ['the unit above the header', null, day('Anlage;4711\nEinheit;Wh\n\nZeit;Wert', '400')],
     ['a unit in words', null, day('All values in watt-hours\nTime;Value', '400')],
     [
@@ -78,10 +81,25 @@ describe('the evidence in interval data', () => {
     expect(await outcome(text, options)).toBe(`01-13T23:00 9600 ${direction}`)
   })
 
+  it.each([
+    ['kWh', (i: number) => (i === 9 ? 1_200 : 1 + (i % 2)), 1_234_000],
+    ['Zählerstand kWh', (i: number) => 50 + i + (i < 9 ? 0 : 1_200), 1_223_000],
+  ])('reads one real peak in %s, with a note', async (title, value, total) => {
+    const { energy, notes } = await read(day(`Zeit;${title}`, value))
+    expect(energy.energyWattHour.reduce((a, b) => a + b)).toBe(total)
+    expect(notes).toContainEqual(expect.stringContaining('line 11: the jump'))
+  })
+
   it.each<[RegExp, string, IntervalOptions?]>([
     [/may be readings of a register.*--values register/, AT_REST],
     [/line 11: .*register falls to 8352/, day('Zeit;Import kWh', (i) => (i === 9 ? 8352 : 8350.25 + i / 4))],
     [/line 11: the jump .* exchanged/, day('Zeit;Zählerstand kWh', (i) => (i < 9 ? 12 : 8350) + i)],
+    [/line 11: the jump .*--values intervals/, day('Zeit;kWh', (i) => (i === 9 ? '999,9' : `0,${1 + (i % 2)}`))],
+    [/line 26: the row has no time/, `${day('Zeit;kWh', '0,4')}\n;0,4`],
+    [
+      /line 3: the row has no date/,
+      table('Datum;Zeit;kWh', 24, (i) => `${i === 0 ? '14.01.2026' : ''};${two(i)}:00;0,4`),
+    ],
     [/line 11: .* another meter/, day('Zeit;Zähler;Zählerstand kWh', (i) => `${i < 9 ? 'A' : 'B'};${12 + i}`)],
     [/line 2: the unit is kW, not kWh/, day('Zeit;Value;Type', '0.4;Import (kW)'), { unit: 'kWh' }],
     [/line 1: the unit is kW, not kWh/, day('Einheit;kW\nZeit;Wert', '0,4'), { unit: 'kWh' }],

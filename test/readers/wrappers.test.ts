@@ -4,29 +4,44 @@ import { join } from 'node:path'
 import { deflateSync } from 'node:zlib'
 import { zipSync } from 'fflate'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { rowsOf, tableTextOf } from '../../src/readers/table/records.js'
+import { readIntervals, readMeterList } from '../../src/readers/index.js'
+import { readTableText, rowsOf, TABLE_BYTES_MAX, tableTextOf } from '../../src/readers/table/records.js'
 import { TableFile } from '../../src/readers/table/table-file.js'
 import { verifyEvidence } from '../../src/verify/index.js'
 import { Budget, PARTS_MAX, UNPACKED_BYTES_MAX } from '../../src/wrappers/part.js'
 import { pdfParts } from '../../src/wrappers/pdf.js'
+import { temporaryFolder } from '../cli/support.js'
 import { BEGIN, END, key, stationRecord } from '../contracts/pki-station.js'
+import { testKey } from '../contracts/pki-support.js'
+import { spkiOf } from '../support/field-files.js'
+
+const at = temporaryFolder()
 
 const zip = (files: Record<string, string | Uint8Array>, level: 0 | 1 = 1): Buffer =>
   Buffer.from(
     zipSync(Object.fromEntries(Object.entries(files).map(([name, it]) => [name, Buffer.from(it)])), { level }),
   )
 
-function workbook(sheets: Record<string, string>, { format = 'General', settings = '', strings = '' } = {}): Buffer {
+function workbook(
+  sheets: Record<string, string>,
+  { format = 'General', settings = '', strings = '', merged = '' } = {},
+): Buffer {
   const names = Object.keys(sheets)
   const links = [...names, 'styles', 'sharedStrings'].map(
     (it) => `<Relationship Id="${it}" Type="x/${it}" Target="${it}.xml"/>`,
   )
+  const ranges = merged
+    .split(' ')
+    .filter(Boolean)
+    .map((it) => `<mergeCell ref="${it}"/>`)
   return zip({
     'xl/workbook.xml': `<workbook>${settings}${names.map((it) => `<sheet name="${it}" r:id="${it}"/>`).join('')}</workbook>`,
     'xl/_rels/workbook.xml.rels': `<Relationships>${links.join('')}</Relationships>`,
     'xl/styles.xml': `<s><numFmts><numFmt numFmtId="164" formatCode='${format}'/></numFmts><cellXfs><xf numFmtId="164"/><xf numFmtId="22"/></cellXfs></s>`,
     'xl/sharedStrings.xml': `<sst>${strings}</sst>`,
-    ...Object.fromEntries(names.map((it) => [`xl/${it}.xml`, `<x:sheetData>${sheets[it]}</x:sheetData>`])),
+    ...Object.fromEntries(
+      names.map((it) => [`xl/${it}.xml`, `<w><x:sheetData>${sheets[it]}</x:sheetData>${ranges.join('')}</w>`]),
+    ),
   })
 }
 const numberRow = (value: number | string): string => `<row><c><v>${value}</v></c></row>`
@@ -94,6 +109,91 @@ describe('a workbook', () => {
   })
 })
 
+describe('merged cells', () => {
+  const cell = (text: string) => `<c t="${/^[\d.]+$/.test(text) ? 'n' : 'str'}"><v>${text}</v></c>`
+  const sheet = (merged: string, ...rows: readonly string[]) =>
+    workbook({ a: rows.map((row) => `<row>${row.split(';').map(cell).join('')}</row>`).join('') }, { merged })
+  const hours = (row: (i: number, time: string) => string) =>
+    Array.from({ length: 24 }, (_, i) => row(i, `${String(i).padStart(2, '0')}:00`))
+  async function totalOf(bytes: Buffer, options = {}): Promise<number> {
+    const { energy } = await readIntervals(await tableTextOf(bytes), { zone: 'UTC', ...options })
+    return energy.energyWattHour.reduce((a, b) => a + b)
+  }
+
+  it.each([
+    ['a text over rows', 'B1:B2', ['a;gas', 'b;'], 'a;gas\nb;gas\n'],
+    ['a number over rows', 'B1:B2', ['a;5', 'b;'], 'a;5\nb;#MERGED!\n'],
+    ['a record that is two rows high', 'A1:A2 B1:B2', ['a;5', ';', 'b;6'], 'a;5\n\nb;6\n'],
+    ['a heading', 'A1:B1', ['March;', 'time;kWh'], 'March;\ntime;kWh\n'],
+    ['a title above values', 'B1:C1', ['time;energy;', 'noon;5;W'], 'time;energy;\nnoon;5;W\n'],
+    ['a title above titles', 'B1:C1', [';energy;', 'time;in;out'], ';energy;energy\ntime;in;out\n'],
+  ])('are read as people read %s', async (_, merged, rows, text) => {
+    expect(await tableTextOf(sheet(merged, ...rows))).toBe(text)
+  })
+
+  it('give each interval its date and its meter, but not the energy of another', async () => {
+    const rows = hours((i, time) => `${i === 0 ? '4711;2026-02-17' : ';'};${time};${i === 5 ? '' : 0.5}`)
+    const header = 'Meter;Date;Start;Consumption kWh'
+    await expect(totalOf(sheet('A2:A25 B2:B25 D6:D7', header, ...rows))).rejects.toThrow('line 7: a value is merged')
+    expect(await totalOf(sheet('A2:A25 B2:B25', header, ...rows), { from: '2026-02-17T06:00' })).toBe(9_000)
+  })
+
+  it('give each column the direction of its group', async () => {
+    const rows = hours((_, time) => `2026-02-17 ${time};W;0.5;W;2`)
+    const bytes = sheet('A1:A2 B1:C1 D1:E1', 'Start;Consumption;;Feed-in;', ';Status;kWh;Status;kWh', ...rows)
+    expect([await totalOf(bytes), await totalOf(bytes, { direction: 'export' })]).toEqual([12_000, 48_000])
+    await expect(totalOf(bytes, { column: '5', direction: 'import' })).rejects.toThrow('which is no consumption')
+  })
+
+  it('give each meter of a list its type, and no default takes their place', async () => {
+    const rows = ['gas meter;17', ';18', ';'].map((cells, i) => `m${i};${spkiOf(testKey('p256', i + 1))};${cells}`)
+    writeFileSync(at('list.xlsx'), sheet('C2:C4 D3:D4', 'instrument;public-key;type;approval', ...rows))
+    const found = []
+    for await (const row of readMeterList(at('list.xlsx'), { type: 'energy meter' })) found.push(row)
+    const gas = { meter: { type: 'gas meter' } }
+    expect(found).toMatchObject([gas, gas, { problem: expect.stringContaining('merged') }])
+  })
+})
+
+describe('a ZIP archive', () => {
+  /** Returns an archive that does not say that the name of its first file is in UTF-8. */
+  function unflagged(name: string): Buffer {
+    const bytes = zip({ [name]: '1', other: '2' })
+    bytes.writeUInt16LE(0, bytes.indexOf('PK\x01\x02') + 8)
+    return bytes
+  }
+
+  it.each<[string, Buffer, string?]>([
+    ['an absolute path', zip({ '/export/a.csv': '1' })],
+    ['a drive, and a path upwards', zip({ 'C:\\a.csv': '1', '../b.csv': '2' }), 'C:/a.csv'],
+    ['its root as an entry', zip({ '/': '', a: '1', '._a': '2' })],
+    ['padding at its end', Buffer.concat([zip({ a: '1' }), Buffer.alloc(500)])],
+    ['a name in UTF-8', unflagged('Zähler.csv'), 'Zähler.csv'],
+    ['a name as macOS writes it', unflagged('Zähler.csv'.normalize('NFD')), 'Zähler.csv'],
+    ['a name as 0.3.0 showed it', unflagged('Zähler.csv'), 'Z├ñhler.csv'],
+  ])('is read with %s', async (_, bytes, part) => {
+    expect(await tableTextOf(bytes, { part })).toBe('1')
+  })
+
+  it('may be larger than a table', async () => {
+    writeFileSync(at('large.zip'), zip({ a: '1', 'scan.jpg': new Uint8Array(TABLE_BYTES_MAX) }, 0))
+    expect(await readTableText(at('large.zip'))).toBe('1')
+  })
+})
+
+it('names a web page or XML that is saved as a table', () => {
+  for (const start of [
+    '<html>',
+    '\n<TABLE border=1>',
+    '<!DOCTYPE html>',
+    '<?xml version="1.0"?>',
+    'MIME-Version: 1.0',
+  ]) {
+    expect(() => rowsOf(`${start}\n<tr><td>1</td></tr>`)).toThrow('a web page (HTML) or XML')
+  }
+  expect(rowsOf('<date>,<kWh>\n1,2')).toHaveLength(2)
+})
+
 /** Returns an archive with a changed field in its directory. */
 function withField(offset: number, value: number): Buffer {
   const bytes = zip({ a: '1'.repeat(1_000) })
@@ -116,6 +216,7 @@ it.each<[string, Uint8Array]>([
   ['4096 entries', zip(Object.fromEntries(Array.from({ length: PARTS_MAX + 1 }, (_, i) => [i, ''])), 0)],
   ['3 wrappers', zip({ a: zip({ a: zip({ a: zip({ a: '1' }) }) }) })],
   ['bytes as text', workbook({ a: '<row r="1000000"><c r="XFD1000000"><v>1</v></c></row>' })],
+  ['8000000 merged cells', workbook({ a: '<row r="999"><c><v>1</v></c></row>' }, { merged: 'A1:XFD999' })],
   ['out of order', workbook({ a: `${numberRow(1)}<row r="1"/>` })],
 ])('refuses a table with "%s"', async (message, bytes) => {
   await expect(tableTextOf(bytes)).rejects.toMatchObject({
@@ -164,6 +265,14 @@ describe('evidence in a wrapper', () => {
     await expect(verify(pdf(NAMED, deflateSync(record).subarray(0, -8)))).rejects.toThrow('damaged or cut off')
     const { parts } = await pdfParts(pdf(NAMED), Object.assign(new Budget(), { left: 100 }))
     await expect(parts[0]?.read()).rejects.toThrow('bytes when it is unpacked')
+  })
+
+  it('refuses a PDF that is cut off anywhere before its end', async () => {
+    const whole = pdf(NAMED)
+    const revised = Buffer.concat([whole, Buffer.from('\n2 0 obj\n<</Length 900>>\nstream\nab')])
+    for (const bytes of [whole.subarray(0, 60), whole.subarray(0, 300), whole.subarray(0, -40), revised]) {
+      await expect(verify(bytes)).rejects.toThrow('damaged or cut off')
+    }
   })
 
   it('tells encrypted objects from damaged ones', async () => {

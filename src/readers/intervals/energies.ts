@@ -9,6 +9,7 @@ import {
   subtractDecimals,
   tenTo,
 } from '../../formats/frozen/decimal.js'
+import { MERGED_NUMBER } from '../../wrappers/merged-cells.js'
 import { type DecimalMark, decimalMarkOf, exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import type { Channel } from './channel.js'
@@ -49,6 +50,9 @@ export function valuesOf(
   const mark = given ?? decimalMarkOf(table.rows.flatMap(textsOf))
   const values = rows.map((row) => {
     const [texts, { line }] = [textsOf(row), row]
+    if (columns.some((i) => row.cells[i] === MERGED_NUMBER)) {
+      throw badTable('a value is merged over several rows', 'Give each row its own value.', line)
+    }
     if (texts.length === 0) throw badTable('the interval has no value', CORRECT, line)
     return { line, text: texts.join(' + '), amount: texts.map((it) => amountOf(it, mark, line)).reduce(addDecimals) }
   })

@@ -1,9 +1,10 @@
 import { exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
 import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
+import { bareTotals } from './bare-totals.js'
 import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
 import { withoutTableOfDays } from './side-by-side.js'
-import { isTime } from './stamps.js'
+import { isAnyTime, isTime } from './stamps.js'
 import { isCodedTime } from './time-codes.js'
 import { splitUnit, unitIn } from './units.js'
 import { directionsIn, ENERGY, LABELS, says, TIME } from './words.js'
@@ -16,7 +17,6 @@ export interface Layout extends Table {
 }
 
 export const isNumber = (cell: string): boolean => exactReadings(splitUnit(cell).text).length > 0 && !isTime(cell)
-const isAnyTime = (cell: string): boolean => isTime(cell) || isCodedTime(cell)
 const isValue = (cell: string): boolean => isAnyTime(cell) || isNumber(cell) || isSpreadsheetError(cell)
 const filled = ({ cells }: Row): number => cells.filter((it) => it !== '').length
 
@@ -30,14 +30,17 @@ export function layoutOf(text: string, notes: string[]): Layout {
   }
   const days = head.find(isDayHeader)
   const { top, parts } = days === undefined ? headerIn(head) : { top: days, parts: [] }
-  const [rows, remarks, dropped]: [Row[], Row[], Dropped[]] = [[], [], []]
+  const [filledRows, remarks, dropped]: [Row[], Row[], Dropped[]] = [[], [], []]
   for (const row of all) {
     if (row === top || parts.includes(row)) continue
     const reason = whyNoData(row, top) ?? (isRemark(row) ? 'text without a time' : undefined)
-    if (reason === undefined) rows.push(row)
+    if (reason === undefined) filledRows.push(row)
     else dropped.push({ line: row.line, reason })
     if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
   }
+  const totals = bareTotals(filledRows)
+  for (const { line } of totals) dropped.push({ line, reason: 'summary' })
+  const rows = filledRows.filter((row) => !totals.has(row))
   if (rows.length === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
   const titles = top === undefined ? 0 : filled(top)
   const second = remarks.find(
@@ -57,7 +60,8 @@ export function layoutOf(text: string, notes: string[]): Layout {
   if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
     throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
   const header = Array.from({ length: width }, (_, i) => {
-    const more = parts.flatMap(({ cells }) => cells[i]?.replace(/[()[\]]/g, '') || [])
+    const others = parts.filter(({ cells }) => cells[i] !== top?.cells[i])
+    const more = others.flatMap(({ cells }) => cells[i]?.replace(/[()[\]]/g, '') || [])
     return [top?.cells[i] || `column ${i + 1}`, ...more.map((it) => `(${it})`)].join(' ')
   })
   const table = { header, headerLine: top?.line ?? 0, rows, dropped }
@@ -124,10 +128,18 @@ function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readon
   for (const row of above.slice(0, above.indexOf(top)).reverse()) {
     const [label = ''] = row.cells
     const isPerColumn = label === '' || [LABELS.unit, LABELS.direction, LABELS.kind].some((it) => says(it, label))
-    if (widthOf(top) < 3 || widthOf(row) !== widthOf(top) || !isPerColumn) break
-    if (continues(row)) parts.push({ line: row.line, cells: row.cells.with(0, '') })
+    if (continues(row) && namesGroups(row, top)) parts.push(row)
+    else if (widthOf(top) < 3 || widthOf(row) !== widthOf(top) || !isPerColumn) break
+    else if (continues(row)) parts.push({ line: row.line, cells: row.cells.with(0, '') })
   }
   return { top, parts }
+}
+
+/** Returns whether a row above the header has the titles of groups of columns, as merged cells have. */
+function namesGroups(row: Row, top: Row): boolean {
+  const [label = ''] = row.cells
+  if (widthOf(row) > widthOf(top) || (label !== '' && !says(TIME, label))) return false
+  return new Set(row.cells.flatMap(directionsIn)).size > 1 || (label !== '' && label === top.cells[0])
 }
 
 /** Of equally common items, it returns the one that occurs last. */

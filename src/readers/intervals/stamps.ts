@@ -42,6 +42,8 @@ const anyDate = (cell: string) => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
 /** Returns whether a cell begins with a date or a time of day. */
 export const isTime = (cell: string): boolean => /\d\D+\d/.test(cell) && kindOf(partOf(cell, 1)) !== undefined
 
+export const isAnyTime = (cell: string): boolean => isTime(cell) || isCodedTime(cell)
+
 function kindOf(cell: string): Column['kind'] | undefined {
   const date = anyDate(cell)
   if (date !== undefined) return date.iso.includes('T') ? 'moment' : 'date'
@@ -242,6 +244,8 @@ function orderOf(rows: readonly Row[], texts: readonly string[]): DateOrder {
 function stampOf(text: string, order: DateOrder, titled: number | undefined, line: number): Stamp {
   const moment = readDate(text, order)
   if (moment === undefined) {
+    const missing = text.trim() === '' ? 'time' : kindOf(text.trim()) === 'clock' ? 'date' : undefined
+    if (missing !== undefined) throw badTable(`the row has no ${missing}`, `Give each row its ${missing}.`, line)
     const remedy = 'Correct the row, or check --dates. Name a time zone with --zone, and not by an abbreviation.'
     throw badTable(`${quoted(text)} is not a date with a time`, remedy, line)
   }

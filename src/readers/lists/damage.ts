@@ -1,3 +1,4 @@
+import { MERGED_NUMBER } from '../../wrappers/merged-cells.js'
 import { isBlank, isSpreadsheetError } from '../table/numbers.js'
 
 /** What spreadsheets and the clipboard do to cells. The true value is lost then, so no advice says to convert the cell. */
@@ -11,6 +12,7 @@ export const isErrorCell = (cell: string): boolean =>
 
 /** Returns why a cell of any field has lost its value. `12E34` can be a serial number, and no spreadsheet writes it. */
 export function lostValue(cell: string): string | undefined {
+  if (cell === MERGED_NUMBER) return 'is a number that is merged over several rows; write it into each row'
   if (isErrorCell(cell)) return `is an error of a spreadsheet; ${RESTORE}`
   const isRounded = /^-?\d+(?:[.,]\d+E[+-]?|E\+)\d+$/i.test(cell)
   return isRounded ? `is a number that a spreadsheet has rounded; ${RESTORE}` : undefined

@@ -1,3 +1,5 @@
+import { MERGED_NUMBER } from '../../wrappers/merged-cells.js'
+
 /** Numbers in cells, with a decimal point or a decimal comma. */
 
 export type DecimalMark = '.' | ','
@@ -10,8 +12,8 @@ export const VALUE_LENGTH_MAX = 64
 
 const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i
 
-/** Returns whether a cell is empty, or has a sign for a missing value such as `-` or `N/A`. */
-export const isBlank = (cell: string): boolean => NO_VALUE.test(cell)
+/** Returns whether a cell is empty, has a sign for a missing value such as `-` or `N/A`, or is below a merged number. */
+export const isBlank = (cell: string): boolean => NO_VALUE.test(cell) || cell === MERGED_NUMBER
 
 const SPREADSHEET_ERROR =
   /^(?:#{3,}|#[¡¿]?\p{Lu}[\p{Lu}\d/_. ]{1,19}[!?]|#N[/.]?[ABDV]|#GETTING_DATA|(?:Err|Fehler): ?\d{3})$/u

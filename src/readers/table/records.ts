@@ -2,6 +2,8 @@ import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf } from '../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../formats/containers/file-text.js'
+import { isWrapperFile } from '../../wrappers/file.js'
+import { WRAPPER_BYTES_MAX } from '../../wrappers/part.js'
 import { unwrap } from '../../wrappers/unwrap.js'
 import { readBinaryFile } from '../whole-file.js'
 import { readingsOf } from './numbers.js'
@@ -9,7 +11,7 @@ import { readingsOf } from './numbers.js'
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
 
 /**
- * File with a table.
+ * Table, also within a ZIP archive or a workbook, and anything that a pipe gives as a table.
  * @limit bytes: `cli/unreadable`
  */
 export const TABLE_BYTES_MAX = 32 * 1_048_576
@@ -53,7 +55,8 @@ export type PartOptions = {
 
 /** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
 export async function readTableText(path: string | 0, { part }: PartOptions = {}): Promise<string> {
-  return tableText(await unwrapTable(readBinaryFile(path, TABLE_BYTES_MAX), nameOf(path), part, TABLE_BYTES_MAX))
+  const bytesMax = path !== 0 && isWrapperFile(path) ? WRAPPER_BYTES_MAX : TABLE_BYTES_MAX
+  return tableText(await unwrapTable(readBinaryFile(path, bytesMax), nameOf(path), part, TABLE_BYTES_MAX))
 }
 
 /**
@@ -128,9 +131,17 @@ export function rowOf(record: readonly string[], last: number): Row | undefined 
 export const badQuotes = (line: number): EtalonError =>
   badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
 
-/** @throws EtalonError `cli/bad-table` */
+/** Many portals give a web page, or the XML of Excel 2003, the name of a workbook. A title may be `<date>`. */
+const MARKUP =
+  /^\s*(?:<(?:\?xml|!doctype|!--|(?:html|head|meta|body|style|div|table|(?:ss:)?workbook)[\s>])|MIME-Version:)/i
+
+/** Refuses a file that is no delimited text. @throws EtalonError `cli/bad-table` */
 export function refuseBinary(text: string): void {
   if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
+  if (MARKUP.test(text.slice(0, 1_024))) {
+    const remedy = 'Open it in a spreadsheet program, and save it as xlsx or CSV.'
+    throw badTable('the file is a web page (HTML) or XML, whatever its name says', remedy)
+  }
 }
 
 /** Returns the rows that have a filled cell. @throws EtalonError `cli/bad-table` */
