@@ -95,6 +95,7 @@ describe('the evidence in interval data', () => {
     [/line 11: .*register falls to 8352/, day('Zeit;Import kWh', (i) => (i === 9 ? 8352 : 8350.25 + i / 4))],
     [/line 11: the jump .* exchanged/, day('Zeit;Zählerstand kWh', (i) => (i < 9 ? 12 : 8350) + i)],
     [/line 11: the jump .*--values intervals/, day('Zeit;kWh', (i) => (i === 9 ? '999,9' : `0,${1 + (i % 2)}`))],
+    [/line 3: "#REF!" is not a number/, `${day('Zeit;kWh', (i) => (i === 1 ? '#REF!' : '0,4'))}\n;9,6`],
     [/line 26: the row has no time/, `${day('Zeit;kWh', '0,4')}\n;0,4`],
     [
       /line 3: the row has no date/,

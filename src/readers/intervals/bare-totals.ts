@@ -20,13 +20,17 @@ export function bareTotals(rows: readonly Row[]): ReadonlySet<Row> {
     if (!/\d/.test(cell)) continue
     const texts = rows.map(({ cells }) => splitUnit(cells[column] ?? '').text)
     const mark = decimalMarkOf(texts)
-    const values = texts.map((text) => readingsWith(text, mark)[0] ?? 0)
+    const values = texts.map((text) => readingsWith(text, mark)[0])
+    // A damaged value is missing from the sum here, and gets its own message.
+    const excessMax = values.includes(undefined) ? Number.POSITIVE_INFINITY : ROUNDING_SHARE
+    const isSum = (value: number, sum: number): boolean =>
+      sum !== 0 && value / sum > 1 - ROUNDING_SHARE && value / sum < 1 + excessMax
     const whole = rows.reduce((sum, row, i) => (bare.has(row) ? sum : sum + (values[i] ?? 0)), 0)
     let part = 0
     for (const [i, row] of rows.entries()) {
       const value = values[i] ?? 0
       if (!bare.has(row)) part += value
-      else if ([part, whole].some((sum) => sum !== 0 && Math.abs(value / sum - 1) < ROUNDING_SHARE)) {
+      else if ([part, whole].some((sum) => isSum(value, sum))) {
         totals.add(row)
         part = 0
       }
