@@ -7,7 +7,7 @@ import { DAY_MS } from '../table/zones.js'
  * Time between a refuel and its commitment. It allows for a log in any time zone.
  * @limit ms: `etalon fuel commit` warns.
  */
-export const REFUEL_AGE_MS_MAX = 2 * DAY_MS
+const REFUEL_AGE_MS_MAX = 48 * 3_600_000
 
 export interface ReadingWarning {
   /** `old-refuel`, `future-refuel`, or the outcome that `reveal` will have. */
