@@ -69,7 +69,8 @@ describe.each(releasesSince('f2da1a4'))('the archives of %s', (release) => {
         ...['--genesis', at('network/genesis.json'), '--key', at(`network/${OPERATORS[name]}/admin.key.json`)],
       ]
       const gateway = new GatewayProcess(options, openSync(at('replicas.log'), 'a'))
-      const send = (method: string, path: string, body?: string) => fetch(gateway.url + path, { method, body })
+      const send = (method: string, path: string, body: string | null = null) =>
+        fetch(gateway.url + path, { method, body })
       /** A busy gateway answers without the outcome. */
       const outcomeOf = async (record?: string): Promise<unknown> => {
         const answer = await send('POST', '/v1/records', record)
