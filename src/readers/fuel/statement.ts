@@ -6,7 +6,7 @@ import { Columns, plainText } from './columns.js'
 import { LeftOut, noRows } from './left-out.js'
 import { PLACE_TITLES, type Place, placeKey, placeLabel, plainNumber } from './places.js'
 import { type Product, productReader } from './products.js'
-import { dateOrderOption, numbersOf, remembering, timesOf } from './values.js'
+import { dateOrderOption, numbersOf, remembering, Times } from './values.js'
 
 /** Statements of fuel cards, and exports of telematics: one row for each refuel. */
 
@@ -90,20 +90,10 @@ export async function readStatement(paths: readonly string[], options: Statement
   return { files: reader.files, refuels: reader.refuels }
 }
 
-const TEXT_ROLES = [
-  'date',
-  'time',
-  'volume',
-  'amount',
-  'odometer',
-  'counter',
-  'level-before',
-  'level-after',
-  'measured',
-] as const
+const NUMBER_ROLES = ['volume', 'amount', 'odometer', 'counter', 'level-before', 'level-after', 'measured'] as const
 const PLACE_ROLES = ['station', 'name', 'address', 'city', 'tax-id'] as const
 
-type Texts = Record<(typeof TEXT_ROLES)[number], string[]>
+type Texts = Record<(typeof NUMBER_ROLES)[number], string[]>
 type Begun = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & { readonly unitLitres: number }
 
 class StatementReader {
@@ -112,6 +102,7 @@ class StatementReader {
   readonly #options: StatementOptions
   readonly #productOf: (name: string) => Product | undefined
   readonly #vehicleOf = remembering(plainNumber)
+  readonly #litresPer = remembering(litresPer)
   readonly #places = new Map<string, Place>()
   readonly #placeOf = remembering((cells) => this.#place(JSON.parse(cells)))
 
@@ -126,15 +117,17 @@ class StatementReader {
     const columns = await this.#columnsOf(table)
     const file: StatementFile = { path, columns: columns.used, leftOut: new LeftOut() }
     this.files.push(file)
-    const texts = Object.fromEntries(TEXT_ROLES.map((role) => [role, []])) as unknown as Texts
-    const roles = TEXT_ROLES.filter((role) => columns.has(role))
+    const texts = Object.fromEntries(NUMBER_ROLES.map((role) => [role, []])) as unknown as Texts
+    const roles = NUMBER_ROLES.filter((role) => columns.has(role))
     const begun: Begun[] = []
+    const times = new Times()
     for await (const row of table.rows()) {
       if (row.line <= columns.header.line) continue
       const refuel = this.#begin(row, columns)
       if (typeof refuel === 'string') file.leftOut.add(row.line, refuel)
       else {
         begun.push(refuel)
+        times.add(columns.cell(row, 'date'), columns.cell(row, 'time'))
         for (const role of roles) texts[role].push(columns.cell(row, role))
       }
       if (this.refuels.length + begun.length > STATEMENT_ROWS_MAX) {
@@ -142,7 +135,7 @@ class StatementReader {
       }
     }
     const known = this.refuels.length
-    this.#finish(file, begun, texts, timesOf(texts.date, texts.time, order, usualOrder(columns)))
+    this.#finish(file, begun, texts, times.read(order, usualOrder(columns)))
     if (!this.refuels.slice(known).some(({ litres }) => litres > 0))
       throw noRows('a refuel with a volume', file.leftOut)
   }
@@ -174,7 +167,7 @@ class StatementReader {
     if (product === undefined) return `unknown product ${quoted(name)} (--product names it)`
     if (product === 'other') return 'no fuel'
     const place = this.#placeOf(JSON.stringify(PLACE_ROLES.map((role) => columns.cell(row, role))))
-    const unitLitres = litresPer(columns.cell(row, 'unit') || columns.title('volume'))
+    const unitLitres = this.#litresPer(columns.cell(row, 'unit') || columns.title('volume'))
     return { line: row.line, vehicle, place, product, unitLitres }
   }
 

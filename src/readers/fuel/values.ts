@@ -1,6 +1,6 @@
 import { usage } from '../../base/errors.js'
 import { type DateOrder, readClock, readDate } from '../table/dates.js'
-import { type DecimalMark, decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, readingsWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 
 /** Columns of numbers and times. What a cell means can depend on the whole column, so they are read at the end. */
@@ -9,8 +9,13 @@ import { badTable, quoted } from '../table/records.js'
 export function remembering<T>(compute: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>()
   return (text) => {
-    if (!known.has(text)) known.set(text, compute(text))
-    return known.get(text) as T
+    const value = known.get(text)
+    if (value !== undefined || known.has(text)) return value as T
+    // A cell is a slice of a piece of its file, and would keep all of that in memory.
+    const copy = Buffer.from(text).toString()
+    const computed = compute(copy)
+    known.set(copy, computed)
+    return computed
   }
 }
 
@@ -22,13 +27,14 @@ const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc
  * @param doubtful how to read `1.234` if no cell proves the decimal mark
  */
 export function numbersOf(cells: readonly string[], doubtful: 'decimal' | 'thousands'): Float64Array {
-  const texts = cells.map((cell) => cell.replace(AROUND_NUMBER, ''))
+  const bare = (cell: string): string => cell.replace(AROUND_NUMBER, '')
   // A whole number proves nothing, and most odometers are whole.
-  const mark: DecimalMark | undefined = decimalMarkOf(texts.filter((text) => /[.,]/.test(text)))
-  return Float64Array.from(texts, (text) => {
-    if (/^\d{1,15}$/.test(text)) return Number(text)
-    return readingsWith(text, mark).at(doubtful === 'decimal' ? 0 : -1) ?? Number.NaN
-  })
+  const isWhole = (cell: string): boolean => /^\d{1,15}$/.test(cell)
+  const others = [...new Set(cells.filter((cell) => !isWhole(cell)))]
+  const mark = decimalMarkOf(others.map(bare))
+  const place = doubtful === 'decimal' ? 0 : -1
+  const numbers = new Map(others.map((cell) => [cell, readingsWith(bare(cell), mark).at(place)]))
+  return Float64Array.from(cells, (cell) => (isWhole(cell) ? Number(cell) : (numbers.get(cell) ?? Number.NaN)))
 }
 
 /** @throws EtalonError `cli/usage` */
@@ -39,27 +45,31 @@ export function dateOrderOption(text: string | undefined): DateOrder | undefined
 
 const DAY_AND_CLOCK = /^(.*?\d)(?:T|,? +)(\d\d?:\d\d.*)$/
 
-/**
- * Returns the times of a column, with NaN for other cells. A time without an offset counts as UTC.
- * @param clocks times of day, if they have a column of their own
- * @param order the one that the user has named
- * @param usual the order of the layout, in case the dates allow both
- * @throws EtalonError `cli/bad-table`
- */
-export function timesOf(
-  cells: readonly string[],
-  clocks: readonly string[],
-  order: DateOrder | undefined,
-  usual: DateOrder | undefined,
-): Float64Array {
-  const days = new Set(cells.map((cell) => DAY_AND_CLOCK.exec(cell)?.[1] ?? cell))
-  const chosen = order ?? orderOf([...days], usual)
-  const dayMs = remembering((day) => readDate(day, chosen)?.ms ?? Number.NaN)
-  const clockMs = remembering((clock) => readClock(clock) ?? 0)
-  return Float64Array.from(cells, (cell, i) => {
-    const [, day = cell, clock = ''] = DAY_AND_CLOCK.exec(cell) ?? []
-    return dayMs(day) + clockMs(clocks[i] || clock)
-  })
+/** A column of dates. A time without an offset counts as UTC. */
+export class Times {
+  readonly #days: string[] = []
+  readonly #clocksMs: number[] = []
+  readonly #sameDay = remembering((day) => day)
+  readonly #clockMs = remembering((clock) => readClock(clock) ?? 0)
+
+  /** @param clock the time of day, if it has a column of its own */
+  add(cell: string, clock: string): void {
+    const [, day = cell, ownClock = ''] = DAY_AND_CLOCK.exec(cell) ?? []
+    this.#days.push(this.#sameDay(day))
+    this.#clocksMs.push(this.#clockMs(clock || ownClock))
+  }
+
+  /**
+   * Returns the times, with NaN for cells without a date.
+   * @param order the one that the user has named
+   * @param usual the order of the layout, in case the dates allow both
+   * @throws EtalonError `cli/bad-table`
+   */
+  read(order: DateOrder | undefined, usual: DateOrder | undefined): Float64Array {
+    const chosen = order ?? orderOf([...new Set(this.#days)], usual)
+    const dayMs = remembering((day) => readDate(day, chosen)?.ms ?? Number.NaN)
+    return Float64Array.from(this.#days, (day, i) => dayMs(day) + (this.#clocksMs[i] ?? 0))
+  }
 }
 
 function orderOf(days: readonly string[], usual: DateOrder | undefined): DateOrder {

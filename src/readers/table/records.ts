@@ -118,13 +118,11 @@ export const CSV_DIALECT = {
 
 /** Returns the row of a record that has a filled cell. @param last line on which the record ends */
 export function rowOf(record: readonly string[], last: number): Row | undefined {
-  const cells = record.map((cell) =>
-    cell
-      .trim()
-      .replaceAll(CELL_BREAK, '\n')
-      .replace(/^"(.*)"$/, '$1'),
-  )
-  const breaks = record.join('').split('\n').length - 1
+  const cells = record.map((cell) => {
+    const text = cell.trim()
+    return /["\u2028]/.test(text) ? text.replaceAll(CELL_BREAK, '\n').replace(/^"(.*)"$/, '$1') : text
+  })
+  const breaks = record.reduce((count, cell) => (cell.includes('\n') ? count + cell.split('\n').length - 1 : count), 0)
   return cells.some((cell) => cell !== '') ? { line: last - breaks, cells } : undefined
 }
 

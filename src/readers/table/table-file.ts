@@ -1,6 +1,7 @@
 import { createReadStream, type Stats, statSync } from 'node:fs'
 import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
+import { parse as parseText } from 'csv-parse/sync'
 import { unreadable } from '../../node/bounded-file.js'
 import { isWrapperFile } from '../../wrappers/file.js'
 import { WRAPPER_BYTES_MAX } from '../../wrappers/part.js'
@@ -60,19 +61,44 @@ export class TableFile {
 
   /** Yields the rows that have a filled cell. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   async *rows(): AsyncGenerator<Row> {
-    let line = 1
+    const texts = this.#texts()
+    let [linesRead, rest] = [0, '']
+    try {
+      for (let next = await texts.next(); next.done !== true; next = await texts.next()) {
+        rest += next.value
+        const lines = rest.split('\n')
+        const unfinished = lines.pop() ?? ''
+        const records = unfinished.length > LINE_LENGTH_MAX ? undefined : recordsOfLines(lines, this.#separator)
+        if (records === undefined) break
+        for (const record of records) {
+          linesRead += 1
+          const row = rowOf(record, linesRead)
+          if (row !== undefined) yield row
+        }
+        rest = unfinished
+      }
+      yield* this.#parsed(startingWith(rest, texts), linesRead)
+    } finally {
+      await texts.return(undefined)
+    }
+  }
+
+  /** Parses the rest of the file, whose rows may span several lines. */
+  async *#parsed(texts: AsyncIterable<string>, linesRead: number): AsyncGenerator<Row> {
+    let line = linesRead + 1
     const parser = parse({
       ...CSV_DIALECT,
       delimiter: this.#separator,
       max_record_size: LINE_LENGTH_MAX,
-      on_record: (record: string[], { lines: last }) => {
+      on_record: (record: string[], { lines }) => {
+        const last = linesRead + lines
         line = last + 1
         return (rowOf(record, last) ?? null) as string[] | null
       },
     })
     try {
       // An error of the source destroys the parser, and so arrives here.
-      yield* pipeline(Readable.from(this.#texts(), { highWaterMark: 1 }), parser, () => undefined)
+      yield* pipeline(Readable.from(texts, { highWaterMark: 1 }), parser, () => undefined)
     } catch (error) {
       if (!(error instanceof CsvError)) throw error
       if (error.code !== 'CSV_MAX_RECORD_SIZE') throw badQuotes(line)
@@ -124,6 +150,30 @@ export class TableFile {
       throw unreadable(path, error)
     }
   }
+}
+
+/**
+ * Returns a record for each line, or nothing unless each is a whole row. A line without quotes needs no parser, which
+ * would take five times as long.
+ */
+function recordsOfLines(lines: readonly string[], delimiter: string): string[][] | undefined {
+  if (lines.some((line) => line.length > LINE_LENGTH_MAX)) return undefined
+  const quoted = lines.filter((line) => line.includes('"'))
+  let parsed: string[][]
+  try {
+    parsed = parseText(quoted.join('\n'), { ...CSV_DIALECT, delimiter })
+  } catch (error) {
+    if (error instanceof CsvError) return undefined
+    throw error
+  }
+  if (parsed.length !== quoted.length) return undefined
+  parsed.reverse()
+  return lines.map((line) => (line.includes('"') ? (parsed.pop() ?? []) : line.split(delimiter)))
+}
+
+async function* startingWith(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {
+  yield first
+  yield* rest
 }
 
 function statsOf(path: string): Stats {

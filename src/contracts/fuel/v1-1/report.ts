@@ -33,7 +33,9 @@ export const RESULT_VEHICLES_MIN = 3
 /** Largest deviation and uncertainty of a result. */
 export const RESULT_PPM_MAX = 1_000_000
 
+/** No fleet has more refuels, vehicles or results. */
 const COUNT_MAX = 100_000_000
+/** Cost units of a call with all its results, at stations on which many fleets report. */
 const COST = 128
 
 const Result = object({
