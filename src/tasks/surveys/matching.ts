@@ -24,6 +24,7 @@ const COMMON_WORDS =
 const TAX_ID_LENGTH_MIN = 8
 /** A word that more stations of a city have suggests none of them. */
 const WORD_STATIONS_MAX = 50
+/** Stations that are suggested for one without a match. */
 const CANDIDATES_MAX = 3
 
 const wordsOf = (text: string): string[] =>

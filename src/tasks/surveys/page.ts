@@ -19,6 +19,7 @@ const WIDTH = 400
 const ROW_HEIGHT = 32
 const AXIS_HEIGHT = 20
 const SIDE = 22
+/** Characters that fit into the width of the plot. */
 const LABEL_LENGTH_MAX = 62
 
 const percentOf = (ppm: number): number => 100 * Math.expm1(ppm / 1e6)

@@ -11,7 +11,7 @@ import { listings, registers, type StationInspection, type StationListing, stati
  * Stations in one call of `listStations`.
  * @limit stations: `runtime/invalid-arguments`
  */
-export const LISTED_STATIONS_MAX = 24
+export const LISTED_STATIONS_MAX = 16
 
 const text = (field: keyof typeof LISTING_LENGTHS_MAX) => Type.Optional(Line(LISTING_LENGTHS_MAX[field]))
 
