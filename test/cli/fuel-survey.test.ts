@@ -227,7 +227,7 @@ describe('rows that cannot be used', () => {
       'the odometer does not rise': [16],
       'no fuel': [22],
       'unknown product "V-Power" (--product names it)': [23],
-      'no date': [24],
+      'no date, or one that is not formatted as a date': [24],
       'no vehicle': [25],
     })
     const dropped = found.files[0]?.dropped.reduce((sum, { count }) => sum + count, 0) ?? 0
@@ -252,7 +252,11 @@ describe('a file that cannot be surveyed', () => {
   it.each([
     ['', [], 'the file is empty'],
     [HEADER, [], 'no row is a refuel'],
-    [`${HEADER}a,45123,x,Diesel,31,500`, [], 'the usual reason is: no date (line 2)'],
+    [
+      `${HEADER}a,45123,x,Diesel,31,500`,
+      [],
+      'the usual reason is: no date, or one that is not formatted as a date (line 2)',
+    ],
     ['Vehicle,Date,Station,Product,Litres\na,2026-01-01,x,Diesel,31', [], 'no column for odometer or counter'],
     [`${HEADER}a,03/04/2026,x,Diesel,31,500`, [], '"03/04/2026" may have the day or the month first'],
     [`${HEADER}a,2026-01-01,x,Diesel,31,500`, ['--column', 'plate=1'], '--column cannot be plate=1'],

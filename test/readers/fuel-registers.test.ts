@@ -55,7 +55,7 @@ describe('a register of stations', () => {
 
   it('names the rows that it leaves out, and shortens long texts', async () => {
     expect(
-      await read('id,name,address', `1,${'n'.repeat(130)},x`, '01,A,x', '1,A,y', ',B,x', '1.2E+11,C,x', '5,D'),
+      await read('id,name,address', `1,${'n'.repeat(130)},x`, '01,A,x', '1.0,A,y', ',B,x', '1.2E+11,C,x', '5,D'),
     ).toEqual({
       rows: [`1|${'n'.repeat(120)}|x|||`],
       leftOut: [

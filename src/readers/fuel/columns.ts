@@ -66,7 +66,9 @@ export class Columns<Role extends string> {
   cell({ cells }: Row, role: Role): string {
     const index = this.#indexes.get(role)
     const text = index === undefined ? '' : unmarked(cells[index] ?? '')
-    return isBlank(text) || isSpreadsheetError(text) ? '' : text
+    if (isBlank(text) || isSpreadsheetError(text)) return ''
+    // Programs that take a column of ids for numbers write 1001 as 1001.0.
+    return /^\d+\.0$/.test(text) ? text.slice(0, -2) : text
   }
 
   /** @throws EtalonError `cli/bad-table` unless the table has a column for one of the roles */

@@ -191,7 +191,7 @@ class StatementReader {
     for (const [i, { line, vehicle, place, product, unitLitres }] of begun.entries()) {
       const timeMs = times[i] ?? Number.NaN
       if (Number.isNaN(timeMs)) {
-        file.leftOut.add(line, 'no date')
+        file.leftOut.add(line, 'no date, or one that is not formatted as a date')
         continue
       }
       this.refuels.push({

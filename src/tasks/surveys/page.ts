@@ -24,6 +24,11 @@ const LABEL_LENGTH_MAX = 62
 
 const percentOf = (ppm: number): number => 100 * Math.expm1(ppm / 1e6)
 
+function shortened(label: string): string {
+  const characters = [...label]
+  return characters.length > LABEL_LENGTH_MAX ? `${characters.slice(0, LABEL_LENGTH_MAX - 1).join('')}…` : label
+}
+
 /** Draws each result as a point, with a bar of two standard deviations to each side. */
 function plot(results: readonly StationResult[]): string {
   const largest = Math.max(...results.map((it) => Math.abs(percentOf(it.deviationPpm))))
@@ -42,7 +47,7 @@ function plot(results: readonly StationResult[]): string {
     const [low, middle, high] = [-2, 0, 2].map((it) => x(percentOf(deviationPpm + it * uncertaintyPpm)))
     const label = `${verdict === 'lead' ? 'Lead: ' : ''}${product} at ${placeText(result)}`
     return `<g color="var(${verdict === 'lead' ? '--bad' : '--accent'})"><title>${html(`${label}: ${deviationText(result)}`)}</title>
-<text y="${y - 9}" fill="var(--ink)" stroke="var(--card)" stroke-width="3" paint-order="stroke">${html([...label].slice(0, LABEL_LENGTH_MAX).join(''))}</text>
+<text y="${y - 9}" fill="var(--ink)" stroke="var(--card)" stroke-width="3" paint-order="stroke">${html(shortened(label))}</text>
 <path d="M${low} ${y}H${high}" stroke="currentColor" stroke-width="2"/><circle cx="${middle}" cy="${y}" r="4" fill="currentColor"/></g>`
   })
   return `<svg viewBox="0 0 ${WIDTH} ${height}" font-size="11" fill="var(--soft)" role="img" aria-label="Deviation of each station">${axis.join('')}${rows.join('\n')}</svg>`
