@@ -200,6 +200,21 @@ async function switchPki(): Promise<void> {
   }
 }
 
+/** Switches to the version with surveys, while the client of the release goes on with its calls of fuel. */
+async function switchFuel(): Promise<void> {
+  const list = () =>
+    processes.client(1, 0).submit('fuel', 'listStations', { region: 'town', stations: [{ id: '1', name: 'A' }] })
+  await expect(list()).rejects.toMatchObject({ code: 'runtime/unknown-method' })
+  const proposed = await org(1, 'propose', 'contract', 'fuel', '1.1.0', '--from', '0')
+  const [, proposal = ''] = /^proposal (\d+):/.exec(proposed.stdout) ?? []
+  for (const id of FOUNDERS) await org(id, 'vote', proposal, '--approve')
+  const inForce = async () =>
+    (await status(1)).contractVersions?.find((it) => it.name === 'fuel' && it.inForce)?.version
+  await until(async () => (await inForce()) === '1.1.0', 'fuel 1.1.0')
+  await settle()
+  expect((await list()).result).toMatchObject({ added: 1 })
+}
+
 async function expectNothingLost(): Promise<void> {
   const ids = [...FOUNDERS, JOINER]
   const height = await processes.height()
@@ -244,6 +259,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   await replace(3, RELEASE)
   const from = await switchVersion(proposal)
   await switchPki()
+  await switchFuel()
   await load.finish()
   expect(load.failure).toBeUndefined()
 
