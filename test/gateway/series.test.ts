@@ -113,6 +113,40 @@ describe('a series from a gateway', () => {
     expect(await gateway.json('/v1/findings?instrumnet=a', 'DELETE')).toMatchObject({ status: 400 })
   })
 
+  /** A reading that is some hours and seconds after the start. */
+  function timed(meter: Meter, counter: number, hours: number, seconds: number, RI: string): string {
+    const payload = JSON.parse(hourly(meter, hours).split('|')[1] ?? '')
+    const TM = payload.RD[0].TM.replace(/00,000/, `${seconds},000`)
+    return ocmfOf(meter.key, 'ECDSA-secp256r1-SHA256', {
+      ...payload,
+      PG: `F${counter}`,
+      RD: [{ ...payload.RD[0], TM, RI }],
+    })
+  }
+
+  it('shows no reading of an earlier tenant if the counter has wrapped', async () => {
+    const meter = await world.enrol()
+    const gateway = await start()
+    const hours = Array.from({ length: 18 }, (_, i) => i + 1)
+    await gateway.deliver(hours.map((hour) => timed(meter, 1 + ((hour - 1) % 6), hour, 10, '1-b:1.8.0')).join('\n'))
+    await gateway.close()
+    const series = await world.series(gateway, during(meter, 'series', 14.5, 16.5))
+    expect(series).toMatchObject({ complete: true, records: 4, energy: { kWh: '2' } })
+  })
+
+  it('has the reading of each register at a boundary if they come in separate records', async () => {
+    const meter = await world.enrol()
+    const gateway = await start()
+    const records = [1, 2, 3, 4, 5].flatMap((hour) => [
+      timed(meter, 2 * hour, hour, 10, '1-b:1.8.0'),
+      timed(meter, 2 * hour + 1, hour, 11, '1-b:2.8.0'),
+    ])
+    await gateway.deliver(records.join('\n'))
+    await gateway.close()
+    const series = await world.series(gateway, during(meter, 'series', 2.5, 4.5))
+    expect(series).toMatchObject({ complete: true, records: 8, registers: [{ kWh: '2' }, { kWh: '2' }] })
+  })
+
   it('gives a tenant who moves in between two readings one reading of the time before', async () => {
     const meter = await world.enrol()
     const gateway = await start()

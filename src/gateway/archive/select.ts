@@ -32,16 +32,16 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
     if (stream.length === 0) continue
     // If the nearest record is erased, the one behind it proves nothing, and belongs to somebody else.
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
-    const beginMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
-    const endMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
+    const openingMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
+    const closingMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
+    const beginMs = withOtherRegisters(stream, openingMs, -1)
+    const endMs = withOtherRegisters(stream, closingMs, 1)
     const own = stream.sort(byCounter).filter(({ timeMs }) => timeMs >= beginMs && timeMs <= endMs)
     const begun = beginOfTransaction(stream, own, period)
     const needed = [...(begun ?? []), ...own]
     shownFromMs = needed.reduce((it, { timeMs }) => Math.min(it, timeMs), shownFromMs)
     bounds.push([begun === undefined ? Number.NEGATIVE_INFINITY : Math.min(beginMs, shownFromMs), endMs])
-    // A second version of a record is shown whatever time it states.
-    const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
-    for (const it of stream) if (counters.has(`${it.key} ${it.counter}`)) shown.add(it)
+    for (const it of [...needed, ...secondVersions(stream, needed)]) shown.add(it)
   }
   if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
   // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
@@ -52,6 +52,47 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
 }
 
 const NOTHING_FOUND = { firstMs: Number.NEGATIVE_INFINITY, lastMs: Number.POSITIVE_INFINITY } as const
+
+/** Records of one moment's registers follow each other within this time. */
+const SAME_MOMENT_MS = 60_000
+/** Most records in which a meter signs the registers of one moment. */
+const SAME_MOMENT_RECORDS_MAX = 16
+
+/**
+ * Some meters sign each register in a record of its own, a moment apart. Returns the time of the outermost one that
+ * belongs to the record at a boundary, so that each register has its reading.
+ */
+function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direction: 1 | -1): TimeMs {
+  const distanceOf = ({ timeMs }: Counted): number => direction * (timeMs - nearestMs)
+  const near = stream.filter((it) => distanceOf(it) >= 0 && distanceOf(it) <= SAME_MOMENT_MS)
+  if (near.length < 2) return nearestMs
+  const seen = new Set<string | undefined>()
+  let outermostMs = nearestMs
+  for (const it of near.sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, SAME_MOMENT_RECORDS_MAX)) {
+    const readings = readingsOf(it)
+    if (readings.length === 0 || readings.some(({ obis, reason }) => seen.has(obis) || reason !== undefined)) break
+    for (const { obis } of readings) seen.add(obis)
+    outermostMs = it.timeMs
+  }
+  return outermostMs
+}
+
+/**
+ * Returns the other records with the counter of a needed one, whatever time they state. One that continues the record
+ * before or after it in time is no second version: the counter has wrapped, and the record may be another customer's.
+ */
+function secondVersions(stream: readonly Counted[], needed: readonly Counted[]): readonly Counted[] {
+  const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
+  const own = new Set(needed)
+  const byTime = stream.toSorted((a, b) => a.timeMs - b.timeMs)
+  const continues = (before: Counted | undefined, after: Counted | undefined): boolean =>
+    before !== undefined && after?.key === before.key && after.counter === before.counter + 1
+  return byTime.filter((it, i) => {
+    if (own.has(it) || !counters.has(`${it.key} ${it.counter}`)) return false
+    const [before, after] = [byTime[i - 1], byTime[i + 1]].map((other) => (other && own.has(other) ? undefined : other))
+    return !continues(before, it) && !continues(it, after)
+  })
+}
 
 function readingsOf({ record, instrument }: Kept): readonly Reading[] {
   const signed = readCorrectedRecord('p256', { ...record, instrument })
