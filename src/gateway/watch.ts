@@ -39,7 +39,7 @@ export const traitsOf = (record: BareRecord, signed: SignedRecord): Traits => ({
   firstCounter: signed.firstCounter,
   isOfTransaction: signed.readings.some((it) => it.reason),
   values: energyValuesOf(record, signed)
-    .filter(({ hasError }) => !hasError)
+    .values.filter(({ isFlagged }) => !isFlagged)
     .map(({ register, kWh, marks }) => [register, exactText(kWh), marks === 'begin']),
 })
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
 import { parseGenesis, verifyEvidence } from '../../src/verify/index.js'
 import { kindOfHead } from '../../src/verify/kind.js'
-import { DAY_MS, GENESIS, HOUR_MS, START_MS } from '../verify/series/operator.js'
+import { DAY_MS, GENESIS, HOUR_MS, START_MS, seriesText } from '../verify/series/operator.js'
 import { firstDays, household, ofDriver, withForgery, withGap } from './bill-support.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
@@ -40,6 +40,16 @@ describe('etalon verify SERIES', () => {
     expect([steps.length, verdict.valid, verdict.bill?.differenceKWh]).toEqual([72, true, '1.2'])
     const outcome = await verify(GOOD, '--billed', '30 kWh', '--json')
     expect([outcome.exit, lastJson(outcome)]).toEqual([1, { ...verdict, energy }])
+  })
+
+  it('names the network, and adds up the series of one bill', async () => {
+    writeFileSync(at('next.json'), seriesText(household(4), START_MS + 3 * DAY_MS, START_MS + 4 * DAY_MS))
+    const { exit, title, text } = await verify(GOOD, at('next.json'), '--billed', '38.4 kWh')
+    expect([exit, title]).toEqual([0, 'valid and complete; the bill matches'])
+    expect(text).toContain('signed energy 38.4 kWh in 2 series')
+    expect(text).toMatch(/network test, id [0-9a-f]{64}/)
+    expect((await verify(GOOD, at('next.json'), '--billed', '40 kWh')).exit).toBe(1)
+    expect((await verify(GOOD, at('next.json'), '--page', at('sum.html'))).stderr).toContain('several files take only')
   })
 
   it('says in its first line that a series is incomplete, and which records are missing', async () => {

@@ -73,6 +73,16 @@ describe('a charge detail record', () => {
     expect([outcome.exit, outcome.stdout]).toEqual([0, expect.stringContaining('not compared')])
   })
 
+  it.each([
+    { charging_periods: [{ dimensions: [{ type: 'RESERVATION_TIME', volume: 0.5 }] }] },
+    { total_parking_time: 0.5 },
+  ])('may be longer than the signed time, but not shorter, if it states %j', async (idle) => {
+    const longer = { start_date_time: '2026-03-01T09:30:00Z', end_date_time: '2026-03-01T11:30:00Z', total_time: 2 }
+    expect((await verify(cdr('11.75', undefined, { ...idle, ...longer }))).exit).toBe(0)
+    expect((await verify(cdr('11.75', undefined, longer))).exit).toBe(1)
+    expect((await verify(cdr('11.75', undefined, { ...idle, start_date_time: '2026-03-01T10:30:00Z' }))).exit).toBe(1)
+  })
+
   it('is compared with its own values, also in a list, in a log, and in base64', async () => {
     const other = [record(7, 'B', 10, 200_000), record(8, 'E', 11, 205_000)].map((it) => btoa(it))
     const list = `{"data":[${cdr('11.75')},${cdr('11.75', other)}]}`
@@ -119,7 +129,11 @@ describe('--billed with signed records', () => {
     const file = [END, ...second, BEGIN, END].join('\n')
     const [right, wrong] = [await verify(file, '--billed', '19750 Wh'), await verify(file, '--billed', '31.5 kWh')]
     expect([right.exit, right.title]).toEqual([0, 'the bill matches the signed energy of 19.75 kWh'])
-    expect([wrong.exit, wrong.stdout]).toEqual([1, expect.stringContaining('11.75 kWh more than signed')])
+    // The records between the two transactions are missing, and the register rose by 188.25 kWh meanwhile.
+    expect([wrong.exit, wrong.title]).toEqual([1, expect.stringContaining('NOT DECIDED')])
+    const unbroken = [END, record(3, 'B', 14, 300_000), record(4, 'E', 15, 308_000), BEGIN, END].join('\n')
+    const refuted = await verify(unbroken, '--billed', '31.5 kWh')
+    expect([refuted.exit, refuted.stdout]).toEqual([1, expect.stringContaining('11.75 kWh more than signed')])
   })
 
   it('fails for the begin of one transaction and the end of another', async () => {

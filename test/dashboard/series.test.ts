@@ -67,8 +67,10 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await compare('28,8', '1.8.0')
     await says(/^The bill matches/)
     await compare('1,234')
+    await says(/^The bill differs: it states 1234 kWh/)
+    await compare('1,23,4')
     await says(/^The signed readings add up/)
-    expect(await page.getByRole('alert').textContent()).toMatch(/^Not compared: .* comma/)
+    expect(await page.getByRole('alert').textContent()).toMatch(/^Not compared: .* is not a number/)
     expect([await page.evaluate('checks'), await isTooWide(), await violations(page)]).toEqual([73, false, []])
   })
 

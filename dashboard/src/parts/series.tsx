@@ -1,10 +1,10 @@
 import { useState } from 'preact/hooks'
 import type { EtalonError } from '../../../src/base/errors.js'
-import { parseBilled } from '../../../src/client/series/bill.js'
+import { parseBilled, withDecimalPoint } from '../../../src/client/series/bill.js'
 import type { EnergyChart } from '../../../src/verify/bill/chart.js'
 import type { SeriesReport } from '../../../src/verify/bill/report.js'
 import type { Origin } from '../origin.js'
-import { t } from '../texts.js'
+import { currentLanguage, t } from '../texts.js'
 import { Card } from './card.js'
 import { Fields } from './fields.js'
 import { OriginFields } from './origin.js'
@@ -70,7 +70,8 @@ export function BillForm({ onAsk }: { readonly onAsk: (question: BillQuestion) =
   const [problem, setProblem] = useState<EtalonError>()
   const submit = (form: HTMLFormElement): void => {
     const text = (name: string) => String(new FormData(form).get(name)).trim() || undefined
-    const billed = text('billed')?.replace(/\d$/, '$& kWh')
+    const typed = text('billed')
+    const billed = typed && withDecimalPoint(typed, currentLanguage() !== 'en').replace(/\d$/, '$& kWh')
     try {
       if (billed !== undefined) parseBilled(billed)
       setProblem(undefined)

@@ -6,24 +6,37 @@ import {
   roundDecimal,
   subtractDecimals,
 } from '../../formats/frozen/decimal.js'
-import { exactText } from './values.js'
+import type { SeriesEnergy } from './energy.js'
+import { exactDecimal, exactText, sumOf } from './values.js'
 
 /** Compares the amount on a bill with the signed energy. */
 
 /** How a billed amount relates to the signed energy. Numbers are exact decimal texts. */
 export interface BillVerdict {
   readonly billedKWh: string
-  /** `matches`: the bill has the signed energy, rounded half up to the places that it states. */
+  /**
+   * `matches`: the bill has the signed energy, rounded half up to the places that it states, or the difference of the
+   * readings cut to those places. `differs`: no energy in the range gives the bill, so no missing record can explain it.
+   */
   readonly verdict: 'matches' | 'differs' | 'undecided'
-  /** Billed minus signed. `null` if the energy is undecided. */
+  /** Billed minus signed, or minus the nearer end of the range if no energy is signed. `null` if the bill is undecided. */
   readonly differenceKWh: string | null
+  /** The range of the energy in the whole period. `null`: the records give no such bound. */
+  readonly leastKWh: string | null
+  readonly mostKWh: string | null
+}
+
+/** The amount on a bill in kWh, with the places that it states. */
+export interface Billed extends Decimal {
+  /** What an amount such as `3.500` means where a point separates thousands. */
+  readonly asThousands?: Decimal
 }
 
 const AMOUNT = /^(\d{1,15})(?:([.,])(\d{1,9}))?\s*(Wh|[kK][wW][hH]|MWh)$/
 const POWERS: Readonly<Record<string, number>> = { Wh: -3, MWh: 3 }
 
 /** Reads an amount such as `30 kWh`, `30.25 kWh` or `30,25 kWh`, in kWh. @throws EtalonError `verify/bad-option` */
-export function parseBilled(text: string): Decimal {
+export function parseBilled(text: string): Billed {
   const [, whole, mark, fraction = '', unit = ''] = AMOUNT.exec(text.trim()) ?? []
   const bad = (cause: string): EtalonError =>
     new EtalonError('verify/bad-option', `the billed amount ${JSON.stringify(text.slice(0, 64))} ${cause}`, {
@@ -31,23 +44,82 @@ export function parseBilled(text: string): Decimal {
         "Write it like '1234.5 kWh': with a decimal point, without separators of thousands, and in Wh, kWh or MWh.",
     })
   if (whole === undefined) throw bad('is not a number with a unit of energy')
-  if (mark === ',' && fraction.length === 3 && /^[1-9]\d{0,2}$/.test(whole)) {
-    throw bad('has a comma that may separate thousands or decimals')
-  }
-  return parseDecimal(`${whole}${mark === undefined ? '' : '.'}${fraction}e${POWERS[unit] ?? 0}`) as Decimal
+  const maySeparateThousands = fraction.length === 3 && /^[1-9]\d{0,2}$/.test(whole)
+  if (mark === ',' && maySeparateThousands) throw bad('has a comma that may separate thousands or decimals')
+  const inKWh = (number: string): Decimal => parseDecimal(`${number}e${POWERS[unit] ?? 0}`) as Decimal
+  const amount = inKWh(`${whole}${mark === undefined ? '' : '.'}${fraction}`)
+  return maySeparateThousands ? { ...amount, asThousands: inKWh(whole + fraction) } : amount
 }
 
-/** @param signedKWh `null` if the energy is undecided */
-export function compareBill(billed: Decimal, signedKWh: string | null): BillVerdict {
-  const billedKWh = exactText(billed)
-  if (signedKWh === null) return { billedKWh, verdict: 'undecided', differenceKWh: null }
-  // Signed values may have more digits than `parseDecimal` reads.
-  const [whole = '', fraction = ''] = signedKWh.split('.')
-  const signed = { unscaled: BigInt(whole + fraction), places: fraction.length }
-  const isEqual = compareDecimals(billed, roundDecimal(signed, billed.places, 'half-up')) === 0
-  return {
-    billedKWh,
-    verdict: isEqual ? 'matches' : 'differs',
-    differenceKWh: exactText(subtractDecimals(billed, signed)),
+/**
+ * Rewrites an amount that a person typed in their language for `parseBilled`. What is no number in that language stays.
+ * @example withDecimalPoint('3.500,5 kWh', true) // '03500.5 kWh'
+ */
+export function withDecimalPoint(text: string, hasDecimalComma: boolean): string {
+  const form = hasDecimalComma
+    ? /^([1-9]\d{0,2}(?:\.\d{3})+|\d+)(?:,(\d+))?(?=\s*[a-z]*$)/i
+    : /^([1-9]\d{0,2}(?:,\d{3})+)(?:\.(\d+))?(?=\s*[a-z]*$)/i
+  const [number, whole = '', fraction] = form.exec(text) ?? []
+  if (number === undefined) return text
+  // A leading zero shows `parseBilled` that the point cannot separate thousands.
+  return `${fraction === undefined ? '' : '0'}${whole.replaceAll(/\D/g, '')}${fraction === undefined ? '' : `.${fraction}`}${text.slice(number.length)}`
+}
+
+/**
+ * Compares a bill with the sum of the energies of its meters.
+ * @param energies with `null` for a meter that lacks the billed register
+ * @param isCovered whether they leave out no part of the period
+ */
+export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | null)[], isCovered = true): BillVerdict {
+  const signed = total(energies, (it) => it.kWh)
+  const least = total(energies, (it) => it.range?.leastKWh)
+  const most = isCovered ? total(energies, (it) => it.range?.mostKWh) : undefined
+  const judge = (amount: Decimal): BillVerdict['verdict'] => {
+    const { places } = amount
+    /** Compares the amount with each way in which an honest bill writes a total. */
+    const orders = (exact: Decimal, cut: (energy: SeriesEnergy) => Decimal): number[] =>
+      [exact, sumOf((energies as readonly SeriesEnergy[]).map(cut))].map((it) =>
+        compareDecimals(amount, roundDecimal(it, places, 'half-up')),
+      )
+    if (signed !== undefined && orders(signed, (it) => fromCutReadings(it, places)).includes(0)) return 'matches'
+    const isBelow = least !== undefined && orders(least, (it) => cutBound(it, 'down', places)).every((it) => it < 0)
+    const isAbove = most !== undefined && orders(most, (it) => cutBound(it, 'up', places)).every((it) => it > 0)
+    return isBelow || isAbove ? 'differs' : 'undecided'
   }
+  const own = judge(billed)
+  const fitsAsThousands = billed.asThousands !== undefined && judge(billed.asThousands) !== 'differs'
+  const verdict = own === 'differs' && fitsAsThousands ? 'undecided' : own
+  const nearest = signed ?? (least !== undefined && compareDecimals(billed, least) < 0 ? least : most)
+  return {
+    billedKWh: exactText(billed),
+    verdict,
+    differenceKWh:
+      verdict === 'undecided' || nearest === undefined ? null : exactText(subtractDecimals(billed, nearest)),
+    leastKWh: least === undefined ? null : exactText(least),
+    mostKWh: most === undefined ? null : exactText(most),
+  }
+}
+
+/** Adds up one figure of all energies. Returns nothing if one lacks it. */
+export function total(
+  energies: readonly (SeriesEnergy | null)[],
+  figure: (energy: SeriesEnergy) => string | null | undefined,
+): Decimal | undefined {
+  const known = energies.flatMap((it) => (it && figure(it)) ?? [])
+  return known.length === energies.length ? sumOf(known.map(exactDecimal)) : undefined
+}
+
+/** A bill often subtracts the readings as the display shows them, without their last digits. */
+function fromCutReadings({ basis, first, last, kWh }: SeriesEnergy, places: number): Decimal {
+  if (basis !== 'register' || first === null || last === null) return exactDecimal(kWh ?? '0')
+  const cut = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
+  return subtractDecimals(cut(last.kWh), cut(first.kWh))
+}
+
+/** Returns the least or the most that cut readings can give. Unknown readings can move the difference by almost one digit. */
+function cutBound(energy: SeriesEnergy, end: 'down' | 'up', places: number): Decimal {
+  const { basis, kWh, range } = energy
+  if (kWh === range?.leastKWh && kWh === range.mostKWh) return fromCutReadings(energy, places)
+  const bound = exactDecimal((end === 'down' ? range?.leastKWh : range?.mostKWh) ?? '0')
+  return basis === 'register' ? roundDecimal(bound, places, end) : bound
 }

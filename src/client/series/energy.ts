@@ -1,15 +1,21 @@
-import {
-  addDecimals,
-  compareDecimals,
-  type Decimal,
-  decimalOf,
-  subtractDecimals,
-} from '../../formats/frozen/decimal.js'
+import { compareDecimals, type Decimal } from '../../formats/frozen/decimal.js'
 import type { TimeMs } from '../../types/index.js'
-import { enclosing, follows, type Stream } from './counters.js'
-import { HOUR_MS, makesInvalid, type Period, type SeriesFinding, type SeriesFindingCode } from './findings.js'
+import type { Stream } from './counters.js'
+import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
+import { type Bounds, boundsOfIncrease, increase } from './increase.js'
 import type { Counted } from './records.js'
-import { type EnergyValue, energyValuesOf, exactText } from './values.js'
+import {
+  type EnergyQuestion,
+  errorIn,
+  type Find,
+  riseOf,
+  type Source,
+  type Step,
+  sourcesOf,
+  type Value,
+} from './sources.js'
+import { mostAcrossGaps, transactions } from './transactions.js'
+import { exactText, sumOf } from './values.js'
 
 /** Adds up the energy of a period, exactly, for each register. */
 
@@ -26,28 +32,36 @@ export interface SeriesEnergy {
   /** The first and the last value that count. `null` if there are none, or the energy is undecided. */
   readonly first: { readonly timeMs: TimeMs; readonly kWh: string } | null
   readonly last: SeriesEnergy['first']
+  /**
+   * What the records prove of the true energy, also if no reading lies at a boundary or records are missing. `mostKWh` is
+   * `null` if they give no upper bound, and the range is `null` if the readings cannot be trusted.
+   */
+  readonly range: { readonly leastKWh: string; readonly mostKWh: string | null } | null
   /** The parts of the energy: what was measured until a time, since the value before it or the begin of its transaction. */
   readonly steps: readonly (readonly [timeMs: TimeMs, kWh: string])[]
 }
 
-export interface EnergyQuestion {
-  readonly asked: Period
-  /** The part of that period in which the instrument was in place. */
-  readonly inPlace: Period
-}
-
-interface Value extends EnergyValue {
-  readonly counted: Counted
-  /** Changes at each break of the counters. */
-  readonly run: number
-}
-
-/** Two values whose difference is a part of the energy. */
-type Step = readonly [from: Value, to: Value]
-
-const AGAINST_ALL: readonly SeriesFindingCode[] = ['not-signed', 'counter-conflict', 'other-archive', 'proof-too-old']
+/** With these findings, the readings prove nothing. */
+const AGAINST_ALL: readonly SeriesFindingCode[] = [
+  'not-signed',
+  'counter-conflict',
+  'other-archive',
+  'proof-too-old',
+  'serial-differs',
+  'seal-broken',
+  'suspended',
+]
 /** A transaction that is not shown only lowers the sum, but a reading that is not shown may be that of a boundary. */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
+/** With these findings, transactions may be missing. */
+const GAPS: readonly SeriesFindingCode[] = [
+  'counter-gap',
+  'counter-restarted',
+  'begin-unproven',
+  'end-unproven',
+  'record-hidden',
+  'closings-missing',
+]
 
 /** What the values of one register say, before the findings on the series are considered. */
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
@@ -55,23 +69,45 @@ export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
   /** Why a boundary has no value. */
   readonly lack: SeriesFindingCode | undefined
   readonly findings: readonly SeriesFinding[]
+  boundsOf(hasGaps: boolean): Bounds | undefined
 }
 
 /** Returns the registers in the order of their names. */
 export function registersOf(streams: readonly Stream[], question: EnergyQuestion): readonly Register[] {
-  return [...valuesByRegister(streams, question.inPlace)]
+  return [...sourcesOf(streams, question.inPlace)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
-    .map(([register, { values, hasTransactions }]) => {
+    .map(([register, source]) => {
       const findings: SeriesFinding[] = []
       const find: Find = (code, { timeMs, counted }) =>
         findings.push({ code, timeMs, counter: counted.counter, register })
-      const found = (hasTransactions ? transactions : increase)(values, question, find)
-      const [steps, lack] = typeof found === 'string' ? [[], found] : [found, undefined]
-      const faulty = steps.flat().find(({ hasError }) => hasError)
-      if (faulty !== undefined) find('meter-error', faulty)
-      for (const [from, to] of steps) if (compareDecimals(to.kWh, from.kWh) < 0) find('value-decreasing', to)
-      return { register, basis: hasTransactions ? 'transactions' : 'register', steps, lack, findings }
+      const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, find)
+      const faulty = found.steps.map(errorIn).find((it) => it !== undefined)
+      if (faulty !== undefined) find('meter-error', { timeMs: faulty.timeMs, counted: faulty })
+      const [, ofOtherMeter] = found.steps.find(([from, to]) => from.meter !== to.meter) ?? []
+      if (ofOtherMeter !== undefined) find('serial-differs', ofOtherMeter)
+      for (const [from, to] of found.steps) if (compareDecimals(to.kWh, from.kWh) < 0) find('value-decreasing', to)
+      return { register, findings, ...found }
     })
+}
+
+type Found = Omit<Register, 'register' | 'findings'>
+
+function ofIncrease({ values }: Source, question: EnergyQuestion, find: Find): Found {
+  const found = increase(values, question, find)
+  const [steps, lack] = typeof found === 'string' ? [[], found] : [found, undefined]
+  return { basis: 'register', steps, lack, boundsOf: () => boundsOfIncrease(values, question.inPlace) }
+}
+
+function ofTransactions({ values, plain }: Source, question: EnergyQuestion, find: Find): Found {
+  const { steps, least, most } = transactions(values, question, find)
+  const boundsOf = (hasGaps: boolean): Bounds => {
+    const bounds = [most]
+    if (hasGaps) bounds.push(mostAcrossGaps(values, question))
+    // A household's meter may sign a transaction too, and its bill is still for the whole rise of the register.
+    if (plain !== undefined && !question.isFile) bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
+    return { least, most: bounds.includes(undefined) ? undefined : (bounds as Decimal[]).sort(compareDecimals).at(-1) }
+  }
+  return { basis: 'transactions', steps, lack: undefined, boundsOf }
 }
 
 /** Returns the records on which the energies rest: in each stream, from the first one in a step to the last. */
@@ -90,119 +126,29 @@ export function energiesOf(
   const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
     findings.find((it) => makesInvalid(it) || codes.includes(it.code))?.code
   const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
-  return registers.map(({ register, basis, steps, lack, findings: own }) => {
-    const undecided = against[basis] ?? lack ?? own.find(({ code }) => code !== 'boundary-apart')?.code
-    if (undecided !== undefined) return { register, basis, kWh: null, undecided, first: null, last: null, steps: [] }
-    const parts = steps.map(([from, to]) => ({ to, kWh: subtractDecimals(to.kWh, from.kWh) }))
+  const hasGaps = findings.some(({ code }) => GAPS.includes(code))
+  return registers.map(({ register, basis, steps, lack, findings: own, boundsOf }) => {
+    const isTrusted = against.transactions === undefined && own.every(({ code }) => code === 'boundary-apart')
+    const bounds = isTrusted ? boundsOf(hasGaps) : undefined
+    const range =
+      bounds === undefined
+        ? null
+        : { leastKWh: exactText(bounds.least), mostKWh: bounds.most === undefined ? null : exactText(bounds.most) }
+    const undecided = against[basis] ?? lack ?? own[0]?.code
+    if (undecided !== undefined)
+      return { register, basis, kWh: null, undecided, first: null, last: null, range, steps: [] }
     return {
-      ...{ register, basis, kWh: exactText(sum(parts)), undecided: null },
-      ...{ first: shown(steps[0]?.[0]), last: shown(steps.at(-1)?.[1]) },
-      steps: parts.map(({ to, kWh }) => [to.timeMs, exactText(kWh)]),
+      register,
+      basis,
+      kWh: exactText(sumOf(steps.map(riseOf))),
+      undecided: null,
+      first: shown(steps[0]?.[0]),
+      last: shown(steps.at(-1)?.[1]),
+      range,
+      steps: steps.map((step) => [step[1].timeMs, exactText(riseOf(step))]),
     }
   })
 }
 
-type Find = (code: SeriesFindingCode, value: Value) => void
-
-const sum = (parts: readonly { readonly kWh: Decimal }[]): Decimal =>
-  parts.reduce((total, { kWh }) => addDecimals(total, kWh), decimalOf(0))
-
 const shown = (value: Value | undefined): SeriesEnergy['first'] =>
   value === undefined ? null : { timeMs: value.timeMs, kWh: exactText(value.kWh) }
-
-/** The values of a register in one stream. */
-interface Source {
-  readonly values: readonly Value[]
-  readonly hasTransactions: boolean
-  /** Of the streams that have the register, the first one with the highest rank counts. */
-  readonly rank: number
-}
-
-/** A complete series may hide any record outside its period, so those within it choose the stream and the basis. */
-function sourceOf(values: readonly Value[], period: Period): Source {
-  const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
-  const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
-  return { values, hasTransactions, rank: (within.length > 0 ? 2 : 0) + (hasTransactions ? 1 : 0) }
-}
-
-const isWithin = (timeMs: TimeMs, { fromMs, toMs }: Period): boolean => timeMs >= fromMs && timeMs <= toMs
-
-function valuesByRegister(streams: readonly Stream[], period: Period): ReadonlyMap<string, Source> {
-  const chosen = new Map<string, Source>()
-  for (const stream of streams) {
-    const own = new Map<string, Value[]>()
-    const [low, high] = enclosing(
-      stream.map(({ timeMs }) => timeMs),
-      period,
-    )
-    let run = 0
-    for (const [index, counted] of stream.entries()) {
-      if (!follows(stream[index - 1] ?? counted, counted)) run += 1
-      const mayBeHidden = (index < low || index > high) && !isWithin(counted.timeMs, period)
-      for (const value of energyValuesOf(counted.record, counted.signed)) {
-        if (mayBeHidden && isWithin(value.timeMs, period)) continue
-        const values = own.get(value.register) ?? []
-        values.push({ ...value, counted, run })
-        own.set(value.register, values)
-      }
-    }
-    for (const [register, values] of own) {
-      const source = sourceOf(values, period)
-      if (source.rank > (chosen.get(register)?.rank ?? -1)) chosen.set(register, source)
-    }
-  }
-  return chosen
-}
-
-/**
- * Each boundary has the last value at or before it, so the energies of adjacent periods add up.
- * @returns the steps between them, or why a boundary has no value
- */
-function increase(
-  values: readonly Value[],
-  { asked, inPlace }: EnergyQuestion,
-  find: Find,
-): readonly Step[] | SeriesFindingCode {
-  /** @param excused the lack that an exchange explains. The first or the last value that was sent must do then. */
-  const at = (boundaryMs: TimeMs, excused: SeriesFindingCode | false): number | SeriesFindingCode => {
-    const later = values.findIndex(({ timeMs }) => timeMs > boundaryMs)
-    const index = (later === -1 ? values.length : later) - 1
-    const [value, next] = [values[index], values[index + 1]]
-    if (value?.timeMs === boundaryMs) return index
-    if (value !== undefined && next !== undefined) return value.run === next.run ? index : 'counter-gap'
-    const lack = value === undefined ? 'begin-unproven' : 'end-unproven'
-    return lack === excused ? Math.max(0, index) : lack
-  }
-  const low = at(inPlace.fromMs, inPlace.fromMs !== asked.fromMs && 'begin-unproven')
-  const high = at(inPlace.toMs, inPlace.toMs !== asked.toMs && 'end-unproven')
-  if (typeof low === 'string') return low
-  if (typeof high === 'string') return high
-  // A clock that jumped beyond the end and came back would cut off the rest of the period.
-  if (values.slice(high + 1).some(({ timeMs }) => isWithin(timeMs, inPlace))) return 'counter-restarted'
-  const [first, last] = [values[low], values[high]] as [Value, Value]
-  if (Math.abs(first.timeMs - inPlace.fromMs) > HOUR_MS) find('boundary-apart', first)
-  if (Math.abs(last.timeMs - inPlace.toMs) > HOUR_MS) find('boundary-apart', last)
-  return values.slice(low + 1, high + 1).map((value, index) => [values[low + index] as Value, value])
-}
-
-/** A transaction counts once, in the period in which it ends. */
-function transactions(values: readonly Value[], { asked, inPlace }: EnergyQuestion, find: Find): readonly Step[] {
-  // No later period of the instrument takes a transaction that ends with its exchange.
-  const isDue = (timeMs: TimeMs): boolean => isWithin(timeMs, inPlace) && timeMs < asked.toMs
-  const steps: Step[] = []
-  let begin: Value | undefined
-  let ended: Value | undefined
-  for (const value of values) {
-    if (value.marks === 'begin') begin = value
-    if (value.marks !== 'end') continue
-    // A record may repeat the end, or the whole transaction.
-    const isRepeated = ended?.timeMs === value.timeMs && compareDecimals(ended.kWh, value.kWh) === 0
-    if (!isRepeated && isDue(value.timeMs)) {
-      if (begin?.run === value.run) steps.push([begin, value])
-      else find('begin-missing', value)
-    }
-    begin = undefined
-    ended = value
-  }
-  return steps
-}

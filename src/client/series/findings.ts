@@ -24,8 +24,13 @@ const ofCompleteness = {
 } as const
 
 const ofQuality = {
-  'value-decreasing': 'A register that only counts up has decreased.',
+  'value-decreasing': 'A register that only counts up has decreased, or two transactions claim the same part of it.',
   'meter-error': 'The meter reported an error with a reading.',
+  'time-flagged': 'The meter flagged the time of a reading as unreliable, but not its energy.',
+  'serial-differs':
+    'Records name another serial number than that of the instrument, or a register mixes several meters.',
+  'seal-broken': 'A seal of the instrument was broken during a part of the period.',
+  suspended: 'The instrument was suspended during a part of the period.',
   'begin-missing': 'A transaction ends whose begin is not shown.',
   'boundary-apart': 'The reading that counts for a boundary of the period is more than an hour away from it.',
   'closed-late': 'Records were closed more than 48 hours after their signed time.',
@@ -54,6 +59,8 @@ export interface SeriesFinding {
   readonly delayMs?: number
   /** For `installed` and `exchanged`, the other instrument. */
   readonly instrument?: string
+  /** For `serial-differs` on records, the serial number that the first one names. */
+  readonly serial?: string
 }
 
 export const makesInvalid = ({ code }: SeriesFinding): boolean => code in ofRecords

@@ -51,8 +51,9 @@ export function judgeShown(
 ): { readonly counted: readonly Counted[]; readonly findings: readonly SeriesFinding[] } {
   const counted: Counted[] = []
   const found = new Map<SeriesFindingCode, SeriesFinding>()
-  const find = (code: SeriesFindingCode, { timeMs, closedMs }: Shown): void => {
-    const { count = 0, delayMs = 0, ...first } = found.get(code) ?? { code, timeMs: timeMs === 0 ? null : timeMs }
+  const find = (code: SeriesFindingCode, { timeMs, closedMs }: Shown, more: Partial<SeriesFinding> = {}): void => {
+    const known = found.get(code) ?? { code, timeMs: timeMs === 0 ? null : timeMs, ...more }
+    const { count = 0, delayMs = 0, ...first } = known
     const delay = code === 'closed-late' ? { delayMs: Math.max(delayMs, closedMs - timeMs) } : {}
     found.set(code, { ...first, count: count + 1, ...delay })
   }
@@ -65,7 +66,7 @@ export function judgeShown(
       find(verdict === 'not-checked' ? verdict : 'bad-signature', it)
       continue
     }
-    const { counter, counterSigned, readings } = signed
+    const { counter, counterSigned, readings, serials = [] } = signed
     if (judgeKey(keys, key, { timeMs: timeMs || closedMs, anchoredMs: closedMs }).verdict !== 'entitled') {
       find('not-entitled', it)
     } else if (timeMs === 0 || counter === undefined || !counterSigned || isLocal(readings)) find('not-signed', it)
@@ -74,6 +75,10 @@ export function judgeShown(
       if (timeMs - closedMs > HOUR_MS) find('time-in-future', it)
       if (closedMs - timeMs > LATE_MS) find('closed-late', it)
       if (isVerificationOver(keys, timeMs)) find('verification-expired', it)
+      if (readings.some(({ errors }) => errors === 't')) find('time-flagged', it)
+      const serial = serials.at(-1)
+      if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial))
+        find('serial-differs', it, { serial })
     }
   }
   return { counted, findings: [...found.values()] }

@@ -1,12 +1,14 @@
+import { fromUtf8 } from '../../base/bytes.js'
 import { isBegin, isEnd } from '../../domain/pki/findings/transaction.js'
 import type { BareRecord, SignedRecord } from '../../domain/pki/signed-record.js'
-import { type Decimal, formatDecimal, parseDecimal } from '../../formats/frozen/decimal.js'
+import { addDecimals, type Decimal, decimalOf, formatDecimal, parseDecimal } from '../../formats/frozen/decimal.js'
 import { isJsonNumber, isJsonObject, parseJsonText } from '../../formats/frozen/json-text.js'
 import { parseJws } from '../../formats/frozen/jws.js'
 import { formatObis, isAccumulating, parseObis } from '../../formats/frozen/obis.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import { type Reading, reportsError } from '../../formats/frozen/reading.js'
 import type { TimeMs } from '../../types/index.js'
+import { readCorrectedRecord } from '../corrected-record.js'
 
 /** The values of energy in a signed record. */
 
@@ -18,7 +20,10 @@ export interface EnergyValue {
   readonly kWh: Decimal
   /** Whether it begins or ends a transaction. */
   readonly marks: 'begin' | 'end' | undefined
-  readonly hasError: boolean
+  /** Whether it belongs to no transaction. */
+  readonly isPlain: boolean
+  /** Whether its own reading has any flag of an error. */
+  readonly isFlagged: boolean
 }
 
 /** Places by which the point moves to the left for kWh. */
@@ -27,19 +32,48 @@ const UNITS = new Map([
   ['\\watt\\hour', 3],
 ])
 
-/** Returns the values of a record in the order of their times. */
-export function energyValuesOf(record: BareRecord, signed: SignedRecord): readonly EnergyValue[] {
+/**
+ * Returns the values of a record in the order of their times, and whether the meter reports an error in it. A flag on
+ * the time alone leaves the energy usable.
+ */
+export function energyValuesOf(
+  record: BareRecord,
+  signed: SignedRecord,
+): { readonly values: readonly EnergyValue[]; readonly hasError: boolean } {
   const values: EnergyValue[] = []
-  for (const reading of signed.readings.length > 0 ? signed.readings : statedReading(record, signed)) {
-    const { obis, accumulating, timeMs, unit = '', value = '' } = reading
+  let hasError = false
+  for (const reading of signed.readings.length > 0 ? withShortCodes(signed) : statedReading(record, signed)) {
+    const { obis, accumulating, timeMs, unit = '', value = '', meter, errors, reason } = reading
+    hasError ||= !['G', 'unread', ''].includes(meter) || !['', 't'].includes(errors)
     const [decimal, places] = [parseDecimal(value), UNITS.get(unit)]
     if (decimal === undefined || places === undefined || timeMs === undefined) continue
     if (obis !== undefined && !accumulating) continue
+    // An event needs no state of the meter, but a value does.
+    hasError ||= meter === ''
     const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
     const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined
-    values.push({ register: obis ?? '', timeMs, kWh, marks, hasError: reportsError(reading) })
+    values.push({
+      register: obis ?? '',
+      timeMs,
+      kWh,
+      marks,
+      isPlain: reason === undefined,
+      isFlagged: reportsError(reading),
+    })
   }
-  return values.sort((a, b) => a.timeMs - b.timeMs)
+  return { values: values.sort((a, b) => a.timeMs - b.timeMs), hasError }
+}
+
+const SHORT_CODE = /"RI"\s*:\s*"(?=\d{1,3}\.\d{1,3}\.\d{1,3}")/g
+
+/** The released reader of OCMF leaves a register such as `2.8.0` unnamed, which would mix import and export. */
+function withShortCodes({ stream, seals, readings }: SignedRecord): readonly Reading[] {
+  const isUnnamed = readings.some(({ value, obis }) => value !== undefined && obis === undefined)
+  if (!isUnnamed || !stream.startsWith('ocmf')) return readings
+  const payload = fromUtf8(seals[0]?.bytes ?? new Uint8Array()) ?? ''
+  const message = `OCMF|${payload.replaceAll(SHORT_CODE, (start) => `${start}1-0:`)}|{"SD":"00"}`
+  const named = readCorrectedRecord('p256', { format: 'ocmf', instrument: '', message })
+  return isProblem(named) ? readings : named.readings
 }
 
 /** Reads a message of `etalon-2` or a JWS, such as `{"obis": "1-0:1.8.0", "value": 12, "unit": "\\watt\\hour"}`. */
@@ -64,3 +98,11 @@ function statedReading(
 /** Writes a number exactly, without zeros at the end of its fraction. */
 export const exactText = (value: Decimal): string =>
   value.places === 0 ? formatDecimal(value) : formatDecimal(value).replace(/\.?0*$/, '')
+
+/** Reads what `exactText` wrote. Signed values may have more digits than `parseDecimal` reads. */
+export function exactDecimal(text: string): Decimal {
+  const [whole = '', fraction = ''] = text.split('.')
+  return { unscaled: BigInt(whole + fraction), places: fraction.length }
+}
+
+export const sumOf = (parts: readonly Decimal[]): Decimal => parts.reduce(addDecimals, decimalOf(0))

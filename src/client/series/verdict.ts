@@ -1,6 +1,7 @@
+import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CryptoSuite } from '../../crypto/index.js'
-import type { InstrumentRecord } from '../../domain/pki/key-status.js'
+import { type InstrumentRecord, statusAt } from '../../domain/pki/key-status.js'
 import { operatorsBetween } from '../../domain/pki/legal-life.js'
 import { type CryptographicVerdict, checkRecord } from '../../domain/pki/signed-record.js'
 import { formatObis, parseObis } from '../../formats/frozen/obis.js'
@@ -36,6 +37,8 @@ export interface SeriesVerdict extends Period {
   readonly valid: boolean
   /** It is valid, and no record of the period is missing, hidden or contradicted. */
   readonly complete: boolean
+  /** Id of the network whose genesis the proofs hold for. Anyone can found a network, so compare it with a trusted one. */
+  readonly network: string
   readonly instrument: string
   readonly serial: string | null
   /** The closings that the series covers. Later ones may have added records. */
@@ -48,6 +51,8 @@ export interface SeriesVerdict extends Period {
     /** Time of the last closing. */
     readonly closedMs: TimeMs
   }
+  /** The part of the period between the exchanges of the instrument. The energy is that of this part. */
+  readonly inPlace: { readonly fromMs: TimeMs; readonly toMs: TimeMs }
   /** Height at which the state of the instrument was read. */
   readonly knownAtHeight: Height
   /** Number of the records that the file shows. */
@@ -94,8 +99,12 @@ export async function readSeries(
   const { inPlace, seams } = placeOf(keys, asked)
   const counters = judgeCounters(counted, inPlace)
   const registers = registersOf(counters.streams, { asked, inPlace })
-  const hidden = hiddenFindings(chain, counters, recordsUsed(counters.streams, registers))
-  const before = [...ofRecords, ...counters.findings, ...hidden, ...rangeFindings(chain, counted, inPlace), ...seams]
+  const used = recordsUsed(counters.streams, registers)
+  const hidden = hiddenFindings(chain, counters, used)
+  // A record that was signed in such a time has made the series invalid already.
+  const life = ofRecords.some(({ code }) => code === 'not-entitled') ? [] : lifeFindings(keys, counted, used, inPlace)
+  const ofRange = rangeFindings(chain, counted, inPlace)
+  const before = [...ofRecords, ...counters.findings, ...hidden, ...ofRange, ...seams, ...life]
   const energies = energiesOf(registers, before)
   const findings = [...before, ...registers.flatMap((it) => it.findings)]
   const energy = billedRegister(energies, options.register) ?? null
@@ -103,17 +112,19 @@ export async function readSeries(
   return {
     valid: !findings.some(makesInvalid),
     complete: !findings.some(makesIncomplete),
+    network: toHex(light.networkId),
     instrument: file.instrument,
     serial: keys.serial,
     ...asked,
     archive: { organization, archive, openedMs, firstClosing, lastClosing, closedMs },
+    inPlace,
     knownAtHeight: chain.height,
     records: chain.shown.length,
     segments: counters.segments,
     findings,
     energy,
     registers: energies.map(({ register, kWh }) => ({ register, kWh })),
-    bill: billed === undefined ? null : compareBill(billed, energy?.kWh ?? null),
+    bill: billed === undefined ? null : compareBill(billed, [energy], seams.length === 0),
   }
 }
 
@@ -131,6 +142,23 @@ function placeOf(
     seams.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
   }
   return { inPlace: { fromMs, toMs }, seams }
+}
+
+/** Finds a broken seal or a suspension between the readings. No record need have been signed in that time. */
+function lifeFindings(
+  keys: InstrumentRecord,
+  counted: readonly Counted[],
+  used: readonly Counted[],
+  { fromMs, toMs }: Period,
+): readonly SeriesFinding[] {
+  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
+  const changes = keys.history.map(({ sinceMs }) => sinceMs).filter((timeMs) => timeMs > firstMs && timeMs < toMs)
+  const times = [firstMs, ...changes.sort((a, b) => a - b)]
+  const numbers = [...new Set(counted.map(({ key }) => key))]
+  return (['seal-broken', 'suspended'] as const).flatMap((code) => {
+    const timeMs = times.find((it) => numbers.some((number) => statusAt(keys, number, it) === code))
+    return timeMs === undefined ? [] : [{ code, timeMs }]
+  })
 }
 
 /** Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests. */

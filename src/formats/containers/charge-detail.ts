@@ -10,6 +10,8 @@ export interface ChargeDetail {
   readonly end: string | undefined
   /** `total_time`, hours. */
   readonly hours: string | undefined
+  /** Whether it states a time of reservation or parking. */
+  readonly hasIdleTime: boolean
 }
 
 /** Puts the totals in a text of JSON in quotes. A number would lose the zeros that tell how it was rounded. */
@@ -31,5 +33,16 @@ export function chargeDetailOf(members: Readonly<Record<string, unknown>>): Char
     // OCPI 2.1.1 has the second name.
     end: text(members.end_date_time ?? members.stop_date_time),
     hours: text(members.total_time),
+    hasIdleTime: hasIdleTime(members),
   }
+}
+
+const listOf = (value: unknown): readonly Readonly<Record<string, unknown>>[] =>
+  Array.isArray(value) ? value.filter((it) => typeof it === 'object' && it !== null) : []
+
+function hasIdleTime(members: Readonly<Record<string, unknown>>): boolean {
+  const dimensions = listOf(members.charging_periods).flatMap((period) => listOf(period.dimensions))
+  if (dimensions.some(({ type }) => type === 'RESERVATION_TIME' || type === 'PARKING_TIME')) return true
+  const { total_parking_time: parking, total_reservation_cost: reservation } = members
+  return (typeof parking === 'number' && parking > 0) || (typeof reservation === 'object' && reservation !== null)
 }

@@ -5,7 +5,7 @@ export const counted = (count: number, noun: string): string => `${count} ${noun
 
 /** Says what a finding on a series means, with its times and counters, to a reader who knows nothing about etalon. */
 export function findingText(finding: SeriesFinding, zone: LocalZone): string {
-  const { code, timeMs, counter = 0, count = 1, register = '', delayMs = 0, instrument } = finding
+  const { code, timeMs, counter = 0, count = 1, register = '', delayMs = 0, instrument, serial } = finding
   const time = timeMs === null ? 'an unknown time' : momentText(timeMs, zone)
   const first = count === 1 ? ` (${time})` : ` (the first is of ${time})`
   const records = `${counted(count, 'record')}${timeMs === null ? '' : first}`
@@ -45,9 +45,19 @@ export function findingText(finding: SeriesFinding, zone: LocalZone): string {
     case 'time-in-future':
       return `The operator stored ${records} more than an hour before the signed time. The meter's clock may be wrong.`
     case 'value-decreasing':
-      return `The reading in ${record} is lower than the one before${ofRegister}, although this register only counts up.`
+      return `The reading in ${record} is lower than one before it${ofRegister}, although this register only counts up.`
     case 'meter-error':
       return `The meter reported an error in ${record}${ofRegister}.`
+    case 'time-flagged':
+      return `The meter flagged the time of ${records} as unreliable. The energy is not affected.`
+    case 'serial-differs':
+      return serial === undefined
+        ? `The reading in ${record} is of another meter than the one before${ofRegister}.`
+        : `The serial number ${serial} is signed in ${records}, but the ledger has another one for this meter.`
+    case 'seal-broken':
+      return `A seal of the meter was broken on ${time}, so its readings may be wrong.`
+    case 'suspended':
+      return `The meter was suspended from use on ${time}, so its readings may be wrong.`
     case 'begin-missing':
       return `A transaction ends with ${record}${ofRegister}, but its begin or a record after that is not shown.`
     case 'boundary-apart':

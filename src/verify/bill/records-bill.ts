@@ -1,12 +1,13 @@
 import { parseTime, timeText } from '../../base/time-text.js'
-import { type BillVerdict, compareBill } from '../../client/series/bill.js'
+import { type Billed, type BillVerdict, compareBill, total } from '../../client/series/bill.js'
 import type { SeriesEnergy } from '../../client/series/energy.js'
 import { HOUR_MS } from '../../client/series/findings.js'
 import { exactText } from '../../client/series/values.js'
 import type { ChargeDetail } from '../../formats/containers/charge-detail.js'
-import { addDecimals, type Decimal, decimalOf, parseDecimal } from '../../formats/frozen/decimal.js'
+import { decimalOf, parseDecimal } from '../../formats/frozen/decimal.js'
 import { isProblem, type Problem } from '../../formats/frozen/problem.js'
 import type { Checked } from '../records.js'
+import { undecidedText } from './report.js'
 import { billableEnergies, type GoodRecord } from './transactions.js'
 
 /** Compares a billed amount, or a charge detail record of OCPI, with the signed records in a file. */
@@ -46,7 +47,7 @@ export interface ChargeDetailVerdict {
 export const CHARGE_TIME_APART_MS_MAX = 300_000
 
 /** Compares an amount with the sum of the transactions of all meters in a file. */
-export function compareRecords(billed: Decimal, checked: readonly Checked[]): RecordsBill {
+export function compareRecords(billed: Billed, checked: readonly Checked[]): RecordsBill {
   const meters = metersOf(checked)
   if (isProblem(meters)) return billOf(billed, meters)
   const energies: SeriesEnergy[] = []
@@ -91,6 +92,8 @@ const SEVERAL_KEYS = { problem: 'The signed values have different keys.' }
 const NO_NUMBER = {
   verdict: 'undecided',
   differenceKWh: null,
+  leastKWh: null,
+  mostKWh: null,
   signedKWh: null,
   problem: 'The member total_energy is not a number.',
 } as const
@@ -114,22 +117,18 @@ function metersOf(checked: readonly Checked[]): readonly (readonly GoodRecord[])
 }
 
 /** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
-const chosen = (billed: Decimal, energies: readonly SeriesEnergy[]): SeriesEnergy =>
-  (energies.find(({ kWh }) => compareBill(billed, kWh).verdict === 'matches') ?? energies[0]) as SeriesEnergy
+const chosen = (billed: Billed, energies: readonly SeriesEnergy[]): SeriesEnergy =>
+  (energies.find((it) => compareBill(billed, [it]).verdict === 'matches') ?? energies[0]) as SeriesEnergy
 
-function billOf(billed: Decimal, energies: readonly SeriesEnergy[] | Problem): RecordsBill {
-  if (isProblem(energies)) return { ...compareBill(billed, null), signedKWh: null, problem: energies.problem }
-  // Signed values may have more digits than `parseDecimal` reads.
-  const parts = energies.map(({ kWh }) => {
-    const [whole = '', fraction = ''] = (kWh ?? '0').split('.')
-    return decimalOf(BigInt(whole + fraction), fraction.length)
-  })
-  const signedKWh = exactText(parts.reduce((sum, it) => addDecimals(sum, it), decimalOf(0)))
-  return { ...compareBill(billed, signedKWh), signedKWh, problem: null }
+function billOf(billed: Billed, energies: readonly SeriesEnergy[] | Problem): RecordsBill {
+  if (isProblem(energies)) return { ...compareBill(billed, [null]), signedKWh: null, problem: energies.problem }
+  const bill = compareBill(billed, energies)
+  const signedKWh = exactText(total(energies, ({ kWh }) => kWh) ?? decimalOf(0))
+  return { ...bill, signedKWh, problem: bill.verdict === 'undecided' ? undecidedText(bill) : null }
 }
 
 function compareTimes(
-  { start, end, hours }: ChargeDetail,
+  { start, end, hours, hasIdleTime }: ChargeDetail,
   records: readonly GoodRecord[],
   energy: SeriesEnergy | undefined,
 ): readonly StatedTime[] {
@@ -139,6 +138,7 @@ function compareTimes(
   )
   const [firstMs, lastMs] = isSet ? [energy?.first?.timeMs, energy?.last?.timeMs] : []
   const duration = parseDecimal(hours ?? '')
+  const compared = comparing(hasIdleTime)
   return [
     ...compared('start_date_time', start, ocpiTime(start), firstMs),
     ...compared('end_date_time', end, ocpiTime(end), lastMs),
@@ -152,21 +152,25 @@ function compareTimes(
   ]
 }
 
-/** @param roundingMs by how much the stated value may be rounded */
-function compared(
-  member: StatedTime['member'],
-  stated: string | undefined,
-  statedMs: number | undefined,
-  signedMs: number | undefined,
-  roundingMs = 0,
-): readonly StatedTime[] {
-  if (stated === undefined) return []
-  if (signedMs === undefined) return [{ member, stated, signed: null, verdict: 'undecided' }]
-  const signed = member === 'total_time' ? `${Number((signedMs / HOUR_MS).toFixed(4))}` : timeText(signedMs)
-  if (statedMs === undefined) return [{ member, stated, signed, verdict: 'undecided' }]
-  const isNear = Math.abs(statedMs - signedMs) <= CHARGE_TIME_APART_MS_MAX + roundingMs
-  return [{ member, stated, signed, verdict: isNear ? 'matches' : 'differs' }]
-}
+/** @param hasIdleTime the record states a reservation or parking, which OCPI counts as part of the session and no meter signs */
+const comparing =
+  (hasIdleTime: boolean) =>
+  (
+    member: StatedTime['member'],
+    stated: string | undefined,
+    statedMs: number | undefined,
+    signedMs: number | undefined,
+    roundingMs = 0,
+  ): readonly StatedTime[] => {
+    if (stated === undefined) return []
+    if (signedMs === undefined) return [{ member, stated, signed: null, verdict: 'undecided' }]
+    const signed = member === 'total_time' ? `${Number((signedMs / HOUR_MS).toFixed(4))}` : timeText(signedMs)
+    if (statedMs === undefined) return [{ member, stated, signed, verdict: 'undecided' }]
+    if (Math.abs(statedMs - signedMs) <= CHARGE_TIME_APART_MS_MAX + roundingMs)
+      return [{ member, stated, signed, verdict: 'matches' }]
+    const isLonger = member === 'start_date_time' ? statedMs < signedMs : statedMs > signedMs
+    return [{ member, stated, signed, verdict: isLonger && hasIdleTime ? 'undecided' : 'differs' }]
+  }
 
 /** In OCPI, a time without a zone is in UTC. */
 function ocpiTime(text = ''): number | undefined {

@@ -35,7 +35,8 @@ export function seriesReport(verdict: SeriesVerdict, zone: LocalZone): SeriesRep
     summary: [
       ['Period', `${at(fromMs)} until ${at(toMs)} (time zone ${zone.name})`],
       ['Signed energy', energyText(verdict, zone)],
-      ...(bill === null ? [] : [['Bill', billText(bill)] as const]),
+      ...rangeRows(verdict),
+      ...(bill === null ? [] : [['Bill', billText(bill, energy?.kWh ?? null)] as const]),
     ],
     details: [
       ['Meter', `${verdict.instrument}${verdict.serial === null ? '' : `, serial number ${verdict.serial}`}`],
@@ -73,14 +74,24 @@ function findingRows(findings: readonly SeriesFinding[], zone: LocalZone): Serie
   return rest === 0 ? rows : [...rows, [null, `Not listed: ${counted(rest, 'more finding')} like these.`]]
 }
 
-function toneOf({ valid, complete, energy, bill }: SeriesVerdict): SeriesReport['tone'] {
+function toneOf({ valid, complete, energy, bill, findings }: SeriesVerdict): SeriesReport['tone'] {
   if (!valid || bill?.verdict === 'differs') return 'bad'
+  const isOpen = ({ code }: SeriesFinding): boolean =>
+    code === 'verification-expired' || (bill !== null && (code === 'installed' || code === 'exchanged'))
+  if (bill?.verdict === 'undecided' || findings.some(isOpen)) return 'open'
   return complete && typeof energy?.kWh === 'string' ? 'good' : 'open'
 }
 
 function sentenceOf({ valid, complete, energy, bill, findings }: SeriesVerdict): string {
-  if (!valid) return 'The file is not valid: it has records without a valid signature of the meter.'
+  if (!valid) {
+    return findings.some(({ code }) => code === 'bad-signature' || code === 'not-checked')
+      ? 'The file is not valid: it has records without a valid signature of the meter.'
+      : 'The file is not valid: all signatures are good, but the meter made some while it was not approved, or after it was exchanged.'
+  }
   if (energy === null || energy.kWh === null) {
+    if (bill?.verdict === 'differs') {
+      return `The bill differs: it states ${bill.billedKWh} kWh, but the signed readings allow only ${rangeText(bill)}.`
+    }
     const result =
       bill === null ? 'they do not decide the energy' : `the billed ${bill.billedKWh} kWh cannot be checked`
     return `The signed readings are ${complete ? 'complete, but' : 'incomplete, and'} ${result}.`
@@ -92,6 +103,9 @@ function sentenceOf({ valid, complete, energy, bill, findings }: SeriesVerdict):
   const lack = isHiding ? 'the file is incomplete: it hides other records' : 'the file is incomplete'
   if (bill?.verdict === 'differs') {
     return `The bill differs: it states ${bill.billedKWh} kWh, but the ${shown} add up to ${signed}${complete ? '' : `, and ${lack}`}.`
+  }
+  if (bill?.verdict === 'undecided') {
+    return `The bill is not decided: it states ${bill.billedKWh} kWh, and the ${shown} add up to ${signed}. ${undecidedText(bill)}`
   }
   const found = bill === null ? `The ${shown} add up to ${signed}` : `The bill matches the ${shown} of ${signed}`
   return `${found}, ${complete ? 'and no record is missing' : `but ${lack}`}.`
@@ -121,12 +135,48 @@ function energyText({ energy, registers, findings }: SeriesVerdict, zone: LocalZ
   return `Not decided. ${cause === undefined ? 'The register has no reading for the begin or the end of the period.' : findingText(cause, zone)}`
 }
 
+type Range = Pick<BillVerdict, 'leastKWh' | 'mostKWh'>
+
+export function rangeText({ leastKWh, mostKWh }: Range): string {
+  if (mostKWh === null) return `at least ${leastKWh} kWh`
+  return leastKWh === mostKWh ? `${leastKWh} kWh` : `${leastKWh} to ${mostKWh} kWh`
+}
+
+/** Says why a bill that is not the signed energy may still be right. */
+export function undecidedText(bill: BillVerdict): string {
+  const { billedKWh, leastKWh, mostKWh } = bill
+  if (leastKWh === null) return 'The readings around the period set no limits to the true energy.'
+  // Only an amount that may have separated thousands is undecided far below the range.
+  if (Number(billedKWh) * 100 < Number(leastKWh))
+    return 'The amount fits only if its point separates thousands. Write it without one.'
+  return `The true energy is ${leastKWh === mostKWh ? 'exactly ' : ''}${rangeText(bill)}.`
+}
+
+/** Gives the range if it says more than the signed energy, with what would narrow it. */
+function rangeRows({ energy, findings, complete }: SeriesVerdict): readonly Row[] {
+  const range = energy?.range
+  const others = findings.flatMap(({ instrument }) => instrument ?? [])
+  if (!range) return []
+  if (others.length > 0)
+    return [['True energy', `at least ${range.leastKWh} kWh. Add the file of ${others.join(' and ')}.`]]
+  if (range.leastKWh === energy.kWh && range.mostKWh === energy.kWh) return []
+  const cause =
+    energy.basis === 'register'
+      ? 'The meter has no reading exactly at the begin or the end of the period.'
+      : complete
+        ? 'A transaction lies on a boundary of the period, or the register also rises outside transactions.'
+        : 'Transactions may be missing from the file.'
+  return [['True energy', `${rangeText(range)}. ${cause}`]]
+}
+
 /** Says how a billed amount relates to the signed energy. */
-export function billText({ billedKWh, verdict, differenceKWh }: BillVerdict): string {
-  if (differenceKWh === null) return `${billedKWh} kWh, which cannot be checked`
+export function billText({ billedKWh, verdict, differenceKWh }: BillVerdict, signedKWh: string | null): string {
+  if (differenceKWh === null)
+    return `${billedKWh} kWh, which ${signedKWh === null ? 'cannot be checked' : 'may be right'}`
   if (verdict === 'matches')
     return `${billedKWh} kWh, ${differenceKWh === '0' ? 'exactly as signed' : 'as signed after rounding'}`
-  return `${billedKWh} kWh, which is ${differenceKWh.replace('-', '')} kWh ${differenceKWh.startsWith('-') ? 'less' : 'more'} than signed`
+  const amount = `${signedKWh === null ? 'at least ' : ''}${differenceKWh.replace('-', '')} kWh`
+  return `${billedKWh} kWh, which is ${amount} ${differenceKWh.startsWith('-') ? 'less' : 'more'} than signed`
 }
 
 function readingRows(energy: SeriesEnergy, at: (timeMs: number) => string): readonly Row[] {

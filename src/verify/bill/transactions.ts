@@ -26,10 +26,17 @@ export function billableEnergies(
   records: readonly GoodRecord[],
   isOneSession: boolean,
 ): readonly SeriesEnergy[] | Problem {
-  const { streams, findings } = judgeCounters(countedOf(records), ALWAYS)
+  const { streams, findings: all } = judgeCounters(countedOf(records), ALWAYS)
+  // A file is about its own transactions. Only a signed counter shows that one between them is missing.
+  const isCounted = records.every(({ signed }) => signed.counter !== undefined)
+  const isMeant = ({ code }: SeriesFinding): boolean =>
+    !code.endsWith('-unproven') && (isCounted || code !== 'counter-gap')
+  const findings = all.filter(isMeant)
   const energies = isOneSession
     ? ofSession(streams, findings)
-    : energiesOf(registersOf(streams, { asked: ALWAYS, inPlace: ALWAYS }), findings).filter(isOfTransactions)
+    : energiesOf(registersOf(streams, { asked: ALWAYS, inPlace: ALWAYS, isFile: true }), findings).filter(
+        isOfTransactions,
+      )
   const meant = energies.length === 1 ? energies : energies.filter(({ register }) => IMPORTED.test(register))
   const decided = meant.filter(({ steps }) => steps.length > 0)
   if (decided.length > 0) return decided
@@ -46,7 +53,10 @@ function ofSession(streams: readonly Stream[], findings: readonly SeriesFinding[
   )
   const times = joined.flat().flatMap(({ signed }) => signed.readings.flatMap(({ timeMs }) => timeMs ?? []))
   const [fromMs = 0, ...later] = times.sort((a, b) => a - b)
-  return energiesOf(registersOf(joined, { asked: ALWAYS, inPlace: { fromMs, toMs: later.at(-1) ?? fromMs } }), findings)
+  return energiesOf(
+    registersOf(joined, { asked: ALWAYS, inPlace: { fromMs, toMs: later.at(-1) ?? fromMs }, isFile: true }),
+    findings.filter(({ code }) => code === 'counter-conflict'),
+  )
 }
 
 function countedOf(records: readonly GoodRecord[]): readonly Counted[] {

@@ -1,8 +1,18 @@
 import { householdSml } from '../../support/meter-records.js'
 import type { Options, SeriesVectors } from './cases.js'
-import { secondVersion } from './dishonest.js'
+import { payloadOf, secondVersion } from './dishonest.js'
 import { GENESIS, stateFile } from './ledger.js'
-import { HOUR_MS, jwsRecord, Meter, ocmfRecord, type Reading, type Signed, START_MS, timedRecord } from './meter.js'
+import {
+  HOUR_MS,
+  jwsRecord,
+  Meter,
+  ocmf,
+  ocmfRecord,
+  type Reading,
+  type Signed,
+  START_MS,
+  timedRecord,
+} from './meter.js'
 import { CLOSING_HEIGHT, type SeriesDocument, type SeriesPlan, seriesOf } from './operator.js'
 
 /** Small series for the period from hour 0 to hour 2, with the verdicts that the specification gives them. */
@@ -74,6 +84,10 @@ const bill = (billed: string, billedKWh: string, result: string, differenceKWh: 
   { billed },
   { bill: { billedKWh, verdict: result, differenceKWh } },
 ]
+const bounded = (leastKWh: string, mostKWh: string | null, options: Options = {}): Question => [
+  options,
+  { energy: { range: { leastKWh, mostKWh } } },
+]
 const revoked = new Meter().event('revoked', at(3), { key: 1 })
 const stateAt = (height: number, meter: Meter) => ({
   proof: stateFile(`pki/instruments/${meter.id}`, meter.state, height, at(5)),
@@ -119,7 +133,10 @@ const questions = (): Row[] => [
     [stateAt(CLOSING_HEIGHT + 1, new Meter('other')), 'proof/not-proven'],
     bill('2.5 kWh', '2.5', 'matches', '0'),
     bill('3 kWh', '3', 'matches', '0.5'),
-    bill('2 kWh', '2', 'differs', '-0.5'),
+    // The display showed 1 and then 3.
+    bill('2 kWh', '2', 'matches', '-0.5'),
+    bill('1 kWh', '1', 'differs', '-1.5'),
+    bill('4 kWh', '4', 'differs', '1.5'),
     bill('3.0 kWh', '3', 'differs', '0.5'),
     bill(' 2,50KWH ', '2.5', 'matches', '0'),
     bill('2501 Wh', '2.501', 'differs', '0.001'),
@@ -238,6 +255,8 @@ const counters = (): Row[] => [
       complete('2.5', finding('installed', 0, { instrument: 'a' }), finding('exchanged', 2, { instrument: 'b' })),
     ],
     [{ fromMs: at(-9), toMs: at(1) }, complete('1', finding('installed', 0, { instrument: 'a' }))],
+    [{ toMs: at(9), billed: '7 kWh' }, { bill: { verdict: 'undecided', leastKWh: '2.5', mostKWh: null } }],
+    [{ toMs: at(9), billed: '1 kWh' }, { bill: { verdict: 'differs' } }],
   ],
 ]
 
@@ -306,7 +325,10 @@ const energy = (): Row[] => [
   [
     'far from a boundary',
     series([F(5, -1.5, 1_000), middle, F(7, 2.1, 3_500)]),
-    complete('1', ofValue('boundary-apart', -1.5, 5)),
+    complete('boundary-apart', ofValue('boundary-apart', -1.5, 5)),
+    bounded('0', '2.5'),
+    bill('1 kWh', '1', 'undecided', null),
+    bill('2.6 kWh', '2.6', 'differs', '0.1'),
   ],
   [
     'sessions',
@@ -323,6 +345,10 @@ const energy = (): Row[] => [
       },
     },
     [{ fromMs: at(1.25) }, complete('0')],
+    // One session ends at the begin of the period, and one at its end.
+    bounded('1', '3.3'),
+    bill('3 kWh', '3', 'undecided', null),
+    bill('3.4 kWh', '3.4', 'differs', '2.1'),
   ],
   ['a session without its begin', series(sessions.slice(1)), complete('begin-missing', ofValue('begin-missing', 0, 2))],
   [
@@ -351,10 +377,137 @@ const energy = (): Row[] => [
   ],
 ]
 
+const [earlier, later] = [
+  T(1, [-2, 50, 'B'], [-1, 100, 'E']),
+  (counter: number) => T(counter, [3, 900, 'B'], [4, 950, 'E']),
+]
+const ofMeter = (serial: string, it: Signed) =>
+  ocmf(payloadOf(it).replace('"MS":"M-1"', `"GS":"G","MS":"${serial}"`), it.timeMs)
+const late = 5 / 3_600
+
+const bills = (): Row[] => [
+  [
+    'a session that is signed at a power failure, and again at its end',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.5, 300, 'P']), T(3, [0.1, 100, 'B'], [1, 350, 'E']), later(4)]),
+    complete('0.25'),
+    bill('0.45 kWh', '0.45', 'differs', '0.2'),
+    [{ fromMs: at(0.75) }, complete('0.05')],
+    bounded('0.05', '0.25', { fromMs: at(0.75) }),
+  ],
+  [
+    'sessions that claim the same part of the register',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.5, 300, 'E']), T(3, [0.6, 200, 'B'], [1, 350, 'E']), later(4)]),
+    complete('value-decreasing', ofValue('value-decreasing', 0.6, 3)),
+  ],
+  [
+    'sessions that count from zero',
+    series([earlier, T(2, [0.1, 0, 'B'], [0.5, 300, 'E']), T(3, [0.6, 0, 'B'], [1, 300, 'E']), later(4)]),
+    complete('0.6'),
+  ],
+  [
+    'a lost session',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.5, 300, 'E']), later(4)]),
+    incomplete('0.2', finding('counter-gap', 0.5, { counter: 3, count: 1 })),
+    bounded('0.2', '0.8'),
+    bill('0.8 kWh', '0.8', 'undecided', null),
+    bill('0.9 kWh', '0.9', 'differs', '0.7'),
+  ],
+  [
+    'a lost record within a session',
+    series([earlier, T(2, [0.1, 100, 'B']), T(5, [1, 350, 'E']), later(6)]),
+    { energy: { kWh: null, undecided: 'begin-missing', range: null } },
+  ],
+  [
+    'sessions of two meters with one key',
+    series([
+      ofMeter('left', earlier),
+      ofMeter('left', T(2, [0.1, 500, 'B'])),
+      ofMeter('right', T(3, [0.2, 100, 'B'])),
+      ofMeter('left', T(4, [1, 510, 'E'])),
+      ofMeter('right', T(5, [3, 130, 'E'])),
+    ]),
+    complete('0.01'),
+  ],
+  [
+    'a register of two meters',
+    series([ofMeter('left', begin), ofMeter('right', middle), ofMeter('right', end)]),
+    complete('serial-differs', ofValue('serial-differs', 1, 6)),
+  ],
+  [
+    'another serial number than on the ledger',
+    series(HONEST, { meter: Object.assign(new Meter(), { serial: 'M-2' }) }),
+    complete('serial-differs', finding('serial-differs', 0, { count: 3, serial: 'M-1' })),
+    bill('99 kWh', '99', 'undecided', null),
+  ],
+  [
+    'a manipulation within a session, without a value',
+    series([
+      earlier,
+      T(2, [0.1, 100, 'B']),
+      ocmfRecord('T3', [reading(0.5, 0, { TX: 'X', ST: 'M', RV: undefined })]),
+      T(4, [1, 350, 'E']),
+      later(5),
+    ]),
+    complete('meter-error', ofValue('meter-error', 0.5, 3)),
+  ],
+  [
+    'a flag on the time',
+    series([begin, F(6, 1, 2_000, { EF: 't' }), end]),
+    complete('2.5', finding('time-flagged', 1, { count: 1 })),
+  ],
+  ...(
+    [
+      ['seal-broken', 'seal-renewed'],
+      ['suspended', 'resumed'],
+    ] as const
+  ).map(
+    ([code, over]): Row => [
+      `${code} between two readings`,
+      series(HONEST, { meter: new Meter().event(code, at(0.25)).event(over, at(0.5)) }),
+      complete(code, finding(code, 0.25)),
+      [{ fromMs: at(1) }, complete('1.5')],
+    ],
+  ),
+  [
+    'readings five seconds after each boundary',
+    series([F(4, -2 + late, 100), F(5, late, 1_000), F(6, 2 + late, 1_200)]),
+    complete('0.2'),
+    bill('0.9 kWh', '0.9', 'undecided', null),
+    bounded('0', '1.1'),
+  ],
+  [
+    'an amount whose point may separate thousands',
+    series([F(5, 0, 1_000_900), F(6, 2, 4_500_100)]),
+    complete('3499.2'),
+    bill('3500 kWh', '3500', 'matches', '0.8'),
+    bill('3.500 kWh', '3.5', 'undecided', null),
+    bill('3.600 kWh', '3.6', 'differs', '-3495.6'),
+  ],
+  [
+    'short codes of import and export',
+    series(
+      [0, 2].map((hours, page) =>
+        ocmfRecord(`F${page}`, [reading(hours, hours, { RI: '1.8.0' }), reading(hours, 9_000, { RI: '2.8.0' })]),
+      ),
+    ),
+    complete('0.002'),
+    [{ register: '2.8.0' }, complete('0')],
+  ],
+  [
+    'a household with one session',
+    series([...HONEST, earlier, T(2, [0.1, 1_100, 'B'], [0.5, 1_300, 'E']), T(3, [3, 3_600, 'B'])]),
+    complete('0.2'),
+    bounded('0.2', '2.5'),
+    bill('2.5 kWh', '2.5', 'undecided', null),
+  ],
+]
+
 function damaged(): Row[] {
   const file = series([begin])
   const text = JSON.stringify(file)
   const { instrument, closing } = file.states
+  const { value } = JSON.parse(closing).answer
+  const elsewhere = stateFile('logbook/entries/1', JSON.parse(atob(value)), CLOSING_HEIGHT, at(4))
   return [
     ['cut off', text.slice(0, 200), 'proof/not-a-proof'],
     ['of a later release', '{"format":"etalon-series-2"}', 'release/newer'],
@@ -365,13 +518,14 @@ function damaged(): Row[] {
       'proof/not-proven',
     ],
     ['states swapped', { ...file, states: { instrument: closing, closing: instrument } }, 'proof/not-proven'],
+    ['a closing under another key', { ...file, states: { instrument, closing: elsewhere } }, 'proof/not-proven'],
     ['entries at the start', { ...file, start: { digest: '0'.repeat(64), link: '0'.repeat(64) } }, 'proof/not-proven'],
     ['closed with a false time', series([{ ...begin, timeMs: at(1) }]), 'proof/not-proven'],
   ]
 }
 
 export function seriesVectors(): SeriesVectors {
-  const rows = [questions, records, counters, range, energy, damaged].flatMap((make) => make())
+  const rows = [questions, records, counters, range, energy, bills, damaged].flatMap((make) => make())
   const files = rows.map(([name, file, first, ...more]) => ({
     name,
     text: typeof file === 'string' ? file : JSON.stringify(file),

@@ -9,7 +9,20 @@ import type { World } from './world.js'
 
 /** Random series on which verifiers must agree. Most changes come before the closing, so the proof holds. */
 
-const SHIFTS_MS = [0, 0, 1, -1, HOUR_MS, -HOUR_MS, HOUR_MS + 1, 6 * HOUR_MS, -6 * HOUR_MS, 2 * DAY_MS, -2 * DAY_MS]
+const SHIFTS_MS = [
+  0,
+  0,
+  1,
+  -1,
+  60_000,
+  HOUR_MS,
+  -HOUR_MS,
+  HOUR_MS + 1,
+  6 * HOUR_MS,
+  -6 * HOUR_MS,
+  2 * DAY_MS,
+  -2 * DAY_MS,
+]
 const ODD = ['null', '7', 'true', '[]', '{}', '""', `"${'G'.repeat(65)}"`]
 const texts = (words: string): string[] => words.split(' ').map((it) => JSON.stringify(it))
 
@@ -91,6 +104,8 @@ const CHANGES: readonly ((it: Signed, random: Random) => Signed[])[] = [
   (it, random) => [
     edited(it, /\]\}$/, `,${random.pick(['{"RV":4800}', '{"RV":5,"RI":"1-0:2.8.0"}', '{"TX":"E"}', '3'])}]}`),
   ],
+  (it, random) => [edited(it, '"MS":"M-1"', random.pick(['"MS":"M-2"', '"GS":"G","MS":"M-1"', '"MS":""', '"GS":7']))],
+  (it) => [edited(it, '"ST":"G"', '"ST":"G","EF":"t"')],
   (it, random) => [edited(it, '+0100 S', random.pick(['+01:00 S', '+0100 I', '+0100 R']))],
   (it, random) => [edited(it, ' S"', ' U"', random.pick([0, 0, it.timeMs]))],
   (it, random) => [
@@ -118,7 +133,11 @@ function addEvent(meter: Meter, timeMs: () => number, random: Random): void {
     [random.pick(['suspended', 'resumed', 'seal-broken'] as const), {}],
     [random.pick(['revoked', 'retired'] as const), { key: 1 }],
   ] as const)
-  meter.event(event, timeMs(), more)
+  const sinceMs = timeMs()
+  meter.event(event, sinceMs, more)
+  if (event === 'suspended' || event === 'seal-broken') {
+    if (random.chance(0.7)) meter.event(event === 'suspended' ? 'resumed' : 'seal-renewed', sinceMs + 2)
+  }
 }
 
 export function seriesMutation(world: World, random: Random): { readonly text: string; readonly options: Options } {
@@ -131,6 +150,7 @@ export function seriesMutation(world: World, random: Random): { readonly text: s
   const near = world.meter.records.filter(({ timeMs }) => timeMs > fromMs - DAY_MS / 2 && timeMs < toMs + DAY_MS / 2)
   const timeMs = () => random.pick([fromMs, toMs, random.pick(near).timeMs]) + random.pick(SHIFTS_MS)
   const meter = Object.assign(new Meter(), { key: world.meter.key, history: [...world.meter.history] })
+  if (random.chance(0.2)) meter.serial = random.pick(['M-1', 'M-1', 'M-2'])
   while (random.chance(0.2)) addEvent(meter, timeMs, random)
 
   const changed = new Map(Array.from({ length: random.below(4) }, () => [random.pick(near), random.pick(CHANGES)]))

@@ -92,12 +92,13 @@ def test_an_option_of_another_type_is_refused(options: dict[str, Any]) -> None:
     assert verdict_on(HONEST, options) == "verify/bad-option"
 
 
-def test_every_mutation_has_the_verdict_of_typescript() -> None:
+@pytest.mark.parametrize("kind", ["series", "bills"])
+def test_every_mutation_has_the_verdict_of_typescript(kind: str) -> None:
     path = os.environ.get("ETALON_MUTATIONS")
     if not path:
         pytest.skip("ETALON_MUTATIONS names no file; test/vectors/proofs/README.md says how to make one")
     differences, number = [], 0
-    with Path(f"{path}.series").open("rb") as lines:
+    with Path(f"{path}.{kind}").open("rb") as lines:
         genesis = Genesis.parse(json.loads(next(lines))["genesis"])
         for number, case in enumerate(map(json.loads, lines), 2):
             found, stated = verdict_on(case["text"], case["options"], genesis), case["verdict"]

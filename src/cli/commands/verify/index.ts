@@ -8,8 +8,9 @@ import { type Evidence, openEvidence } from './evidence-file.js'
 import { declared, type VerifyOptions } from './options.js'
 
 /** Finds out what a file is, and verifies it without a network. */
-export const verify = declared.action(async (path, options) => {
+export const verify = declared.action(async (path, further, options) => {
   try {
+    if (further.length > 0) return await (await import('./series-sum.js')).printSum([path, ...further], options)
     const evidence = await openEvidence(path, options.part)
     const stamps = checkFlags(path, evidence.kind, options)
       ? new (await import('./age.js')).AgeCheck(options)

@@ -3,6 +3,7 @@ import { PART } from '../../wrapped-file.js'
 
 export const declared = checking('verify')
   .argument('<file>', 'receipt, proof, export, series, signed meter records, calibration certificate, or data folder')
+  .argument('[series...]', 'further series of the same bill, whose energies are added')
   .option(...PART)
   .option('--proof <file>', 'newer file written by `etalon meter proof`, to learn of later revocations')
   .option(

@@ -30,13 +30,15 @@ export function chargeDetailCard({ id, energy, times, wholeTransactions }: Charg
 }
 
 function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): string {
-  if (verdict === 'undecided') return `${name} is NOT DECIDED: its energy cannot be compared with the signed values`
+  if (signedKWh === null) return `${name} is NOT DECIDED: its energy cannot be compared with the signed values`
+  if (verdict === 'undecided')
+    return `${name} is NOT DECIDED: it states ${billedKWh} kWh, and the file has ${signedKWh} kWh`
   if (verdict === 'matches') return `${name} matches the signed energy of ${signedKWh} kWh`
   return `${name} DIFFERS: it states ${billedKWh} kWh, but the meter signed ${signedKWh} kWh`
 }
 
 const energyRows = (bill: RecordsBill): readonly Row[] => [
-  ...(bill.billedKWh === '' ? [] : [['billed', billText(bill)] as const]),
+  ...(bill.billedKWh === '' ? [] : [['billed', billText(bill, bill.signedKWh)] as const]),
   ...(bill.problem === null ? [] : [['cause', bill.problem] as const]),
 ]
 

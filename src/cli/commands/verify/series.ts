@@ -1,3 +1,5 @@
+import { toHex } from '../../../base/bytes.js'
+import type { LightClient } from '../../../client/light-client.js'
 import { readSeries, type SeriesVerdict } from '../../../client/series/verdict.js'
 import { nativeSuite } from '../../../crypto/native.js'
 import { readTextFile } from '../../../readers/whole-file.js'
@@ -23,23 +25,32 @@ export async function printSeries(text: string, flags: VerifyOptions, check: Che
     writeNewFile(page, seriesPage(verdict, readZone(flags.zone), light, flags))
     say(`page written to ${page}`)
   }
-  const { valid, energy, bill } = verdict
+  const { valid, bill } = verdict
   // The zone of the machine takes long to find, and JSON does not need it.
-  if (json === true)
-    printJson({ kind: 'series', ...verdict, energy: energy && { ...energy, steps: undefined }, ...more })
-  else printResult(false, undefined, textOf(verdict, seriesReport(verdict, readZone(flags.zone))))
+  if (json === true) printJson({ kind: 'series', ...seriesJson(verdict), ...more })
+  else printResult(false, undefined, seriesText(verdict, seriesReport(verdict, readZone(flags.zone)), light))
   failUnless(valid && (bill === null || bill.verdict === 'matches'))
 }
+
+export const seriesJson = (verdict: SeriesVerdict): object => ({
+  ...verdict,
+  energy: verdict.energy && { ...verdict.energy, steps: undefined },
+})
 
 const BILL = { matches: 'the bill matches', differs: 'the bill DIFFERS', undecided: 'the bill is NOT DECIDED' } as const
 
 const LABEL_WIDTH = 16
 
-function textOf({ valid, complete, bill }: SeriesVerdict, report: SeriesReport): string {
+export function titleOf({ valid, complete, bill }: Pick<SeriesVerdict, 'valid' | 'complete' | 'bill'>): string {
   const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
+  return bill === null ? state : `${state}; ${BILL[bill.verdict]}`
+}
+
+export function seriesText(verdict: SeriesVerdict, report: SeriesReport, { genesis, networkId }: LightClient): string {
   const rows: readonly (readonly [string, string])[] = [
     ...report.summary,
     ...report.details,
+    ['network', `${genesis.network}, id ${toHex(networkId)}`],
     ...report.findings.map(([code, text]) => ['finding', code === null ? text : `${code}: ${text}`] as const),
     ...report.notProven.map((text) => ['not proven', text] as const),
   ]
@@ -47,6 +58,5 @@ function textOf({ valid, complete, bill }: SeriesVerdict, report: SeriesReport):
     const value = indent(wrap(text, 98 - LABEL_WIDTH), ' '.repeat(LABEL_WIDTH)).trimStart()
     return `${label.toLowerCase().padEnd(LABEL_WIDTH)}${value}`
   })
-  const title = bill === null ? state : `${state}; ${BILL[bill.verdict]}`
-  return `${title}\n${indent([wrap(`${report.sentence} ${report.note ?? ''}`.trim(), 98), '', ...lines].join('\n'))}`
+  return `${titleOf(verdict)}\n${indent([wrap(`${report.sentence} ${report.note ?? ''}`.trim(), 98), '', ...lines].join('\n'))}`
 }

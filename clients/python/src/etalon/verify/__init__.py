@@ -7,7 +7,7 @@ from .receipts import Block, BlockTransaction, Event, Receipt
 from .records import RecordVerdict
 from .series.bill import BillVerdict
 from .series.counters import Segment
-from .series.energy import Energy
+from .series.energy import Energy, EnergyRange
 from .series.findings import SeriesFinding
 from .series.proof import Archive
 from .series.verdict import SeriesVerdict
@@ -21,6 +21,7 @@ __all__ = [
     "Block",
     "BlockTransaction",
     "Energy",
+    "EnergyRange",
     "Event",
     "Genesis",
     "Receipt",

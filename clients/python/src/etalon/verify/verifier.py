@@ -1,6 +1,7 @@
 """The verifier, which keeps the views that it has learned."""
 
 import threading
+from dataclasses import replace
 from typing import Any
 
 from .certificate import Chain
@@ -120,7 +121,7 @@ class Verifier:
                 amount = None if billed is None else parse_billed(billed)
             verdict = judge_series(series, Period(begin, end), register, amount)
             self._keep(chain)
-            return verdict
+            return replace(verdict, network=self.genesis.network_id.hex())
 
     def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
         """Verifies a file of any of these kinds, by its `format`. A series has a method of its own."""

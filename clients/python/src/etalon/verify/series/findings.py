@@ -22,6 +22,7 @@ class SeriesFinding:
     register: str | None = None
     delay_ms: int | None = None
     instrument: str | None = None
+    serial: str | None = None
 
     @property
     def makes_incomplete(self) -> bool:

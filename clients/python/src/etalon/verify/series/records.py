@@ -8,9 +8,10 @@ from ..key_status import is_verification_over, key_status, measures
 from ..reading import Reading
 from ..record_formats import READ_FORMATS, read_record
 from ..shape import as_hex, as_list, as_object, as_text
+from ..text import length
 from .findings import HOUR_MS, SeriesFinding
 from .proof import ProvenSeries, Shown
-from .values import Value, values_of
+from .values import TEXT_LENGTH_MAX, Content, content_of
 
 DELAY_MS_MAX = 48 * HOUR_MS
 
@@ -22,7 +23,8 @@ class Counted:
     counter: int
     time_ms: int
     signed: bytes
-    values: list[Value]
+    content: Content
+    serials: tuple[str, ...]
 
 
 class Instrument:
@@ -47,8 +49,8 @@ def judge_records(series: ProvenSeries, instrument: Instrument) -> tuple[list[Co
     counted: list[Counted] = []
     findings: dict[str, SeriesFinding] = {}
 
-    def report(code: str, shown: Shown) -> None:
-        known = findings.get(code) or SeriesFinding(code, shown.time_ms or None, count=0)
+    def report(code: str, shown: Shown, serial: str | None = None) -> None:
+        known = findings.get(code) or SeriesFinding(code, shown.time_ms or None, count=0, serial=serial)
         delay_ms = max(known.delay_ms or 0, shown.closed_ms - shown.time_ms) if code == "closed-late" else None
         findings[code] = replace(known, count=(known.count or 0) + 1, delay_ms=delay_ms)
 
@@ -64,6 +66,10 @@ def judge_records(series: ProvenSeries, instrument: Instrument) -> tuple[list[Co
             report("closed-late", shown)
         if is_verification_over(instrument.members, shown.time_ms):
             report("verification-expired", shown)
+        if judged.content.has_time_flag:
+            report("time-flagged", shown)
+        if judged.serials and instrument.members.get("serial") not in (None, *judged.serials):
+            report("serial-differs", shown, judged.serials[-1])
     return counted, list(findings.values())
 
 
@@ -83,8 +89,10 @@ def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
     if shown.time_ms == 0 or reading.counter is None or not reading.counter_signed:
         return "not-signed"
     stream = f"ocmf-{reading.content['PG'][0]}" if shown.record.format == "ocmf" else "record"
-    values = values_of(shown.record, reading)
-    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, values)
+    named = [reading.content.get(name) for name in ("GS", "MS")] if shown.record.format == "ocmf" else []
+    serials = tuple(it for it in named if isinstance(it, str) and 0 < length(it) <= TEXT_LENGTH_MAX)
+    content = content_of(shown.record, reading)
+    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials)
 
 
 def _read(shown: Shown, name: str) -> Reading | None:

@@ -1,8 +1,10 @@
 """The values of energy in a record."""
 
 import re
-from dataclasses import dataclass
+from collections.abc import Iterable
+from dataclasses import dataclass, field
 from decimal import Context, Decimal
+from functools import reduce
 from typing import Any, Literal
 
 from ..jws import EXPONENT_MAX, NUMBER_LENGTH_MAX
@@ -21,6 +23,7 @@ _NUMBER = re.compile(r"[+-]?\d+(?:\.\d+)?(?:[eE]([+-]?\d\d?))?", re.ASCII)
 _HEX = "([0-9A-Fa-f]{2})"
 _OBIS_HEX = (re.compile(rf"{_HEX}-{_HEX}:{_HEX}\.{_HEX}\.{_HEX}(?:[*.]{_HEX})?"), re.compile(_HEX * 6))
 _OBIS = re.compile(r"(\d{1,3})-(\d{1,3}|b):(\d{1,3})\.(\d{1,3})\.(\d{1,3}|e)(?:[*.](\d{1,3}|FF))?", re.ASCII)
+_SHORT_CODE = re.compile(r"\d{1,3}\.\d{1,3}\.\d{1,3}", re.ASCII)
 _IMPORT_OR_EXPORT = re.compile(r"1-\w+:(?!(?:16|36|56|76)\.)\d+\.8\..*")
 _INHERITED = ("TM", "TX", "ST", "EF", "RI", "RU")
 
@@ -31,7 +34,17 @@ class Value:
     time_ms: int
     kwh: Decimal
     mark: Literal["begin", "end"] | None = None
+    is_plain: bool = True
+    """Whether it belongs to no transaction."""
+
+
+@dataclass
+class Content:
+    """What a record says about energy."""
+
+    values: list[Value] = field(default_factory=list)
     has_error: bool = False
+    has_time_flag: bool = False
 
 
 def obis_code(text: object) -> str | None:
@@ -48,21 +61,20 @@ def obis_code(text: object) -> str | None:
     return None if any(isinstance(it, int) and it > 255 for it in groups) else "{}-{}:{}.{}.{}*{}".format(*groups)
 
 
-def values_of(record: Record, reading: Reading) -> list[Value]:
+def content_of(record: Record, reading: Reading) -> Content:
     if record.format == "ocmf":
-        values = _ocmf_values(reading.content.get("RD"))
-    else:
-        begins = record.format == "etalon-2" and record.message.startswith("{")
-        members = (message_object(record.message) if begins else None) or reading.content
-        register = obis_code(members.get("obis"))
-        kwh = _kwh(members.get("value"), members.get("unit"), r"\kilo\watt\hour", r"\watt\hour")
-        values = [] if register is None or kwh is None else [Value(register, reading.time_ms or 0, kwh)]
-    kept = (it for it in values if not it.register or _IMPORT_OR_EXPORT.fullmatch(it.register))
-    return sorted(kept, key=lambda it: it.time_ms)
+        return _ocmf_content(reading.content.get("RD"))
+    begins = record.format == "etalon-2" and record.message.startswith("{")
+    members = (message_object(record.message) if begins else None) or reading.content
+    register = obis_code(members.get("obis"))
+    kwh = _kwh(members.get("value"), members.get("unit"), r"\kilo\watt\hour", r"\watt\hour")
+    if register is None or kwh is None or not _IMPORT_OR_EXPORT.fullmatch(register):
+        return Content()
+    return Content([Value(register, reading.time_ms or 0, kwh)])
 
 
-def _ocmf_values(readings: object) -> list[Value]:
-    values = []
+def _ocmf_content(readings: object) -> Content:
+    content = Content()
     known: dict[str, Any] = {}
     for reading in readings[:READINGS_MAX] if isinstance(readings, list) else []:
         if not isinstance(reading, dict):
@@ -70,15 +82,26 @@ def _ocmf_values(readings: object) -> list[Value]:
         for name in reading.keys() & _INHERITED:
             member = reading[name]
             known[name] = "?" if isinstance(member, str) and length(member) > TEXT_LENGTH_MAX else member
+        state, flags, reason = known.get("ST"), known.get("EF"), known.get("TX")
+        content.has_error |= state not in ("G", "unread", "", None) or flags not in ("t", "", None)
+        content.has_time_flag |= flags == "t"
         number = reading.get("RV")
         kwh = _kwh(number.strip(BLANKS) if isinstance(number, str) else number, known.get("RU"), "kWh", "Wh")
         time_ms = time_of(known["TM"].partition(" ")[0])
-        if kwh is not None and time_ms is not None:
-            reason = known.get("TX")
-            mark: Any = "begin" if reason == "B" else "end" if reason in ("E", "L", "R", "A", "P") else None
-            has_error = known.get("ST") not in ("G", "unread") or known.get("EF") not in (None, "")
-            values.append(Value(obis_code(known.get("RI")) or "", time_ms, kwh, mark, has_error))
-    return values
+        code = known.get("RI")
+        register = obis_code(f"1-0:{code}" if isinstance(code, str) and _SHORT_CODE.fullmatch(code) else code) or ""
+        if kwh is None or time_ms is None or (register and not _IMPORT_OR_EXPORT.fullmatch(register)):
+            continue
+        # An event needs no state of the meter, but a value does.
+        content.has_error |= state in ("", None)
+        mark: Any = "begin" if reason == "B" else "end" if reason in ("E", "L", "R", "A", "P") else None
+        content.values.append(Value(register, time_ms, kwh, mark, reason in ("", None)))
+    content.values.sort(key=lambda it: it.time_ms)
+    return content
+
+
+def total(parts: Iterable[Decimal]) -> Decimal:
+    return reduce(EXACT.add, parts, Decimal(0))
 
 
 def _kwh(member: object, unit: object, kwh: str, wh: str) -> Decimal | None:

@@ -1,10 +1,10 @@
 """The verdict on a series whose proofs hold."""
 
 from dataclasses import dataclass
-from decimal import Decimal
 
+from ..key_status import key_status
 from ..state import State
-from .bill import BillVerdict, billed_energy, compare_bill
+from .bill import Billed, BillVerdict, billed_energy, compare_bill
 from .counters import Segment, judge_counters
 from .energy import Energy, registers_of, times_used
 from .findings import HOUR_MS, INVALID, Period, SeriesFinding
@@ -35,17 +35,24 @@ class SeriesVerdict:
     """That of the billed register. None if the series has no such register, or several that could be meant."""
     registers: tuple[Energy, ...]
     bill: BillVerdict | None
+    in_place: Period | None = None
+    """The part of the period between the exchanges of the instrument. The energy is that of this part."""
+    network: str = ""
+    """The id of the network whose genesis the proofs hold for."""
 
 
-def judge_series(series: ProvenSeries, asked: Period, register: str | None, billed: Decimal | None) -> SeriesVerdict:
+def judge_series(series: ProvenSeries, asked: Period, register: str | None, billed: Billed | None) -> SeriesVerdict:
     instrument = Instrument(series.state.value)
     counted, findings = judge_records(series, instrument)
     period, moves = _in_place(instrument, asked)
     counters = judge_counters(counted, period)
     registers = registers_of(counters.streams, asked, period)
-    times = [max(counters.opening_ms), min(counters.closing_ms), *times_used(counters.streams, registers)]
+    used = times_used(counters.streams, registers)
+    times = [max(counters.opening_ms), min(counters.closing_ms), *used]
     findings += counters.findings + _hidden(series, min(times), max(times))
     findings += _range(series, instrument, counted, period) + moves
+    if not any(it.code == "not-entitled" for it in findings):
+        findings += _life(instrument, counted, min([period.from_ms, *used]), period.to_ms)
     codes = list(dict.fromkeys(it.code for it in findings))
     energies = [it.energy(codes) for it in registers]
     energy = billed_energy(energies, register)
@@ -63,7 +70,8 @@ def judge_series(series: ProvenSeries, asked: Period, register: str | None, bill
         findings=(*findings, *(finding for it in registers for finding in it.findings)),
         energy=energy,
         registers=tuple(energies),
-        bill=None if billed is None else compare_bill(billed, energy.kwh if energy else None),
+        bill=None if billed is None else compare_bill(billed, energy, not moves),
+        in_place=period,
     )
 
 
@@ -76,6 +84,15 @@ def _in_place(instrument: Instrument, period: Period) -> tuple[Period, list[Seri
             other = it.get("predecessor" if is_installed else "successor")
             moves.append(SeriesFinding(it["event"], since_ms, instrument=other))
     return period, moves
+
+
+def _life(instrument: Instrument, counted: list[Counted], first_ms: int, to_ms: int) -> list[SeriesFinding]:
+    """Finds a broken seal or a suspension between the readings."""
+    times = [first_ms, *sorted(it["sinceMs"] for it in instrument.history if first_ms < it["sinceMs"] < to_ms)]
+    keys = [(number, instrument.keys[number - 1]) for number in {it.key for it in counted}]
+    statuses = [(key_status(instrument.members, *key, time_ms), time_ms) for time_ms in times for key in keys]
+    first_times = dict(reversed(statuses))
+    return [SeriesFinding(code, first_times[code]) for code in ("seal-broken", "suspended") if code in first_times]
 
 
 def _hidden(series: ProvenSeries, first_ms: int, last_ms: int) -> list[SeriesFinding]:

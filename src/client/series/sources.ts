@@ -1,0 +1,120 @@
+import { compareDecimals, type Decimal, subtractDecimals } from '../../formats/frozen/decimal.js'
+import type { TimeMs } from '../../types/index.js'
+import { enclosing, follows, type Stream } from './counters.js'
+import type { Period, SeriesFindingCode } from './findings.js'
+import type { Counted } from './records.js'
+import { type EnergyValue, energyValuesOf } from './values.js'
+
+/** Sorts the values of a series by register, and chooses the stream from which each register takes them. */
+
+export interface EnergyQuestion {
+  readonly asked: Period
+  /** The part of that period in which the instrument was in place. */
+  readonly inPlace: Period
+  /** The question is about the transactions in a file, so none before the first or after the last one is missing. */
+  readonly isFile?: boolean
+}
+
+export interface Value extends EnergyValue {
+  readonly counted: Counted
+  /** Changes at each break of the counters. */
+  readonly run: number
+  /** Number of its meter. A controller can sign for several with one key. */
+  readonly meter: number
+  /** The records of its stream that report an error, and how many of them come before its own record and up to it. */
+  readonly errors: { readonly all: readonly Counted[]; readonly before: number; readonly through: number }
+}
+
+/** Two values whose difference is a part of the energy. */
+export type Step = readonly [from: Value, to: Value]
+
+export const riseOf = ([from, to]: Step): Decimal => subtractDecimals(to.kWh, from.kWh)
+
+/** Returns the first record from one value to another that reports an error. */
+export const errorIn = ([from, to]: Step): Counted | undefined =>
+  from.errors.before < to.errors.through ? from.errors.all[from.errors.before] : undefined
+
+/** Returns whether values are of one meter and without errors, and neither they nor their times ever fall. */
+export const risesSteadily = (values: readonly Value[]): boolean =>
+  values.every((value, i) => {
+    const before = values[i - 1] ?? value
+    const isRising = value.timeMs >= before.timeMs && compareDecimals(value.kWh, before.kWh) >= 0
+    return isRising && value.meter === before.meter && errorIn([before, value]) === undefined
+  })
+
+/** Reports a finding on a value of a register. */
+export type Find = (code: SeriesFindingCode, value: Pick<Value, 'timeMs' | 'counted'>) => void
+
+export const isWithin = (timeMs: TimeMs, { fromMs, toMs }: Period): boolean => timeMs >= fromMs && timeMs <= toMs
+
+/** The values of a register. */
+export interface Source {
+  readonly values: readonly Value[]
+  readonly hasTransactions: boolean
+  /** Its values outside transactions, from the first stream that has such a value in the period. */
+  readonly plain: readonly Value[] | undefined
+}
+
+export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyMap<string, Source> {
+  const chosen = new Map<string, Source & { readonly rank: number }>()
+  for (const stream of streams) {
+    for (const [register, values] of valuesByRegister(stream, period)) {
+      // A complete series may hide any record outside its period, so those within it choose the stream and the basis.
+      const within = values.filter(({ counted }) => isWithin(counted.timeMs, period))
+      const hasTransactions = (within.length > 0 ? within : values).some(({ marks }) => marks !== undefined)
+      const rank = (within.length > 0 ? 2 : 0) + (hasTransactions ? 1 : 0)
+      const known = chosen.get(register)
+      const ownPlain = within.some(({ isPlain }) => isPlain) ? values.filter(({ isPlain }) => isPlain) : undefined
+      const best = known !== undefined && known.rank >= rank ? known : { values, hasTransactions, rank }
+      chosen.set(register, { ...best, plain: known?.plain ?? ownPlain })
+    }
+  }
+  return chosen
+}
+
+function valuesByRegister(stream: Stream, period: Period): ReadonlyMap<string, readonly Value[]> {
+  const byRegister = new Map<string, Value[]>()
+  const times = stream.map(({ timeMs }) => timeMs)
+  const [low, high] = enclosing(times, period)
+  const meterOf = meterNumbers()
+  const withErrors: Counted[] = []
+  let run = 0
+  for (const [index, counted] of stream.entries()) {
+    if (!follows(stream[index - 1] ?? counted, counted)) run += 1
+    const mayBeHidden = (index < low || index > high) && !isWithin(counted.timeMs, period)
+    const { values, hasError } = energyValuesOf(counted.record, counted.signed)
+    const before = withErrors.length
+    if (hasError) withErrors.push(counted)
+    const errors = { all: withErrors, before, through: withErrors.length }
+    const meter = meterOf(counted.signed.serials ?? [])
+    for (const value of values) {
+      if (mayBeHidden && isWithin(value.timeMs, period)) continue
+      const known = byRegister.get(value.register) ?? []
+      known.push({ ...value, counted, run, meter, errors })
+      byRegister.set(value.register, known)
+    }
+  }
+  return byRegister
+}
+
+/** Lists of serial numbers with which a new one is compared. It keeps a file with ever new numbers from taking long. */
+const COMPARED_METERS_MAX = 16
+
+/** Numbers the meters of a stream. A record that names only some of a meter's serial numbers, or more, is of that meter. */
+function meterNumbers(): (serials: readonly string[]) => number {
+  const numbers = new Map<string, number>()
+  const meters: (readonly string[])[] = []
+  const includesAll = (a: readonly string[], b: readonly string[]): boolean => b.every((it) => a.includes(it))
+  return (serials) => {
+    const key = JSON.stringify(serials)
+    const known = numbers.get(key)
+    if (known !== undefined) return known
+    const compared = meters.slice(0, COMPARED_METERS_MAX)
+    const same = compared.findIndex((it) => includesAll(it, serials) || includesAll(serials, it))
+    const number = same === -1 ? meters.length : same
+    // The longer list tells this meter from the next one.
+    if (serials.length >= (meters[number]?.length ?? 0)) meters[number] = serials
+    numbers.set(key, number)
+    return number
+  }
+}

@@ -1,0 +1,79 @@
+import { compareDecimals, type Decimal } from '../../formats/frozen/decimal.js'
+import type { Bounds } from './increase.js'
+import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
+import { exactText, sumOf } from './values.js'
+
+/** The energy of a register with transactions: the sum of those that end in a period, each counted once. */
+
+export interface Transactions extends Bounds {
+  readonly steps: readonly Step[]
+}
+
+const keyOf = ({ meter, timeMs, kWh }: Value): string => `${meter} ${timeMs} ${exactText(kWh)}`
+
+/** Its bounds hold if no record is missing. */
+export function transactions(values: readonly Value[], { asked, inPlace }: EnergyQuestion, find: Find): Transactions {
+  // No later period of the instrument takes a transaction that ends with its exchange.
+  const isDue = ({ timeMs }: Value): boolean => isWithin(timeMs, inPlace) && timeMs < asked.toMs
+  const steps: Step[] = []
+  /** Transactions that each count from zero claim no part of a common register. */
+  const ofRegister: Step[] = []
+  /** What does not count, but an honest bill may include. `undefined` stands for a transaction whose begin is not shown. */
+  const arguable: (Step | undefined)[] = []
+  const openByMeter = new Map<number, Value>()
+  const endByBegin = new Map<string, Value>()
+  const ends = new Set<string>()
+  for (const value of values) {
+    if (value.marks === 'begin') openByMeter.set(value.meter, value)
+    if (value.marks !== 'end') continue
+    const open = openByMeter.get(value.meter)
+    openByMeter.delete(value.meter)
+    // A record may repeat the end, or the whole transaction.
+    if (ends.has(keyOf(value))) continue
+    ends.add(keyOf(value))
+    const begin = open?.run === value.run ? open : undefined
+    // A transaction that was signed at a power failure is signed again at its end. Only the rest counts then.
+    const earlier = begin && endByBegin.get(keyOf(begin))
+    if (begin !== undefined) endByBegin.set(keyOf(begin), value)
+    if (!isDue(value)) {
+      if (isWithin(value.timeMs, inPlace)) arguable.push(begin && [begin, value])
+    } else if (begin === undefined) find('begin-missing', value)
+    else {
+      steps.push([earlier ?? begin, value])
+      if (begin.kWh.unscaled > 0n) ofRegister.push([earlier ?? begin, value])
+      if (earlier !== undefined && !isDue(earlier)) arguable.push([begin, earlier])
+    }
+  }
+  for (const [from] of overlapping(ofRegister)) find('value-decreasing', from)
+  // A transaction that ends exactly at the begin of the period may be on the bill before.
+  const least = sumOf(steps.filter(([, to]) => to.timeMs !== asked.fromMs).map(riseOf))
+  const known = arguable.filter((it) => it !== undefined)
+  return { steps, least, most: known.length < arguable.length ? undefined : sumOf([...steps, ...known].map(riseOf)) }
+}
+
+/** Returns the steps that begin within another one of their meter. */
+function overlapping(steps: readonly Step[]): readonly Step[] {
+  const sorted = steps
+    .filter(([from, to]) => compareDecimals(to.kWh, from.kWh) > 0)
+    .toSorted(([a], [b]) => a.meter - b.meter || compareDecimals(a.kWh, b.kWh))
+  return sorted.filter(([from], i) => {
+    const [, end] = sorted[i - 1] ?? []
+    return end?.meter === from.meter && compareDecimals(from.kWh, end.kWh) < 0
+  })
+}
+
+/**
+ * Returns the most that the transactions of a period can have if some are missing: the rise of the register from the last
+ * begin or end before the period to the first value at or after its end. Returns nothing if that is not known.
+ */
+export function mostAcrossGaps(values: readonly Value[], { inPlace, isFile }: EnergyQuestion): Decimal | undefined {
+  const low = isFile ? 0 : values.findLastIndex(({ timeMs, marks }) => marks !== undefined && timeMs < inPlace.fromMs)
+  const high = isFile ? values.length - 1 : values.findLastIndex(({ timeMs }) => timeMs < inPlace.toMs) + 1
+  const [first, last] = [values[low], values[high]]
+  // A register that begins at zero may do so in each transaction.
+  if (first === undefined || last === undefined || first.kWh.unscaled === 0n) return undefined
+  const around = values.slice(low, high + 1)
+  // The record of an end often repeats the begin.
+  const distinct = [...new Map(around.map((it) => [keyOf(it), it])).values()]
+  return risesSteadily(distinct) ? riseOf([first, distinct.at(-1) ?? last]) : undefined
+}
