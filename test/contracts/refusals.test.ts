@@ -2,6 +2,7 @@ import { beforeAll, describe, expect, it } from 'vitest'
 import type { Contract } from '../../src/contracts/index.js'
 import { BUILT_IN_CONTRACTS, defineMethod, defineQuery, object } from '../../src/contracts/index.js'
 import { FUEL_CASES } from './fuel/refusal-cases.js'
+import { SURVEY_CASES } from './fuel/survey-refusals.js'
 import { LOGBOOK_CASES } from './logbook-cases.js'
 import { MEASURING_CASES } from './measuring-cases.js'
 import { type Case, PKI_CASES } from './pki-refusals.js'
@@ -77,6 +78,7 @@ const statement = (chain: Chain, said: object = {}, seed = 14) =>
 
 const CASES: Readonly<Record<string, Case>> = {
   ...FUEL_CASES,
+  ...SURVEY_CASES,
   ...LOGBOOK_CASES,
   ...MEASURING_CASES,
   ...PKI_CASES,

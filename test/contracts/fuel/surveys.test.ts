@@ -247,30 +247,19 @@ describe('refusals', () => {
       chain.do('reportSurvey', from, chain.reportArgs([result('a', -1)], changes)).code
   const calling = (method: string, from: string, args: object) => (chain: SurveyChain) =>
     chain.do(method, from, args).code
-  const asking = (query: string, args: object) => (chain: SurveyChain) =>
-    chain.read(query, args).catch((error: Error) => error.message)
   const list = { region: 'sp', stations: [{ id: 'a', name: 'x', closed: true }] }
 
   it.each([
-    ['fuel/bad-period', reporting({ from: '2026-05' })],
     ['fuel/bad-period', reporting({ from: '2025-06' })],
     ['fuel/bad-period', reporting({ to: '2026-07' })],
     ['fuel/bad-period', reporting({ from: '2025-01', to: '2025-06' })],
-    ['fuel/unlisted-station', reporting({ results: [result('x', 0)] })],
     ['fuel/unlisted-station', reporting({ region: 'rj' })],
     ['runtime/invalid-arguments', reporting({ results: [result('a', 0, { vehicles: 2 })] })],
     ['identity/not-authorized', reporting({}, 'oil')],
     ['identity/not-authorized', calling('listStations', 'oil', list)],
-    ['fuel/foreign-register', calling('listStations', 'inmetro', list)],
     ['runtime/invalid-arguments', calling('listStations', 'watch', { ...list, stations: [{ id: 'a', name: 'a\nb' }] })],
     ['identity/not-authorized', calling('inspectStation', 'body', { station: 'sp/a', passed: true })],
-    ['fuel/unlisted-station', calling('inspectStation', 'watch', { station: 'sp/x', passed: true })],
-    ['fuel/unlisted-station', calling('withdrawResults', 'bus', { stations: ['sp/x'] })],
     ['fuel/no-result', calling('withdrawResults', 'oil', { stations: ['sp/a'] })],
-    ['fuel/unknown-register', asking('stationRanking', { region: 'rj', timeMs: 0 })],
-    ['fuel/unknown-register', asking('listedStations', { region: 'rj' })],
-    ['fuel/unlisted-station', asking('stationVerdict', { station: 'sp/x', timeMs: 0 })],
-    ['fuel/unknown-survey', asking('survey', { organization: 'bus', survey: hashOf('') })],
   ])('%s, case %#', async (code, produce) => {
     const chain = accused()
     expect(await produce(chain)).toBe(code)

@@ -1,0 +1,29 @@
+import { hashOf } from '../support.js'
+import { result, SurveyChain } from './survey-chain.js'
+
+/** Produces every refusal that fuel 1.1.0 adds, for refusals.test.ts. */
+
+const call = (method: string, from: string, args: object) => () => new SurveyChain().do(method, from, args).code
+const report = (changes: object) => () => {
+  const chain = new SurveyChain()
+  return chain.do('reportSurvey', 'bus', chain.reportArgs([result('a', -1)], changes)).code
+}
+const ask = (query: string, args: object) => () =>
+  new SurveyChain().read<string>(query, args).catch((error: Error) => error.message)
+
+export const SURVEY_CASES = {
+  'fuel.listStations fuel/foreign-register': call('listStations', 'inmetro', {
+    region: 'sp',
+    stations: [{ id: 'a', name: 'x' }],
+  }),
+  'fuel.inspectStation fuel/unlisted-station': call('inspectStation', 'watch', { station: 'sp/x', passed: true }),
+  'fuel.reportSurvey fuel/bad-period': report({ from: '2026-05' }),
+  'fuel.reportSurvey fuel/survey-mismatch': report({ offset: 1, total: 2 }),
+  'fuel.reportSurvey fuel/unlisted-station': report({ results: [result('x', 0)] }),
+  'fuel.withdrawResults fuel/unlisted-station': call('withdrawResults', 'bus', { stations: ['sp/x'] }),
+  'fuel.withdrawResults fuel/no-result': call('withdrawResults', 'bus', { stations: ['sp/a'] }),
+  'fuel.stationRanking fuel/unknown-register': ask('stationRanking', { region: 'rj', timeMs: 0 }),
+  'fuel.listedStations fuel/unknown-register': ask('listedStations', { region: 'rj' }),
+  'fuel.stationVerdict fuel/unlisted-station': ask('stationVerdict', { station: 'sp/x', timeMs: 0 }),
+  'fuel.survey fuel/unknown-survey': ask('survey', { organization: 'bus', survey: hashOf('') }),
+}
