@@ -31,3 +31,17 @@ it('T5: does not suspect a second process while it is cut off, or when its links
     ),
   ).toBe(true)
 })
+
+it('T5: logs once that a peer abstains because of a second process, also if it saw only one of them', () => {
+  const errors = []
+  const logger = { ...silent, error: (facts, message) => errors.push([facts, message]) }
+  const watch = new TwinWatch({ self: 0, instance: 1 }, { counters: new CounterMap(), logger })
+  watch.note(2, { instance: 7, twins: [] }, 0)
+  expect(errors).toEqual([])
+  for (let second = 1; second < 200; second++) {
+    watch.note(2, { instance: 7, twins: [], abstention: 'twin' }, second * 1_000)
+  }
+  expect(errors).toEqual([[{ replica: 2 }, expect.stringContaining('two processes use the key')]])
+  // The word of the peer is no observation that this replica could report to others.
+  expect(watch.twins(200_000)).toEqual([])
+})

@@ -36,6 +36,8 @@ export class TwinWatch {
   readonly #seen = new Map<ReplicaId, Seen>()
   /** By peer: time of its last report that two processes use the key of this replica. */
   readonly #reports = new Map<ReplicaId, number>()
+  /** By peer: time of its last status in which it abstains because of a second process. */
+  readonly #admissions = new Map<ReplicaId, number>()
   /** Since when peers accept connections of this process but send nothing to it, by the monotonic clock. */
   #unheardSinceMs: number | undefined
   #connectedMs = Number.NEGATIVE_INFINITY
@@ -50,8 +52,10 @@ export class TwinWatch {
     this.#modules = modules
   }
 
-  note(from: ReplicaId, { instance, twins }: Pick<Status, 'instance' | 'twins'>, nowMs: number): void {
+  note(from: ReplicaId, status: Pick<Status, 'instance' | 'twins' | 'abstention'>, nowMs: number): void {
+    const { instance, twins, abstention } = status
     if (instance !== 0) this.#noteInstance(from, instance, nowMs)
+    if (abstention === 'twin') this.#noteAdmission(from, nowMs)
     const { replica, instance: own } = this.#own
     const isReported = twins.some((twin) => twin.replica === replica && twin.instance === own)
     if (isReported) this.#reports.set(from, nowMs)
@@ -69,6 +73,13 @@ export class TwinWatch {
       if (known.length < RETURNS && seen.returns.length === RETURNS) this.#report(from)
     }
     seen.instances = [...seen.instances.filter((one) => one !== instance), instance].slice(-INSTANCES_MAX)
+  }
+
+  /** Other replicas may notice the second process first. This one then learns of it from the peer that abstains. */
+  #noteAdmission(from: ReplicaId, nowMs: number): void {
+    const lastMs = this.#admissions.get(from) ?? Number.NEGATIVE_INFINITY
+    this.#admissions.set(from, nowMs)
+    if (nowMs - lastMs > RETURN_MS && !this.replicas(nowMs).includes(from)) this.#report(from)
   }
 
   #report(replica: ReplicaId): void {
