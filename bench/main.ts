@@ -217,6 +217,15 @@ program
   })
 
 program
+  .command('bills')
+  .description('CPU time and memory of etalon meter bills, for monthly bills of meters that sign once a day')
+  .option('--bills <n>', 'rows of the table', number(1, 1_000_000), 10_000)
+  .option('--meters <n>', 'meters, which the rows name in turn', number(2, 1_000_000), 1_000)
+  .action(async ({ meters, bills }: Readonly<Record<'meters' | 'bills', number>>) => {
+    printJson(await (await import('./gateway/bills.js')).benchBills(meters, bills, say))
+  })
+
+program
   .command('feed')
   .description('speed and memory of etalon feed, while it copies the readings of a kept fleet into PostgreSQL')
   .requiredOption('--keep <folder>', 'folder of `fleet --keep`')

@@ -63,7 +63,7 @@ export async function closeNow(
 }
 
 /** Adds rounds of readings as anchored batches. @param closings rounds after which to close */
-async function fill(
+export async function fill(
   data: string,
   cluster: LocalCluster,
   households: Households,

@@ -9,19 +9,21 @@ export interface Reading {
 
 export const QUARTER_MS = 900_000
 
-/** Meters that have each sent a reading every 15 minutes until now. */
+/** Meters that have each sent a reading at each interval until now, by default every 15 minutes. */
 export class Households {
   readonly #fleet: Fleet
+  readonly #intervalMs: number
   /** Time before the first reading. */
   readonly sinceMs: number
 
-  constructor(meters: number, readingsEach: number) {
+  constructor(meters: number, readingsEach: number, intervalMs = QUARTER_MS) {
+    this.#intervalMs = intervalMs
     this.#fleet = new Fleet({ meters, curve: 'p256', format: 'ocmf' })
-    this.sinceMs = (Math.floor(Date.now() / QUARTER_MS) - readingsEach) * QUARTER_MS
+    this.sinceMs = (Math.floor(Date.now() / intervalMs) - readingsEach) * intervalMs
   }
 
   timeOf(counter: number): number {
-    return this.sinceMs + counter * QUARTER_MS
+    return this.sinceMs + counter * this.#intervalMs
   }
 
   /** Returns the list of the manufacturer as CSV, up to a number of meters. */

@@ -1,4 +1,3 @@
-import type { ComponentChildren } from 'preact'
 import { toHex } from '../../src/base/bytes.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { judgeAnchored } from '../../src/client/anchored-key.js'
@@ -12,7 +11,7 @@ import { parseGenesis } from '../../src/codec/genesis.js'
 import { nobleSuite } from '../../src/crypto/index.js'
 import { fuelEvidenceOf } from '../../src/verify/fuel/evidence.js'
 import { ProvenFuel } from './fuel/proven.js'
-import { type SeriesJudge, seriesJudge } from './judge-series.js'
+import { type JudgedSeries, type SeriesJudge, seriesJudge } from './judge-series.js'
 import { originOf } from './origin.js'
 import { BatchRecord, recordSentence } from './parts/batch-record.js'
 import { Card } from './parts/card.js'
@@ -20,7 +19,6 @@ import { OriginFields, originText } from './parts/origin.js'
 import { type CheckedReceipt, Receipt } from './parts/receipt.js'
 import { receiptSentence } from './parts/receipt-verdict.js'
 import { Value } from './parts/value.js'
-import type { Sentence } from './parts/verdict.js'
 import { t } from './texts.js'
 
 /** Gives each file of the verification page its verdict. */
@@ -37,10 +35,8 @@ export interface Files {
   readonly state: readonly NamedFile[]
 }
 
-export interface Judged {
+export interface Judged extends JudgedSeries {
   readonly name: string
-  readonly sentence: Sentence
-  readonly details?: ComponentChildren
   /** Present for a series, whose verdict takes longer. */
   readonly series?: SeriesJudge
 }
@@ -87,7 +83,7 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
       const stateOf = (instrument: string | undefined) => (onlyState ?? newest(instrument))?.text
       const format = formatOf(text)
       if (format === 'etalon-series') {
-        const series = seriesJudge(network.light, text, stateOf(/"instrument"\s*:\s*"([^"]+)"/.exec(text)?.[1]))
+        const series = seriesJudge(network.light, [text], stateOf(/"instrument"\s*:\s*"([^"]+)"/.exec(text)?.[1]))
         return { name, sentence: { text: t('readingFiles') }, series }
       }
       return { name, ...(format?.endsWith('-record') ? judgeRecord : judgeReceipt)(network, text, stateOf) }
@@ -98,6 +94,19 @@ export function judgeFiles({ genesis, evidence, state }: Files): readonly Judged
   // One file can contain the recovery that left the block of another behind, so all links are learned first.
   if (evidence.length + state.length > 1) judgeAll()
   return [...unusable, ...judgeAll()]
+}
+
+/** Returns the judge of their sum if the files are several series and one genesis. A sum takes no newer states. */
+export function sumOfFiles({ genesis, evidence, state }: Files): Judged | undefined {
+  const [only, other] = genesis
+  const areSeries = evidence.length > 1 && evidence.every(({ text }) => formatOf(text) === 'etalon-series')
+  if (!areSeries || only === undefined || other !== undefined || state.length > 0) return undefined
+  const texts = evidence.map(({ text }) => text)
+  return {
+    name: '',
+    sentence: { text: t('readingFiles') },
+    series: seriesJudge(new LightClient(parseGenesis(only.text)), texts),
+  }
 }
 
 /** Returns the state file by which to judge a record of an instrument. */

@@ -1,54 +1,84 @@
 import type { ComponentChildren } from 'preact'
+import type { EtalonError } from '../../src/base/errors.js'
 import { withoutMark } from '../../src/base/file-text.js'
 import type { LightClient } from '../../src/client/light-client.js'
 import type { SeriesFile } from '../../src/client/series/file.js'
-import { readSeries } from '../../src/client/series/verdict.js'
+import { sumSeries } from '../../src/client/series/sum.js'
+import { readSeries, type SeriesOptions } from '../../src/client/series/verdict.js'
 import { nobleSuite } from '../../src/crypto/index.js'
 import type { CryptographicVerdict } from '../../src/domain/pki/signed-record.js'
-import { energyChart } from '../../src/verify/bill/chart.js'
-import { ownZone } from '../../src/verify/bill/local-time.js'
-import { seriesReport } from '../../src/verify/bill/report.js'
-import { originOf } from './origin.js'
+import { type BillReport, seriesReport, sumReport } from '../../src/verify/bill/report.js'
+import { ownZone, Wording } from '../../src/verify/bill/wording.js'
+import { type Origin, originOf } from './origin.js'
+import type { BillQuestion, SessionChoice } from './parts/bill-form.js'
 import { originText } from './parts/origin.js'
-import { type BillQuestion, Series } from './parts/series.js'
+import { Series } from './parts/series.js'
 import type { Sentence } from './parts/verdict.js'
-import { t } from './texts.js'
+import { currentLanguage, t } from './texts.js'
 import { checkSignatures } from './web-signatures.js'
+
+export interface JudgedSeries {
+  readonly sentence: Sentence
+  readonly details?: ComponentChildren
+  /** The charging sessions of the period, if the verdict is on the whole period. */
+  readonly sessions?: readonly SessionChoice[]
+}
 
 /** Gives the verdict on a series. It takes long enough to need a report of its progress. */
 export type SeriesJudge = (
   question: BillQuestion,
   onProgress: (done: number, all: number) => void,
-) => Promise<{ readonly sentence: Sentence; readonly details?: ComponentChildren }>
+) => Promise<JudgedSeries>
 
 const IS_GOOD = { good: { isGood: true }, bad: { isGood: false }, open: {} } as const
 
-/** Checks the signatures only for the first question. @param proof newer state file of the instrument */
-export function seriesJudge(light: LightClient, text: string, proof: string | undefined): SeriesJudge {
-  let signatures: readonly CryptographicVerdict[] | undefined
+/**
+ * Checks the signatures only for the first question.
+ * @param texts one series, or several that add up to one bill
+ * @param proof newer state file of the instrument of a single series
+ */
+export function seriesJudge(light: LightClient, texts: readonly string[], proof?: string): SeriesJudge {
+  const signaturesByFile: (readonly CryptographicVerdict[])[] = []
+  const wording = new Wording(currentLanguage(), ownZone(), true)
+  const [text = ''] = texts
+  const origin = (): Origin => originOf(light, (JSON.parse(withoutMark(text)) as SeriesFile).states.closing)
+  const sentenceOf = ({ tone, sentence, note = '' }: BillReport): Sentence => ({
+    ...IS_GOOD[tone],
+    text: sentence,
+    note: `${note} ${originText(origin())}`.trim(),
+  })
+
+  const judgeSum = async (options: SeriesOptions): Promise<JudgedSeries> => {
+    const sum = await sumSeries(light, nobleSuite, texts, options)
+    const report = sumReport(sum, wording)
+    const details = <Series report={report} verdicts={sum.series} wording={wording} origin={origin()} />
+    return { sentence: sentenceOf(report), details }
+  }
+
+  const judgeOne = async (options: SeriesOptions): Promise<JudgedSeries> => {
+    const verdict = await readSeries(light, nobleSuite, text, { ...options, proof })
+    const report = seriesReport(verdict, wording)
+    const details = <Series report={report} verdicts={[verdict]} wording={wording} origin={origin()} />
+    if (verdict.ofSession) return { sentence: sentenceOf(report), details }
+    const steps = verdict.energy?.basis === 'transactions' ? verdict.energy.steps : []
+    const sessions = steps.map(([endMs]) => ({ endMs, label: t('sessionUntil', { time: wording.moment(endMs) }) }))
+    return { sentence: sentenceOf(report), details, sessions }
+  }
+
   return async (question, onProgress) => {
+    let nextFile = 0
+    const checkOnce: SeriesOptions['checkSignatures'] = async (checks) => {
+      const file = nextFile++
+      signaturesByFile[file] ??= await checkSignatures(checks, onProgress)
+      return signaturesByFile[file]
+    }
+    const options = { ...question, offsetAt: wording.zone.offsetAt, checkSignatures: checkOnce }
     try {
-      const verdict = await readSeries(light, nobleSuite, text, {
-        ...question,
-        proof,
-        checkSignatures: async (checks) => {
-          signatures ??= await checkSignatures(checks, onProgress)
-          return signatures
-        },
-      })
-      const origin = originOf(light, (JSON.parse(withoutMark(text)) as SeriesFile).states.closing)
-      const zone = ownZone()
-      const report = seriesReport(verdict, zone)
-      return {
-        sentence: {
-          ...IS_GOOD[report.tone],
-          text: report.sentence,
-          note: `${report.note ?? ''} ${originText(origin)}`.trim(),
-        },
-        details: <Series report={report} chart={energyChart(verdict, zone)} origin={origin} />,
-      }
+      return await (texts.length > 1 ? judgeSum(options) : judgeOne(options))
     } catch (error) {
-      return { sentence: { isGood: false, text: t('seriesNotProven', { problem: (error as Error).message }) } }
+      const { code, message: problem } = error as EtalonError
+      if (code === 'verify/bad-option') return { sentence: { text: t('periodUnfit'), note: problem } }
+      return { sentence: { isGood: false, text: t('seriesNotProven', { problem }), note: t('recordNotProvenNote') } }
     }
   }
 }

@@ -1,8 +1,9 @@
 import { render } from 'preact'
 import 'uplot/dist/uPlot.min.css'
+import { LOCALES } from '../../src/verify/bill/wording.js'
 import { App } from './app.js'
 import './style.css'
 import { currentLanguage } from './texts.js'
 
-document.documentElement.lang = currentLanguage()
+document.documentElement.lang = LOCALES[currentLanguage()]
 render(<App />, document.body)

@@ -1,3 +1,4 @@
+import { LANGUAGES, type Language } from '../../src/verify/bill/wording.js'
 import { store, stored } from './stored.js'
 import { COMMON } from './texts/common.js'
 import { CONTRACTS } from './texts/contracts.js'
@@ -19,9 +20,6 @@ const TEXTS = {
 } as const satisfies Record<string, readonly [string, string, string]>
 
 export type TextKey = keyof typeof TEXTS
-
-export const LANGUAGES = ['en', 'de', 'pt'] as const
-export type Language = (typeof LANGUAGES)[number]
 
 const STORED = 'etalon-language'
 

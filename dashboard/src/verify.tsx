@@ -1,11 +1,12 @@
 import { render } from 'preact'
-import { useEffect, useMemo, useState } from 'preact/hooks'
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks'
 import { fileText } from '../../src/base/file-text.js'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
-import { type Files, formatOf, type Judged, judgeFiles, type NamedFile } from './judge-files.js'
+import { LOCALES } from '../../src/verify/bill/wording.js'
+import { type Files, formatOf, type Judged, judgeFiles, type NamedFile, sumOfFiles } from './judge-files.js'
+import { BillForm, type BillQuestion, type SessionChoice } from './parts/bill-form.js'
 import { Camera, foreignCode } from './parts/camera.js'
 import { Card } from './parts/card.js'
-import { BillForm, type BillQuestion } from './parts/series.js'
 import { type Sentence, Verdict } from './parts/verdict.js'
 import { type Scanned, scanPicture } from './scan.js'
 import './style.css'
@@ -13,7 +14,8 @@ import { currentLanguage, t } from './texts.js'
 
 /**
  * The verification page: one file that checks receipts and series without a network. `etalon verify --page` and `etalon meter
- * check-record --page` write a copy that contains the genesis document and the proof.
+ * check-record --page` write a copy that contains the genesis document and the proof, and `etalon genesis --page` one that
+ * contains only the genesis document.
  */
 
 /** The files by their kind. The text of a `problem` says why a file is of none of the other kinds. */
@@ -43,6 +45,8 @@ async function readFile(file: File): Promise<ReadFile> {
   if (text.startsWith('%PDF-') || text.startsWith('PK\x03\x04'))
     return { name, kind: 'problem', text: t('packedFile', { name }) }
   const kind = KINDS.get(formatOf(text))
+  // Otherwise an operator could hand out a network of its own, and have the page of the authority confirm its bills.
+  if (kind === 'genesis' && isPublished) return { name, kind: 'problem', text: t('ownGenesisOnly', { name }) }
   return kind === undefined ? { name, kind: 'problem', text: t('otherFile', { name }) } : { name, kind, text }
 }
 
@@ -92,7 +96,7 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
     >
       {isReading ? <Verdict text={t('readingFiles')} /> : <Result files={shown} />}
       <div class="unprinted">
-        <Card title={t('chooseFiles')} note={t('chooseFilesNote')}>
+        <Card title={t('chooseFiles')} note={t(isPublished ? 'chooseSeriesNote' : 'chooseFilesNote')}>
           <input
             type="file"
             multiple
@@ -111,9 +115,17 @@ function VerifyPage({ initial }: { readonly initial: readonly ReadFile[] }) {
 function Result({ files }: { readonly files: Chosen }) {
   const begun = useMemo(() => verdictsOn(files), [files])
   const [question, setQuestion] = useState<BillQuestion>({})
-  // One amount cannot be that of several series.
-  const hasBill = begun.filter(({ series }) => series !== undefined).length === 1
-  const { judged, done, all } = useFinished(begun, question)
+  const seriesCount = begun.filter(({ series }) => series !== undefined).length
+  const sum = useMemo(
+    () => (seriesCount > 1 && seriesCount === begun.length ? sumOfFiles(files) : undefined),
+    [files, begun, seriesCount],
+  )
+  // Several series have a verdict each, until the reader says that they belong to one bill.
+  const isSum = sum !== undefined && question.billed !== undefined
+  const asked = useMemo(() => (isSum ? [sum] : begun), [isSum, sum, begun])
+  const { judged, done, all } = useFinished(asked, question)
+  const sessions = useRef<readonly SessionChoice[]>([])
+  sessions.current = seriesCount === 1 ? (judged?.find((it) => it.sessions)?.sessions ?? sessions.current) : []
   const [first] = judged ?? []
   const progress = all === undefined ? t('readingFiles') : t('checkingSignatures', { done, all })
   const sentence = judged === undefined ? { text: progress } : summaryOf(judged)
@@ -121,7 +133,9 @@ function Result({ files }: { readonly files: Chosen }) {
     <>
       <Verdict {...sentence} />
       {judged === undefined && <progress aria-label={progress} value={done} max={all} />}
-      {hasBill && <BillForm onAsk={setQuestion} />}
+      {(seriesCount === 1 || sum !== undefined) && (
+        <BillForm isOneMeter={seriesCount === 1} sessions={sessions.current} onAsk={setQuestion} />
+      )}
       {judged !== undefined && judged.length > 1 ? <EachFile judged={judged} /> : first?.details}
     </>
   )
@@ -160,7 +174,7 @@ function useFinished(begun: readonly Judged[], question: BillQuestion): Progress
 }
 
 function summaryOf(judged: readonly Judged[]): Sentence {
-  if (judged.length <= 1) return judged[0]?.sentence ?? { text: t('noReceipt') }
+  if (judged.length <= 1) return judged[0]?.sentence ?? { text: t(isPublished ? 'noSeries' : 'noReceipt') }
   const count = (isGood: boolean | undefined) => judged.filter(({ sentence }) => sentence.isGood === isGood).length
   const [good, bad, open] = [count(true), count(false), count(undefined)]
   const mixed = { text: t('notAllValid'), note: t('fileCounts', { good, bad, open }) }
@@ -200,6 +214,8 @@ function embedded(id: string, kind: keyof Files): readonly ReadFile[] {
   return text === 'null' ? [] : [{ name: t('inThisPage'), kind, text: JSON.parse(text) as string }]
 }
 
-document.documentElement.lang = currentLanguage()
+document.documentElement.lang = LOCALES[currentLanguage()]
 const initial = [...embedded('genesis', 'genesis'), ...embedded('proof', 'evidence'), ...embedded('state', 'state')]
+/** Whoever publishes such a page vouches for its network. */
+const isPublished = initial.length === 1
 render(<VerifyPage initial={initial} />, document.getElementById('app') as HTMLElement)

@@ -1,8 +1,9 @@
 import { parseTime } from '../base/time-text.js'
 import { SERIES_TIME_MS_MAX } from '../client/series/file.js'
+import type { SeriesOptions } from '../client/series/verdict.js'
 import { expandedDate } from '../readers/lists/times.js'
 import { DAY_MS, instantsOf, zoneNamed } from '../readers/table/zones.js'
-import { type LocalZone, ownZone } from '../verify/bill/local-time.js'
+import { type Language, type LocalZone, ownZone, Wording } from '../verify/bill/wording.js'
 import { usage } from './output.js'
 
 /** The period of a bill. A day begins at another instant in each zone, so no zone is guessed for it. */
@@ -21,6 +22,21 @@ export function readZone(name: string | undefined): LocalZone {
   throw usage(`--zone cannot be ${name}`, 'Write it like Europe/Berlin, UTC or +01:00.')
 }
 
+/** Only a zone that the user names is taken for that of a meter, because a server may be anywhere. */
+export const wordingOf = ({ zone }: PeriodOptions, language: Language = 'en'): Wording =>
+  new Wording(language, readZone(zone), zone !== undefined)
+
+/** Returns what the options ask of a series, apart from its bill. @throws EtalonError `cli/usage` */
+export function readQuestion(options: PeriodOptions & { readonly session?: string | true }): SeriesOptions {
+  const { session } = options
+  const zone = options.zone === undefined ? undefined : readZone(options.zone)
+  return {
+    ...readBillPeriod(options),
+    session: typeof session === 'string' ? readBoundary('--session', session, zone) : session,
+    offsetAt: zone?.offsetAt,
+  }
+}
+
 /**
  * Reads the period from `--from` until just before `--to`. A date in `--to` includes its whole day.
  * @throws EtalonError `cli/usage`
@@ -36,7 +52,7 @@ export function readBillPeriod({ from, to, zone: name }: PeriodOptions): {
   throw usage('--to is not after --from', 'Give the begin of the period with --from, and its end with --to.')
 }
 
-function readBoundary(option: '--from' | '--to', text: string, zone: LocalZone | undefined): number {
+function readBoundary(option: string, text: string, zone: LocalZone | undefined): number {
   // Shorter numbers are years, dates without hyphens, or seconds.
   const timeMs =
     /^\d{12,15}$/.test(text) && expandedDate(text) === undefined
@@ -48,7 +64,7 @@ function readBoundary(option: '--from' | '--to', text: string, zone: LocalZone |
 
 const EXACT = '2026-03-01T00:00:00+01:00'
 
-function readLocal(option: '--from' | '--to', text: string, zone: LocalZone | undefined): number | undefined {
+function readLocal(option: string, text: string, zone: LocalZone | undefined): number | undefined {
   const isDate = /^\d{4}-\d\d-\d\d$/.test(text)
   const localMs = parseTime(isDate ? `${text}T00:00Z` : `${text}Z`)
   if (localMs === undefined) return undefined

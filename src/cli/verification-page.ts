@@ -7,12 +7,15 @@ const PAGE = fileURLToPath(new URL('../../dashboard/verify.html', import.meta.ur
 /**
  * Returns a web page that verifies a proof offline, in any browser. It contains the proof and the genesis document as
  * they were written.
- * @param proof receipt, or record of a batch as `etalon meter extract` writes it
+ * @param proof receipt, or record of a batch as `etalon meter extract` writes it. Without it, the page is one to publish,
+ * and accepts only files of this network
  * @param state newer state file of the instrument, by which the page judges the key of a reading
  */
-export function verificationPage(genesis: string, proof: string, state?: string): string {
-  const page = insert(insert(readFileSync(PAGE, 'utf8'), 'genesis', genesis), 'proof', proof)
-  return state === undefined ? page : insert(page, 'state', state)
+export function verificationPage(genesis: string, proof?: string, state?: string): string {
+  let page = readFileSync(PAGE, 'utf8')
+  for (const [id, text] of Object.entries({ genesis, proof, state }))
+    if (text !== undefined) page = insert(page, id, text)
+  return page
 }
 
 function insert(page: string, id: string, text: string): string {

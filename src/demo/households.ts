@@ -55,7 +55,8 @@ export async function deliver(gateway: string, all: readonly Household[]): Promi
       it.wattHours += Math.round(((PROFILE[part] ?? 0) * habit) / 4) + ((it.counter * 7) % 9)
       if (timeMs > nowMs - (DAYS + 2) * DAY_MS) records.push(recordOf(it, timeMs))
     }
-    if (records.length > 0) await call(`${gateway}/v1/records?wait=false`, { method: 'POST', body: records.join('\n') })
+    if (records.length > 0)
+      await callDemoGateway(`${gateway}/v1/records?wait=false`, { method: 'POST', body: records.join('\n') })
   }
 }
 
@@ -75,12 +76,12 @@ export async function saveSeries(gateway: string, [first]: readonly Household[],
     return new Date(now.getFullYear(), now.getMonth(), now.getDate() - daysAgo).getTime()
   }
   try {
-    await call(`${gateway}/v1/closings`, { method: 'POST' })
+    await callDemoGateway(`${gateway}/v1/closings`, { method: 'POST' })
   } catch (error) {
     if (error instanceof EtalonError && error.code === 'gateway/not-closed') return false
     throw error
   }
-  const text = await call(
+  const text = await callDemoGateway(
     `${gateway}/v1/instruments/${first?.meter.id}/series?from=${midnight(DAYS)}&to=${midnight(0)}`,
   )
   const path = join(folder, SERIES_FILE)
@@ -88,7 +89,7 @@ export async function saveSeries(gateway: string, [first]: readonly Household[],
   return true
 }
 
-async function call(url: string, request?: RequestInit): Promise<string> {
+export async function callDemoGateway(url: string, request?: RequestInit): Promise<string> {
   const answer = await fetch(url, request)
   const text = await answer.text()
   if (answer.ok) return text

@@ -16,6 +16,7 @@ import { logbookScene } from './logbook.js'
 import { measuringScene } from './measuring.js'
 import { privacyScene } from './privacy.js'
 import type { Scene, Stage, Submit } from './stage.js'
+import { chargeAtStation, saveSession } from './station.js'
 
 const PAUSE_MS = 200
 const SEED = 1
@@ -64,9 +65,11 @@ export class DemoWorld {
   async #supply(gateway: string): Promise<void> {
     const all = await households(this.#stage('households'), this.#series)
     await deliver(gateway, all)
-    if (this.#running && !(await saveSeries(gateway, all, this.#cluster.folder))) {
-      this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
-    }
+    const station = await chargeAtStation(this.#stage('station'), this.#series, gateway)
+    if (!this.#running) return
+    const { folder } = this.#cluster
+    if (await saveSeries(gateway, all, folder)) await saveSession(gateway, station, folder)
+    else this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
     while (this.#running) {
       await deliver(gateway, all)
       await setTimeout(PAUSE_MS)

@@ -3,7 +3,7 @@ import { readCorrected } from './corrections.js'
 import { isJsonObject, parseJsonText } from './frozen/json-text.js'
 import { isProblem } from './frozen/problem.js'
 import { CUSTOMER_LENGTH } from './frozen/records/edl40.js'
-import type { MeterFormatName } from './frozen/records/record.js'
+import type { MeterFormatName, MeterRecord } from './frozen/records/record.js'
 
 /** The id of a user in a signed record, such as the number of a charging card. It is personal data. */
 
@@ -34,6 +34,35 @@ export function userOf({ format, message }: Message): string | undefined {
 
 /** Returns whether a record has the id of a user. */
 export const namesUser = (record: Message): boolean => userOf(record) !== undefined
+
+/**
+ * Returns whether a record is of a user. Some stations put the number of a card into a longer text, such as
+ * `contract-id: rfid:04a2b3`, so the whole value after a label counts too. Backends differ in the case of hexadecimal digits.
+ */
+export function isOfUser(record: Message, user: string): boolean {
+  const named = userOf(record)?.toLowerCase()
+  if (named === undefined) return false
+  const labelled = /(?:rfid|idtag|\bid): *([^\s,;:]+)(?=$|[,;])/.exec(named)?.[1]
+  return [named, labelled].includes(user.toLowerCase())
+}
+
+/**
+ * Returns what all records of one charging session share, for the formats that do not sign which is its begin and which
+ * its end. Alfen signs the user and the number of the session, and EDL40 the user and the time of the identification.
+ */
+export function sessionOf(format: string, { seals, readings }: MeterRecord): string | undefined {
+  const bytes = seals[0]?.bytes
+  if (bytes === undefined || readings.some(({ reason }) => reason !== undefined)) return undefined
+  const place =
+    format === 'alfen' ? ALFEN_SESSION : format === 'sml' || format === 'signed-meter-value' ? EDL40_SESSION : undefined
+  if (place === undefined) return undefined
+  const field = bytes.subarray(...place)
+  const user = field.subarray(0, -4)
+  return user.some((byte) => byte !== 0) ? toHex(field) : undefined
+}
+
+const ALFEN_SESSION = [54, 78] as const
+const EDL40_SESSION = [41, 173] as const
 
 function ocmfUser(message: string): string | undefined {
   const payload = parseJsonText(message.slice(message.indexOf('|') + 1, message.lastIndexOf('|')))

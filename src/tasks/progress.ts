@@ -10,3 +10,9 @@ export function atMostEvery(intervalMs: number, say: Say): Say {
     say(text)
   }
 }
+
+/** Estimates the rest of a task from its pace so far. @param startMs by `performance.now` */
+export function timeLeft(startMs: number, done: number, all: number): string {
+  const seconds = (((performance.now() - startMs) / 1_000) * (all - done)) / done
+  return seconds < 90 ? `about ${Math.ceil(seconds)} s left` : `about ${Math.round(seconds / 60)} min left`
+}

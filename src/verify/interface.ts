@@ -1,5 +1,12 @@
 import { EtalonError } from '../base/errors.js'
-import type { BatchRecordVerdict, FleetRecordVerdict, LogExport, ProvenState, SeriesVerdict } from '../client/index.js'
+import type {
+  BatchRecordVerdict,
+  FleetRecordVerdict,
+  LogExport,
+  ProvenState,
+  SeriesOptions,
+  SeriesVerdict,
+} from '../client/index.js'
 import type { KeyCurve } from '../formats/frozen/public-key.js'
 import type { Genesis } from '../types/index.js'
 import type { ExportSummary } from './block-export.js'
@@ -36,6 +43,12 @@ export interface EvidenceOptions {
   readonly toMs?: number | undefined
   /** OBIS code of the billed register of a series. By default the only one, or the total of imported energy. */
   readonly register?: string | undefined
+  /** The serial number on the bill, for a series. With another meter, the bill is not decided. */
+  readonly serial?: SeriesOptions['serial']
+  /** The bill is for one charging session of a series: with `true` the only one, and otherwise that of this time. */
+  readonly session?: SeriesOptions['session']
+  /** Returns the offset of the meter's time zone from UTC at an instant, ms, for a series whose meter signs no zone. */
+  readonly offsetAt?: SeriesOptions['offsetAt']
   /** File of a ZIP archive, attachment of a PDF document or sheet of a workbook. It is needed if there are several. */
   readonly part?: string | undefined
 }

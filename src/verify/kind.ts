@@ -28,6 +28,9 @@ type OptionName =
   | 'fromMs'
   | 'toMs'
   | 'register'
+  | 'serial'
+  | 'session'
+  | 'offsetAt'
   | (typeof AGE)[number]
 
 /** The options for time stamps. */
@@ -42,7 +45,7 @@ export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; reado
     'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof', ...AGE] },
     series: {
       name: 'a series of meter records',
-      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register', ...AGE],
+      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register', 'serial', 'session', 'offsetAt', ...AGE],
     },
     'log-export': { name: 'an export of the logbook', options: ['genesis', ...AGE] },
     'block-export': { name: 'an export of blocks', options: ['genesis'] },

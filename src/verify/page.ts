@@ -56,8 +56,8 @@ export function table([titles = [], ...rows]: readonly (readonly string[])[]): s
 export const section = (title: string, content: string): string => `<section><h2>${title}</h2>${content}</section>`
 
 /** @param sections HTML */
-export const webPage = (title: string, sections: readonly string[]): string => `<!doctype html>
-<html lang="en">
+export const webPage = (title: string, sections: readonly string[], language = 'en'): string => `<!doctype html>
+<html lang="${language}">
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta http-equiv="Content-Security-Policy" content="default-src 'none'; style-src 'unsafe-inline'">

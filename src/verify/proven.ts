@@ -45,8 +45,9 @@ export async function verifyProven(
   light: LightClient,
   kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
   text: string,
-  { proof, billed, fromMs, toMs, register }: EvidenceOptions,
+  options: EvidenceOptions,
 ): Promise<EvidenceVerdict> {
+  const { proof } = options
   switch (kind) {
     case 'receipt': {
       const verdict = verifyReceipt(light, text, proof === undefined ? undefined : { name: 'the proof', text: proof })
@@ -66,7 +67,7 @@ export async function verifyProven(
       return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
     }
     case 'series':
-      return { kind, ...(await readSeries(light, nativeSuite, text, { proof, billed, fromMs, toMs, register })) }
+      return { kind, ...(await readSeries(light, nativeSuite, text, options)) }
     case 'log-export':
       return { kind, valid: true, ...verifyLogExport(light, text) }
     case 'block-export':

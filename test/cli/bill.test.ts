@@ -4,6 +4,10 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
+import { SERIES_FINDINGS } from '../../src/client/series/findings.js'
+import { findingText } from '../../src/verify/bill/finding-text.js'
+import { TEXTS } from '../../src/verify/bill/texts.js'
+import { ENGLISH, LANGUAGES, Wording } from '../../src/verify/bill/wording.js'
 import { parseGenesis, verifyEvidence } from '../../src/verify/index.js'
 import { kindOfHead } from '../../src/verify/kind.js'
 import { DAY_MS, GENESIS, HOUR_MS, START_MS, seriesText } from '../verify/series/operator.js'
@@ -49,7 +53,9 @@ describe('etalon verify SERIES', () => {
     expect(text).toContain('signed energy 38.4 kWh in 2 series')
     expect(text).toMatch(/network test, id [0-9a-f]{64}/)
     expect((await verify(GOOD, at('next.json'), '--billed', '40 kWh')).exit).toBe(1)
-    expect((await verify(GOOD, at('next.json'), '--page', at('sum.html'))).stderr).toContain('several files take only')
+    await verify(GOOD, at('next.json'), '--billed', '38.4 kWh', '--page', at('sum.html'))
+    expect(readFileSync(at('sum.html'), 'utf8')).toMatch(/class="good"><h1>The bill matches .*38.4 kWh/)
+    expect((await verify(GOOD, at('next.json'), '--session')).stderr).toContain('several files take only')
   })
 
   it('says in its first line that a series is incomplete, and which records are missing', async () => {
@@ -98,6 +104,8 @@ describe('etalon verify SERIES', () => {
     [/--zone cannot be CET/, '--zone', 'CET'],
     [/ends before it begins/, '--from', '2026-04-01T00:00Z'],
     [/"30" is not a number with a unit/, '--billed', '30'],
+    [/--language needs --page/, '--language', 'de'],
+    [/--session cannot be noon/, '--session', 'noon'],
     [/--curve does not apply .* a series/, '--curve', 'p256'],
   ])('refuses wrong options: %s', async (message, ...options) => {
     const { exit, stderr } = await verify(GOOD, ...options)
@@ -138,6 +146,26 @@ describe('the page of a series', () => {
   }
   const barsOf = (page: string) =>
     [...page.matchAll(/<dt>([^<]* 20\d\d)<\/dt><dd>([\d.]+) kWh/g)].map((it) => it.slice(1))
+
+  it.each([
+    ['de', 'de', 'Sie nennt 30 kWh, aber die signierten Messwerte ergeben 28,8 kWh', '1. März 2026', 'Eichbehörde'],
+    ['pt', 'pt-BR', 'ela indica 30 kWh, mas as leituras assinadas somam 28,8 kWh', '1 mar. 2026', 'Guarde a conta'],
+  ])('speaks %s, and says what to do', async (language, tag, ...texts) => {
+    const page = await pageOf(withGap(), '--billed', '30 kWh', '--zone', 'UTC', '--language', language)
+    for (const text of [`<html lang="${tag}">`, ...texts]) expect(page.replaceAll(/<\/?span>/g, '')).toContain(text)
+    expect(page.slice(page.indexOf('<main>'))).not.toMatch(/\b(?:the|record|undefined)\b|[{}]/i)
+  })
+
+  it('has a text for each finding in each language, with all its values', () => {
+    const values = { timeMs: START_MS, counter: 7, count: 2, register: '1.8.0', instrument: 'a', serial: 'b' }
+    for (const code of Object.keys(SERIES_FINDINGS)) {
+      const texts = LANGUAGES.map((it) => findingText({ code, ...values }, new Wording(it, ENGLISH.zone)))
+      expect([new Set(texts).size, texts.join()], code).toEqual([3, expect.not.stringMatching(/undefined|[{}]/)])
+    }
+    const names = (text) => [...new Set(text.match(/(?<=\{)\w+/g))].sort()
+    for (const [english, ...others] of Object.values(TEXTS))
+      expect(others.map(names)).toEqual([names(english), names(english)])
+  })
 
   it('has the verdict, no script, and no address', async () => {
     const page = await pageOf(GOOD, '--billed', '30 kWh')

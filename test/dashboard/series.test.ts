@@ -3,10 +3,10 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
-import { firstDays, household, withForgery, withGap } from '../cli/bill-support.js'
+import { firstDays, household, ofDriver, withForgery, withGap } from '../cli/bill-support.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
-import { GENESIS, stateFile } from '../verify/series/operator.js'
+import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../verify/series/operator.js'
 
 /** A customer checks a bill on a phone. */
 
@@ -82,7 +82,7 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     await open(series(), script)
     await says(/^The (signed|file)/)
     const printed = (await verify()).stdout.replaceAll(/\s+/g, ' ')
-    const shown = await page.locator('h1, [lang=en] > dl dd, ul[lang=en] li').allTextContents()
+    const shown = await page.locator('h1, .bill-report .card > dl dd, .bill-report li').allTextContents()
     expect(shown.length).toBeGreaterThan(9)
     for (const text of shown) expect(printed).toContain(text)
   })
@@ -103,6 +103,51 @@ describe.skipIf(!isInstalled)('a series in the browser', () => {
     truncateSync(at('large.json'), SERIES_LENGTH_MAX + 1)
     await choose('large.json')
     await says(/^large.json is larger than 32 MiB/)
+  })
+
+  it('needs only the series on a published page, which speaks German and takes no other genesis', async () => {
+    await inProcess('genesis', at('genesis.json'), '--page', at('published.html'))
+    await page?.close()
+    page = await browser.newPage({ viewport: { width: 390, height: 800 }, timezoneId: 'UTC', locale: 'de-DE' })
+    await page.goto(pathToFileURL(at('published.html')).href)
+    const pick = (name: string) => page.getByLabel('Dateien wählen').setInputFiles(at(name))
+    const ask = async (fields: Record<string, string>) => {
+      for (const [label, text] of Object.entries(fields)) await page.getByLabel(label).fill(text)
+      await page.getByRole('button', { name: 'Vergleichen' }).click()
+    }
+    await pick('genesis.json')
+    await says(/wurde nicht verwendet/)
+    writeFileSync(at('series.json'), GOOD)
+    await pick('series.json')
+    await says(/^Die signierten Messwerte ergeben 28,8 kWh/)
+    await ask({
+      'Erster Tag': '2026-03-02',
+      'Letzter Tag': '2026-03-02',
+      'Energie laut Rechnung': '9,6',
+      Zählernummer: 'M-1',
+    })
+    await says(/^Die Rechnung stimmt: Die signierten Messwerte ergeben 9,6 kWh/)
+    await ask({ Zählernummer: 'M-2' })
+    await says(/lassen sich nicht prüfen/)
+    expect([await isTooWide(), await violations(page)]).toEqual([false, []])
+  })
+
+  it('gives a driver a clear yes for one session', async () => {
+    await open(ofDriver())
+    await says(/it hides other records/)
+    await page.getByLabel('The bill is for').selectOption({ index: 1 })
+    await compare('')
+    await says(/^The meter signed [\d.]+ kWh for this charging session/)
+    expect(await page.locator('.headline.good').count()).toBe(1)
+  })
+
+  it('adds up several series once the amount of the bill is given', async () => {
+    await open(GOOD)
+    writeFileSync(at('next.json'), seriesText(household(4), START_MS + 3 * DAY_MS, START_MS + 4 * DAY_MS))
+    await choose('series.json', 'next.json')
+    await says(/^All 2 files are valid/)
+    await compare('38.4')
+    await says(/^The bill matches the signed readings of 38.4 kWh/)
   })
 
   it('fits a phone on the page that the command writes', async () => {

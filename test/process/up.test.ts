@@ -1,11 +1,13 @@
 import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
-import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { LightClient, parseGenesis, readSeries } from '../../src/client/index.js'
 import { nativeSuite } from '../../src/crypto/native.js'
+import { matches, stepsOf } from '../support/console.js'
+import { Terminal } from '../support/terminal.js'
 
 const MAIN = fileURLToPath(new URL('../../dist/bundle/cli/main.js', import.meta.url))
 
@@ -123,6 +125,32 @@ test("`etalon up` runs a gateway, and saves a household's week, which is complet
     const verdict = await readSeries(light, nativeSuite, readFileSync(path, 'utf8'))
     expect([code, verdict.complete, verdict.findings.map(({ code }) => code)]).toEqual([0, true, ['closed-late']])
     expect(Number(verdict.energy?.kWh)).toBeGreaterThan(40)
+  }
+})
+
+test('the commands of the README print what it shows, in the folder of `etalon up`', async () => {
+  const session = join(folder, 'session.json')
+  rmSync(session, { force: true })
+  let isSent = false
+  await up('200s', (_, pid) => {
+    if (isSent || !existsSync(session)) return
+    isSent = true
+    process.kill(-pid, 'SIGINT')
+  })
+  const clone = mkdtempSync(join(tmpdir(), 'etalon-readme-'))
+  mkdirSync(join(clone, '.etalon'))
+  symlinkSync(folder, join(clone, '.etalon/up'))
+  const terminal = new Terminal(clone)
+  onTestFinished(() => {
+    terminal.close()
+    rmSync(clone, { recursive: true })
+  })
+  await terminal.run('npx() { "$@"; }')
+  const steps = stepsOf(readFileSync('README.md', 'utf8'))
+  expect(steps.length).toBeGreaterThan(2)
+  for (const { command, expected } of steps) {
+    const output = await terminal.run(command)
+    expect(matches(expected, output), `$ ${command}\nprints\n${output}`).toBe(true)
   }
 })
 

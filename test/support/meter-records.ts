@@ -25,6 +25,7 @@ interface AlfenValues {
   /** Number of records before this one, each a minute apart. */
   readonly later?: number
   readonly value?: number
+  readonly session?: number
   readonly status?: number
   readonly version?: string
 }
@@ -32,7 +33,7 @@ interface AlfenValues {
 /** A record of an Alfen station, signed with secp192r1. */
 export function alfenRecord(
   key: TestKey,
-  { value = 123_456, status = 0, version = '3', later = 0 }: AlfenValues = {},
+  { value = 123_456, status = 0, version = '3', later = 0, session = 7 }: AlfenValues = {},
 ): string {
   const data = bytesOf(
     [
@@ -48,7 +49,7 @@ export function alfenRecord(
       'ff',
       little(value, 8),
       pad(toHex(utf8('CARD-1')), 20),
-      little(7, 4),
+      little(session, 4),
       little(42 + later, 4),
     ].join(''),
   )
@@ -244,11 +245,12 @@ export function mennekesXml(
   [first, last] = [33, 34],
   begin = 327_500,
   minute = 0,
+  day = 1,
 ): string {
   const measurement = (name: string, minute: number, value: number, pagination: number): string => {
-    const data = edl40Data({ value, pagination, seconds: LOCAL_2026 + 60 * minute })
+    const data = edl40Data({ value, pagination, seconds: LOCAL_2026 + 60 * minute + 86_400 * (day - 1) })
     return `<${name}>
-      <Timestamp>2026-03-01T10:${`${minute}`.padStart(2, '0')}:00+01:00</Timestamp>
+      <Timestamp>2026-03-0${day}T10:${`${minute}`.padStart(2, '0')}:00+01:00</Timestamp>
       <Signature>${toHex(key.signRaw(data)).toUpperCase()}</Signature>
       <EventCounter>7</EventCounter><MeterStatus>65800</MeterStatus><Value>${value}</Value><Scaler>-1</Scaler>
       <Pagination>${pagination}</Pagination><SecondIndex>5000</SecondIndex>

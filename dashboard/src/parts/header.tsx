@@ -1,8 +1,9 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
+import { LANGUAGES, type Language } from '../../../src/verify/bill/wording.js'
 import { CLOCKS, type Clock, chooseClock, currentClock } from '../format.js'
 import { READER, signOut } from '../session.js'
-import { chooseLanguage, currentLanguage, LANGUAGES, type Language, type TextKey, t } from '../texts.js'
+import { chooseLanguage, currentLanguage, type TextKey, t } from '../texts.js'
 import { Bookmarks } from './bookmarks.js'
 
 /** The row of the header shows as many of these pages as fit. */

@@ -40,7 +40,7 @@ export const EVIDENCE = {
   knownByReceipt: [
     'The key may have been revoked after height {height}. To learn of it, add a newer file from `etalon meter proof`.',
     'Der Schlüssel kann nach Höhe {height} widerrufen worden sein. Das zeigt eine neuere Datei von `etalon meter proof`.',
-    'A chave pode ter sido revogada depois da altura {height}. Para o saber, junte um ficheiro mais recente de `etalon meter proof`.',
+    'A chave pode ter sido revogada depois da altura {height}. Para saber, adicione um arquivo mais recente de `etalon meter proof`.',
   ],
   knownByState: [
     'The state of the instrument at height {height} was considered.',
@@ -60,52 +60,52 @@ export const EVIDENCE = {
   recordValid: [
     'Valid: this is record {position} of {count} in a batch of {instrument}, and the key was entitled to sign it.',
     'Gültig: Das ist Datensatz {position} von {count} eines Stapels von {instrument}, und der Schlüssel durfte ihn unterschreiben.',
-    'Válido: este é o registo {position} de {count} de um lote de {instrument}, e a chave podia assiná-lo.',
+    'Válido: este é o registro {position} de {count} de um lote de {instrument}, e a chave podia assiná-lo.',
   ],
   recordBadSignature: [
     'NOT VALID: the signature does not match record {position} of {count} of {instrument}.',
     'NICHT GÜLTIG: Die Unterschrift passt nicht zu Datensatz {position} von {count} von {instrument}.',
-    'NÃO VÁLIDO: a assinatura não corresponde ao registo {position} de {count} de {instrument}.',
+    'NÃO VÁLIDO: a assinatura não corresponde ao registro {position} de {count} de {instrument}.',
   ],
   recordNotEntitled: [
     'NOT VALID: the key was not entitled to sign record {position} of {count} of {instrument} ({status}).',
     'NICHT GÜLTIG: Der Schlüssel durfte Datensatz {position} von {count} von {instrument} nicht unterschreiben ({status}).',
-    'NÃO VÁLIDO: a chave não podia assinar o registo {position} de {count} de {instrument} ({status}).',
+    'NÃO VÁLIDO: a chave não podia assinar o registro {position} de {count} de {instrument} ({status}).',
   ],
   recordUndecided: [
     'NOT DECIDED: the files do not show whether the key was entitled to sign record {position} of {count} of {instrument}.',
     'NICHT ENTSCHIEDEN: Die Dateien zeigen nicht, ob der Schlüssel Datensatz {position} von {count} von {instrument} unterschreiben durfte.',
-    'NÃO DECIDIDO: os ficheiros não mostram se a chave podia assinar o registo {position} de {count} de {instrument}.',
+    'NÃO DECIDIDO: os arquivos não mostram se a chave podia assinar o registro {position} de {count} de {instrument}.',
   ],
   recordNotChecked: [
     'Record {position} of {count} of {instrument} is in the batch, but its signature was not checked.',
     'Datensatz {position} von {count} von {instrument} gehört zum Stapel, aber seine Unterschrift wurde nicht geprüft.',
-    'O registo {position} de {count} de {instrument} pertence ao lote, mas a sua assinatura não foi verificada.',
+    'O registro {position} de {count} de {instrument} pertence ao lote, mas a sua assinatura não foi verificada.',
   ],
   fleetRecordValid: [
     'Valid: this is a record of {instrument}, and the key was entitled to sign it. The ledger did not check its counter.',
     'Gültig: Das ist ein Datensatz von {instrument}, und der Schlüssel durfte ihn unterschreiben. Das Netz hat seinen Zähler nicht geprüft.',
-    'Válido: este é um registo de {instrument}, e a chave podia assiná-lo. A rede não verificou o seu contador.',
+    'Válido: este é um registro de {instrument}, e a chave podia assiná-lo. A rede não verificou o seu contador.',
   ],
   fleetRecordBadSignature: [
     'NOT VALID: the signature does not match this record of {instrument}.',
     'NICHT GÜLTIG: Die Unterschrift passt nicht zu diesem Datensatz von {instrument}.',
-    'NÃO VÁLIDO: a assinatura não corresponde a este registo de {instrument}.',
+    'NÃO VÁLIDO: a assinatura não corresponde a este registro de {instrument}.',
   ],
   fleetRecordNotEntitled: [
     'NOT VALID: the key was not entitled to sign this record of {instrument} ({status}).',
     'NICHT GÜLTIG: Der Schlüssel durfte diesen Datensatz von {instrument} nicht unterschreiben ({status}).',
-    'NÃO VÁLIDO: a chave não podia assinar este registo de {instrument} ({status}).',
+    'NÃO VÁLIDO: a chave não podia assinar este registro de {instrument} ({status}).',
   ],
   fleetRecordUndecided: [
     'NOT DECIDED: the files do not show whether the key was entitled to sign this record of {instrument}. The ledger did not check its counter.',
     'NICHT ENTSCHIEDEN: Die Dateien zeigen nicht, ob der Schlüssel diesen Datensatz von {instrument} unterschreiben durfte. Das Netz hat seinen Zähler nicht geprüft.',
-    'NÃO DECIDIDO: os ficheiros não mostram se a chave podia assinar este registo de {instrument}. A rede não verificou o seu contador.',
+    'NÃO DECIDIDO: os arquivos não mostram se a chave podia assinar este registro de {instrument}. A rede não verificou o seu contador.',
   ],
   fleetRecordNotChecked: [
     'This record of {instrument} is in the batch, but its signature was not checked. The ledger did not check its counter.',
     'Dieser Datensatz von {instrument} gehört zum Stapel, aber seine Unterschrift wurde nicht geprüft. Das Netz hat seinen Zähler nicht geprüft.',
-    'Este registo de {instrument} pertence ao lote, mas a sua assinatura não foi verificada. A rede não verificou o seu contador.',
+    'Este registro de {instrument} pertence ao lote, mas a sua assinatura não foi verificada. A rede não verificou o seu contador.',
   ],
   counterUnchecked: [
     '{counter} (not checked by the ledger)',
@@ -115,7 +115,7 @@ export const EVIDENCE = {
   recordCounterUnchecked: [
     'That no record of the instrument is replayed or missing. The ledger did not check the counter, because {organization} anchored the record in a batch of many instruments.',
     'Dass kein Datensatz des Messgeräts wiederholt ist oder fehlt. Das Netz hat den Zähler nicht geprüft, weil {organization} den Datensatz in einem Stapel vieler Messgeräte verankert hat.',
-    'Que nenhum registo do instrumento está repetido ou em falta. A rede não verificou o contador, porque {organization} ancorou o registo num lote de muitos instrumentos.',
+    'Que nenhum registro do instrumento está repetido ou faltando. A rede não verificou o contador, porque {organization} ancorou o registro em um lote de muitos instrumentos.',
   ],
   recordAnchored: [
     'The network anchored the batch at height {height}, at {time}.',
@@ -125,12 +125,12 @@ export const EVIDENCE = {
   recordNotProven: [
     'The record is not proven: {problem}',
     'Der Datensatz ist nicht bewiesen: {problem}',
-    'O registo não está provado: {problem}',
+    'O registro não está provado: {problem}',
   ],
   recordNotProvenNote: [
     'Do not rely on its values. A file may have been changed or damaged. Ask the sender for the original.',
     'Verlassen Sie sich nicht auf seine Werte. Eine Datei kann verändert oder beschädigt sein. Bitten Sie den Absender um das Original.',
-    'Não confie nos seus valores. Um ficheiro pode ter sido alterado ou danificado. Peça o original ao remetente.',
+    'Não confie nos seus valores. Um arquivo pode ter sido alterado ou danificado. Peça o original ao remetente.',
   ],
   recordTruth: [
     'That the instrument measured correctly.',
@@ -140,19 +140,19 @@ export const EVIDENCE = {
   recordKeyUnknown: [
     'Whose signature it is: the file lacks the keys of the instrument. Add a file from `etalon meter proof`.',
     'Wessen Unterschrift es ist: Der Datei fehlen die Schlüssel des Messgeräts. Wählen Sie auch eine Datei von `etalon meter proof`.',
-    'De quem é a assinatura: faltam no ficheiro as chaves do instrumento. Junte um ficheiro de `etalon meter proof`.',
+    'De quem é a assinatura: faltam no arquivo as chaves do instrumento. Adicione um arquivo de `etalon meter proof`.',
   ],
   signedText: ['Signed text', 'Unterschriebener Text', 'Texto assinado'],
   notProvenTitle: ['What this does not prove', 'Was das nicht beweist', 'O que isto não prova'],
   packedFile: [
     '{name} is a PDF or a ZIP archive, which this page does not open. Save the file that it contains, and choose that one.',
     '{name} ist ein PDF oder ein ZIP-Archiv, das diese Seite nicht öffnet. Speichern Sie die enthaltene Datei und wählen Sie diese.',
-    '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Guarde o ficheiro que contém e escolha esse.',
+    '{name} é um PDF ou um arquivo ZIP, que esta página não abre. Salve o arquivo que contém e escolha esse.',
   ],
   otherFile: [
     '{name} is no receipt, no record of a batch, no series of readings, no proof of an instrument and no genesis document.',
     '{name} ist weder ein Beleg noch ein Datensatz eines Stapels noch eine Reihe von Messwerten, weder ein Beweis zu einem Messgerät noch ein Genesis-Dokument.',
-    '{name} não é um recibo, nem um registo de um lote, nem uma série de leituras, nem uma prova de um instrumento, nem um documento génese.',
+    '{name} não é um recibo, nem um registro de um lote, nem uma série de leituras, nem uma prova de um instrumento, nem um documento gênese.',
   ],
   notVerified: [
     'The receipt is not proven: {problem}',
@@ -178,16 +178,16 @@ export const EVIDENCE = {
   genesisNote: [
     'The proof holds for the network with this id. Compare it with the id in your own copy of the genesis document.',
     'Der Beweis gilt für das Netz mit dieser Kennung. Vergleichen Sie sie mit der Kennung Ihrer eigenen Kopie des Genesis-Dokuments.',
-    'A prova vale para a rede com este identificador. Compare-o com o da sua própria cópia do documento génese.',
+    'A prova vale para a rede com este identificador. Compare-o com o da sua própria cópia do documento gênese.',
   ],
   signedBy: ['Signed by', 'Unterschrieben von', 'Assinado por'],
-  saveWithProof: ['Save with its proof', 'Mit dem Beweis speichern', 'Guardar com a prova'],
+  saveWithProof: ['Save with its proof', 'Mit dem Beweis speichern', 'Salvar com a prova'],
   genesisFile: [
     'The command needs the genesis document of the network. Prefer your own copy.',
     'Der Befehl braucht das Genesis-Dokument des Netzes. Nehmen Sie am besten Ihre eigene Kopie.',
-    'O comando precisa do documento génese da rede. Prefira a sua própria cópia.',
+    'O comando precisa do documento gênese da rede. Prefira a sua própria cópia.',
   ],
-  saveGenesis: ['Save the genesis document', 'Genesis-Dokument speichern', 'Guardar o documento génese'],
+  saveGenesis: ['Save the genesis document', 'Genesis-Dokument speichern', 'Salvar o documento gênese'],
   laterRevocations: [
     'The receipt alone does not show whether the key was revoked later. This page also checked that.',
     'Der Beleg allein zeigt nicht, ob der Schlüssel später widerrufen wurde. Diese Seite hat auch das geprüft.',
@@ -196,11 +196,11 @@ export const EVIDENCE = {
   saveInstrument: [
     'Save the state of the instrument',
     'Zustand des Messgeräts speichern',
-    'Guardar o estado do instrumento',
+    'Salvar o estado do instrumento',
   ],
   repeat: ['Check it again without this page:', 'Ohne diese Seite prüfen:', 'Verificar sem esta página:'],
   network: ['Network', 'Netz', 'Rede'],
-  chooseFiles: ['Choose files', 'Dateien wählen', 'Escolher ficheiros'],
+  chooseFiles: ['Choose files', 'Dateien wählen', 'Escolher arquivos'],
   origin: [
     'Network: {network}, id {id}… Signed by: {signers}.',
     'Netz: {network}, Kennung {id}… Unterschrieben von: {signers}.',
@@ -212,9 +212,9 @@ export const EVIDENCE = {
   allValid: [
     'All {good} files are valid.',
     'Alle {good} Dateien sind gültig.',
-    'Todos os {good} ficheiros são válidos.',
+    'Todos os {good} arquivos são válidos.',
   ],
-  notAllValid: ['Not all files are valid.', 'Nicht alle Dateien sind gültig.', 'Nem todos os ficheiros são válidos.'],
+  notAllValid: ['Not all files are valid.', 'Nicht alle Dateien sind gültig.', 'Nem todos os arquivos são válidos.'],
   fileCounts: [
     'Valid: {good}. Not valid: {bad}. Not decided: {open}.',
     'Gültig: {good}. Nicht gültig: {bad}. Nicht entschieden: {open}.',
@@ -229,19 +229,19 @@ export const EVIDENCE = {
   genesisNotUsed: [
     'The genesis document cannot be used: {problem}',
     'Das Genesis-Dokument ist nicht verwendbar: {problem}',
-    'O documento génese não pode ser usado: {problem}',
+    'O documento gênese não pode ser usado: {problem}',
   ],
   scannedCode: ['Scanned code', 'Gescannter Code', 'Código lido'],
-  inThisPage: ['File in this page', 'Datei in dieser Seite', 'Ficheiro nesta página'],
+  inThisPage: ['File in this page', 'Datei in dieser Seite', 'Arquivo nesta página'],
   chooseFilesNote: [
     'Choose or drop receipts, records of batches or the series of readings for a bill, the genesis document of their network, and newer proofs of the instruments if you have any. Each file gets its own verdict. The files stay in your browser.',
     'Wählen Sie Belege, Datensätze von Stapeln oder die Reihe der Messwerte zu einer Rechnung, das Genesis-Dokument ihres Netzes und, falls vorhanden, neuere Beweise zu den Messgeräten, oder ziehen Sie sie hierher. Jede Datei erhält ihr eigenes Urteil. Die Dateien bleiben in Ihrem Browser.',
-    'Escolha ou largue aqui recibos, registos de lotes ou a série de leituras de uma fatura, o documento génese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada ficheiro recebe o seu veredicto. Os ficheiros ficam no navegador.',
+    'Escolha ou solte aqui recibos, registros de lotes ou a série de leituras de uma conta, o documento gênese da sua rede e, se as tiver, provas mais recentes dos instrumentos. Cada arquivo recebe o seu veredito. Os arquivos ficam no navegador.',
   ],
   addressCode: [
     'Address: scan it with any phone.',
     'Adresse: mit Telefon scannen.',
-    'Endereço: leia-o com um telefone.',
+    'Endereço: leia-o com um celular.',
   ],
   proofCode: [
     'Proof: scan it with the page verify.html, even offline.',
@@ -251,47 +251,47 @@ export const EVIDENCE = {
   noProofCode: [
     'The proof is too long for a QR code. Keep the file receipt.json with this page.',
     'Der Beweis ist zu lang für einen QR-Code. Bewahren Sie die Datei receipt.json zusammen mit dieser Seite auf.',
-    'A prova é demasiado longa para um código QR. Guarde o ficheiro receipt.json com esta página.',
+    'A prova é longa demais para um código QR. Salve o arquivo receipt.json com esta página.',
   ],
   scanCode: ['Scan a code', 'Code scannen', 'Ler um código'],
   scanCodeNote: [
     'A printed receipt has a large QR code that holds its proof. Hold it in front of the camera, or choose a photo or a scan of it as a file.',
     'Ein gedruckter Beleg hat einen großen QR-Code, der seinen Beweis enthält. Halten Sie ihn vor die Kamera, oder wählen Sie ein Foto oder einen Scan davon als Datei.',
-    'Um recibo impresso tem um código QR grande que contém a sua prova. Mostre-o à câmara, ou escolha uma fotografia ou digitalização dele como ficheiro.',
+    'Um recibo impresso tem um código QR grande que contém a sua prova. Mostre-o à câmera, ou escolha uma foto ou digitalização dele como arquivo.',
   ],
-  openCamera: ['Open the camera', 'Kamera öffnen', 'Abrir a câmara'],
-  closeCamera: ['Close the camera', 'Kamera schließen', 'Fechar a câmara'],
-  cameraView: ['Picture of the camera', 'Bild der Kamera', 'Imagem da câmara'],
+  openCamera: ['Open the camera', 'Kamera öffnen', 'Abrir a câmera'],
+  closeCamera: ['Close the camera', 'Kamera schließen', 'Fechar a câmera'],
+  cameraView: ['Picture of the camera', 'Bild der Kamera', 'Imagem da câmera'],
   cameraNote: [
     'Let the code fill the picture, and hold it still.',
     'Der Code soll das Bild füllen. Halten Sie ihn ruhig.',
-    'O código deve encher a imagem. Mantenha-o parado.',
+    'O código deve preencher a imagem. Mantenha-o parado.',
   ],
-  cameraEnded: ['The camera was switched off.', 'Die Kamera wurde ausgeschaltet.', 'A câmara foi desligada.'],
+  cameraEnded: ['The camera was switched off.', 'Die Kamera wurde ausgeschaltet.', 'A câmera foi desligada.'],
   cameraInsecure: [
     'Browsers allow the camera only over HTTPS or in a saved page. Save this page and open the file, or choose a photo of the code.',
     'Browser erlauben die Kamera nur über HTTPS oder in einer gespeicherten Seite. Speichern Sie diese Seite und öffnen Sie die Datei, oder wählen Sie ein Foto des Codes.',
-    'Os navegadores só permitem a câmara por HTTPS ou numa página guardada. Guarde esta página e abra o ficheiro, ou escolha uma fotografia do código.',
+    'Os navegadores só permitem a câmera por HTTPS ou em uma página salva. Salve esta página e abra o arquivo, ou escolha uma foto do código.',
   ],
   noCamera: [
     'This device has no camera. Choose a photo or a scan of the code instead.',
     'Dieses Gerät hat keine Kamera. Wählen Sie stattdessen ein Foto oder einen Scan des Codes.',
-    'Este dispositivo não tem câmara. Escolha antes uma fotografia ou digitalização do código.',
+    'Este dispositivo não tem câmera. Escolha uma foto ou digitalização do código.',
   ],
   cameraRefused: [
     'The browser does not allow this page to use the camera. Allow it in the settings of the browser, or choose a photo of the code.',
     'Der Browser erlaubt dieser Seite die Kamera nicht. Erlauben Sie sie in den Einstellungen des Browsers, oder wählen Sie ein Foto des Codes.',
-    'O navegador não permite que esta página use a câmara. Permita-o nas definições do navegador, ou escolha uma fotografia do código.',
+    'O navegador não permite que esta página use a câmera. Permita-o nas configurações do navegador, ou escolha uma foto do código.',
   ],
   cameraProblem: [
     'The camera does not work: {problem}. Choose a photo of the code instead.',
     'Die Kamera funktioniert nicht: {problem}. Wählen Sie stattdessen ein Foto des Codes.',
-    'A câmara não funciona: {problem}. Escolha antes uma fotografia do código.',
+    'A câmera não funciona: {problem}. Escolha uma foto do código.',
   ],
   checkingSignatures: [
     'Checking the signatures: {done} of {all} …',
     'Die Signaturen werden geprüft: {done} von {all} …',
-    'A verificar as assinaturas: {done} de {all} …',
+    'Verificando as assinaturas: {done} de {all} …',
   ],
   fileTooLarge: [
     '{name} is larger than {limit} MiB, and was not read.',
@@ -304,14 +304,46 @@ export const EVIDENCE = {
     'A série não está provada: {problem}',
   ],
   signedEnergy: ['Energy and readings', 'Energie und Messwerte', 'Energia e leituras'],
-  billedEnergy: ['Energy on the bill, kWh', 'Energie laut Rechnung, kWh', 'Energia na fatura, kWh'],
-  billedRegister: ['Register (optional)', 'Register (optional)', 'Registo (opcional)'],
+  asOnBill: ['What does the bill say?', 'Was steht auf der Rechnung?', 'O que diz a conta?'],
+  billFirstDay: ['First day', 'Erster Tag', 'Primeiro dia'],
+  billLastDay: ['Last day', 'Letzter Tag', 'Último dia'],
+  billedSerial: ['Serial number of the meter', 'Zählernummer', 'Número do medidor'],
+  billCovers: ['The bill is for', 'Die Rechnung gilt für', 'A conta se refere a'],
+  wholePeriod: ['the whole period', 'den ganzen Zeitraum', 'todo o período'],
+  sessionUntil: ['the session until {time}', 'den Ladevorgang bis {time}', 'a recarga até {time}'],
+  amountUnread: [
+    'Not compared: "{text}" is not a number. Write it like 1234.5.',
+    'Nicht verglichen: „{text}“ ist keine Zahl. Schreiben Sie sie wie 1234,5.',
+    'Não comparado: "{text}" não é um número. Escreva-o como 1234,5.',
+  ],
+  periodUnfit: [
+    'The period and the files do not fit together. Check the days, and choose one file for each meter.',
+    'Der Zeitraum und die Dateien passen nicht zusammen. Prüfen Sie die Tage, und wählen Sie je Zähler eine Datei.',
+    'O período e os arquivos não combinam. Confira os dias e escolha um arquivo para cada medidor.',
+  ],
+  noSeries: [
+    'Choose the file of signed readings that came with your bill.',
+    'Wählen Sie die Datei mit den signierten Messwerten, die Sie mit Ihrer Rechnung erhalten haben.',
+    'Escolha o arquivo de leituras assinadas que veio com sua conta.',
+  ],
+  chooseSeriesNote: [
+    'If the meter was exchanged, choose the files of both meters. Receipts can be checked here too. The files stay in your browser.',
+    'Wenn der Zähler getauscht wurde, wählen Sie die Dateien beider Zähler. Auch Belege lassen sich hier prüfen. Die Dateien bleiben in Ihrem Browser.',
+    'Se o medidor foi trocado, escolha os arquivos dos dois medidores. Também é possível verificar recibos aqui. Os arquivos ficam no seu navegador.',
+  ],
+  ownGenesisOnly: [
+    '{name} is a genesis document, and was not used. This page checks files only against the network that is built into it.',
+    '{name} ist ein Genesis-Dokument und wurde nicht verwendet. Diese Seite prüft Dateien nur gegen das Netz, das in sie eingebaut ist.',
+    '{name} é um documento gênese e não foi usado. Esta página só verifica arquivos da rede embutida nela.',
+  ],
+  billedEnergy: ['Energy on the bill, kWh', 'Energie laut Rechnung, kWh', 'Energia na conta, kWh'],
+  billedRegister: ['Register (optional)', 'Register (optional)', 'Registrador (opcional)'],
   compareBill: ['Compare', 'Vergleichen', 'Comparar'],
-  readingFiles: ['Reading the files …', 'Die Dateien werden gelesen …', 'A ler os ficheiros …'],
+  readingFiles: ['Reading the files …', 'Die Dateien werden gelesen …', 'Lendo os arquivos …'],
   noCode: [
     '{name} shows no readable QR code. Take a sharp photo of the large code from straight above.',
     '{name} zeigt keinen lesbaren QR-Code. Fotografieren Sie den großen Code scharf und gerade von oben.',
-    '{name} não mostra um código QR legível. Tire uma fotografia nítida do código grande, mesmo por cima.',
+    '{name} não mostra um código QR legível. Tire uma foto nítida do código grande, bem de cima.',
   ],
   foreignCode: [
     'This code holds no receipt of etalon. It says: {text}',
@@ -321,44 +353,44 @@ export const EVIDENCE = {
   noReceipt: [
     'Choose or scan a receipt to verify it.',
     'Wählen oder scannen Sie einen Beleg zum Prüfen.',
-    'Escolha ou leia um recibo para o verificar.',
+    'Escolha ou leia um recibo para verificá-lo.',
   ],
   noGenesis: [
     'The genesis document is missing. It lists the keys that the receipt is checked against.',
     'Das Genesis-Dokument fehlt. Es enthält die Schlüssel, mit denen der Beleg geprüft wird.',
-    'Falta o documento génese. Contém as chaves com que o recibo é verificado.',
+    'Falta o documento gênese. Contém as chaves com que o recibo é verificado.',
   ],
   print: ['Print', 'Drucken', 'Imprimir'],
   batchUnchecked: [
     'The records in this batch were not checked. Each has a proof of its own.',
     'Die Datensätze in diesem Stapel wurden nicht geprüft. Jeder hat einen eigenen Beweis.',
-    'Os registos deste lote não foram verificados. Cada um tem a sua própria prova.',
+    'Os registros deste lote não foram verificados. Cada um tem a sua própria prova.',
   ],
   readingUnproven: [
     'What the record states, without proof',
     'Was der Datensatz angibt, ohne Beweis',
-    'O que o registo indica, sem prova',
+    'O que o registro indica, sem prova',
   ],
   searching: [
     'Your browser verifies records: {count} so far …',
     'Ihr Browser prüft Datensätze: bisher {count} …',
-    'O navegador verifica registos: {count} até agora …',
+    'O navegador verifica registros: {count} até agora …',
   ],
   noQuantity: [
     'The record contains no quantity.',
     'Der Datensatz enthält keine Größe.',
-    'O registo não contém grandeza.',
+    'O registro não contém grandeza.',
   ],
   signature: ['Signature', 'Unterschrift', 'Assinatura'],
   views: ['Views', 'Sichten', 'Vistas'],
   entryNotProven: [
     'The entry is not proven: {problem}',
     'Der Eintrag ist nicht bewiesen: {problem}',
-    'O registo não está provado: {problem}',
+    'O registro não está provado: {problem}',
   ],
   provenAbsent: [
     'Your browser checked that the state has no such entry at height {height}.',
     'Ihr Browser hat geprüft, dass der Zustand auf Höhe {height} keinen solchen Eintrag hat.',
-    'O navegador verificou que o estado na altura {height} não tem este registo.',
+    'O navegador verificou que o estado na altura {height} não tem este registro.',
   ],
 } as const

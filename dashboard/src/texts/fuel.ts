@@ -31,7 +31,7 @@ export const FUEL = {
     'Das bombas consideradas suspeitas, em média no máximo {rate} medem corretamente. Um erro negativo significa que a bomba fornece menos do que declara.',
   ],
   rank: ['Rank', 'Rang', 'Posição'],
-  verdict: ['Verdict', 'Urteil', 'Veredicto'],
+  verdict: ['Verdict', 'Urteil', 'Veredito'],
   suspect: ['suspect', 'verdächtig', 'suspeita'],
   inconclusive: ['inconclusive', 'unentschieden', 'inconclusivo'],
   error: ['Error', 'Abweichung', 'Erro'],
@@ -57,12 +57,12 @@ export const FUEL = {
   moreRefuels: [
     'Even {count} refuels would not change the verdict.',
     'Auch {count} Betankungen würden das Urteil nicht ändern.',
-    'Nem {count} abastecimentos mudariam o veredicto.',
+    'Nem {count} abastecimentos mudariam o veredito.',
   ],
   inspectionDecides: [
     'An inspection decides about {dispenser} itself. If it fails, it is condemned. Its earlier readings no longer count.',
     'Eine Prüfung entscheidet über {dispenser} selbst. Besteht sie nicht, wird sie gesperrt. Die früheren Messwerte zählen dann nicht mehr.',
-    'Uma inspeção decide sobre {dispenser}. Se for reprovada, é interdita. As leituras anteriores deixam de contar.',
+    'Uma inspeção decide sobre {dispenser}. Se for reprovada, é interditada. As leituras anteriores deixam de contar.',
   ],
   inspectionAnchors: [
     'If it passes, the others are compared with it as soon as it has as many readings again.',
@@ -77,12 +77,12 @@ export const FUEL = {
   sameUncertainty: [
     'Their mean uncertainty would remain {after}.',
     'Deren mittlere Unsicherheit bliebe {after}.',
-    'A incerteza média delas continuaria a ser {after}.',
+    'A incerteza média delas continuaria sendo {after}.',
   ],
   inspectionChanges: [
     'This would change the verdict on: {dispensers}.',
     'Das würde das Urteil ändern über: {dispensers}.',
-    'Isso mudaria o veredicto sobre: {dispensers}.',
+    'Isso mudaria o veredito sobre: {dispensers}.',
   ],
   funnel: ['Errors and their uncertainty', 'Abweichungen und ihre Unsicherheit', 'Erros e a sua incerteza'],
   funnelNote: [
@@ -107,7 +107,7 @@ export const FUEL = {
   analysisDiffers: [
     'Your browser repeated the analysis with the readings that are still stored. The ledger used others as well.',
     'Ihr Browser hat die Auswertung mit den noch gespeicherten Messwerten wiederholt. Das Register nutzte auch andere.',
-    'O navegador repetiu a análise com as leituras ainda guardadas. O registo usou também outras.',
+    'O navegador repetiu a análise com as leituras ainda guardadas. O registro usou também outras.',
   ],
   inspections: ['Dispensers and inspections', 'Zapfsäulen und Prüfungen', 'Bombas e inspeções'],
   inspectionsNote: [
@@ -120,7 +120,7 @@ export const FUEL = {
   passed: ['passed', 'bestanden', 'aprovada'],
   failed: ['failed', 'nicht bestanden', 'reprovada'],
   'in-service': ['in service', 'in Betrieb', 'em serviço'],
-  condemned: ['condemned', 'gesperrt', 'interdita'],
+  condemned: ['condemned', 'gesperrt', 'interditada'],
   sequential: ['sequential test', 'sequenzieller Test', 'teste sequencial'],
   posterior: ['comparison with the region', 'Vergleich mit der Region', 'comparação com a região'],
   cusum: ['change over time', 'Änderung mit der Zeit', 'mudança ao longo do tempo'],

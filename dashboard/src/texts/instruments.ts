@@ -2,27 +2,27 @@ import { KEY_REASONS } from '../../../src/client/key-reason.js'
 
 /** Texts of instruments, their keys and their readings. */
 export const INSTRUMENTS = {
-  bookmarks: ['Bookmarks', 'Lesezeichen', 'Marcadores'],
-  saveBookmark: ['Save this page …', 'Diese Seite merken …', 'Guardar esta página …'],
+  bookmarks: ['Bookmarks', 'Lesezeichen', 'Favoritos'],
+  saveBookmark: ['Save this page …', 'Diese Seite merken …', 'Salvar esta página …'],
   removeBookmark: ['Remove this page', 'Diese Seite entfernen', 'Remover esta página'],
-  bookmarkName: ['Name of the bookmark', 'Name des Lesezeichens', 'Nome do marcador'],
+  bookmarkName: ['Name of the bookmark', 'Name des Lesezeichens', 'Nome do favorito'],
   revokedSince: ['revoked as of {time}', 'widerrufen seit {time}', 'revogada desde {time}'],
   lastCounter: ['Last counter of the batch', 'Letzter Zähler des Stapels', 'Último contador do lote'],
   type: ['Type', 'Art', 'Tipo'],
   noSingleRecords: [
     'No record was anchored alone or in a batch of this instrument. It may have records in fleet batches.',
     'Kein Datensatz wurde einzeln oder in einem Stapel dieses Messgeräts verankert. Es kann Datensätze in Stapeln vieler Messgeräte haben.',
-    'Nenhum registo foi ancorado individualmente ou num lote deste instrumento. Pode ter registos em lotes de muitos instrumentos.',
+    'Nenhum registro foi ancorado individualmente ou em um lote deste instrumento. Pode ter registros em lotes de muitos instrumentos.',
   ],
   firstMeasured: ['Measured from', 'Gemessen ab', 'Medidas desde'],
   lastMeasured: ['Measured until', 'Gemessen bis', 'Medidas até'],
   measuredNote: [
     'This period leaves out records without a signed time, and those whose clock was not set. It keeps batches, and each local time that lies in the period in some time zone.',
     'Dieser Zeitraum lässt Datensätze ohne unterschriebene Zeit aus, und solche, deren Uhr nicht gestellt war. Stapel bleiben, ebenso jede Ortszeit, die in irgendeiner Zeitzone im Zeitraum liegt.',
-    'Este período omite os registos sem hora assinada e aqueles cujo relógio não estava acertado. Mantém os lotes e cada hora local que caia no período em algum fuso horário.',
+    'Este período omite os registros sem hora assinada e aqueles cujo relógio não estava ajustado. Mantém os lotes e cada hora local que caia no período em algum fuso horário.',
   ],
   noSignedTime: ['no signed time', 'keine unterschriebene Zeit', 'sem hora assinada'],
-  clockNotSet: ['the clock was not set', 'die Uhr war nicht gestellt', 'o relógio não estava acertado'],
+  clockNotSet: ['the clock was not set', 'die Uhr war nicht gestellt', 'o relógio não estava ajustado'],
   zoneNotSigned: [
     'local time; its zone is not signed',
     'Ortszeit; ihre Zone ist nicht unterschrieben',
@@ -39,22 +39,22 @@ export const INSTRUMENTS = {
   coversSingle: [
     'one record that was anchored alone; this file lacks all records in batches',
     'einen einzeln verankerten Datensatz; dieser Datei fehlen alle Datensätze in Stapeln',
-    'um registo ancorado individualmente; faltam neste ficheiro todos os registos em lotes',
+    'um registro ancorado individualmente; faltam neste arquivo todos os registros em lotes',
   ],
   coversBatch: [
     'a batch of {count} records; this file lacks all records in batches',
     'einen Stapel von {count} Datensätzen; dieser Datei fehlen alle Datensätze in Stapeln',
-    'um lote de {count} registos; faltam neste ficheiro todos os registos em lotes',
+    'um lote de {count} registros; faltam neste arquivo todos os registros em lotes',
   ],
   batchOf: [
     'batch of {count} records, not shown',
     'Stapel von {count} Datensätzen, nicht gezeigt',
-    'lote de {count} registos, não mostrados',
+    'lote de {count} registros, não mostrados',
   ],
   batchNoVerdict: [
     'each record of a batch has a verdict of its own',
     'jeder Datensatz eines Stapels hat ein eigenes Urteil',
-    'cada registo de um lote tem o seu próprio veredicto',
+    'cada registro de um lote tem o seu próprio veredito',
   ],
   batchRevoked: [
     'the key was already revoked when the batch was anchored',
@@ -89,42 +89,42 @@ export const INSTRUMENTS = {
   'reason-entitled': [
     KEY_REASONS.entitled,
     'der Schlüssel war zur Zeit des Datensatzes berechtigt',
-    'a chave estava autorizada à hora do registo',
+    'a chave estava autorizada na hora do registro',
   ],
   'reason-late': [
     KEY_REASONS.late,
     'der Datensatz ist vor den Widerruf datiert, war aber bis dahin nicht verankert; ein gestohlener Schlüssel kann jede Zeit angeben',
-    'o registo tem data anterior à revogação, mas não estava ancorado até então; uma chave roubada pode indicar qualquer hora',
+    'o registro tem data anterior à revogação, mas não estava ancorado até então; uma chave roubada pode indicar qualquer hora',
   ],
   'reason-revoked': [
     KEY_REASONS.revoked,
     'der Schlüssel war zur Zeit des Datensatzes schon widerrufen',
-    'a chave já estava revogada à hora do registo',
+    'a chave já estava revogada na hora do registro',
   ],
   'reason-retired': [
     KEY_REASONS.retired,
     'der Schlüssel war zur Zeit des Datensatzes schon außer Dienst',
-    'a chave já estava fora de uso à hora do registo',
+    'a chave já estava fora de uso na hora do registro',
   ],
   'reason-expired': [
     KEY_REASONS.expired,
     'der Schlüssel war zur Zeit des Datensatzes abgelaufen',
-    'a chave tinha expirado à hora do registo',
+    'a chave tinha expirado na hora do registro',
   ],
   'reason-suspended': [
     KEY_REASONS.suspended,
     'der Schlüssel war zur Zeit des Datensatzes ausgesetzt',
-    'a chave estava suspensa à hora do registo',
+    'a chave estava suspensa na hora do registro',
   ],
   'reason-seal-broken': [
     KEY_REASONS['seal-broken'],
     'das Siegel war zur Zeit des Datensatzes gebrochen',
-    'o selo estava quebrado à hora do registo',
+    'o lacre estava rompido na hora do registro',
   ],
   'reason-not-yet-active': [
     KEY_REASONS['not-yet-active'],
     'der Schlüssel war zur Zeit des Datensatzes noch nicht aktiv',
-    'a chave ainda não estava ativa à hora do registo',
+    'a chave ainda não estava ativa na hora do registro',
   ],
   'reason-wrong-usage': [
     KEY_REASONS['wrong-usage'],
@@ -158,7 +158,7 @@ export const INSTRUMENTS = {
   unknownInstrument: [
     'No measuring instrument has the id {id}. Your browser checked this for height {height}. Dispensers are listed under Fuel, and log entries under Logbook.',
     'Kein Messgerät hat die Kennung {id}. Ihr Browser hat das für Höhe {height} geprüft. Zapfsäulen stehen unter Kraftstoff, Einträge im Logbuch.',
-    'Nenhum instrumento de medição tem o id {id}. O navegador verificou-o para a altura {height}. As bombas estão em Combustível e as entradas no Diário.',
+    'Nenhum instrumento de medição tem o id {id}. O navegador verificou isso para a altura {height}. As bombas estão em Combustível e as entradas no Diário.',
   ],
   mayMeasure: ['{id} may sign readings.', '{id} darf Messwerte unterschreiben.', '{id} pode assinar leituras.'],
   mayNotMeasure: [
@@ -169,7 +169,7 @@ export const INSTRUMENTS = {
   manufacturer: ['Manufacturer', 'Hersteller', 'Fabricante'],
   approval: ['Type approval', 'Baumusterprüfung', 'Aprovação de modelo'],
   serial: ['Serial number', 'Seriennummer', 'Número de série'],
-  findSerial: ['Find', 'Suchen', 'Procurar'],
+  findSerial: ['Find', 'Suchen', 'Buscar'],
   withSerial: [
     'Instruments with this serial number',
     'Messgeräte mit dieser Seriennummer',
@@ -178,7 +178,7 @@ export const INSTRUMENTS = {
   serialPartial: [
     'Instruments that were registered before pki 2.2.0 may be missing until an authority sets their period of verification.',
     'Messgeräte, die vor pki 2.2.0 registriert wurden, können fehlen, bis eine Behörde ihre Eichfrist einträgt.',
-    'Os instrumentos registados antes do pki 2.2.0 podem faltar até uma autoridade definir o seu prazo de verificação.',
+    'Os instrumentos registrados antes do pki 2.2.0 podem faltar até uma autoridade definir o seu prazo de verificação.',
   ],
   verifiedUntil: ['Verified until', 'Geeicht bis', 'Verificado até'],
   verificationOver: [
@@ -196,24 +196,24 @@ export const INSTRUMENTS = {
     'a confirmação valia desde {time}',
   ],
   eventDetail: ['Details', 'Einzelheiten', 'Detalhes'],
-  archives: ['Archives', 'Archive', 'Arquivos'],
+  archives: ['Archives', 'Archive', 'Acervos'],
   archivesNote: [
     'A gateway keeps the records of its organization in an archive, and anchors one closing over them each day.',
     'Ein Gateway bewahrt die Datensätze seiner Organisation in einem Archiv auf und verankert täglich einen Abschluss darüber.',
-    'Um gateway guarda os registos da sua organização num arquivo e ancora todos os dias um fecho sobre eles.',
+    'Um gateway guarda os registros da sua organização em um acervo e ancora todos os dias um fechamento sobre eles.',
   ],
   archiveStopped: [
     'Archive {archive} of {organization} has had no closing since {time}. No series can prove its later records until its gateway closes again.',
     'Archiv {archive} von {organization} hat seit {time} keinen Abschluss. Keine Messreihe kann spätere Datensätze beweisen, bis das Gateway wieder abschließt.',
-    'O arquivo {archive} de {organization} não tem fecho desde {time}. Nenhuma série pode provar os registos posteriores até o gateway voltar a fechar.',
+    'O acervo {archive} de {organization} não tem fechamento desde {time}. Nenhuma série pode provar os registros posteriores até o gateway voltar a fechar.',
   ],
   archiveCurrent: ['current', 'aktuell', 'atual'],
   archiveNotClosing: ['has stopped closing', 'ohne neuen Abschluss', 'deixou de fechar'],
   archiveEnded: ['ended', 'beendet', 'terminado'],
   archiveOpened: ['Opened', 'Eröffnet', 'Aberto'],
-  closings: ['Closings', 'Abschlüsse', 'Fechos'],
-  lastClosing: ['Last closing', 'Letzter Abschluss', 'Último fecho'],
-  seals: ['Seals', 'Plomben', 'Selos'],
+  closings: ['Closings', 'Abschlüsse', 'Fechamentos'],
+  lastClosing: ['Last closing', 'Letzter Abschluss', 'Último fechamento'],
+  seals: ['Seals', 'Plomben', 'Lacres'],
   statusOverTime: ['Status of the keys', 'Status der Schlüssel', 'Estado das chaves'],
   statusOverTimeNote: [
     'An event can be reported after it took effect. Choose a height to see what was known then.',

@@ -3,7 +3,7 @@ export const NETWORK = {
   apiNote: [
     'Any program can call these routes. Clients in JavaScript should use etalon/client, which also checks the proofs.',
     'Jedes Programm kann diese Routen aufrufen. In JavaScript sollte man etalon/client verwenden, das auch die Beweise prüft.',
-    'Qualquer programa pode chamar estas rotas. Em JavaScript deve usar-se etalon/client, que também verifica as provas.',
+    'Qualquer programa pode chamar estas rotas. Em JavaScript use etalon/client, que também verifica as provas.',
   ],
   parameter: ['Parameter', 'Parameter', 'Parâmetro'],
   example: ['Example', 'Beispiel', 'Exemplo'],
@@ -12,48 +12,48 @@ export const NETWORK = {
   mandatory: ['required', 'nötig', 'obrigatório'],
   answers: ['Answers', 'Antworten', 'Respostas'],
   answer: ['Answer', 'Antwort', 'Resposta'],
-  signIn: ['Sign in', 'Anmelden', 'Iniciar sessão'],
+  signIn: ['Sign in', 'Anmelden', 'Entrar'],
   signInNote: [
     'This replica shows the ledger only to members and to holders of a token.',
     'Diese Replik zeigt das Register nur Mitgliedern und Inhabern eines Tokens.',
-    'Esta réplica só mostra o registo a membros e a titulares de um token.',
+    'Esta réplica só mostra o registro a membros e a titulares de um token.',
   ],
   keyFile: [
     'Or the key file of a member',
     'Oder die Schlüsseldatei eines Mitglieds',
-    'Ou o ficheiro de chave de um membro',
+    'Ou o arquivo de chave de um membro',
   ],
   secretNote: [
     'The key never leaves your browser: it only signs requests. This tab keeps the token or key until you sign out.',
     'Der Schlüssel verlässt Ihren Browser nie: Er signiert nur Anfragen. Dieser Tab behält Token oder Schlüssel, bis Sie sich abmelden.',
-    'A chave nunca sai do navegador: apenas assina pedidos. Este separador guarda o token ou a chave até terminar a sessão.',
+    'A chave nunca sai do navegador: apenas assina pedidos. Esta aba guarda o token ou a chave até você sair.',
   ],
-  notSignedIn: ['Not signed in: {problem}', 'Nicht angemeldet: {problem}', 'Sessão não iniciada: {problem}'],
+  notSignedIn: ['Not signed in: {problem}', 'Nicht angemeldet: {problem}', 'Não foi possível entrar: {problem}'],
   noToken: ['this is not a token.', 'Das ist kein Token.', 'isto não é um token.'],
   noKeyFile: [
     'this is not the unencrypted key file of a member.',
     'Das ist nicht die unverschlüsselte Schlüsseldatei eines Mitglieds.',
-    'este não é o ficheiro de chave não cifrado de um membro.',
+    'este não é o arquivo de chave não cifrado de um membro.',
   ],
   verifyWithoutSignIn: [
     'Verify a receipt without signing in',
     'Eine Quittung ohne Anmeldung prüfen',
-    'Verificar um recibo sem iniciar sessão',
+    'Verificar um recibo sem entrar',
   ],
   finalizing: [
     'Blocks become final. {voting} of {members} replicas vote; {needed} are needed.',
     'Blöcke werden endgültig. {voting} von {members} Repliken stimmen ab; nötig sind {needed}.',
-    'Os blocos tornam-se finais. Votam {voting} de {members} réplicas; são precisas {needed}.',
+    'Os blocos se tornam finais. Votam {voting} de {members} réplicas; são necessárias {needed}.',
   ],
   idle: [
     'The network waits for transactions. {voting} of {members} replicas vote; {needed} are needed.',
     'Das Netz wartet auf Transaktionen. {voting} von {members} Repliken stimmen ab; nötig sind {needed}.',
-    'A rede espera por transações. Votam {voting} de {members} réplicas; são precisas {needed}.',
+    'A rede espera por transações. Votam {voting} de {members} réplicas; são necessárias {needed}.',
   ],
   stalled: [
     'No block can become final: {voting} replicas vote, and {needed} are needed.',
     'Kein Block kann endgültig werden: {voting} Repliken stimmen ab, nötig sind {needed}.',
-    'Nenhum bloco pode tornar-se final: votam {voting} réplicas e são precisas {needed}.',
+    'Nenhum bloco pode se tornar final: votam {voting} réplicas e são necessárias {needed}.',
   ],
   halted: [
     'This replica does not work: {problem}',
@@ -68,7 +68,7 @@ export const NETWORK = {
   clockAhead: ['clock {ms} ms ahead', 'Uhr {ms} ms voraus', 'relógio {ms} ms adiantado'],
   clockBehind: ['clock {ms} ms behind', 'Uhr {ms} ms zurück', 'relógio {ms} ms atrasado'],
   waiting: ['Waiting', 'Wartend', 'Em espera'],
-  latency: ['Time to receipt', 'Zeit bis zur Quittung', 'Tempo até ao recibo'],
+  latency: ['Time to receipt', 'Zeit bis zur Quittung', 'Tempo até o recibo'],
   latencyNote: ['99 % within {ms} ms', '99 % in höchstens {ms} ms', '99 % em até {ms} ms'],
   latencyNone: ['no clients in the last minute', 'keine Kunden in der letzten Minute', 'sem clientes no último minuto'],
   diskFree: ['Free disk space', 'Freier Speicherplatz', 'Espaço livre em disco'],
@@ -79,7 +79,7 @@ export const NETWORK = {
   leaderChangesNote: [
     'Since the start of this replica, newest first.',
     'Seit dem Start dieser Replik, der neueste zuerst.',
-    'Desde o arranque desta réplica, a mais recente primeiro.',
+    'Desde o início desta réplica, a mais recente primeiro.',
   ],
   newLeader: ['New leader', 'Neuer Leiter', 'Novo líder'],
   causeTurn: [
@@ -100,7 +100,7 @@ export const NETWORK = {
   causePace: [
     'the old leader was late too often',
     'der alte Leiter kam zu oft zu spät',
-    'o líder anterior atrasou-se demasiadas vezes',
+    'o líder anterior se atrasou vezes demais',
   ],
   causeHandOver: [
     'the old leader did not take transactions that it lacked',
@@ -110,7 +110,7 @@ export const NETWORK = {
   causeEvidence: [
     'the old leader contradicted itself',
     'der alte Leiter widersprach sich',
-    'o líder anterior contradisse-se',
+    'o líder anterior se contradisse',
   ],
   causeRefused: [
     'the old leader proposed an invalid block',
@@ -125,14 +125,14 @@ export const NETWORK = {
   causeBarred: [
     'a replica may vote only in a later regency',
     'eine Replik darf erst in einer späteren Regentschaft abstimmen',
-    'uma réplica só pode votar numa regência posterior',
+    'uma réplica só pode votar em uma regência posterior',
   ],
   causeResign: [
     'the old leader stopped in order',
     'der alte Leiter wurde ordentlich beendet',
     'o líder anterior parou de forma ordenada',
   ],
-  causeOthers: ['other replicas requested it', 'andere Repliken verlangten es', 'outras réplicas pediram-no'],
+  causeOthers: ['other replicas requested it', 'andere Repliken verlangten es', 'outras réplicas pediram'],
   replicas: ['Replicas', 'Repliken', 'Réplicas'],
   replicasNote: [
     'As replica {replica} ({organization}) sees them.',
@@ -148,7 +148,7 @@ export const NETWORK = {
   otherNetwork: ['runs another network or release', 'anderes Netz oder Release', 'outra rede ou versão'],
   barred: ['abstains after a restart', 'enthält sich nach einem Neustart', 'abstém-se após reinício'],
   abstains: ['abstains', 'enthält sich', 'abstém-se'],
-  untilHeight: ['until height {height}', 'bis Höhe {height}', 'até à altura {height}'],
+  untilHeight: ['until height {height}', 'bis Höhe {height}', 'até a altura {height}'],
   thisReplica: ['this replica', 'diese Replik', 'esta réplica'],
   roundTrips: ['Round trips between replicas', 'Umlaufzeiten zwischen den Repliken', 'Ida e volta entre réplicas'],
   roundTripsNote: [
@@ -161,7 +161,7 @@ export const NETWORK = {
   signaturesNote: [
     'A certificate contains the first {needed} signatures, so each replica signs only a part. The line below a cell marks the leader.',
     'Ein Zertifikat enthält die ersten {needed} Unterschriften; jede Replik unterschreibt also nur einen Teil. Der Strich darunter zeigt den Leiter.',
-    'Um certificado contém as primeiras {needed} assinaturas, por isso cada réplica assina só uma parte. A linha por baixo marca o líder.',
+    'Um certificado contém as primeiras {needed} assinaturas, por isso cada réplica assina só uma parte. A linha de baixo marca o líder.',
   ],
   evidenceText: [
     'Replica {replica} signed contradicting messages ({reason}).',

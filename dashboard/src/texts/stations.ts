@@ -48,7 +48,7 @@ export const STATIONS = {
   ethanol: ['ethanol', 'Ethanol', 'etanol'],
   'by-level': ['by tank level', 'nach Füllstand', 'pelo nível do tanque'],
   'by-counter': ['by fuel counter', 'nach Verbrauchszähler', 'pelo contador de consumo'],
-  'by-odometer': ['by odometer', 'nach Kilometerstand', 'pelo odómetro'],
+  'by-odometer': ['by odometer', 'nach Kilometerstand', 'pelo odômetro'],
   period: ['Period', 'Zeitraum', 'Período'],
   deviation: ['Deviation', 'Abweichung', 'Desvio'],
   shortageOdds: ['Odds of a shortage', 'Belege für Mindermenge', 'Provas de falta'],

@@ -1,10 +1,12 @@
 import { dirname } from 'node:path'
 import { compareFolder, type KeyComparison, refuseWrongKeys } from '../../node/founding-keys.js'
+import { writeNewFile } from '../../tasks/new-file.js'
 import type { Genesis } from '../../types/index.js'
 import { command } from '../command.js'
 import { genesisSummary, genesisText } from '../genesis-text.js'
 import { genesisOf } from '../network.js'
 import { printResult, say, usage } from '../output.js'
+import { verificationPage } from '../verification-page.js'
 
 /** Shows the contents of a genesis file and its network id. Tells a founder whether it holds the founder's admin key. */
 export const genesis = command('genesis')
@@ -14,10 +16,15 @@ export const genesis = command('genesis')
     '--founder <dir>',
     'folder of `etalon init organization` whose admin key the genesis must hold (default: that of the file, or the current one)',
   )
+  .option('--page <file>', 'also write a verification page with this genesis built in, to publish for customers')
   .action((path, options) => {
     const genesis = genesisOf(path === undefined ? options : { ...options, genesis: path })
     const comparison = compareKeys(genesis, options.founder, path)
     refuseWrongKeys(comparison)
+    if (options.page !== undefined) {
+      writeNewFile(options.page, verificationPage(JSON.stringify(genesis)))
+      say(`page written to ${options.page}`)
+    }
     const summary = genesisSummary(genesis)
     printResult(options.json, { ...summary, ...(comparison && { adminKey: comparison }) }, genesisText(summary))
     if (comparison !== undefined) say(`${comparison.verdict === 'same' ? '' : 'warning: '}${comparison.text}`)

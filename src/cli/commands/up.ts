@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { refuseFormat2 } from '../../codec/format-2.js'
 import { startDemoGateway } from '../../demo/gateway.js'
 import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../demo/households.js'
+import { SESSION_FILE } from '../../demo/station.js'
 import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { replaceFile } from '../../node/replace-file.js'
@@ -128,8 +129,9 @@ function welcome(
     say(`  survey     ${statement}, a fleet's fuel card; see \`etalon fuel ranking ${DEMO_REGION}\``)
   }
   if (gateway !== undefined) {
-    say(`  gateway    ${gateway}, of ${HOUSEHOLD_OPERATOR}, with three households`)
-    say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week, in a few seconds`)
+    say(`  gateway    ${gateway}, of ${HOUSEHOLD_OPERATOR}, with a charging station and three households`)
+    say(`  session    ${join(options.data, SESSION_FILE)}, a driver's charging session, in a few seconds`)
+    say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week`)
   }
   if (restarted > 0) say(`resumed at height ${restarted}`)
 }

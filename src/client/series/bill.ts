@@ -100,6 +100,31 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   }
 }
 
+const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
+/** The four totals of imported energy that OCMF reserves for charging. */
+const CHARGED_TOTAL = /^1-\w+:17[6-9]\.8\.[0e]\*255$/
+const EXPORTED = /^1-\w+:(?:2|19[2-5])\./
+
+/** Returns the registers that a bill may mean if it names none: the totals of import, or else the only one that is no export. */
+export function usualRegisters(energies: readonly SeriesEnergy[]): readonly SeriesEnergy[] {
+  if (energies.length === 1) return energies
+  const matching = (form: RegExp): readonly SeriesEnergy[] => energies.filter(({ register }) => form.test(register))
+  const imported = matching(IMPORTED_TOTAL)
+  // Several channels are several outlets, and a bill may cover any of them.
+  if (imported.length > 1) return []
+  const totals = [...imported, ...matching(CHARGED_TOTAL)]
+  if (totals.length > 0) return totals
+  const others = energies.filter(({ register }) => !EXPORTED.test(register))
+  return others.length === 1 ? others : []
+}
+
+/** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
+export function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy[]): SeriesEnergy | undefined {
+  const withVerdict = (verdict: BillVerdict['verdict']): SeriesEnergy | undefined =>
+    billed && energies.find((it) => compareBill(billed, [it]).verdict === verdict)
+  return withVerdict('matches') ?? withVerdict('undecided') ?? energies[0]
+}
+
 /** Adds up one figure of all energies. Returns nothing if one lacks it. */
 export function total(
   energies: readonly (SeriesEnergy | null)[],

@@ -1,10 +1,25 @@
 import { equalBytes } from '../../base/bytes.js'
 import { leavesOpen } from '../../domain/pki/findings/transaction.js'
+import type { SignedRecord } from '../../domain/pki/signed-record.js'
 import type { TimeMs } from '../../types/index.js'
 import type { Period, SeriesFinding } from './findings.js'
-import type { Counted } from './records.js'
+import type { Shown } from './proof.js'
 
 /** Checks that the signed counters of a series run unbroken from one boundary of its period to the other. */
+
+/** A record that an entitled key has signed, with its counter and its time. */
+export interface Counted extends Shown {
+  readonly counter: number
+  readonly signed: SignedRecord
+  /** What the records of its charging session share, if the format does not sign their begin and end. */
+  readonly session?: string | undefined
+  /** How far the true time may be from `timeMs`. Absent if the meter has signed a reliable time. */
+  readonly doubtMs?: number
+  /** How far the zone of the reader has moved its times. */
+  readonly shiftMs?: number
+  /** Its own times mean nothing, so all its values have `timeMs`. */
+  readonly isUndated?: boolean
+}
 
 /** Records with one key and unbroken counters. */
 export interface SeriesSegment {

@@ -1,9 +1,8 @@
-import { compareDecimals, type Decimal } from '../../formats/frozen/decimal.js'
+import { compareDecimals, type Decimal, decimalOf } from '../../formats/frozen/decimal.js'
 import type { TimeMs } from '../../types/index.js'
-import type { Stream } from './counters.js'
+import type { Counted, Stream } from './counters.js'
 import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import { type Bounds, boundsOfIncrease, increase } from './increase.js'
-import type { Counted } from './records.js'
 import {
   type EnergyQuestion,
   errorIn,
@@ -14,7 +13,8 @@ import {
   sourcesOf,
   type Value,
 } from './sources.js'
-import { mostAcrossGaps, transactions } from './transactions.js'
+import { boundsOfSession, mostAcrossGaps, sessionsAt, transactions } from './transactions.js'
+import { mayCrossBoundary } from './uncertain-time.js'
 import { exactText, sumOf } from './values.js'
 
 /** Adds up the energy of a period, exactly, for each register. */
@@ -48,6 +48,7 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
   'other-archive',
   'proof-too-old',
   'serial-differs',
+  'other-meter',
   'seal-broken',
   'suspended',
 ]
@@ -80,7 +81,12 @@ export function registersOf(streams: readonly Stream[], question: EnergyQuestion
       const findings: SeriesFinding[] = []
       const find: Find = (code, { timeMs, counted }) =>
         findings.push({ code, timeMs, counter: counted.counter, register })
-      const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, find)
+      const found =
+        question.session === undefined
+          ? ofPeriod(source, question, find)
+          : ofSession(source, question, (count) =>
+              findings.push({ code: 'session-unclear', timeMs: null, count, register }),
+            )
       const faulty = found.steps.map(errorIn).find((it) => it !== undefined)
       if (faulty !== undefined) find('meter-error', { timeMs: faulty.timeMs, counted: faulty })
       const [, ofOtherMeter] = found.steps.find(([from, to]) => from.meter !== to.meter) ?? []
@@ -91,6 +97,23 @@ export function registersOf(streams: readonly Stream[], question: EnergyQuestion
 }
 
 type Found = Omit<Register, 'register' | 'findings'>
+
+const UNBOUNDED: Bounds = { least: decimalOf(0), most: undefined }
+
+function ofPeriod(source: Source, question: EnergyQuestion, find: Find): Found {
+  const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, find)
+  const isDoubtful = source.values.some(({ counted }) => mayCrossBoundary(counted, question.inPlace))
+  return isDoubtful ? { ...found, boundsOf: () => UNBOUNDED } : found
+}
+
+/** Other sessions do not matter here, so their faults are not reported. */
+function ofSession({ values }: Source, question: EnergyQuestion, onUnclear: (count: number) => void): Found {
+  const { sessions } = transactions(values, question, () => undefined)
+  const meant = sessionsAt(sessions, question.session ?? true)
+  if (meant.length !== 1) onUnclear(meant.length)
+  const steps = meant.length === 1 ? meant : []
+  return { basis: 'transactions', steps, lack: undefined, boundsOf: () => steps.map(boundsOfSession)[0] }
+}
 
 function ofIncrease({ values }: Source, question: EnergyQuestion, find: Find): Found {
   const found = increase(values, question, find)
@@ -118,13 +141,16 @@ export function recordsUsed(streams: readonly Stream[], registers: readonly Regi
   return streams.flatMap((stream) => stream.slice(stream.findIndex(isUsed), stream.findLastIndex(isUsed) + 1))
 }
 
+/** Returns whether a finding `not-signed` concerns only records whose energy counts. */
+export const isOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
+
 /** @param findings those on the records, the counters and the range */
 export function energiesOf(
   registers: readonly Register[],
   findings: readonly SeriesFinding[],
 ): readonly SeriesEnergy[] {
   const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
-    findings.find((it) => makesInvalid(it) || codes.includes(it.code))?.code
+    findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !isOnlyTime(it)))?.code
   const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
   const hasGaps = findings.some(({ code }) => GAPS.includes(code))
   return registers.map(({ register, basis, steps, lack, findings: own, boundsOf }) => {

@@ -21,6 +21,7 @@ const ofCompleteness = {
   'other-archive': "The archive was not the instrument's for the whole period.",
   'proof-too-old': 'The state of the instrument is older than the last closing.',
   'time-in-future': 'A record was closed more than an hour before its signed time.',
+  'session-unclear': 'The question is about one session, but the series has none that fits, or several.',
 } as const
 
 const ofQuality = {
@@ -29,6 +30,8 @@ const ofQuality = {
   'time-flagged': 'The meter flagged the time of a reading as unreliable, but not its energy.',
   'serial-differs':
     'Records name another serial number than that of the instrument, or a register mixes several meters.',
+  'other-meter': 'The bill names another serial number than that of the instrument.',
+  'several-users': 'The transactions of the period name several users.',
   'seal-broken': 'A seal of the instrument was broken during a part of the period.',
   suspended: 'The instrument was suspended during a part of the period.',
   'begin-missing': 'A transaction ends whose begin is not shown.',
@@ -52,14 +55,16 @@ export interface SeriesFinding {
   readonly timeMs: TimeMs | null
   /** The counter concerned. For a gap, the first missing one. */
   readonly counter?: number
-  /** Number of records concerned. */
+  /** Number of records concerned; for `several-users` and `session-unclear`, that of the users or sessions. */
   readonly count?: number
+  /** For `not-signed`, the number of these records whose energy counts, because only their time is uncertain. */
+  readonly placed?: number
   readonly register?: string
   /** For `closed-late`, the longest delay, ms. */
   readonly delayMs?: number
   /** For `installed` and `exchanged`, the other instrument. */
   readonly instrument?: string
-  /** For `serial-differs` on records, the serial number that the first one names. */
+  /** For `serial-differs` on records, the serial number that the first one names. For `other-meter`, that of the bill. */
   readonly serial?: string
 }
 

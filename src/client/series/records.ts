@@ -1,27 +1,25 @@
-import { isLocal } from '../../domain/pki/findings/times.js'
-import type { InstrumentKey } from '../../domain/pki/key-status.js'
+import { judgeInAllZones } from '../../domain/pki/batch-verdict.js'
+import type { InstrumentKey, InstrumentRecord } from '../../domain/pki/key-status.js'
 import { keyOf } from '../../domain/pki/key-status.js'
 import { isVerificationOver } from '../../domain/pki/legal-life.js'
 import { judgeKey } from '../../domain/pki/record-verdict.js'
 import type { CryptographicVerdict, SignedRecord } from '../../domain/pki/signed-record.js'
 import { isProblem } from '../../formats/frozen/problem.js'
+import { sessionOf } from '../../formats/user.js'
+import type { TimeMs } from '../../types/index.js'
 import { readCorrectedRecord } from '../corrected-record.js'
 import { chainTimeOf } from './chain.js'
+import type { Counted } from './counters.js'
 import { notProven } from './file.js'
 import { HOUR_MS, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import type { ProvenChain, Shown } from './proof.js'
+import { atLikelyTime, beforeSuccessors, hasUncertainTime, type OffsetAt } from './uncertain-time.js'
 
 /** Judges each record of a series by itself. */
 
 /** A record whose signature is to be checked, with the key that its entry names. */
 export interface SignatureCheck {
   readonly key: InstrumentKey
-  readonly signed: SignedRecord
-}
-
-/** A record that an entitled key has signed, with its counter and its time. */
-export interface Counted extends Shown {
-  readonly counter: number
   readonly signed: SignedRecord
 }
 
@@ -43,11 +41,13 @@ export function readShown({ keys, shown }: ProvenChain): readonly (SignatureChec
 /**
  * Returns the records that count, and one finding for each kind of fault.
  * @param verdicts on the signatures of the readable records, in their order
+ * @param file the end of the period of the file, and the zone that its reader names
  */
 export function judgeShown(
   { keys, shown }: ProvenChain,
   read: readonly (SignatureCheck | undefined)[],
   verdicts: readonly CryptographicVerdict[],
+  file: { readonly toMs: TimeMs; readonly offsetAt: OffsetAt | undefined },
 ): { readonly counted: readonly Counted[]; readonly findings: readonly SeriesFinding[] } {
   const counted: Counted[] = []
   const found = new Map<SeriesFindingCode, SeriesFinding>()
@@ -58,28 +58,46 @@ export function judgeShown(
     found.set(code, { ...first, count: count + 1, ...delay })
   }
   let checked = 0
-  for (const [index, it] of shown.entries()) {
-    const { timeMs, closedMs } = it
+  for (const [index, entry] of shown.entries()) {
     const { key, signed } = read[index] ?? {}
     const verdict = signed && verdicts[checked++]
     if (key === undefined || signed === undefined || verdict !== 'good') {
-      find(verdict === 'not-checked' ? verdict : 'bad-signature', it)
+      find(verdict === 'not-checked' ? verdict : 'bad-signature', entry)
       continue
     }
-    const { counter, counterSigned, readings, serials = [] } = signed
-    if (judgeKey(keys, key, { timeMs: timeMs || closedMs, anchoredMs: closedMs }).verdict !== 'entitled') {
-      find('not-entitled', it)
-    } else if (timeMs === 0 || counter === undefined || !counterSigned || isLocal(readings)) find('not-signed', it)
-    else {
-      counted.push({ ...it, counter, signed })
-      if (timeMs - closedMs > HOUR_MS) find('time-in-future', it)
-      if (closedMs - timeMs > LATE_MS) find('closed-late', it)
-      if (isVerificationOver(keys, timeMs)) find('verification-expired', it)
-      if (readings.some(({ errors }) => errors === 't')) find('time-flagged', it)
-      const serial = serials.at(-1)
-      if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial))
-        find('serial-differs', it, { serial })
+    const fault = faultOf(keys, { key, signed }, entry)
+    if (fault !== undefined) {
+      find(fault, entry)
+      continue
     }
+    const { counter = 0, readings, serials = [] } = signed
+    let it: Counted = { ...entry, counter, signed, session: sessionOf(entry.record.format, signed) }
+    if (hasUncertainTime(it)) {
+      find('not-signed', entry)
+      it = atLikelyTime(it, file.toMs, file.offsetAt)
+    } else if (it.timeMs - it.closedMs > HOUR_MS) find('time-in-future', it)
+    counted.push(it)
+    if (it.isUndated !== true && it.closedMs - it.timeMs > LATE_MS) find('closed-late', it)
+    if (isVerificationOver(keys, it.timeMs)) find('verification-expired', it)
+    if (readings.some(({ errors }) => errors === 't')) find('time-flagged', it)
+    const serial = serials.at(-1)
+    if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial))
+      find('serial-differs', it, { serial })
   }
-  return { counted, findings: [...found.values()] }
+  const placed = counted.filter(({ doubtMs }) => doubtMs !== undefined).length
+  const findings = [...found.values()].map((it) => (it.code === 'not-signed' && placed > 0 ? { ...it, placed } : it))
+  return { counted: beforeSuccessors(counted), findings }
+}
+
+/** Returns why a record with a good signature does not count. */
+function faultOf(
+  keys: InstrumentRecord,
+  { key, signed }: SignatureCheck,
+  { timeMs, closedMs }: Shown,
+): SeriesFindingCode | undefined {
+  const legal = judgeKey(keys, key, { timeMs: timeMs || closedMs, anchoredMs: closedMs })
+  if (legal.verdict !== 'entitled') return 'not-entitled'
+  // Whoever changes an unsigned zone could move a record out of a suspension.
+  const isAlwaysEntitled = judgeInAllZones(keys, { key, signed, legal }, closedMs).verdict === 'entitled'
+  return isAlwaysEntitled && signed.counter !== undefined && signed.counterSigned ? undefined : 'not-signed'
 }

@@ -1,8 +1,7 @@
 import { compareDecimals, type Decimal, subtractDecimals } from '../../formats/frozen/decimal.js'
 import type { TimeMs } from '../../types/index.js'
-import { enclosing, follows, type Stream } from './counters.js'
+import { type Counted, enclosing, follows, type Stream } from './counters.js'
 import type { Period, SeriesFindingCode } from './findings.js'
-import type { Counted } from './records.js'
 import { type EnergyValue, energyValuesOf } from './values.js'
 
 /** Sorts the values of a series by register, and chooses the stream from which each register takes them. */
@@ -13,10 +12,16 @@ export interface EnergyQuestion {
   readonly inPlace: Period
   /** The question is about the transactions in a file, so none before the first or after the last one is missing. */
   readonly isFile?: boolean
+  /** The question is about one session: the only one, or that of a time. */
+  readonly session?: true | TimeMs | undefined
 }
 
 export interface Value extends EnergyValue {
   readonly counted: Counted
+  /** The time in the record. `timeMs` differs from it if the clock or its zone is uncertain. */
+  readonly statedMs: TimeMs
+  /** It is the first or last shown value of its session, but the record beyond it is missing, and may be of the session too. */
+  readonly isAssumed: boolean
   /** Changes at each break of the counters. */
   readonly run: number
   /** Number of its meter. A controller can sign for several with one key. */
@@ -87,14 +92,29 @@ function valuesByRegister(stream: Stream, period: Period): ReadonlyMap<string, r
     if (hasError) withErrors.push(counted)
     const errors = { all: withErrors, before, through: withErrors.length }
     const meter = meterOf(counted.signed.serials ?? [])
+    const place = placeInSession(stream, index)
     for (const value of values) {
-      if (mayBeHidden && isWithin(value.timeMs, period)) continue
+      const timeMs = counted.isUndated ? counted.timeMs : value.timeMs + (counted.shiftMs ?? 0)
+      if (mayBeHidden && isWithin(timeMs, period)) continue
       const known = byRegister.get(value.register) ?? []
-      known.push({ ...value, counted, run, meter, errors })
+      known.push({ ...value, ...place, timeMs, statedMs: value.timeMs, counted, run, meter, errors })
       byRegister.set(value.register, known)
     }
   }
   return byRegister
+}
+
+const OUTSIDE_SESSIONS = { isAssumed: false } as const
+
+/** Where a format only names the session of each record, the first record of a session is its begin, and the last its end. */
+function placeInSession(stream: Stream, index: number): Pick<Value, 'isAssumed'> & Partial<Value> {
+  const [before, it, after] = [stream[index - 1], stream[index] as Counted, stream[index + 1]]
+  if (it.session === undefined) return OUTSIDE_SESSIONS
+  if (before?.session !== it.session)
+    return { isPlain: false, marks: 'begin', isAssumed: before === undefined || !follows(before, it) }
+  if (after?.session !== it.session)
+    return { isPlain: false, marks: 'end', isAssumed: after === undefined || !follows(it, after) }
+  return { isPlain: false, isAssumed: false }
 }
 
 /** Lists of serial numbers with which a new one is compared. It keeps a file with ever new numbers from taking long. */

@@ -33,7 +33,7 @@ export async function sumSeries(
   light: LightClient,
   suite: CryptoSuite,
   texts: readonly string[],
-  { billed, ...options }: Omit<SeriesOptions, 'proof'> = {},
+  { billed, ...options }: Omit<SeriesOptions, 'proof' | 'serial' | 'session'> = {},
 ): Promise<SeriesSum> {
   const amount = billed === undefined ? undefined : parseBilled(billed)
   const files = texts.map((text) => ({ ...parseSeries(text), text }))

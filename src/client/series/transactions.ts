@@ -1,4 +1,5 @@
 import { compareDecimals, type Decimal } from '../../formats/frozen/decimal.js'
+import type { TimeMs } from '../../types/index.js'
 import type { Bounds } from './increase.js'
 import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 import { exactText, sumOf } from './values.js'
@@ -7,9 +8,11 @@ import { exactText, sumOf } from './values.js'
 
 export interface Transactions extends Bounds {
   readonly steps: readonly Step[]
+  /** Each transaction with such a step, from its begin to its last end. */
+  readonly sessions: readonly Step[]
 }
 
-const keyOf = ({ meter, timeMs, kWh }: Value): string => `${meter} ${timeMs} ${exactText(kWh)}`
+const keyOf = ({ meter, statedMs, kWh }: Value): string => `${meter} ${statedMs} ${exactText(kWh)}`
 
 /** Its bounds hold if no record is missing. */
 export function transactions(values: readonly Value[], { asked, inPlace }: EnergyQuestion, find: Find): Transactions {
@@ -23,6 +26,7 @@ export function transactions(values: readonly Value[], { asked, inPlace }: Energ
   const openByMeter = new Map<number, Value>()
   const endByBegin = new Map<string, Value>()
   const ends = new Set<string>()
+  const sessions = new Map<string, Step>()
   for (const value of values) {
     if (value.marks === 'begin') openByMeter.set(value.meter, value)
     if (value.marks !== 'end') continue
@@ -35,20 +39,44 @@ export function transactions(values: readonly Value[], { asked, inPlace }: Energ
     // A transaction that was signed at a power failure is signed again at its end. Only the rest counts then.
     const earlier = begin && endByBegin.get(keyOf(begin))
     if (begin !== undefined) endByBegin.set(keyOf(begin), value)
+    // A session whose begin or end is only assumed may be longer than shown.
+    const mayEndLater = value.isAssumed && value.timeMs < inPlace.toMs
+    const mayBeginEarlier = begin?.isAssumed === true && value.timeMs >= inPlace.fromMs
+    if (mayBeginEarlier || mayEndLater) arguable.push(undefined)
     if (!isDue(value)) {
       if (isWithin(value.timeMs, inPlace)) arguable.push(begin && [begin, value])
     } else if (begin === undefined) find('begin-missing', value)
     else {
       steps.push([earlier ?? begin, value])
+      sessions.set(keyOf(begin), [begin, value])
       if (begin.kWh.unscaled > 0n) ofRegister.push([earlier ?? begin, value])
       if (earlier !== undefined && !isDue(earlier)) arguable.push([begin, earlier])
     }
   }
   for (const [from] of overlapping(ofRegister)) find('value-decreasing', from)
   // A transaction that ends exactly at the begin of the period may be on the bill before.
-  const least = sumOf(steps.filter(([, to]) => to.timeMs !== asked.fromMs).map(riseOf))
+  const least = sumOf(steps.filter(([, to]) => to.timeMs !== asked.fromMs && !to.isAssumed).map(riseOf))
   const known = arguable.filter((it) => it !== undefined)
-  return { steps, least, most: known.length < arguable.length ? undefined : sumOf([...steps, ...known].map(riseOf)) }
+  const most = known.length < arguable.length ? undefined : sumOf([...steps, ...known].map(riseOf))
+  return { steps, sessions: [...sessions.values()], least, most }
+}
+
+/** The time on a receipt is by the clock of the station, and has no seconds. */
+const SESSION_APART_MS = 300_000
+
+/** Returns the sessions that a question can mean. One that includes the time goes before those that are near it. */
+export function sessionsAt(sessions: readonly Step[], when: true | TimeMs): readonly Step[] {
+  if (when === true) return sessions
+  const within = (marginMs: number): readonly Step[] =>
+    sessions.filter(([begin, end]) => when >= begin.timeMs - marginMs && when <= end.timeMs + marginMs)
+  return within(0).length > 0 ? within(0) : within(SESSION_APART_MS)
+}
+
+/** A session has at least its shown rise. It may have more if the meter has not signed that it began and ended there. */
+export function boundsOfSession(session: Step): Bounds {
+  const [begin, end] = session
+  const least = riseOf(session)
+  return { least, most: begin.isAssumed || end.isAssumed || end.isInterrupted ? undefined : least }
 }
 
 /** Returns the steps that begin within another one of their meter. */

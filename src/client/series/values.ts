@@ -22,6 +22,8 @@ export interface EnergyValue {
   readonly marks: 'begin' | 'end' | undefined
   /** Whether it belongs to no transaction. */
   readonly isPlain: boolean
+  /** Whether it ends a transaction at a power failure, after which the transaction may go on. */
+  readonly isInterrupted: boolean
   /** Whether its own reading has any flag of an error. */
   readonly isFlagged: boolean
 }
@@ -42,7 +44,7 @@ export function energyValuesOf(
 ): { readonly values: readonly EnergyValue[]; readonly hasError: boolean } {
   const values: EnergyValue[] = []
   let hasError = false
-  for (const reading of signed.readings.length > 0 ? withShortCodes(signed) : statedReading(record, signed)) {
+  for (const reading of readingsOf(record, signed)) {
     const { obis, accumulating, timeMs, unit = '', value = '', meter, errors, reason } = reading
     hasError ||= !['G', 'unread', ''].includes(meter) || !['', 't'].includes(errors)
     const [decimal, places] = [parseDecimal(value), UNITS.get(unit)]
@@ -58,10 +60,23 @@ export function energyValuesOf(
       kWh,
       marks,
       isPlain: reason === undefined,
+      isInterrupted: reason === 'P',
       isFlagged: reportsError(reading),
     })
   }
   return { values: values.sort((a, b) => a.timeMs - b.timeMs), hasError }
+}
+
+function readingsOf(record: BareRecord, signed: SignedRecord): readonly Reading[] {
+  if (record.format === 'pcdf') return fromZero(signed.readings)
+  return signed.readings.length > 0 ? withShortCodes(signed) : statedReading(record, signed)
+}
+
+/** PCDF signs the energy of the transaction, and no value at its begin. */
+function fromZero([begin, end]: readonly Reading[]): readonly Reading[] {
+  if (begin === undefined || end === undefined) return []
+  const last = { ...end, accumulating: true }
+  return [{ ...last, timeMs: begin.timeMs, reason: 'B', value: '0' }, last]
 }
 
 const SHORT_CODE = /"RI"\s*:\s*"(?=\d{1,3}\.\d{1,3}\.\d{1,3}")/g

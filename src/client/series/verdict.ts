@@ -1,20 +1,27 @@
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import type { CryptoSuite } from '../../crypto/index.js'
-import { type InstrumentRecord, statusAt } from '../../domain/pki/key-status.js'
-import { operatorsBetween } from '../../domain/pki/legal-life.js'
 import { type CryptographicVerdict, checkRecord } from '../../domain/pki/signed-record.js'
 import { formatObis, parseObis } from '../../formats/frozen/obis.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import type { Height, TimeMs } from '../../types/index.js'
 import type { LightClient } from '../light-client.js'
-import { type BillVerdict, compareBill, parseBilled } from './bill.js'
-import { type Counters, judgeCounters, type SeriesSegment } from './counters.js'
+import { type Billed, type BillVerdict, bestFitting, compareBill, parseBilled, usualRegisters } from './bill.js'
+import {
+  concernsSession,
+  hiddenFindings,
+  lifeFindings,
+  partyFindings,
+  placeOf,
+  rangeFindings,
+  spanOf,
+} from './circumstances.js'
+import { judgeCounters, type SeriesSegment } from './counters.js'
 import { energiesOf, recordsUsed, registersOf, type SeriesEnergy } from './energy.js'
 import { parseSeries, SERIES_TIME_MS_MAX } from './file.js'
-import { HOUR_MS, makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
-import { type ProvenChain, proveChain } from './proof.js'
-import { type Counted, judgeShown, readShown, type SignatureCheck } from './records.js'
+import { makesIncomplete, makesInvalid, type Period, type SeriesFinding } from './findings.js'
+import { proveChain } from './proof.js'
+import { judgeShown, readShown, type SignatureCheck } from './records.js'
 
 /** What to ask of a series. */
 export interface SeriesOptions {
@@ -25,6 +32,15 @@ export interface SeriesOptions {
   readonly register?: string | undefined
   /** The amount on the bill, such as `30 kWh`. */
   readonly billed?: string | undefined
+  /** The serial number on the bill, or at least its last six characters. With another meter, the bill is not decided. */
+  readonly serial?: string | undefined
+  /**
+   * The bill is for one charging session: with `true` the only one that ends in the period, and otherwise that of this time.
+   * The records before and after it do not matter then.
+   */
+  readonly session?: true | TimeMs | undefined
+  /** Returns the offset of the meter's time zone from UTC at an instant, ms. It places records whose zone is not signed. */
+  readonly offsetAt?: ((timeMs: TimeMs) => number) | undefined
   /** Text of a further state file of the instrument. The newest one counts. */
   readonly proof?: string | undefined
   /** Checks the signatures in place of the suite, so that a web page can use WebCrypto and show its progress. */
@@ -35,8 +51,10 @@ export interface SeriesOptions {
 export interface SeriesVerdict extends Period {
   /** Every shown record has a good signature by a key that was entitled to make it. */
   readonly valid: boolean
-  /** It is valid, and no record of the period is missing, hidden or contradicted. */
+  /** It is valid, and no record of the period, or of the session, is missing, hidden or contradicted. */
   readonly complete: boolean
+  /** Whether the verdict is on one session, and not on the whole period. */
+  readonly ofSession: boolean
   /** Id of the network whose genesis the proofs hold for. Anyone can found a network, so compare it with a trusted one. */
   readonly network: string
   readonly instrument: string
@@ -82,6 +100,10 @@ export async function readSeries(
   options: SeriesOptions = {},
 ): Promise<SeriesVerdict> {
   const billed = options.billed === undefined ? undefined : parseBilled(options.billed)
+  const { session, offsetAt } = options
+  if (session !== undefined && session !== true && !Number.isInteger(session)) {
+    throw new EtalonError('verify/bad-option', 'the option session must be true, or a time in whole milliseconds')
+  }
   const file = parseSeries(text)
   const asked = { fromMs: options.fromMs ?? file.fromMs, toMs: options.toMs ?? file.toMs }
   if (!Object.values(asked).every((it) => Number.isInteger(it) && it >= 0 && it <= SERIES_TIME_MS_MAX)) {
@@ -93,25 +115,37 @@ export async function readSeries(
   const checks = read.filter((it) => it !== undefined)
   const verdicts =
     (await options.checkSignatures?.(checks)) ?? checks.map((it) => checkRecord(suite, it.key, it.signed))
-  const { counted, findings: ofRecords } = judgeShown(chain, read, verdicts)
+  const { counted, findings: ofRecords } = judgeShown(chain, read, verdicts, { toMs: file.toMs, offsetAt })
 
   const { keys, last, firstClosing } = chain
   const { inPlace, seams } = placeOf(keys, asked)
   const counters = judgeCounters(counted, inPlace)
-  const registers = registersOf(counters.streams, { asked, inPlace })
+  const registers = registersOf(counters.streams, { asked, inPlace, session })
   const used = recordsUsed(counters.streams, registers)
-  const hidden = hiddenFindings(chain, counters, used)
+  const span = session === undefined ? inPlace : spanOf(registers)
   // A record that was signed in such a time has made the series invalid already.
-  const life = ofRecords.some(({ code }) => code === 'not-entitled') ? [] : lifeFindings(keys, counted, used, inPlace)
-  const ofRange = rangeFindings(chain, counted, inPlace)
-  const before = [...ofRecords, ...counters.findings, ...hidden, ...ofRange, ...seams, ...life]
+  const life = ofRecords.some(({ code }) => code === 'not-entitled') ? [] : lifeFindings(keys, counted, used, span)
+  const before = [
+    ...ofRecords,
+    ...counters.findings,
+    ...hiddenFindings(chain, counters, used),
+    ...rangeFindings(chain, counted, inPlace),
+    ...seams,
+    ...life,
+    ...partyFindings(keys, counted, registers, options.serial),
+  ].filter((it) => session === undefined || concernsSession(it))
   const energies = energiesOf(registers, before)
-  const findings = [...before, ...registers.flatMap((it) => it.findings)]
-  const energy = billedRegister(energies, options.register) ?? null
+  const energy = billedRegister(energies, options.register, billed) ?? null
+  // A station may sign further registers outside its sessions.
+  const reported = registers.filter(
+    ({ register }) => session === undefined || register === (energy?.register ?? register),
+  )
+  const findings = [...before, ...reported.flatMap((it) => it.findings)]
   const { organization, archive, openedMs, closing: lastClosing, timeMs: closedMs } = last
   return {
     valid: !findings.some(makesInvalid),
     complete: !findings.some(makesIncomplete),
+    ofSession: session !== undefined,
     network: toHex(light.networkId),
     instrument: file.instrument,
     serial: keys.serial,
@@ -124,82 +158,19 @@ export async function readSeries(
     findings,
     energy,
     registers: energies.map(({ register, kWh }) => ({ register, kWh })),
-    bill: billed === undefined ? null : compareBill(billed, [energy], seams.length === 0),
+    bill: billed === undefined ? null : compareBill(billed, [energy], session !== undefined || seams.length === 0),
   }
 }
 
-/** Returns the part of a period that lies between the exchanges of an instrument, and a finding for each. */
-function placeOf(
-  { history }: InstrumentRecord,
-  asked: Period,
-): { readonly inPlace: Period; readonly seams: readonly SeriesFinding[] } {
-  let { fromMs, toMs } = asked
-  const seams: SeriesFinding[] = []
-  for (const { event, sinceMs, predecessor, successor } of history) {
-    if ((event !== 'installed' && event !== 'exchanged') || sinceMs <= fromMs || sinceMs >= toMs) continue
-    if (event === 'installed') fromMs = sinceMs
-    else toMs = sinceMs
-    seams.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
-  }
-  return { inPlace: { fromMs, toMs }, seams }
-}
-
-/** Finds a broken seal or a suspension between the readings. No record need have been signed in that time. */
-function lifeFindings(
-  keys: InstrumentRecord,
-  counted: readonly Counted[],
-  used: readonly Counted[],
-  { fromMs, toMs }: Period,
-): readonly SeriesFinding[] {
-  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
-  const changes = keys.history.map(({ sinceMs }) => sinceMs).filter((timeMs) => timeMs > firstMs && timeMs < toMs)
-  const times = [firstMs, ...changes.sort((a, b) => a - b)]
-  const numbers = [...new Set(counted.map(({ key }) => key))]
-  return (['seal-broken', 'suspended'] as const).flatMap((code) => {
-    const timeMs = times.find((it) => numbers.some((number) => statusAt(keys, number, it) === code))
-    return timeMs === undefined ? [] : [{ code, timeMs }]
-  })
-}
-
-/** Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests. */
-function hiddenFindings(
-  { hidden }: ProvenChain,
-  counters: Counters,
-  used: readonly Counted[],
-): readonly SeriesFinding[] {
-  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), counters.firstMs)
-  const lastMs = used.reduce((it, { timeMs }) => Math.max(it, timeMs), counters.lastMs)
-  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
-  return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
-}
-
-/** Checks that the series begins early enough, in the only books that count for the period. */
-function rangeFindings(
-  { keys, height, last, startMs }: ProvenChain,
-  counted: readonly Counted[],
-  { fromMs, toMs }: Period,
-): readonly SeriesFinding[] {
-  const findings: SeriesFinding[] = []
-  const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
-  // A closing may have records up to an hour ahead of its own time.
-  if (startMs !== undefined && startMs + HOUR_MS >= earliestMs)
-    findings.push({ code: 'closings-missing', timeMs: startMs })
-  // The first archive of an organization has no rival for the time before it.
-  const isLater = last.archive > 1 && last.openedMs > fromMs
-  if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
-    findings.push({ code: 'other-archive', timeMs: null })
-  }
-  if (height < last.height) findings.push({ code: 'proof-too-old', timeMs: null })
-  return findings
-}
-
-const IMPORTED_TOTAL = /^1-\w+:1\.8\.[0e]\*255$/
-
-function billedRegister(energies: readonly SeriesEnergy[], wanted: string | undefined): SeriesEnergy | undefined {
-  const code = parseObis(wanted ?? '')
-  const fitting = energies.filter(({ register }) => {
-    if (wanted === undefined) return energies.length === 1 || IMPORTED_TOTAL.test(register)
-    return isProblem(code) ? register.endsWith(`:${wanted}*255`) : register === formatObis(code)
-  })
+function billedRegister(
+  energies: readonly SeriesEnergy[],
+  wanted: string | undefined,
+  billed: Billed | undefined,
+): SeriesEnergy | undefined {
+  if (wanted === undefined) return bestFitting(billed, usualRegisters(energies))
+  const code = parseObis(wanted)
+  const fitting = energies.filter(({ register }) =>
+    isProblem(code) ? register.endsWith(`:${wanted}*255`) : register === formatObis(code),
+  )
   return fitting.length === 1 ? fitting[0] : undefined
 }

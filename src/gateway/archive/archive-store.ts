@@ -1,5 +1,8 @@
+import { readCorrectedRecord } from '../../client/corrected-record.js'
 import type { Period } from '../../client/series/findings.js'
+import { statedTimeOf } from '../../client/series/uncertain-time.js'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
+import { isProblem } from '../../formats/frozen/problem.js'
 import type { Digest, Height, TimeMs } from '../../types/index.js'
 
 /** What an archive needs from its storage. test/gateway/archive-store.test.ts is the suite for all stores. */
@@ -162,6 +165,13 @@ export const isKept = (entry: Kept | Erased): entry is Kept => 'record' in entry
 
 /** Returns the time by which a record is listed, held and erased. */
 export const timeOf = ({ timeMs, receivedMs }: Pick<Kept, 'timeMs' | 'receivedMs'>): TimeMs => timeMs || receivedMs
+
+/** Returns the time by which a record belongs to a series: the signed one, or a plausible one of a clock that was not set, or 0. */
+export function dateOf({ timeMs, receivedMs, record, instrument }: Kept): TimeMs {
+  if (timeMs > 0) return timeMs
+  const signed = readCorrectedRecord('p256', { ...record, instrument })
+  return (isProblem(signed) ? undefined : statedTimeOf(record, signed, receivedMs)) ?? 0
+}
 
 export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => timeMs >= fromMs && timeMs < toMs
 

@@ -1,11 +1,14 @@
 import { readCorrectedRecord } from '../../client/corrected-record.js'
 import { byCounter } from '../../client/series/counters.js'
 import type { Period } from '../../client/series/findings.js'
+import { isPlausible } from '../../client/series/uncertain-time.js'
 import { endsEarlier, isBegin } from '../../domain/pki/findings/transaction.js'
+import type { SignedRecord } from '../../domain/pki/signed-record.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import type { Reading } from '../../formats/frozen/reading.js'
+import { sessionOf } from '../../formats/user.js'
 import type { TimeMs } from '../../types/index.js'
-import { type Erased, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
+import { dateOf, type Erased, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
 
 /** Chooses the records that a series shows: those of the period, and no more of the others than a verifier needs. */
 
@@ -19,16 +22,28 @@ export interface Selected {
 type Counted = Kept & { readonly counter: number }
 
 export function select(entries: readonly (Kept | Erased)[], period: Period): Selected {
-  const { fromMs, toMs } = period
-  const kept = entries.filter(isKept)
+  const originals = new Map(
+    entries.filter(isKept).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
+  )
   const erased = entries.filter((it) => !isKept(it)).map(({ timeMs }) => timeMs)
-  const shown = new Set(kept.filter((it) => isWithin(period, timeOf(it))))
+  const { shown, ...times } = selectByDate([...originals.keys()], erased, period)
+  return { shown: new Set([...shown].map((it) => originals.get(it) ?? it)), ...times }
+}
+
+/** @param erased the times of the erased entries */
+function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: Period): Selected {
+  const { fromMs, toMs } = period
+  const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
+  // A record from a moment in which the clock ran wild is no neighbour of those with a sound time.
+  const isWild = ({ timeMs, receivedMs }: Kept): boolean => timeMs > receivedMs && !isPlausible(timeMs, receivedMs)
+  const kept = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
   const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
   /** The times that the verifier needs of each stream. */
   const bounds: (readonly [TimeMs, TimeMs])[] = []
   let shownFromMs = fromMs
   for (const name of names) {
-    const stream = kept.filter((it): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null)
+    const isOfStream = (it: Kept): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
+    const stream = kept.filter(isOfStream)
     if (stream.length === 0) continue
     // If the nearest record is erased, the one behind it proves nothing, and belongs to somebody else.
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
@@ -41,7 +56,7 @@ export function select(entries: readonly (Kept | Erased)[], period: Period): Sel
     const needed = [...(begun ?? []), ...own]
     shownFromMs = needed.reduce((it, { timeMs }) => Math.min(it, timeMs), shownFromMs)
     bounds.push([begun === undefined ? Number.NEGATIVE_INFINITY : Math.min(beginMs, shownFromMs), endMs])
-    for (const it of [...needed, ...secondVersions(stream, needed)]) shown.add(it)
+    for (const it of [...needed, ...secondVersions(all.filter(isOfStream), needed)]) shown.add(it)
   }
   if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
   // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
@@ -94,9 +109,16 @@ function secondVersions(stream: readonly Counted[], needed: readonly Counted[]):
   })
 }
 
-function readingsOf({ record, instrument }: Kept): readonly Reading[] {
+function read({ record, instrument }: Kept): SignedRecord | undefined {
   const signed = readCorrectedRecord('p256', { ...record, instrument })
-  return isProblem(signed) ? [] : signed.readings
+  return isProblem(signed) ? undefined : signed
+}
+
+const readingsOf = (kept: Kept): readonly Reading[] => read(kept)?.readings ?? []
+
+function sessionIn(kept: Kept | undefined): string | undefined {
+  const signed = kept && read(kept)
+  return signed && sessionOf(kept.record.format, signed)
 }
 
 /**
@@ -111,10 +133,16 @@ function beginOfTransaction(
   const [first] = own
   // Reading a month of records costs more than all the rest, and this stream has no transactions.
   if (first === undefined || first.stream === 'ocmf-F') return []
+  const before = stream.slice(0, stream.indexOf(first))
+  const session = sessionIn(first)
+  if (session !== undefined && session === sessionIn(own[1])) {
+    // Such a format does not sign which record is the begin, so the last one of the session before has to show it.
+    const other = before.findLastIndex((earlier) => sessionIn(earlier) !== session)
+    return other === -1 ? undefined : before.slice(other)
+  }
   for (const it of own) {
     const readings = readingsOf(it)
     if (endsEarlier(readings) && isWithin(period, it.timeMs)) {
-      const before = stream.slice(0, stream.indexOf(first))
       const begin = before.findLastIndex((earlier) => readingsOf(earlier).some(isBegin))
       return begin === -1 ? undefined : before.slice(begin)
     }

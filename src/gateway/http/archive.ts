@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/index.js'
-import { userOf } from '../../formats/user.js'
+import { isOfUser } from '../../formats/user.js'
 import type { ArchiveStore, Closing, Kept, Selection } from '../archive/archive-store.js'
 import { writeSeries } from '../archive/series.js'
 import type { AskLeader } from '../leader.js'
@@ -83,5 +83,5 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
 function filterOf({ user, counters }: OfPeriod['Querystring']): ((kept: Kept) => boolean) | undefined {
   if (user === undefined && counters === undefined) return undefined
   const wanted = new Set<number | null>(counters?.split(',').map((it) => wholeNumber('a counter', it)))
-  return ({ counter, record }) => wanted.has(counter) || (user !== undefined && userOf(record) === user)
+  return ({ counter, record }) => wanted.has(counter) || (user !== undefined && isOfUser(record, user))
 }

@@ -1,6 +1,6 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
-import { type Erased, isKept, type Kept, type Run, type RunSummary, timeOf } from '../archive/archive-store.js'
+import { dateOf, type Erased, isKept, type Kept, type Run, type RunSummary, timeOf } from '../archive/archive-store.js'
 import { idPrefix, KEYS, type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
 import type { Change, Rows } from './store.js'
 
@@ -62,7 +62,7 @@ export function encodeRun(entries: Run['entries']): Uint8Array {
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
   const kept = run.entries.filter(isKept)
-  const times = kept.map(timeOf)
+  const times = kept.flatMap((it) => [timeOf(it), dateOf(it) || it.receivedMs])
   const counters = kept.flatMap(({ counter }) => counter ?? [])
   const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
   const key = KEYS.runIndex(instrument, sequence)

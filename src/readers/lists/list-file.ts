@@ -42,6 +42,13 @@ const TITLES = {
   to: ['new operator'],
   successor: ['new meter'],
   at: ['exchanged at'],
+  bill: ['bill number', 'bill id', 'invoice', 'invoice number'],
+  from: ['begin', 'start', 'period from', 'period start'],
+  end: ['to', 'until', 'period to', 'period end'],
+  // Not `amount`, which is the price in many tables.
+  billed: [],
+  register: ['obis'],
+  user: ['card', 'rfid'],
 } as const satisfies Record<string, readonly string[]>
 
 export type Field = keyof typeof TITLES
@@ -66,6 +73,10 @@ const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
   to: /^(?:neuer(?:messstellen)?betreiber|novooperador)$/,
   successor: /^(?:neuerzahler|nachfolger|novomedidor)$/,
   at: /^(?:(?:wechsel|tausch)datum|(?:gewechselt|getauscht)am|datadatroca)$/,
+  bill: /^(?:rechnung(?:snummer|snr)?|(?:numeroda)?(?:fatura|conta))$/,
+  from: /^(?:(?:zeitraum)?von|beginn|de|inicio)$/,
+  end: /^(?:(?:zeitraum)?bis|ende|ate|fim)$/,
+  billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
 }
 
 /** Returns a plain title without spaces, without the form of a key, and with `a` for `ae`. */

@@ -1,6 +1,6 @@
 import { HOUR_MS } from '../../client/series/findings.js'
 import type { SeriesVerdict } from '../../client/series/verdict.js'
-import { dayText, type LocalZone, localDate, monthText } from './local-time.js'
+import type { Wording } from './wording.js'
 
 /** The energy of a series as bars, by day, month or year. */
 
@@ -15,9 +15,9 @@ export interface EnergyChart {
 }
 
 interface Unit {
-  readonly name: string
+  readonly title: 'byDay' | 'byMonth' | 'byYear'
   readonly indexOf: (local: Date) => number
-  readonly label: (index: number) => string
+  readonly label: (index: number, wording: Wording) => string
 }
 
 interface Bar {
@@ -26,17 +26,17 @@ interface Bar {
 }
 
 const DAY_MS = 24 * HOUR_MS
-const YEARS: Unit = { name: 'year', indexOf: (local) => local.getUTCFullYear(), label: String }
+const YEARS: Unit = { title: 'byYear', indexOf: (local) => local.getUTCFullYear(), label: (index) => String(index) }
 const UNITS: readonly Unit[] = [
   {
-    name: 'day',
+    title: 'byDay',
     indexOf: (local) => Math.floor(local.getTime() / DAY_MS),
-    label: (index) => dayText(new Date(index * DAY_MS)),
+    label: (index, wording) => wording.day(new Date(index * DAY_MS)),
   },
   {
-    name: 'month',
+    title: 'byMonth',
     indexOf: (local) => local.getUTCFullYear() * 12 + local.getUTCMonth(),
-    label: (index) => monthText(new Date(Date.UTC(Math.floor(index / 12), index % 12))),
+    label: (index, wording) => wording.month(new Date(Date.UTC(Math.floor(index / 12), index % 12))),
   },
 ]
 
@@ -45,13 +45,13 @@ const MOST_BARS = 92
 
 /** Returns nothing if the series has no energy to show. */
 export function energyChart(
-  { fromMs, toMs, energy, findings }: SeriesVerdict,
-  zone: LocalZone,
+  { fromMs, toMs, energy, findings, ofSession }: SeriesVerdict,
+  wording: Wording,
 ): EnergyChart | undefined {
-  if (energy === null || energy.steps.length === 0) return undefined
+  if (energy === null || energy.steps.length === 0 || ofSession) return undefined
   const { basis, steps, first } = energy
   const indexIn = (unit: Unit, timeMs: number): number =>
-    unit.indexOf(localDate(Math.max(fromMs, Math.min(timeMs, toMs - 1)), zone))
+    unit.indexOf(wording.localDate(Math.max(fromMs, Math.min(timeMs, toMs - 1))))
   const unit = UNITS.find((it) => indexIn(it, toMs) - indexIn(it, fromMs) < MOST_BARS) ?? YEARS
   const sums = new Map<number, number>()
   for (const [timeMs, kWh] of steps) {
@@ -62,29 +62,29 @@ export function energyChart(
   const [low, high] =
     unit === YEARS ? [Math.min(...sums.keys()), Math.max(...sums.keys())] : [indexIn(unit, fromMs), indexIn(unit, toMs)]
   const bars = Array.from({ length: high - low + 1 }, (_, i) => ({
-    label: unit.label(low + i),
+    label: unit.label(low + i, wording),
     kWh: sums.get(low + i) ?? 0,
   }))
   const isSparse =
     findings.some(({ code }) => code === 'counter-gap') ||
     steps.some(([timeMs], i) => timeMs - (steps[i - 1]?.[0] ?? first?.timeMs ?? timeMs) > DAY_MS + HOUR_MS)
-  const sparseNote = isSparse ? 'The energy of a time without readings counts with the next reading.' : undefined
-  const title = `Energy by ${unit.name}`
+  const sparseNote = isSparse ? wording.text('countsWithNext') : undefined
+  const title = wording.text(unit.title)
   return {
     title,
-    svg: svgOf(title, bars),
-    note: basis === 'transactions' ? `A transaction counts for the ${unit.name} of its end.` : sparseNote,
-    rows: bars.filter(({ kWh }) => kWh > 0).map(({ label, kWh }) => [label, `${Number(kWh.toFixed(3))} kWh`]),
+    svg: svgOf(title, bars, wording),
+    note: basis === 'transactions' ? wording.text('countsAtEnd') : sparseNote,
+    rows: bars.filter(({ kWh }) => kWh > 0).map(({ label, kWh }) => [label, wording.kWh(`${Number(kWh.toFixed(3))}`)]),
   }
 }
 
 const [WIDTH, HEIGHT, TOP, BOTTOM] = [320, 170, 24, 148]
 
-function svgOf(title: string, bars: readonly Bar[]): string {
+function svgOf(title: string, bars: readonly Bar[], wording: Wording): string {
   const most = Math.max(...bars.map(({ kWh }) => kWh)) || 1
   const power = 10 ** Math.floor(Math.log10(most))
   const top = ([1, 1.5, 2, 3, 4, 6, 8].find((it) => it * power >= most) ?? 10) * power
-  const ticks = [0, top / 2, top].map((kWh) => ({ kWh, label: `${Number(kWh.toPrecision(2))}` }))
+  const ticks = [0, top / 2, top].map((kWh) => ({ kWh, label: wording.number(`${Number(kWh.toPrecision(2))}`) }))
   const left = 8 + 7 * Math.max(...ticks.map(({ label }) => label.length))
   const step = (WIDTH - left) / bars.length
   const width = Math.min(step * 0.75, 40)

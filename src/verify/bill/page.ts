@@ -1,51 +1,79 @@
 import { toHex } from '../../base/bytes.js'
 import { timeText } from '../../base/time-text.js'
 import type { LightClient } from '../../client/light-client.js'
+import type { SeriesSum } from '../../client/series/sum.js'
 import type { SeriesVerdict } from '../../client/series/verdict.js'
 import { fields, html, list, section, webPage } from '../page.js'
 import { energyChart } from './chart.js'
-import type { LocalZone } from './local-time.js'
-import { seriesReport } from './report.js'
+import { type BillReport, seriesReport, sumReport } from './report.js'
+import { LOCALES, type Wording } from './wording.js'
 
-/** The verdict on a series as one web page for a phone. */
+/** The verdict on the series of one bill, as one web page for a phone. */
 
-/** @param asked the options as the user wrote them, so that the reader can repeat the check */
+const REPEATED = ['billed', 'register', 'serial', 'session', 'zone'] as const
+
+/** The options as the user wrote them, so that the reader can repeat the check. */
+type Asked = Readonly<Partial<Record<(typeof REPEATED)[number], string | true | undefined>>>
+
 export function seriesPage(
-  verdict: SeriesVerdict,
-  zone: LocalZone,
-  { genesis, networkId }: LightClient,
-  asked: { readonly billed?: string | undefined; readonly register?: string | undefined },
+  verdict: SeriesVerdict | SeriesSum,
+  wording: Wording,
+  light: LightClient,
+  asked: Asked,
 ): string {
-  const { tone, sentence, note, summary, details, findings, notProven } = seriesReport(verdict, zone)
-  const chart = energyChart(verdict, zone)
+  const series = 'series' in verdict ? verdict.series : [verdict]
+  const report = 'series' in verdict ? sumReport(verdict, wording) : seriesReport(verdict, wording)
+  const hasEnergy = series.every(({ energy }) => energy?.kWh)
   const command = [
-    'etalon verify FILE',
+    `etalon verify ${series.map(() => 'FILE').join(' ')}`,
     '--genesis genesis.json',
     `--from ${timeText(verdict.fromMs)}`,
     `--to ${timeText(verdict.toMs)}`,
-    ...(['billed', 'register'] as const).flatMap((name) =>
-      asked[name] === undefined ? [] : `--${name} "${asked[name]}"`,
-    ),
+    ...REPEATED.flatMap((name) => optionText(name, asked[name])),
   ]
+  const notProven = new Set(series.flatMap((it) => seriesReport(it, wording).notProven))
   const sections = [
-    `<section class="${tone}"><h1>${html(sentence).replaceAll(/\S+ kWh/g, '<span>$&</span>')}</h1>${note === undefined ? '' : `<p>${note}</p>`}</section>`,
-    `<section${verdict.energy?.kWh ? ' class="energy"' : ''}>${fields(summary)}</section>`,
-    findings.length === 0 ? '' : section('Findings', list(findings.map(([, text]) => text))),
-    chart === undefined
-      ? ''
-      : section(
-          chart.title,
-          `${chart.svg}${chart.note === undefined ? '' : `<p class="note">${chart.note}</p>`}<details><summary>Show the numbers</summary>${fields(chart.rows)}</details>`,
-        ),
-    section('The meter and its readings', fields(details)),
-    section('What is not proven', list(notProven)),
+    ...verdictSections(report, hasEnergy, wording),
+    ...series.flatMap((it) => meterSections(it, series.length > 1, wording)),
+    section(wording.text('notProven'), list([...notProven])),
     section(
-      'Check it yourself',
-      `<p>This page is no proof: anyone can write such a page. The proof is the file of signed readings that belongs to your bill.</p>
-<p>Get the page <code>verify.html</code> and the genesis file of the network from somebody you trust, such as the verification authority. Open that page, and choose both files. Or run:</p>
+      wording.text('checkYourself'),
+      `<p>${wording.text('noProof')}</p>
+<p>${wording.text('howToCheck')}</p>
 <p><code>${command.map((it) => `<span>${html(it)}</span>`).join(' ')}</code></p>
-${fields([['Network', `${genesis.network}, id ${toHex(networkId)}`]])}`,
+${fields([[wording.text('network'), `${light.genesis.network}, id ${toHex(light.networkId)}`]])}`,
     ),
   ]
-  return webPage(`Signed readings of ${verdict.instrument}`, sections)
+  const title = wording.text('pageTitle', { meters: series.map(({ instrument }) => instrument).join(', ') })
+  return webPage(title, sections, LOCALES[wording.language])
+}
+
+function optionText(name: string, value: string | true | undefined): readonly string[] {
+  if (value === undefined) return []
+  return [value === true ? `--${name}` : `--${name} "${value}"`]
+}
+
+function verdictSections(report: BillReport, hasEnergy: boolean, wording: Wording): readonly string[] {
+  const { tone, sentence, note, summary, advice } = report
+  const headline = html(sentence).replaceAll(/\S+ kWh/g, '<span>$&</span>')
+  return [
+    `<section class="${tone}"><h1>${headline}</h1>${note === undefined ? '' : `<p>${html(note)}</p>`}</section>`,
+    `<section${hasEnergy ? ' class="energy"' : ''}>${fields(summary)}</section>`,
+    advice.length === 0 ? '' : section(wording.text('advice'), list(advice)),
+  ]
+}
+
+/** @param isPart whether the page has several meters, so that each title must name its own */
+function meterSections(verdict: SeriesVerdict, isPart: boolean, wording: Wording): readonly string[] {
+  const { summary, details, findings } = seriesReport(verdict, wording)
+  const chart = energyChart(verdict, wording)
+  const titled = (title: string, content: string): string =>
+    section(isPart ? `${title}: ${html(verdict.instrument)}` : title, content)
+  const numbers = chart && `<details><summary>${wording.text('showNumbers')}</summary>${fields(chart.rows)}</details>`
+  const note = chart?.note === undefined ? '' : `<p class="note">${chart.note}</p>`
+  return [
+    findings.length === 0 ? '' : titled(wording.text('findings'), list(findings.map(([, text]) => text))),
+    chart === undefined ? '' : titled(chart.title, `${chart.svg}${note}${numbers}`),
+    titled(wording.text('details'), fields(isPart ? [...summary, ...details] : details)),
+  ]
 }

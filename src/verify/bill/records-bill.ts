@@ -1,14 +1,16 @@
 import { parseTime, timeText } from '../../base/time-text.js'
-import { type Billed, type BillVerdict, compareBill, total } from '../../client/series/bill.js'
+import { type Billed, type BillVerdict, bestFitting, compareBill, total } from '../../client/series/bill.js'
 import type { SeriesEnergy } from '../../client/series/energy.js'
 import { HOUR_MS } from '../../client/series/findings.js'
 import { exactText } from '../../client/series/values.js'
 import type { ChargeDetail } from '../../formats/containers/charge-detail.js'
 import { decimalOf, parseDecimal } from '../../formats/frozen/decimal.js'
 import { isProblem, type Problem } from '../../formats/frozen/problem.js'
+import { sessionOf } from '../../formats/user.js'
 import type { Checked } from '../records.js'
-import { undecidedText } from './report.js'
+import { undecidedText } from './sentence.js'
 import { billableEnergies, type GoodRecord } from './transactions.js'
+import { ENGLISH } from './wording.js'
 
 /** Compares a billed amount, or a charge detail record of OCPI, with the signed records in a file. */
 
@@ -52,7 +54,10 @@ export function compareRecords(billed: Billed, checked: readonly Checked[]): Rec
   if (isProblem(meters)) return billOf(billed, meters)
   const energies: SeriesEnergy[] = []
   for (const records of meters) {
-    const found = billableEnergies(records, false)
+    const found = billableEnergies(
+      records.map((it) => ({ ...it, session: sessionOf(it.format, it.signed) })),
+      false,
+    )
     if (isProblem(found)) return billOf(billed, found)
     energies.push(chosen(billed, found))
   }
@@ -116,15 +121,14 @@ function metersOf(checked: readonly Checked[]): readonly (readonly GoodRecord[])
   return meters.size > 0 ? [...meters.values()] : { problem: 'The file has no records.' }
 }
 
-/** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
 const chosen = (billed: Billed, energies: readonly SeriesEnergy[]): SeriesEnergy =>
-  (energies.find((it) => compareBill(billed, [it]).verdict === 'matches') ?? energies[0]) as SeriesEnergy
+  bestFitting(billed, energies) as SeriesEnergy
 
 function billOf(billed: Billed, energies: readonly SeriesEnergy[] | Problem): RecordsBill {
   if (isProblem(energies)) return { ...compareBill(billed, [null]), signedKWh: null, problem: energies.problem }
   const bill = compareBill(billed, energies)
   const signedKWh = exactText(total(energies, ({ kWh }) => kWh) ?? decimalOf(0))
-  return { ...bill, signedKWh, problem: bill.verdict === 'undecided' ? undecidedText(bill) : null }
+  return { ...bill, signedKWh, problem: bill.verdict === 'undecided' ? undecidedText(bill, ENGLISH) : null }
 }
 
 function compareTimes(

@@ -1,15 +1,16 @@
-import type { BillVerdict } from '../../client/series/bill.js'
 import type { SeriesEnergy } from '../../client/series/energy.js'
-import type { SeriesFinding, SeriesFindingCode } from '../../client/series/findings.js'
+import type { Period, SeriesFinding, SeriesFindingCode } from '../../client/series/findings.js'
+import type { SeriesSum } from '../../client/series/sum.js'
 import type { SeriesVerdict } from '../../client/series/verdict.js'
-import { counted, findingText } from './finding-text.js'
-import { type LocalZone, momentText } from './local-time.js'
+import { findingText, weightOf } from './finding-text.js'
+import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
+import type { Wording } from './wording.js'
 
 /** The verdict on a series in words. The command, its page and the verification page all show these texts. */
 
 type Row = readonly [label: string, text: string]
 
-export interface SeriesReport {
+export interface BillReport {
   /** `open`: nothing is contradicted, but something is incomplete or undecided. */
   readonly tone: 'good' | 'bad' | 'open'
   /** The verdict in one sentence. */
@@ -18,6 +19,11 @@ export interface SeriesReport {
   readonly note: string | undefined
   /** The period, the energy and the bill. */
   readonly summary: readonly Row[]
+  /** What the reader can do about a bill that is not confirmed. */
+  readonly advice: readonly string[]
+}
+
+export interface SeriesReport extends BillReport {
   /** The meter, and the readings that count. */
   readonly details: readonly Row[]
   /** The code is `null` in a last row that counts the findings which are left out. */
@@ -25,37 +31,72 @@ export interface SeriesReport {
   readonly notProven: readonly string[]
 }
 
-export function seriesReport(verdict: SeriesVerdict, zone: LocalZone): SeriesReport {
-  const { fromMs, toMs, energy, bill, findings } = verdict
-  const at = (timeMs: number): string => momentText(timeMs, zone)
+export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesReport {
+  const { energy, bill, findings, instrument, serial, ofSession } = verdict
+  const codes = new Set(findings.map(({ code }) => code))
+  const isPart = codes.has('installed') || codes.has('exchanged')
+  const outcome = { ...verdict, kWh: energy?.kWh ?? null, basis: energy?.basis ?? 'register', codes, isPart }
+  const session = ofSession && energy?.first && energy.last && { fromMs: energy.first.timeMs, toMs: energy.last.timeMs }
   return {
-    tone: toneOf(verdict),
-    sentence: sentenceOf(verdict),
-    note: noteOf(verdict),
+    ...overall(outcome, wording),
+    note: noteOf(outcome, wording),
     summary: [
-      ['Period', `${at(fromMs)} until ${at(toMs)} (time zone ${zone.name})`],
-      ['Signed energy', energyText(verdict, zone)],
-      ...rangeRows(verdict),
-      ...(bill === null ? [] : [['Bill', billText(bill, energy?.kWh ?? null)] as const]),
+      [wording.text(session ? 'session' : 'period'), periodText(session || verdict, wording)],
+      [wording.text('signedEnergy'), energyText(verdict, wording)],
+      ...rangeRows(verdict, wording),
+      ...billRows(outcome, wording),
     ],
     details: [
-      ['Meter', `${verdict.instrument}${verdict.serial === null ? '' : `, serial number ${verdict.serial}`}`],
-      ['Operator', verdict.archive.organization],
-      ['Signed records', `${verdict.records} in this file`],
-      ...(energy === null ? [] : readingRows(energy, at)),
+      [wording.text('meter'), serial === null ? instrument : wording.text('withSerial', { id: instrument, serial })],
+      [wording.text('operator'), verdict.archive.organization],
+      [wording.text('records'), wording.text('inThisFile', { count: verdict.records })],
+      ...(energy === null ? [] : readingRows(energy, ofSession, wording)),
     ],
-    findings: findingRows(findings, zone),
+    findings: findingRows(findings, wording),
     notProven: [
-      'That the meter measured correctly. A signature shows only what the meter reported.',
-      `That the meter itself signed. Somebody with its secret key could forge readings that all fit together.${energy?.last ? " Compare the last reading with the meter's display, which must not show less." : ''}`,
-      `That the operator added no records for this period after ${at(verdict.archive.closedMs)}, the last closing of its books in this file. A newer file would show them, and a later withdrawal of the meter's key.`,
-      ...(energy?.basis === 'transactions'
-        ? ['That the transactions are yours. Compare their days with your own.']
-        : []),
-      ...(bill === null ? [] : ['That the price on the bill is right. Only the energy is compared.']),
+      wording.text('notMeasuring'),
+      wording.text('notSigner') +
+        (energy?.last && energy.basis === 'register' ? ` ${wording.text('compareDisplay')}` : ''),
+      wording.text('notFinal', { time: wording.moment(verdict.archive.closedMs) }),
+      ...(energy?.basis === 'transactions' ? [wording.text('notYours')] : []),
+      ...(bill === null ? [] : [wording.text('notPrice')]),
     ],
   }
 }
+
+/** Reports on the sum of several series. Each of them has a report of its own. */
+export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
+  const { series, kWh, bill, missing } = sum
+  const codes = new Set(series.flatMap(({ findings }) => findings.map(({ code }) => code)))
+  const hasSessions = series.every(({ energy }) => energy?.basis === 'transactions')
+  const outcome = {
+    ...sum,
+    ofSession: false,
+    basis: hasSessions ? 'transactions' : 'register',
+    codes,
+    isPart: false,
+  } as const
+  const signed = kWh && wording.text('inSeries', { energy: wording.kWh(kWh), count: series.length })
+  const summary: Row[] = [
+    [wording.text('period'), periodText(sum, wording)],
+    [wording.text('signedEnergy'), signed ?? wording.text('notDecided')],
+  ]
+  if (bill?.leastKWh) summary.push([wording.text('trueEnergy'), rangeText(bill, wording)])
+  const note = missing.length === 0 ? undefined : wording.text('addFile', { meters: missing.join(', ') })
+  return { ...overall(outcome, wording), note, summary: [...summary, ...billRows(outcome, wording)] }
+}
+
+const overall = (outcome: Outcome, wording: Wording): Pick<BillReport, 'tone' | 'sentence' | 'advice'> => ({
+  tone: toneOf(outcome),
+  sentence: sentenceOf(outcome, wording),
+  advice: adviceOf(outcome).map((key) => wording.text(key)),
+})
+
+const periodText = ({ fromMs, toMs }: Period, wording: Wording): string =>
+  wording.text('fromUntil', { from: wording.moment(fromMs), to: wording.moment(toMs), zone: wording.zone.name })
+
+const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row[] =>
+  bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
 
 /**
  * Findings with the same code that the text and the pages of a series list.
@@ -63,133 +104,84 @@ export function seriesReport(verdict: SeriesVerdict, zone: LocalZone): SeriesRep
  */
 export const SERIES_FINDINGS_LISTED_MAX = 10
 
-function findingRows(findings: readonly SeriesFinding[], zone: LocalZone): SeriesReport['findings'] {
+function findingRows(findings: readonly SeriesFinding[], wording: Wording): SeriesReport['findings'] {
   const counts = new Map<SeriesFindingCode, number>()
   const rows = findings.flatMap((it) => {
     const count = (counts.get(it.code) ?? 0) + 1
     counts.set(it.code, count)
-    return count > SERIES_FINDINGS_LISTED_MAX ? [] : [[it.code, findingText(it, zone)] as const]
+    if (count > SERIES_FINDINGS_LISTED_MAX) return []
+    return [[it.code, `${findingText(it, wording)} ${wording.text(weightOf(it.code))}`] as const]
   })
-  const rest = findings.length - rows.length
-  return rest === 0 ? rows : [...rows, [null, `Not listed: ${counted(rest, 'more finding')} like these.`]]
+  const count = findings.length - rows.length
+  return count === 0 ? rows : [...rows, [null, wording.text('notListed', { count })]]
 }
 
-function toneOf({ valid, complete, energy, bill, findings }: SeriesVerdict): SeriesReport['tone'] {
+function toneOf({ valid, complete, kWh, bill, codes, isPart }: Outcome): BillReport['tone'] {
   if (!valid || bill?.verdict === 'differs') return 'bad'
-  const isOpen = ({ code }: SeriesFinding): boolean =>
-    code === 'verification-expired' || (bill !== null && (code === 'installed' || code === 'exchanged'))
-  if (bill?.verdict === 'undecided' || findings.some(isOpen)) return 'open'
-  return complete && typeof energy?.kWh === 'string' ? 'good' : 'open'
+  const isBillOpen = bill !== null && (bill.verdict === 'undecided' || isPart || codes.has('several-users'))
+  return complete && kWh !== null && !isBillOpen && !codes.has('verification-expired') ? 'good' : 'open'
 }
 
-function sentenceOf({ valid, complete, energy, bill, findings }: SeriesVerdict): string {
-  if (!valid) {
-    return findings.some(({ code }) => code === 'bad-signature' || code === 'not-checked')
-      ? 'The file is not valid: it has records without a valid signature of the meter.'
-      : 'The file is not valid: all signatures are good, but the meter made some while it was not approved, or after it was exchanged.'
-  }
-  if (energy === null || energy.kWh === null) {
-    if (bill?.verdict === 'differs') {
-      return `The bill differs: it states ${bill.billedKWh} kWh, but the signed readings allow only ${rangeText(bill)}.`
-    }
-    const result =
-      bill === null ? 'they do not decide the energy' : `the billed ${bill.billedKWh} kWh cannot be checked`
-    return `The signed readings are ${complete ? 'complete, but' : 'incomplete, and'} ${result}.`
-  }
-  const isPart = findings.some(({ code }) => code === 'installed' || code === 'exchanged')
-  const signed = `${energy.kWh} kWh${isPart ? ' for the part of the period in which this meter was in place' : ''}`
-  const shown = energy.basis === 'transactions' ? 'signed transactions' : 'signed readings'
-  const isHiding = findings.some(({ code }) => code === 'record-hidden')
-  const lack = isHiding ? 'the file is incomplete: it hides other records' : 'the file is incomplete'
-  if (bill?.verdict === 'differs') {
-    return `The bill differs: it states ${bill.billedKWh} kWh, but the ${shown} add up to ${signed}${complete ? '' : `, and ${lack}`}.`
-  }
-  if (bill?.verdict === 'undecided') {
-    return `The bill is not decided: it states ${bill.billedKWh} kWh, and the ${shown} add up to ${signed}. ${undecidedText(bill)}`
-  }
-  const found = bill === null ? `The ${shown} add up to ${signed}` : `The bill matches the ${shown} of ${signed}`
-  return `${found}, ${complete ? 'and no record is missing' : `but ${lack}`}.`
+function adviceOf({
+  valid,
+  complete,
+  ofSession,
+  kWh,
+  basis,
+  bill,
+}: Outcome): readonly Parameters<Wording['text']>[0][] {
+  if (!valid) return ['askNewFile', 'askAuthority']
+  const isUnconfirmed = !complete || (bill !== null && bill.verdict !== 'matches')
+  const mayBeOneSession = basis === 'transactions' && kWh !== null && !ofSession && isUnconfirmed
+  const first = mayBeOneSession ? (['askSession'] as const) : []
+  if (bill === null || bill.verdict === 'matches') return first
+  return [...first, bill.verdict === 'differs' ? 'askCorrection' : 'askNewFile', 'askAuthority']
 }
 
-function noteOf({ complete, energy, findings }: SeriesVerdict): string | undefined {
-  if (findings.length === 0) return undefined
-  const read = 'Please read the findings below.'
-  if (complete || typeof energy?.kWh !== 'string') return read
-  if (energy.basis === 'register') return `The first and the last reading still fix the energy. ${read}`
-  const isHiding = findings.some(({ code }) => code === 'record-hidden')
-  return `${isHiding ? 'That is usual at a station that others use too. ' : ''}Only the transactions shown are counted. ${read}`
+function noteOf({ complete, kWh, basis, codes }: Outcome, wording: Wording): string | undefined {
+  if ([...codes].every((code) => weightOf(code) === 'harmless')) return undefined
+  const read = wording.text('readFindings')
+  if (complete || kWh === null) return read
+  if (basis === 'register') return `${wording.text('stillFixed')} ${read}`
+  const usual = codes.has('record-hidden') ? `${wording.text('usualAtStation')} ` : ''
+  return `${usual}${wording.text('onlyShown')} ${read}`
 }
 
-function energyText({ energy, registers, findings }: SeriesVerdict, zone: LocalZone): string {
+function energyText({ energy, registers, findings }: SeriesVerdict, wording: Wording): string {
+  if (energy?.kWh) return wording.kWh(energy.kWh)
+  const because = (cause: string): string => `${wording.text('notDecided')} ${cause}`
   if (energy === null) {
-    if (registers.length === 0) return 'Not decided. No record that counts has a reading of energy.'
-    const listed = registers.map(({ register, kWh }) => `${register || 'unnamed'} (${kWh ?? 'undecided'} kWh)`)
-    return `Not decided. Name one of the meter's registers: ${listed.join(', ')}.`
+    const listed = registers.map(({ register, kWh }) => `${register || '?'} (${wording.kWh(kWh ?? '?')})`)
+    return because(wording.text(listed.length === 0 ? 'noReading' : 'nameRegister', { list: listed.join(', ') }))
   }
-  if (energy.kWh !== null) return `${energy.kWh} kWh`
-  if (energy.undecided === 'counter-gap')
-    return 'Not decided. Records are missing at the begin or the end of the period.'
+  if (energy.undecided === 'counter-gap') return because(wording.text('gapAtBoundary'))
   const cause = findings.find(
     ({ code, register = energy.register }) => code === energy.undecided && register === energy.register,
   )
-  return `Not decided. ${cause === undefined ? 'The register has no reading for the begin or the end of the period.' : findingText(cause, zone)}`
-}
-
-type Range = Pick<BillVerdict, 'leastKWh' | 'mostKWh'>
-
-export function rangeText({ leastKWh, mostKWh }: Range): string {
-  if (mostKWh === null) return `at least ${leastKWh} kWh`
-  return leastKWh === mostKWh ? `${leastKWh} kWh` : `${leastKWh} to ${mostKWh} kWh`
-}
-
-/** Says why a bill that is not the signed energy may still be right. */
-export function undecidedText(bill: BillVerdict): string {
-  const { billedKWh, leastKWh, mostKWh } = bill
-  if (leastKWh === null) return 'The readings around the period set no limits to the true energy.'
-  // Only an amount that may have separated thousands is undecided far below the range.
-  if (Number(billedKWh) * 100 < Number(leastKWh))
-    return 'The amount fits only if its point separates thousands. Write it without one.'
-  return `The true energy is ${leastKWh === mostKWh ? 'exactly ' : ''}${rangeText(bill)}.`
+  return because(cause === undefined ? wording.text('noBoundary') : findingText(cause, wording))
 }
 
 /** Gives the range if it says more than the signed energy, with what would narrow it. */
-function rangeRows({ energy, findings, complete }: SeriesVerdict): readonly Row[] {
+function rangeRows({ energy, findings, complete, ofSession }: SeriesVerdict, wording: Wording): readonly Row[] {
   const range = energy?.range
-  const others = findings.flatMap(({ instrument }) => instrument ?? [])
-  if (!range) return []
-  if (others.length > 0)
-    return [['True energy', `at least ${range.leastKWh} kWh. Add the file of ${others.join(' and ')}.`]]
+  if (!range || (range.leastKWh === '0' && range.mostKWh === null)) return []
+  const label = wording.text('trueEnergy')
+  const meters = findings.flatMap(({ instrument }) => instrument ?? []).join(', ')
+  if (meters !== '')
+    return [[label, `${rangeText({ ...range, mostKWh: null }, wording)}. ${wording.text('addFile', { meters })}`]]
   if (range.leastKWh === energy.kWh && range.mostKWh === energy.kWh) return []
-  const cause =
-    energy.basis === 'register'
-      ? 'The meter has no reading exactly at the begin or the end of the period.'
-      : complete
-        ? 'A transaction lies on a boundary of the period, or the register also rises outside transactions.'
-        : 'Transactions may be missing from the file.'
-  return [['True energy', `${rangeText(range)}. ${cause}`]]
+  const ofSessions = complete ? 'onBoundary' : 'mayBeMissing'
+  const cause = ofSession ? 'mayBeLonger' : energy.basis === 'register' ? 'offBoundary' : ofSessions
+  return [[label, `${rangeText(range, wording)}. ${wording.text(cause)}`]]
 }
 
-/** Says how a billed amount relates to the signed energy. */
-export function billText({ billedKWh, verdict, differenceKWh }: BillVerdict, signedKWh: string | null): string {
-  if (differenceKWh === null)
-    return `${billedKWh} kWh, which ${signedKWh === null ? 'cannot be checked' : 'may be right'}`
-  if (verdict === 'matches')
-    return `${billedKWh} kWh, ${differenceKWh === '0' ? 'exactly as signed' : 'as signed after rounding'}`
-  const amount = `${signedKWh === null ? 'at least ' : ''}${differenceKWh.replace('-', '')} kWh`
-  return `${billedKWh} kWh, which is ${amount} ${differenceKWh.startsWith('-') ? 'less' : 'more'} than signed`
-}
-
-function readingRows(energy: SeriesEnergy, at: (timeMs: number) => string): readonly Row[] {
+function readingRows(energy: SeriesEnergy, ofSession: boolean, wording: Wording): readonly Row[] {
   const { register, basis, first, last, steps } = energy
-  const of = register === '' ? 'the register' : `register ${register}`
-  if (first === null || last === null) return register === '' ? [] : [['Register', register]]
-  const rule =
-    basis === 'register'
-      ? `The increase of ${of} from the first reading to the last`
-      : `${counted(steps.length, 'transaction')} with an end in the period, on ${of}`
-  return [
-    ['What counts', rule],
-    ['First reading', `${first.kWh} kWh on ${at(first.timeMs)}`],
-    ['Last reading', `${last.kWh} kWh on ${at(last.timeMs)}`],
-  ]
+  const rows: Row[] = register === '' ? [] : [[wording.text('register'), register]]
+  if (first === null || last === null) return rows
+  const rule = wording.text(basis === 'register' ? 'increase' : 'endsInPeriod', { count: steps.length })
+  if (!ofSession) rows.push([wording.text('whatCounts'), rule])
+  const reading = ({ kWh, timeMs }: typeof first): string =>
+    wording.text('readingOn', { energy: wording.kWh(kWh), time: wording.moment(timeMs) })
+  return [...rows, [wording.text('firstReading'), reading(first)], [wording.text('lastReading'), reading(last)]]
 }

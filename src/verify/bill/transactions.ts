@@ -1,9 +1,9 @@
-import { judgeCounters, type Stream } from '../../client/series/counters.js'
+import { usualRegisters } from '../../client/series/bill.js'
+import { type Counted, judgeCounters, type Stream } from '../../client/series/counters.js'
 import { energiesOf, registersOf, type SeriesEnergy } from '../../client/series/energy.js'
 import { SERIES_TIME_MS_MAX } from '../../client/series/file.js'
 import { SERIES_FINDINGS, type SeriesFinding } from '../../client/series/findings.js'
-import type { Counted } from '../../client/series/records.js'
-import type { SignedRecord } from '../../domain/pki/signed-record.js'
+import type { RecordFormat, SignedRecord } from '../../domain/pki/signed-record.js'
 import type { Problem } from '../../formats/frozen/problem.js'
 
 /** The energy in the records of one meter that a file has, by the rules of a series. */
@@ -11,11 +11,10 @@ import type { Problem } from '../../formats/frozen/problem.js'
 export interface GoodRecord {
   readonly format: string
   readonly signed: SignedRecord
+  readonly session?: string | undefined
 }
 
 const ALWAYS = { fromMs: 0, toMs: SERIES_TIME_MS_MAX }
-/** The totals of imported energy: that of any meter, and the four that OCMF reserves for charging. */
-const IMPORTED = /^1-\w+:(?:1|17[6-9])\.8\.[0e]\*255$/
 
 /**
  * Returns the energy of each register that a bill may mean, or why there is none.
@@ -37,7 +36,7 @@ export function billableEnergies(
     : energiesOf(registersOf(streams, { asked: ALWAYS, inPlace: ALWAYS, isFile: true }), findings).filter(
         isOfTransactions,
       )
-  const meant = energies.length === 1 ? energies : energies.filter(({ register }) => IMPORTED.test(register))
+  const meant = usualRegisters(energies)
   const decided = meant.filter(({ steps }) => steps.length > 0)
   if (decided.length > 0) return decided
   if (energies.length > 0 && meant.length === 0) return { problem: 'No register is the total of imported energy.' }
@@ -62,19 +61,12 @@ function ofSession(streams: readonly Stream[], findings: readonly SeriesFinding[
 function countedOf(records: readonly GoodRecord[]): readonly Counted[] {
   return records
     .toSorted((a, b) => (a.signed.timeMs ?? 0) - (b.signed.timeMs ?? 0))
-    .map(({ format, signed }, index) => ({
+    .map(({ format, signed, session }, index) => ({
       // Only the readings count here, so the text of the record is not needed.
-      ...{ key: 1, timeMs: signed.timeMs ?? 0, closedMs: 0, record: { format: 'ocmf', message: '' } },
+      ...{ key: 1, timeMs: signed.timeMs ?? 0, closedMs: 0, record: { format: format as RecordFormat, message: '' } },
       // Records without a counter do not follow each other.
       counter: signed.counter ?? 2 * index,
-      signed: format === 'pcdf' ? fromZero(signed) : signed,
+      signed,
+      session,
     }))
-}
-
-/** PCDF signs the energy of the transaction, and no value at its begin. */
-function fromZero(signed: SignedRecord): SignedRecord {
-  const [begin, end] = signed.readings
-  if (begin === undefined || end === undefined) return signed
-  const last = { ...end, accumulating: true }
-  return { ...signed, readings: [{ ...last, timeMs: begin.timeMs, reason: 'B', value: '0' }, last] }
 }

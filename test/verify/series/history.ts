@@ -23,6 +23,7 @@ const [FROM_MS, TO_MS] = [START_MS, START_MS + DAY_MS]
 export const HISTORY_TRAITS = [
   ...['register', 'late', 'off the hour', 'rollover', 'export apart', 'short codes', 'exchanged'],
   ...['sessions', 'from zero', 'power failure', 'two meters', 'ends on a boundary', 'loses', 'repeats'],
+  ...['clock not set', 'from 1970'],
 ]
 
 type Has = (trait: string, chance?: number) => boolean
@@ -38,9 +39,15 @@ export function historyOf(random: Random): History {
     return repeats && random.chance(0.2) ? [it, it] : [it]
   })
   meter.records.splice(0, Infinity, ...(delivered.length > 0 ? delivered : meter.records.slice(0, 1)))
-  const isExact = ['loses', 'late', 'off the hour', 'rollover', 'exchanged', 'ends on a boundary'].every(
-    (it) => !traits.has(it),
-  )
+  const isExact = [
+    'loses',
+    'late',
+    'off the hour',
+    'rollover',
+    'exchanged',
+    'ends on a boundary',
+    'clock not set',
+  ].every((it) => !traits.has(it))
   // A plain file claims to have the first and the last session of its bill.
   const { ofPeriod } = truth
   const ofSessions = ofPeriod.flatMap((records, i) =>
@@ -91,6 +98,9 @@ function sessions(meter: Meter, random: Random, has: Has) {
   const [isFromZero, isTwo, hasFailures] = [has('from zero'), has('two meters'), has('power failure')]
   const style = random.pick(['one record', 'end alone', 'end with its begin'])
   const endsOnBoundary = has('ends on a boundary')
+  const isUnset = has('clock not set')
+  // Such a clock may be hours off, so that the meter dates a session into another period.
+  const clockOffMs = !isUnset ? 0 : has('from 1970', 0.5) ? 3 * DAY_MS - FROM_MS : random.below(6 * HOUR_MS)
   const registers = [1 + random.below(900_000), 1 + random.below(900_000)]
   const ofPeriod: Signed[][] = []
   let [trueWh, upToEndWh] = [0, 0]
@@ -98,8 +108,11 @@ function sessions(meter: Meter, random: Random, has: Has) {
     const side = isTwo ? random.below(2) : 0
     const records: Signed[] = []
     const sign = (...readings: Parameters<typeof ocmfRecord>[1]): void => {
-      const it = ocmfRecord(`T${meter.pages.T++}`, readings)
-      records.push(ocmf(payloadOf(it).replace('"MS":"M-1"', `"GS":"G","MS":"M-${side}"`), it.timeMs))
+      const byClock = readings.map((it) => ({ ...it, timeMs: it.timeMs + clockOffMs }))
+      const it = ocmfRecord(`T${meter.pages.T++}`, byClock)
+      const payload = payloadOf(it).replace('"MS":"M-1"', `"GS":"G","MS":"M-${side}"`)
+      const signed = isUnset ? ocmf(payload.replaceAll(' S"', ' U"'), 0) : ocmf(payload, it.timeMs)
+      records.push({ ...signed, arrivalMs: it.timeMs - clockOffMs })
     }
     const usedWh = 1 + random.below(40_000)
     const begin = { timeMs: slotMs - 2 * HOUR_MS, wh: isFromZero ? 0 : (registers[side] as number), more: { TX: 'B' } }

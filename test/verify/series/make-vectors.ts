@@ -8,6 +8,7 @@ import {
   Meter,
   ocmf,
   ocmfRecord,
+  ocmfTime,
   type Reading,
   type Signed,
   START_MS,
@@ -198,7 +199,8 @@ const records = (): Row[] => [
   [
     'an entry without a time',
     series([begin, { ...middle, timeMs: 0 }, end]),
-    incomplete(...excluded('not-signed', null)),
+    incomplete('2.5', finding('not-signed', null, { count: 1, placed: 1 })),
+    bounded('0', null),
   ],
   ['closed early', series(HONEST, { closed: 0 }), incomplete('2.5', finding('time-in-future', 2, { count: 1 }))],
   [
@@ -502,6 +504,121 @@ const bills = (): Row[] => [
   ],
 ]
 
+/** A session of a meter whose clock was not set. It counts from `clockMs`. */
+function unset(counter: number, clockMs: number, fromWh: number, toWh: number): Signed {
+  const readings = [
+    reading(0, fromWh, { TX: 'B', TM: ocmfTime(clockMs, 'U') }),
+    reading(0, toWh, { TX: 'E', TM: ocmfTime(clockMs + 60_000, 'R') }),
+  ]
+  return { ...ocmfRecord(`T${counter}`, readings), timeMs: 0 }
+}
+
+const ofUser = (user: string, counter: number, hours: number, fromWh: number, toWh: number) =>
+  ocmfRecord(`T${counter}`, [reading(hours, fromWh, { TX: 'B' }), reading(hours + 0.25, toWh, { TX: 'E' })], 1, user)
+const [ann, bob] = [ofUser('ann', 2, 0.25, 100, 300), ofUser('bob', 3, 1, 300, 750)]
+const inRegisters = (...names: string[]) =>
+  ocmfRecord(
+    'T1',
+    names.flatMap((RI, i) => [reading(0.5, 0, { TX: 'B', RI }), reading(1, 1_000 - 10 * i, { TX: 'E', RI })]),
+  )
+const ofSession = (options: Options, found: object): Question => [{ session: true, ...options }, found]
+const timeless = (count: number) => finding('not-signed', null, { count, placed: count })
+
+const stations = (): Row[] => [
+  [
+    'one session, before the next customer has come',
+    series([earlier, ann], { form: (it) => (it === ann ? 'shown' : 'hidden') }),
+    { complete: false, ofSession: false },
+    ofSession({ billed: '0.2 kWh' }, { ...complete('0.2'), ofSession: true, bill: { verdict: 'matches' } }),
+    ofSession({ billed: '0.3 kWh' }, { bill: { verdict: 'differs' } }),
+    ofSession(
+      { fromMs: at(1) },
+      incomplete('session-unclear', finding('session-unclear', null, { count: 0, register: REGISTER })),
+    ),
+  ],
+  [
+    'sessions of two users',
+    series([earlier, ann, bob, later(4)], {
+      meter: new Meter().event('seal-broken', at(0.6)).event('seal-renewed', at(0.7)),
+    }),
+    complete('seal-broken', finding('seal-broken', 0.6), finding('several-users', null, { count: 2 })),
+    ofSession({}, incomplete('session-unclear', finding('session-unclear', null, { count: 2, register: REGISTER }))),
+    [{ session: at(0.3) }, complete('0.2')],
+    [{ session: at(1.3) }, complete('0.45')],
+    [{ session: at(0.75) }, { energy: { undecided: 'session-unclear' } }],
+    [{ session: 1.5 }, 'verify/bad-option'],
+  ],
+  [
+    'a seal that is broken during one session',
+    series([ann], { meter: new Meter().event('seal-broken', at(0.3)).event('seal-renewed', at(0.4)) }),
+    { complete: false },
+    ofSession({}, complete('seal-broken', finding('seal-broken', 0.3))),
+  ],
+  [
+    'a session whose last record is that of a power failure',
+    series([T(2, [0.1, 100, 'B'], [0.5, 300, 'P'])]),
+    { complete: false },
+    ofSession({ billed: '0.3 kWh' }, { bill: { verdict: 'undecided', leastKWh: '0.2', mostKWh: null } }),
+  ],
+  [
+    'a bill with a serial number',
+    series(HONEST),
+    complete('2.5'),
+    [{ serial: 'm 1' }, complete('2.5')],
+    [{ serial: 'METER7' }, complete('2.5')],
+    [{ serial: '1' }, complete('other-meter', finding('other-meter', null, { serial: '1' }))],
+  ],
+  [
+    'a clock that was not set, with a plausible date',
+    series([unset(1, at(-1), 50, 100), unset(2, at(1), 100, 300), unset(3, at(3), 300, 900)]),
+    incomplete('0.2', timeless(3)),
+    bill('0.2 kWh', '0.2', 'matches', '0'),
+    bill('0.8 kWh', '0.8', 'undecided', null),
+    ofSession({ billed: '0.8 kWh' }, { ...complete('0.2'), bill: { verdict: 'differs' } }),
+  ],
+  [
+    'a clock that counts from 1970',
+    series([unset(1, 9_000, 0, 300), unset(2, 99_000, 0, 300)]),
+    incomplete('0.6', timeless(2), finding('begin-unproven', 0), finding('end-unproven', 2)),
+    bounded('0', null),
+  ],
+  [
+    'a session from 1970 before one with a date',
+    series([unset(0, 9_000, 0, 50), earlier, ann, later(3)]),
+    incomplete('0.2', timeless(1)),
+  ],
+  [
+    'a clock that counts from 1970, closed before the period',
+    series([unset(1, 9_000, 0, 300)], { closed: -0.5 }),
+    { energy: { kWh: '0' } },
+  ],
+  [
+    'registers with and without the loss in the cable',
+    series([inRegisters('01-00:B0.08.00*FF', '01-00:B2.08.00*FF')]),
+    { energy: { kWh: '1' } },
+    ofSession({ billed: '990 Wh' }, { energy: { register: '1-0:178.8.0*255' }, bill: { verdict: 'matches' } }),
+    ofSession({ billed: '995 Wh' }, { bill: { verdict: 'differs' } }),
+  ],
+  [
+    'a register of its own beside export',
+    series([inRegisters('1-0:2.8.0', '1-0:98.8.0')]),
+    { energy: { kWh: '0.99' } },
+  ],
+  ['two outlets', series([inRegisters('1-1:1.8.0', '1-2:1.8.0')]), { energy: null }],
+  [
+    'replaced',
+    series([begin, middle], { meter: new Meter().event('exchanged', at(1), { successor: 'meter-8' }) }),
+    { energy: { kWh: '1' } },
+  ],
+  [
+    'successor',
+    series([F(1, 1, 0), F(2, 2, 600)], {
+      meter: new Meter('meter-8').event('installed', at(1), { predecessor: 'meter-7' }),
+    }),
+    { energy: { kWh: '0.6' } },
+  ],
+]
+
 function damaged(): Row[] {
   const file = series([begin])
   const text = JSON.stringify(file)
@@ -525,7 +642,7 @@ function damaged(): Row[] {
 }
 
 export function seriesVectors(): SeriesVectors {
-  const rows = [questions, records, counters, range, energy, bills, damaged].flatMap((make) => make())
+  const rows = [questions, records, counters, range, energy, bills, stations, damaged].flatMap((make) => make())
   const files = rows.map(([name, file, first, ...more]) => ({
     name,
     text: typeof file === 'string' ? file : JSON.stringify(file),

@@ -15,6 +15,8 @@ export interface Signed {
   readonly timeMs: number
   readonly key: number
   readonly record: BareRecord
+  /** When the operator got it. By default, at its time. */
+  readonly arrivalMs?: number
 }
 
 export interface Reading {

@@ -105,6 +105,7 @@ const CHANGES: readonly ((it: Signed, random: Random) => Signed[])[] = [
     edited(it, /\]\}$/, `,${random.pick(['{"RV":4800}', '{"RV":5,"RI":"1-0:2.8.0"}', '{"TX":"E"}', '3'])}]}`),
   ],
   (it, random) => [edited(it, '"MS":"M-1"', random.pick(['"MS":"M-2"', '"GS":"G","MS":"M-1"', '"MS":""', '"GS":7']))],
+  (it) => [edited(it, /"TM":"20\d\d([^ ]*) S/g, '"TM":"1970$1 U', 0)],
   (it) => [edited(it, '"ST":"G"', '"ST":"G","EF":"t"')],
   (it, random) => [edited(it, '+0100 S', random.pick(['+01:00 S', '+0100 I', '+0100 R']))],
   (it, random) => [edited(it, ' S"', ' U"', random.pick([0, 0, it.timeMs]))],
@@ -152,8 +153,15 @@ export function seriesMutation(world: World, random: Random): { readonly text: s
   const meter = Object.assign(new Meter(), { key: world.meter.key, history: [...world.meter.history] })
   if (random.chance(0.2)) meter.serial = random.pick(['M-1', 'M-1', 'M-2'])
   while (random.chance(0.2)) addEvent(meter, timeMs, random)
+  // No record is signed in these two milliseconds.
+  if (kind === 6) meter.event('seal-broken', fromMs + 7).event('seal-renewed', fromMs + 9)
+  if (kind === 7) meter.event('suspended', fromMs + 7).event('resumed', fromMs + 9)
 
   const changed = new Map(Array.from({ length: random.below(4) }, () => [random.pick(near), random.pick(CHANGES)]))
+  const ofOtherUser = (it: Signed) => [
+    edited(it, '"RD":', `"ID":${random.pick(random.chance(0.7) ? texts('ann bob') : ['" "', ...ODD])},"RD":`),
+  ]
+  for (const it of kind === 4 || kind === 5 ? near : []) if (random.chance(0.8)) changed.set(it, ofOtherUser)
   const format = kind === 3 ? random.pick(['etalon-2', 'jws'] as const) : undefined
   const closings = copyOf(world.closings)
   for (const closing of closings) {
@@ -179,6 +187,8 @@ export function seriesMutation(world: World, random: Random): { readonly text: s
     ...sometimes(0.15, () => ({
       register: random.pick(['1.8.0', '2.8.0', '1.8.e', '', JSON.parse(random.pick(MEMBERS.RI))]),
     })),
+    ...sometimes(0.15, () => ({ session: random.chance(0.3) ? (true as const) : timeMs() })),
+    ...sometimes(0.05, () => ({ serial: random.pick(['m-1', 'M-2', 'eter-7', 'ß', '']) })),
     ...sometimes(0.5, () => ({ billed: billOf(world.trueWh, random) })),
     ...sometimes(0.1, () => {
       addEvent(meter, timeMs, random)

@@ -51,7 +51,10 @@ export type Form = 'shown' | 'timed' | 'hidden'
 export const CLOSING_HEIGHT = 1_000
 
 /** Closes at 00:30 UTC of each day what has arrived, from the day before the first record until all have. */
-export function closeDaily(records: readonly Signed[], arrivalOf = (it: Signed) => it.timeMs): Closing[] {
+export function closeDaily(
+  records: readonly Signed[],
+  arrivalOf = (it: Signed) => it.arrivalMs ?? it.timeMs,
+): Closing[] {
   const dayOf = (it: Signed) => Math.ceil((arrivalOf(it) - HOUR_MS / 2) / DAY_MS)
   const days = records.map(dayOf).toSorted((a, b) => a - b)
   const first = (days[0] ?? 1) - 1
@@ -79,14 +82,20 @@ export function entryOf(instrument: string, it: Signed, form: Form): Entry {
 
 /** Returns all records from the nearest ones of the streams at or before the begin to those at or after the end. */
 function needed(records: readonly Signed[], fromMs: number, toMs: number): Set<Signed> {
-  const sorted = records.toSorted((a, b) => a.timeMs - b.timeMs)
+  const sorted = records
+    .filter((it) => it.timeMs > 0 || it.arrivalMs === undefined)
+    .toSorted((a, b) => a.timeMs - b.timeMs)
   const nearest = ['T', 'F', undefined].flatMap((name) => {
     const stream = sorted.filter(({ record }) => /"PG":"([TF])/.exec(record.message)?.[1] === name)
     const opening = stream.findLast(({ timeMs }) => timeMs <= fromMs)
     return [opening?.timeMs ?? fromMs, stream.find(({ timeMs }) => timeMs >= toMs)?.timeMs ?? toMs]
   })
   const [firstMs, lastMs] = [Math.min(...nearest), Math.max(...nearest)]
-  return new Set(records.filter(({ timeMs }) => timeMs >= firstMs && timeMs <= lastMs))
+  const isNeeded = ({ timeMs, arrivalMs }: Signed) =>
+    timeMs === 0 && arrivalMs !== undefined
+      ? arrivalMs >= fromMs && arrivalMs < toMs
+      : timeMs >= firstMs && timeMs <= lastMs
+  return new Set(records.filter(isNeeded))
 }
 
 export function seriesOf(meter: Meter, fromMs: number, toMs: number, plan: SeriesPlan = {}): SeriesDocument {
@@ -96,7 +105,7 @@ export function seriesOf(meter: Meter, fromMs: number, toMs: number, plan: Serie
     fromMs,
     toMs,
   )
-  const earliestMs = [...shown].reduce((least, { timeMs }) => Math.min(least, timeMs), fromMs)
+  const earliestMs = [...shown].reduce((least, it) => Math.min(least, it.arrivalMs ?? it.timeMs), fromMs)
   const start = plan.start ?? closings.findLastIndex(({ timeMs }) => timeMs + HOUR_MS < earliestMs)
   const first = start === 'empty' ? -1 : start
   let [digest, link] = [ZEROS, ZEROS]

@@ -17,6 +17,7 @@ SERIES = vectors("series.json")
 GENESIS = Genesis.parse(SERIES["genesis"])
 HONEST = SERIES["files"][0]["text"]
 OPTIONS = {"fromMs": "from_ms", "toMs": "to_ms", "register": "register", "billed": "billed", "proof": "newer_state"}
+OPTIONS |= {"serial": "serial", "session": "session"}
 
 
 def as_json(value: Any) -> Any:
@@ -67,6 +68,21 @@ def test_a_series_is_read_in_any_encoding() -> None:
     verdict = Verifier(GENESIS).series(HONEST.encode("utf-16"))
     assert isinstance(verdict, SeriesVerdict)
     assert (verdict.complete, verdict.energy and verdict.energy.kwh) == (True, Decimal("2.5"))
+
+
+def test_the_series_of_one_bill_add_up() -> None:
+    old, new = (next(it["text"] for it in SERIES["files"] if it["name"] == name) for name in ("replaced", "successor"))
+    verifier = Verifier(GENESIS)
+
+    def verdict(billed: str, *texts: str) -> object:
+        found = verifier.sum_series(texts, billed=billed)
+        return found.complete, found.missing, found.bill and found.bill.verdict
+
+    assert verdict("1.6 kWh", old, new) == (True, (), "matches")
+    assert verdict("1.7 kWh", new, old) == (True, (), "differs")
+    assert verdict("1.6 kWh", old) == (False, ("meter-8",), "undecided")
+    with pytest.raises(EtalonError, match="overlap"):
+        verifier.sum_series([old, old])
 
 
 def test_a_series_of_another_network_is_refused() -> None:

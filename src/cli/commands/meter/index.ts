@@ -1,5 +1,6 @@
 import { group } from '../../command.js'
 import { anchorBatch, checkRecord, extract } from './batch.js'
+import { bills } from './bills.js'
 import { importList } from './import.js'
 import { correctEndorsement, correctSerial, exchange, setVerification, transfer } from './legal-life.js'
 import {
@@ -56,6 +57,7 @@ export const meter = group('meter')
   .addCommand(verifyRecord)
   .addCommand(readings)
   .addCommand(series)
+  .addCommand(bills)
   .addCommand(verifyFile)
   .addCommand(anchorBatch)
   .addCommand(extract)

@@ -10,6 +10,8 @@ import { declared, type VerifyOptions } from './options.js'
 /** Finds out what a file is, and verifies it without a network. */
 export const verify = declared.action(async (path, further, options) => {
   try {
+    if (options.language !== undefined && options.page === undefined)
+      throw usage('--language needs --page', 'Add that option, or omit this one.')
     if (further.length > 0) return await (await import('./series-sum.js')).printSum([path, ...further], options)
     const evidence = await openEvidence(path, options.part)
     const stamps = checkFlags(path, evidence.kind, options)
@@ -41,6 +43,7 @@ const APPLIES_LIKE: Readonly<Record<string, string>> = {
   from: 'fromMs',
   to: 'toMs',
   zone: 'fromMs',
+  language: 'fromMs',
   distrustAfter: 'distrustAfterMs',
 }
 

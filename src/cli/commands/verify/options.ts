@@ -1,3 +1,4 @@
+import { Option } from '@commander-js/extra-typings'
 import { checking, collect, type OptionsOf } from '../../command.js'
 import { PART } from '../../wrapped-file.js'
 
@@ -10,6 +11,9 @@ export const declared = checking('verify')
     '--page <file>',
     'also write a web page that verifies the receipt offline, in any browser, with the newer proof if given; for a series or the evidence on a fuel station or dispenser, a page that shows the verdict',
   )
+  .addOption(
+    new Option('--language <code>', 'language of the page of a series (default: en)').choices(['en', 'de', 'pt']),
+  )
   .option(
     '--billed <amount>',
     "energy on the bill, such as '30 kWh', to compare with a series or with signed transactions",
@@ -18,9 +22,11 @@ export const declared = checking('verify')
   .option('--to <time>', 'end of the billed period; a date includes the whole day (default: that of the series)')
   .option(
     '--zone <zone>',
-    'time zone of dates and of the times shown, such as Europe/Berlin; dates need it (default: that of this machine)',
+    'time zone of dates, of the times shown, and of a meter that signs none, such as Europe/Berlin; dates need it (default: that of this machine, only for the times shown)',
   )
   .option('--register <obis>', 'billed register of a series, such as 1.8.1 (default: the only one, or 1.8.0)')
+  .option('--serial <number>', 'serial number of the meter on the bill, to compare with a series')
+  .option('--session [time]', 'the bill is for one charging session of a series: the only one, or that of this time')
   .option('--public-key <file>', 'public key of the meter, for signed records (default: the key that the file states)')
   .option('--curve <name>', 'curve of a public key that is only a point')
   .option(

@@ -1,5 +1,6 @@
 import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../verify/bill/records-bill.js'
-import { billText } from '../../../verify/bill/report.js'
+import { billText } from '../../../verify/bill/sentence.js'
+import { ENGLISH } from '../../../verify/bill/wording.js'
 import { card } from '../../table.js'
 
 /** The comparison of a bill with a file of signed records, in words. */
@@ -38,7 +39,7 @@ function titleOf(name: string, { verdict, billedKWh, signedKWh }: RecordsBill): 
 }
 
 const energyRows = (bill: RecordsBill): readonly Row[] => [
-  ...(bill.billedKWh === '' ? [] : [['billed', billText(bill, bill.signedKWh)] as const]),
+  ...(bill.billedKWh === '' ? [] : [['billed', billText(bill, bill.signedKWh, ENGLISH)] as const]),
   ...(bill.problem === null ? [] : [['cause', bill.problem] as const]),
 ]
 

@@ -5,8 +5,9 @@ import { nativeSuite } from '../../../crypto/native.js'
 import { readTextFile } from '../../../readers/whole-file.js'
 import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
 import { seriesPage } from '../../../verify/bill/page.js'
-import { type SeriesReport, seriesReport } from '../../../verify/bill/report.js'
-import { readBillPeriod, readZone } from '../../bill-period.js'
+import { type BillReport, seriesReport } from '../../../verify/bill/report.js'
+import type { Wording } from '../../../verify/bill/wording.js'
+import { readQuestion, wordingOf } from '../../bill-period.js'
 import { type Check, plainCheck } from '../../check.js'
 import { failUnless, printJson, printResult, say } from '../../output.js'
 import { indent, wrap } from '../../table.js'
@@ -14,21 +15,21 @@ import type { VerifyOptions } from './options.js'
 
 /** Verifies a series, compares it with the bill, and prints the verdict. */
 export async function printSeries(text: string, flags: VerifyOptions, check: Check = plainCheck(flags)): Promise<void> {
-  const { billed, register, page, json } = flags
-  const period = readBillPeriod(flags)
+  const { billed, register, serial, page, json } = flags
+  const question = readQuestion(flags)
   refuseExisting(page)
   const proof = flags.proof === undefined ? undefined : readTextFile(flags.proof)
   const { light } = check
-  const verdict = await readSeries(light, nativeSuite, text, { ...period, billed, register, proof })
+  const verdict = await readSeries(light, nativeSuite, text, { ...question, billed, register, serial, proof })
   const more = check.finish()
   if (page !== undefined) {
-    writeNewFile(page, seriesPage(verdict, readZone(flags.zone), light, flags))
+    writeNewFile(page, seriesPage(verdict, wordingOf(flags, flags.language), light, flags))
     say(`page written to ${page}`)
   }
   const { valid, bill } = verdict
   // The zone of the machine takes long to find, and JSON does not need it.
   if (json === true) printJson({ kind: 'series', ...seriesJson(verdict), ...more })
-  else printResult(false, undefined, seriesText(verdict, seriesReport(verdict, readZone(flags.zone)), light))
+  else printResult(false, undefined, seriesText(verdict, wordingOf(flags), light))
   failUnless(valid && (bill === null || bill.verdict === 'matches'))
 }
 
@@ -41,19 +42,25 @@ const BILL = { matches: 'the bill matches', differs: 'the bill DIFFERS', undecid
 
 const LABEL_WIDTH = 16
 
-export function titleOf({ valid, complete, bill }: Pick<SeriesVerdict, 'valid' | 'complete' | 'bill'>): string {
+type Titled = Pick<SeriesVerdict, 'valid' | 'complete' | 'bill'>
+
+function titleOf({ valid, complete, bill }: Titled): string {
   const state = !valid ? 'NOT VALID' : complete ? 'valid and complete' : 'valid, but INCOMPLETE'
   return bill === null ? state : `${state}; ${BILL[bill.verdict]}`
 }
 
-export function seriesText(verdict: SeriesVerdict, report: SeriesReport, { genesis, networkId }: LightClient): string {
-  const rows: readonly (readonly [string, string])[] = [
-    ...report.summary,
+export function seriesText(verdict: SeriesVerdict, wording: Wording, { genesis, networkId }: LightClient): string {
+  const report = seriesReport(verdict, wording)
+  return reportText(verdict, report, [
     ...report.details,
     ['network', `${genesis.network}, id ${toHex(networkId)}`],
     ...report.findings.map(([code, text]) => ['finding', code === null ? text : `${code}: ${text}`] as const),
     ...report.notProven.map((text) => ['not proven', text] as const),
-  ]
+  ])
+}
+
+export function reportText(verdict: Titled, report: BillReport, more: BillReport['summary'] = []): string {
+  const rows = [...report.summary, ...report.advice.map((text) => ['what to do', text] as const), ...more]
   const lines = rows.map(([label, text]) => {
     const value = indent(wrap(text, 98 - LABEL_WIDTH), ' '.repeat(LABEL_WIDTH)).trimStart()
     return `${label.toLowerCase().padEnd(LABEL_WIDTH)}${value}`

@@ -10,6 +10,7 @@ from .series.counters import Segment
 from .series.energy import Energy, EnergyRange
 from .series.findings import SeriesFinding
 from .series.proof import Archive
+from .series.sum import SeriesSum
 from .series.verdict import SeriesVerdict
 from .state import State
 from .verifier import Verifier
@@ -31,6 +32,7 @@ __all__ = [
     "Replica",
     "Segment",
     "SeriesFinding",
+    "SeriesSum",
     "SeriesVerdict",
     "State",
     "UnknownView",

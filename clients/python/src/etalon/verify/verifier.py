@@ -1,6 +1,7 @@
 """The verifier, which keeps the views that it has learned."""
 
 import threading
+from collections.abc import Sequence
 from dataclasses import replace
 from typing import Any
 
@@ -14,7 +15,8 @@ from .records import RecordVerdict, prove_record
 from .series.bill import parse_billed
 from .series.findings import Period
 from .series.proof import as_time, check_size, prove_series
-from .series.verdict import SeriesVerdict, judge_series
+from .series.sum import SeriesSum, add_up
+from .series.verdict import Question, SeriesVerdict, judge_series
 from .state import State, prove_state_answer, prove_state_file
 from .views import Recovery, Replica, View
 
@@ -104,11 +106,14 @@ class Verifier:
         to_ms: int | None = None,
         register: str | None = None,
         billed: str | None = None,
+        serial: str | None = None,
+        session: int | None = None,
     ) -> SeriesVerdict:
         """Judges the series of an instrument. `newer_state` is another state file of that instrument.
 
         The period is that of the file, unless `from_ms` or `to_ms` replace its begin or end. `register` is the OBIS
-        code of the billed register, and `billed` the amount on the bill, such as `30.25 kWh`.
+        code of the billed register, and `billed` the amount on the bill, such as `30.25 kWh`. `serial` is the serial
+        number on the bill. `session` asks about one charging session: `True` for the only one, or a time within it.
         """
         with reported_as("proof/not-proven", _PROOF_CODES):
             check_size(text)
@@ -118,10 +123,37 @@ class Verifier:
                 end = as_time(series.to_ms if to_ms is None else to_ms, "to_ms")
                 require(begin < end, "the period does not begin before its end")
                 require(register is None or isinstance(register, str), "register is not a text")
+                require(serial is None or isinstance(serial, str), "serial is not a text")
+                require(session is None or (isinstance(session, int) and session is not False), "session is no time")
                 amount = None if billed is None else parse_billed(billed)
-            verdict = judge_series(series, Period(begin, end), register, amount)
+            verdict = judge_series(series, Question(Period(begin, end), register, amount, serial, session))
             self._keep(chain)
             return replace(verdict, network=self.genesis.network_id.hex())
+
+    def sum_series(
+        self,
+        texts: Sequence[str | bytes],
+        *,
+        from_ms: int | None = None,
+        to_ms: int | None = None,
+        register: str | None = None,
+        billed: str | None = None,
+    ) -> SeriesSum:
+        """Adds up the series of one bill. By default, the period reaches from the earliest begin to the latest end."""
+        whole = [self.series(it, register=register) for it in texts]
+        with reported_as("verify/bad-option"):
+            require(whole, "there is no series")
+            begin = min(it.from_ms for it in whole) if from_ms is None else as_time(from_ms, "from_ms")
+            end = max(it.to_ms for it in whole) if to_ms is None else as_time(to_ms, "to_ms")
+            amount = None if billed is None else parse_billed(billed)
+        parts = [
+            it
+            if begin <= it.from_ms and it.to_ms <= end
+            else self.series(text, from_ms=max(begin, it.from_ms), to_ms=min(end, it.to_ms), register=register)
+            for text, it in zip(texts, whole, strict=True)
+        ]
+        with reported_as("verify/bad-option"):
+            return add_up(parts, Period(begin, end), amount)
 
     def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
         """Verifies a file of any of these kinds, by its `format`. A series has a method of its own."""

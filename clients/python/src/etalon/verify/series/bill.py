@@ -1,6 +1,7 @@
 """The billed register, and the amount on a bill."""
 
 import re
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from decimal import ROUND_DOWN, ROUND_HALF_UP, ROUND_UP, Decimal
 from typing import Literal
@@ -9,12 +10,14 @@ from ..faults import Fault, require
 from ..shape import as_text
 from ..text import BLANKS
 from .energy import Energy
-from .values import EXACT, obis_code
+from .values import EXACT, obis_code, total
 
 _AMOUNT = re.compile(rf"(\d{{1,15}}(?:[.,]\d{{1,9}})?)[{BLANKS}]*(Wh|[kK][wW][hH]|MWh)", re.ASCII)
 _AMBIGUOUS = re.compile(r"[1-9]\d{0,2}[.,]\d{3}")
 _POWERS = {"Wh": -3, "MWh": 3}
 _TOTAL = re.compile(r"1-\w+:1\.8\.[0e]\*255")
+_CHARGED = re.compile(r"1-\w+:17[6-9]\.8\.[0e]\*255")
+_EXPORTED = re.compile(r"1-\w+:(?:2|19[2-5])\.")
 
 
 @dataclass(frozen=True)
@@ -52,36 +55,58 @@ def parse_billed(text: str) -> Billed:
     return Billed(in_kwh(match[1].replace(",", ".")), in_kwh(match[1].replace(".", "")) if is_ambiguous else None)
 
 
-def billed_energy(energies: list[Energy], register: str | None) -> Energy | None:
+def billed_energy(energies: list[Energy], register: str | None, billed: Billed | None) -> Energy | None:
     if register is not None:
         code = obis_code(register)
-        energies = [it for it in energies if it.register == code or it.register.endswith(f":{register}*255")]
-    elif len(energies) > 1:
-        energies = [it for it in energies if _TOTAL.fullmatch(it.register)]
-    return energies[0] if len(energies) == 1 else None
+        named = [it for it in energies if it.register == code or it.register.endswith(f":{register}*255")]
+        return named[0] if len(named) == 1 else None
+    usual = _usual_registers(energies)
+    # A station may sign its energy with and without the loss in its cable, and a bill does not say which it means.
+    order = ("matches", "undecided", "differs")
+    return min(
+        usual, key=lambda it: order.index(compare_bill(billed, [it], True).verdict) if billed else 0, default=None
+    )
 
 
-def compare_bill(billed: Billed, energy: Energy | None, is_covered: bool) -> BillVerdict:
-    """`is_covered` is false if the meter was in place only for a part of the period."""
-    if energy is None:
-        return BillVerdict(billed.kwh, "undecided", None)
-    least = energy.range.least_kwh if energy.range else None
-    most = energy.range.most_kwh if energy.range and is_covered else None
+def _usual_registers(energies: list[Energy]) -> list[Energy]:
+    if len(energies) == 1:
+        return energies
+    imported = [it for it in energies if _TOTAL.fullmatch(it.register)]
+    if len(imported) > 1:
+        return []
+    totals = imported + [it for it in energies if _CHARGED.fullmatch(it.register)]
+    others = [it for it in energies if not _EXPORTED.match(it.register)]
+    return totals or (others if len(others) == 1 else [])
+
+
+def total_of(energies: Sequence[Energy | None], figure: Callable[[Energy], Decimal | None]) -> Decimal | None:
+    """Adds up one figure of all energies. Returns None if one lacks it."""
+    figures = [figure(it) if it else None for it in energies]
+    known = [it for it in figures if it is not None]
+    return total(known) if len(known) == len(figures) else None
+
+
+def compare_bill(billed: Billed, energies: Sequence[Energy | None], is_covered: bool) -> BillVerdict:
+    """Compares a bill with the sum of its meters. `is_covered` is false if they leave out a part of the period."""
+    signed = total_of(energies, lambda it: it.kwh)
+    least = total_of(energies, lambda it: it.range.least_kwh if it.range else None)
+    most = total_of(energies, lambda it: it.range.most_kwh if it.range else None) if is_covered else None
 
     def judge(amount: Decimal) -> Literal["matches", "differs", "undecided"]:
-        def written(*totals: Decimal) -> list[Decimal]:
+        def written(exact: Decimal, cut: Callable[[Energy], Decimal]) -> list[Decimal]:
+            totals = exact, total(cut(it) for it in energies if it)
             return [it.quantize(amount, ROUND_HALF_UP, EXACT) for it in totals]
 
-        if energy.kwh is not None and amount in written(energy.kwh, _from_cut_readings(energy, amount)):
+        if signed is not None and amount in written(signed, lambda it: _from_cut_readings(it, amount)):
             return "matches"
-        is_below = least is not None and amount < min(written(least, _cut_bound(energy, least, ROUND_DOWN, amount)))
-        is_above = most is not None and amount > max(written(most, _cut_bound(energy, most, ROUND_UP, amount)))
+        is_below = least is not None and amount < min(written(least, lambda it: _cut_bound(it, ROUND_DOWN, amount)))
+        is_above = most is not None and amount > max(written(most, lambda it: _cut_bound(it, ROUND_UP, amount)))
         return "differs" if is_below or is_above else "undecided"
 
     verdict = judge(billed.kwh)
     if verdict == "differs" and billed.as_thousands is not None and judge(billed.as_thousands) != "differs":
         verdict = "undecided"
-    nearest = energy.kwh
+    nearest = signed
     if nearest is None:
         nearest = least if least is not None and billed.kwh < least else most
     difference = None if verdict == "undecided" or nearest is None else EXACT.subtract(billed.kwh, nearest)
@@ -95,8 +120,10 @@ def _from_cut_readings(energy: Energy, places: Decimal) -> Decimal:
     return EXACT.subtract(last, first)
 
 
-def _cut_bound(energy: Energy, bound: Decimal, rounding: str, places: Decimal) -> Decimal:
+def _cut_bound(energy: Energy, rounding: str, places: Decimal) -> Decimal:
     """Returns the least or the most that cut readings can give."""
     if energy.range and energy.kwh == energy.range.least_kwh == energy.range.most_kwh:
         return _from_cut_readings(energy, places)
+    ends = (energy.range.least_kwh, energy.range.most_kwh) if energy.range else (None, None)
+    bound = ends[rounding == ROUND_UP] or Decimal(0)
     return bound.quantize(places, rounding, EXACT) if energy.basis == "register" else bound

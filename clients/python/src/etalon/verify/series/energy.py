@@ -8,12 +8,12 @@ from .findings import INVALID, Period, SeriesFinding
 from .increase import Bounds, bounds_of_increase, increase
 from .records import Counted
 from .sources import Placed, Source, Step, error_in, rise, sources_of
-from .transactions import most_across_gaps, transactions
+from .transactions import most_across_gaps, sessions_at, transactions
 from .values import total
 
 _UNDECIDING = INVALID | {
     *("not-signed", "counter-conflict", "other-archive", "proof-too-old"),
-    *("serial-differs", "seal-broken", "suspended"),
+    *("serial-differs", "other-meter", "seal-broken", "suspended"),
 }
 _UNDECIDING_AN_INCREASE = _UNDECIDING | {"record-hidden", "closings-missing"}
 _GAPS = {"counter-gap", "counter-restarted", "begin-unproven", "end-unproven", "record-hidden", "closings-missing"}
@@ -49,15 +49,21 @@ class Energy:
 class Register:
     """The steps of one register, and the findings on its values."""
 
-    def __init__(self, name: str, source: Source, asked: Period, in_place: Period) -> None:
+    def __init__(self, name: str, source: Source, asked: Period, in_place: Period, session: int | None) -> None:
         self.name = name
         self.findings: list[SeriesFinding] = []
         self._source = source
         self._period = in_place
         self._bounds: Bounds | None
         found: list[Step] | str
-        if source.has_transactions:
-            found, self._bounds = transactions(source.values, asked, in_place, self._report)
+        self._is_session = session is not None
+        self.has_transactions = source.has_transactions or self._is_session
+        if session is not None:
+            found = self._session(
+                sessions_at(transactions(source.values, asked, in_place, lambda *_: None)[2], session)
+            )
+        elif source.has_transactions:
+            found, self._bounds, _ = transactions(source.values, asked, in_place, self._report)
         else:
             found = increase(source.values, asked, in_place, self._report)
             self._bounds = bounds_of_increase(source.values, in_place)
@@ -71,9 +77,18 @@ class Register:
             if it.value.kwh < before.value.kwh:
                 self._report("value-decreasing", it)
 
+    def _session(self, meant: list[Step]) -> list[Step]:
+        if len(meant) != 1:
+            self.findings.append(SeriesFinding("session-unclear", None, count=len(meant), register=self.name))
+            self._bounds = None
+            return []
+        least = rise(meant[0])
+        self._bounds = least, None if meant[0][1].value.is_interrupted else least
+        return meant
+
     def energy(self, codes: list[str]) -> Energy:
         """`codes` are those of the findings on the series that concern no single register."""
-        has_transactions = self._source.has_transactions
+        has_transactions = self.has_transactions
         undeciding = _UNDECIDING if has_transactions else _UNDECIDING_AN_INCREASE
         reasons = [code for code in codes if code in undeciding] + self._lacks + [it.code for it in self.findings]
         basis: Literal["register", "transactions"] = "transactions" if has_transactions else "register"
@@ -86,9 +101,13 @@ class Register:
 
     def _range(self, codes: list[str]) -> EnergyRange | None:
         is_trusted = _UNDECIDING.isdisjoint(codes) and all(it.code == "boundary-apart" for it in self.findings)
+        if is_trusted and not self._is_session and any(it.record.clock != "set" for it in self._source.values):
+            return EnergyRange(Decimal(0), None)
         if not is_trusted or self._bounds is None:
             return None
         least, most = self._bounds
+        if self._is_session:
+            return EnergyRange(least, most)
         limits = [most]
         if self._source.has_transactions and not _GAPS.isdisjoint(codes):
             limits.append(most_across_gaps(self._source.values, self._period))
@@ -102,10 +121,10 @@ class Register:
         self.findings.append(SeriesFinding(code, it.value.time_ms, it.record.counter, register=self.name))
 
 
-def registers_of(streams: list[list[Counted]], asked: Period, in_place: Period) -> list[Register]:
+def registers_of(streams: list[list[Counted]], asked: Period, in_place: Period, session: int | None) -> list[Register]:
     """Returns the registers in the order of their names."""
     sources = sources_of(streams, in_place)
-    return [Register(name, sources[name], asked, in_place) for name in sorted(sources)]
+    return [Register(name, sources[name], asked, in_place, session) for name in sorted(sources)]
 
 
 def times_used(streams: list[list[Counted]], registers: list[Register]) -> list[int]:

@@ -8,6 +8,7 @@ INVALID = frozenset(("bad-signature", "not-checked", "not-entitled"))
 INCOMPLETE = INVALID | {
     *("not-signed", "time-in-future", "record-repeated", "counter-conflict", "counter-gap", "counter-restarted"),
     *("begin-unproven", "end-unproven", "record-hidden", "closings-missing", "other-archive", "proof-too-old"),
+    "session-unclear",
 }
 
 
@@ -23,11 +24,17 @@ class SeriesFinding:
     delay_ms: int | None = None
     instrument: str | None = None
     serial: str | None = None
+    placed: int | None = None
 
     @property
     def makes_incomplete(self) -> bool:
         """False for a finding that concerns only the quality."""
         return self.code in INCOMPLETE
+
+    @property
+    def is_only_time(self) -> bool:
+        """Whether a finding `not-signed` concerns only records whose energy counts."""
+        return self.placed is not None and self.placed == self.count
 
 
 @dataclass(frozen=True)

@@ -1,19 +1,22 @@
 """Step 1: which of the shown records count."""
 
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Literal
 
 from ..faults import Fault, require
 from ..key_status import is_verification_over, key_status, measures
+from ..message_json import Number
 from ..reading import Reading
 from ..record_formats import READ_FORMATS, read_record
 from ..shape import as_hex, as_list, as_object, as_text
-from ..text import length
+from ..text import BLANKS, length
 from .findings import HOUR_MS, SeriesFinding
 from .proof import ProvenSeries, Shown
 from .values import TEXT_LENGTH_MAX, Content, content_of
 
 DELAY_MS_MAX = 48 * HOUR_MS
+PLAUSIBLE_MS_MIN = 1_262_304_000_000
+"""The year 2010. Clocks that were never set count from 1970 or from 2000."""
 
 
 @dataclass(frozen=True, eq=False)
@@ -25,6 +28,9 @@ class Counted:
     signed: bytes
     content: Content
     serials: tuple[str, ...]
+    user: str | None
+    clock: Literal["set", "unset", "undated"] = "set"
+    """`undated`: it was not set, and its times are impossible. All values then have `time_ms`."""
 
 
 class Instrument:
@@ -59,10 +65,14 @@ def judge_records(series: ProvenSeries, instrument: Instrument) -> tuple[list[Co
         if isinstance(judged, str):
             report(judged, shown)
             continue
-        counted.append(judged)
-        if shown.time_ms > shown.closed_ms + HOUR_MS:
+        if shown.time_ms == 0:
+            report("not-signed", shown)
+            judged = _at_likely_time(judged, shown.closed_ms, series.to_ms)
+            shown = replace(shown, time_ms=judged.time_ms)
+        elif shown.time_ms > shown.closed_ms + HOUR_MS:
             report("time-in-future", shown)
-        if shown.closed_ms > shown.time_ms + DELAY_MS_MAX:
+        counted.append(judged)
+        if judged.clock != "undated" and shown.closed_ms > shown.time_ms + DELAY_MS_MAX:
             report("closed-late", shown)
         if is_verification_over(instrument.members, shown.time_ms):
             report("verification-expired", shown)
@@ -70,7 +80,28 @@ def judge_records(series: ProvenSeries, instrument: Instrument) -> tuple[list[Co
             report("time-flagged", shown)
         if judged.serials and instrument.members.get("serial") not in (None, *judged.serials):
             report("serial-differs", shown, judged.serials[-1])
-    return counted, list(findings.values())
+    if placed := sum(it.clock != "set" for it in counted):
+        findings["not-signed"] = replace(findings["not-signed"], placed=placed)
+    return _before_successors(counted), list(findings.values())
+
+
+def _at_likely_time(record: Counted, closed_ms: int, until_ms: int) -> Counted:
+    """Gives a time to a record whose clock was not set. `until_ms` is the end of the period of the file."""
+    values = record.content.values
+    if values and PLAUSIBLE_MS_MIN <= values[-1].time_ms <= closed_ms + HOUR_MS:
+        return replace(record, time_ms=values[-1].time_ms, clock="unset")
+    return replace(record, time_ms=min(closed_ms, until_ms - 1), clock="undated")
+
+
+def _before_successors(counted: list[Counted]) -> list[Counted]:
+    """A record without a date takes the time of the next one of its stream, if that is earlier."""
+    next_ms: dict[str, int] = {}
+    moved = {}
+    for it in reversed(sorted(counted, key=lambda it: (it.key, it.counter, it.time_ms))):
+        if it.clock == "undated":
+            moved[it] = replace(it, time_ms=min(it.time_ms, next_ms.get(it.stream, it.time_ms)))
+        next_ms[it.stream] = moved.get(it, it).time_ms
+    return [moved.get(it, it) for it in counted]
 
 
 def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
@@ -86,13 +117,20 @@ def _judge(shown: Shown, name: str, instrument: Instrument) -> Counted | str:
         return "bad-signature"
     if not instrument.is_entitled(shown.key, shown.time_ms, shown.closed_ms):
         return "not-entitled"
-    if shown.time_ms == 0 or reading.counter is None or not reading.counter_signed:
+    if reading.counter is None or not reading.counter_signed:
         return "not-signed"
     stream = f"ocmf-{reading.content['PG'][0]}" if shown.record.format == "ocmf" else "record"
     named = [reading.content.get(name) for name in ("GS", "MS")] if shown.record.format == "ocmf" else []
     serials = tuple(it for it in named if isinstance(it, str) and 0 < length(it) <= TEXT_LENGTH_MAX)
     content = content_of(shown.record, reading)
-    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials)
+    user = _user(reading.content.get("ID")) if shown.record.format == "ocmf" else None
+    return Counted(stream, shown.key, reading.counter, shown.time_ms, reading.signature.message, content, serials, user)
+
+
+def _user(member: object) -> str | None:
+    if isinstance(member, Number):
+        return member.literal
+    return member if isinstance(member, str) and member.strip(BLANKS) else None
 
 
 def _read(shown: Shown, name: str) -> Reading | None:

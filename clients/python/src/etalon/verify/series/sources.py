@@ -1,7 +1,7 @@
 """Sorts the values of a series by register, and chooses the stream from which each register takes them."""
 
 from collections.abc import Callable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from decimal import Decimal
 from itertools import pairwise
 
@@ -23,10 +23,12 @@ class Placed:
     errors: list[Counted]
     """The records of its stream that report an error."""
     errors_before: int
+    stated_ms: int
+    """The time in the record, which the value lacks if it is impossible."""
 
     @property
     def key(self) -> tuple[int, int, Decimal]:
-        return self.meter, self.value.time_ms, self.value.kwh
+        return self.meter, self.stated_ms, self.value.kwh
 
 
 Step = tuple[Placed, Placed]
@@ -92,9 +94,11 @@ def _by_register(stream: list[Counted], period: Period) -> dict[str, list[Placed
         run += at > 0 and not follows(stream[at - 1], record)
         is_needed = opening <= at <= closing or period.has(record.time_ms)
         meter = meters.number(record.serials)
-        for value in record.content.values:
+        for stated in record.content.values:
+            value = replace(stated, time_ms=record.time_ms) if record.clock == "undated" else stated
             if is_needed or not period.has(value.time_ms):
-                placed.setdefault(value.register, []).append(Placed(value, record, run, meter, errors, len(errors)))
+                it = Placed(value, record, run, meter, errors, len(errors), stated.time_ms)
+                placed.setdefault(value.register, []).append(it)
         if record.content.has_error:
             errors.append(record)
     return placed

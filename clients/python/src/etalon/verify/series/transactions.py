@@ -8,9 +8,13 @@ from .increase import Bounds, first_from
 from .sources import Placed, Report, Step, rise, rises_steadily
 from .values import total
 
+SESSION_APART_MS = 300_000
 
-def transactions(values: list[Placed], asked: Period, period: Period, report: Report) -> tuple[list[Step], Bounds]:
-    """Returns the steps, and the bounds that hold if no record is missing."""
+
+def transactions(
+    values: list[Placed], asked: Period, period: Period, report: Report
+) -> tuple[list[Step], Bounds, list[Step]]:
+    """Returns the steps, the bounds that hold if no record is missing, and each session up to its last end."""
 
     def is_due(it: Placed) -> bool:
         return period.has(it.value.time_ms) and it.value.time_ms < asked.to_ms
@@ -21,6 +25,7 @@ def transactions(values: list[Placed], asked: Period, period: Period, report: Re
     open_by_meter: dict[int, Placed] = {}
     end_by_begin: dict[object, Placed] = {}
     ends = set()
+    sessions: dict[object, Step] = {}
     for it in values:
         if it.value.mark == "begin":
             open_by_meter[it.meter] = it
@@ -41,6 +46,7 @@ def transactions(values: list[Placed], asked: Period, period: Period, report: Re
             report("begin-missing", it)
         else:
             steps.append((earlier or begin, it))
+            sessions[begin.key] = (begin, it)
             # Transactions that each count from zero claim no part of a common register.
             if begin.value.kwh > 0:
                 of_register.append(steps[-1])
@@ -50,7 +56,17 @@ def transactions(values: list[Placed], asked: Period, period: Period, report: Re
         report("value-decreasing", it)
     least = total(rise(step) for step in steps if step[1].value.time_ms != asked.from_ms)
     known = [step for step in arguable if step]
-    return steps, (least, total(map(rise, steps + known)) if len(known) == len(arguable) else None)
+    most = total(map(rise, steps + known)) if len(known) == len(arguable) else None
+    return steps, (least, most), list(sessions.values())
+
+
+def sessions_at(sessions: list[Step], when: int) -> list[Step]:
+    """Returns the sessions that `True` or a time can mean. One that includes the time goes before those near it."""
+
+    def within(margin_ms: int) -> list[Step]:
+        return [it for it in sessions if it[0].value.time_ms - margin_ms <= when <= it[1].value.time_ms + margin_ms]
+
+    return sessions if when is True else within(0) or within(SESSION_APART_MS)
 
 
 def _overlapping(steps: list[Step]) -> list[Placed]:

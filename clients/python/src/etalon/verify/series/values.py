@@ -36,6 +36,8 @@ class Value:
     mark: Literal["begin", "end"] | None = None
     is_plain: bool = True
     """Whether it belongs to no transaction."""
+    is_interrupted: bool = False
+    """Whether it ends a transaction at a power failure, after which the transaction may go on."""
 
 
 @dataclass
@@ -68,9 +70,10 @@ def content_of(record: Record, reading: Reading) -> Content:
     members = (message_object(record.message) if begins else None) or reading.content
     register = obis_code(members.get("obis"))
     kwh = _kwh(members.get("value"), members.get("unit"), r"\kilo\watt\hour", r"\watt\hour")
-    if register is None or kwh is None or not _IMPORT_OR_EXPORT.fullmatch(register):
+    time_ms = record.time_ms if record.format == "etalon-2" else reading.time_ms
+    if register is None or kwh is None or time_ms is None or not _IMPORT_OR_EXPORT.fullmatch(register):
         return Content()
-    return Content([Value(register, reading.time_ms or 0, kwh)])
+    return Content([Value(register, time_ms, kwh)])
 
 
 def _ocmf_content(readings: object) -> Content:
@@ -95,7 +98,7 @@ def _ocmf_content(readings: object) -> Content:
         # An event needs no state of the meter, but a value does.
         content.has_error |= state in ("", None)
         mark: Any = "begin" if reason == "B" else "end" if reason in ("E", "L", "R", "A", "P") else None
-        content.values.append(Value(register, time_ms, kwh, mark, reason in ("", None)))
+        content.values.append(Value(register, time_ms, kwh, mark, reason in ("", None), reason == "P"))
     content.values.sort(key=lambda it: it.time_ms)
     return content
 

@@ -1,15 +1,32 @@
 """The verdict on a series whose proofs hold."""
 
+import re
 from dataclasses import dataclass
 
 from ..key_status import key_status
 from ..state import State
 from .bill import Billed, BillVerdict, billed_energy, compare_bill
 from .counters import Segment, judge_counters
-from .energy import Energy, registers_of, times_used
+from .energy import Energy, Register, registers_of, times_used
 from .findings import HOUR_MS, INVALID, Period, SeriesFinding
 from .proof import Archive, ProvenSeries
 from .records import Counted, Instrument, judge_records
+
+SERIAL_END_LENGTH_MIN = 6
+_ONLY_OF_PERIODS = {
+    *("begin-unproven", "end-unproven", "counter-gap", "counter-restarted", "record-repeated"),
+    *("record-hidden", "closings-missing", "other-archive", "installed", "exchanged"),
+}
+
+
+@dataclass(frozen=True)
+class Question:
+    period: Period
+    register: str | None
+    billed: Billed | None
+    serial: str | None
+    session: int | None
+    """`True`, or a time."""
 
 
 @dataclass(frozen=True)
@@ -39,23 +56,32 @@ class SeriesVerdict:
     """The part of the period between the exchanges of the instrument. The energy is that of this part."""
     network: str = ""
     """The id of the network whose genesis the proofs hold for."""
+    of_session: bool = False
+    """Whether the verdict is on one session, and not on the whole period."""
 
 
-def judge_series(series: ProvenSeries, asked: Period, register: str | None, billed: Billed | None) -> SeriesVerdict:
+def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
+    asked, billed, session = question.period, question.billed, question.session
     instrument = Instrument(series.state.value)
     counted, findings = judge_records(series, instrument)
     period, moves = _in_place(instrument, asked)
     counters = judge_counters(counted, period)
-    registers = registers_of(counters.streams, asked, period)
+    registers = registers_of(counters.streams, asked, period, session)
     used = times_used(counters.streams, registers)
     times = [max(counters.opening_ms), min(counters.closing_ms), *used]
     findings += counters.findings + _hidden(series, min(times), max(times))
     findings += _range(series, instrument, counted, period) + moves
+    span = period if session is None else _span(registers)
     if not any(it.code == "not-entitled" for it in findings):
-        findings += _life(instrument, counted, min([period.from_ms, *used]), period.to_ms)
-    codes = list(dict.fromkeys(it.code for it in findings))
+        findings += _life(instrument, counted, min([span.from_ms, *used]), span.to_ms)
+    findings += _parties(series, instrument, counted, registers, question.serial)
+    if session is not None:
+        findings = [it for it in findings if it.code not in _ONLY_OF_PERIODS and not it.is_only_time]
+    codes = list(dict.fromkeys(it.code for it in findings if not it.is_only_time))
     energies = [it.energy(codes) for it in registers]
-    energy = billed_energy(energies, register)
+    energy = billed_energy(energies, question.register, billed)
+    reported = [it for it in registers if session is None or energy is None or it.name == energy.register]
+    findings += [finding for it in reported for finding in it.findings]
     return SeriesVerdict(
         valid=INVALID.isdisjoint(codes),
         complete=not any(it.makes_incomplete for it in findings),
@@ -67,12 +93,41 @@ def judge_series(series: ProvenSeries, asked: Period, register: str | None, bill
         state=series.state,
         records=len(series.shown),
         segments=tuple(counters.segments),
-        findings=(*findings, *(finding for it in registers for finding in it.findings)),
+        findings=tuple(findings),
         energy=energy,
         registers=tuple(energies),
-        bill=None if billed is None else compare_bill(billed, energy, not moves),
+        bill=None if billed is None else compare_bill(billed, [energy], session is not None or not moves),
         in_place=period,
+        of_session=session is not None,
     )
+
+
+def _span(registers: list[Register]) -> Period:
+    times = [it.value.time_ms for register in registers for step in register.steps for it in step]
+    return Period(min(times, default=0), max(times, default=0))
+
+
+def _parties(
+    series: ProvenSeries, instrument: Instrument, counted: list[Counted], registers: list[Register], serial: str | None
+) -> list[SeriesFinding]:
+    """Finds a bill for another meter, and transactions of several users."""
+    findings = []
+    if serial is not None:
+        signed = [name for it in counted for name in it.serials]
+        names = {
+            _plain(it) for it in (series.instrument, instrument.members.get("serial") or series.instrument, *signed)
+        }
+        billed = _plain(serial)
+        if not any(it.endswith(billed) if len(billed) >= SERIAL_END_LENGTH_MIN else it == billed for it in names):
+            findings.append(SeriesFinding("other-meter", None, serial=serial))
+    users = {end.record.user for it in registers if it.has_transactions for _, end in it.steps} - {None}
+    if len(users) > 1:
+        findings.append(SeriesFinding("several-users", None, count=len(users)))
+    return findings
+
+
+def _plain(serial: str) -> str:
+    return re.sub("[^A-Za-z0-9]", "", serial).upper()
 
 
 def _in_place(instrument: Instrument, period: Period) -> tuple[Period, list[SeriesFinding]]:

@@ -1,0 +1,88 @@
+import { spawn } from 'node:child_process'
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { LightClient, readSeries } from '../../src/client/index.js'
+import { nativeSuite } from '../../src/crypto/native.js'
+import { endedChildrenMicros, processUsage } from '../process-usage.js'
+import { BenchError } from '../report/bench-error.js'
+import { VerifyProbe } from '../verify-probe.js'
+import { closeNow, enrol, fill, rounded } from './archive.js'
+import { Households } from './meters.js'
+import { ETALON, etalon, type GatewayProcess } from './processes.js'
+import { type Say, Site } from './site.js'
+
+/** Measures `etalon meter bills` against `etalon meter series`, on monthly bills of meters that sign once a day. */
+
+const DAY_MS = 86_400_000
+const READINGS = 32
+const SINGLE_RUNS = 5
+const SAMPLE_MS = 250
+
+/** @param bills rows of the table, which name the meters in turn */
+export function benchBills(meters: number, bills: number, say: Say): Promise<object> {
+  const households = new Households(meters, READINGS, DAY_MS)
+  const [from = '', to = ''] = [1, READINGS].map((it) => new Date(households.timeOf(it)).toISOString())
+  const idOf = (meter: number): string => households.listed(meter).instrument
+  return Site.run({}, say, async (site) => {
+    say('filling the archive')
+    await fill(site.data, site.cluster, households, meters, READINGS, () => true)
+    await enrol(site.cluster, households, say)
+    const gateway = site.addGateway()
+    await gateway.startHealthy()
+    await closeNow(gateway)
+
+    say('computing the amounts')
+    const light = new LightClient(site.cluster.genesis, nativeSuite)
+    const rows: string[] = []
+    for (let meter = 0; meter < meters; meter++) {
+      const answer = await fetch(`${gateway.url}/v1/instruments/${idOf(meter)}/series?from=${from}&to=${to}`)
+      const { energy } = await readSeries(light, nativeSuite, await answer.text())
+      rows.push(`${idOf(meter)},${from},${to},${energy?.kWh}\n`)
+    }
+    const table = join(site.folder, 'bills.csv')
+    writeFileSync(table, `meter,from,to,billed\n${Array.from({ length: bills }, (_, i) => rows[i % meters]).join('')}`)
+
+    const probe = new VerifyProbe()
+    const network = ['--up', site.cluster.folder, '--gateway', gateway.url, '--json']
+    const single = await cpuMicrosOf(gateway, async () => {
+      for (let run = 0; run < SINGLE_RUNS; run++) {
+        const out = join(site.folder, `single-${run}.json`)
+        await etalon('meter', 'series', idOf(run % meters), '--from', from, '--to', to, '--out', out, ...network)
+      }
+    })
+    const rssMiB: number[] = []
+    const startMs = performance.now()
+    const args = ['meter', 'bills', table, '--out', join(site.folder, 'bills'), ...network]
+    const all = await cpuMicrosOf(gateway, () => runSampled(args, rssMiB))
+    probe.stop()
+    const v = probe.microsPerVerify
+    const quarter = (n: number): readonly number[] =>
+      rssMiB.slice((n * rssMiB.length) / 4, ((n + 1) * rssMiB.length) / 4)
+    return {
+      ...{ meters, bills, recordsPerBill: READINGS, seconds: rounded((performance.now() - startMs) / 1_000) },
+      ...{
+        billV: Math.round(all / bills / v),
+        singleSeriesV: Math.round(single / SINGLE_RUNS / v),
+        verifyMicros: rounded(v),
+      },
+      peakRssMiBByQuarter: [0, 1, 2, 3].map((n) => Math.round(Math.max(0, ...quarter(n)))),
+    }
+  })
+}
+
+/** Returns the CPU time of the gateway and of the commands that a task runs. */
+async function cpuMicrosOf(gateway: GatewayProcess, task: () => Promise<void>): Promise<number> {
+  const before = gateway.cpuMicros() + endedChildrenMicros()
+  await task()
+  return gateway.cpuMicros() + endedChildrenMicros() - before
+}
+
+async function runSampled(args: readonly string[], rssMiB: number[]): Promise<void> {
+  const child = spawn(process.execPath, [ETALON, ...args], { stdio: ['ignore', 'ignore', 'inherit'] })
+  while (child.exitCode === null && child.signalCode === null) {
+    rssMiB.push(processUsage(child.pid ?? 0).rssMiB)
+    await sleep(SAMPLE_MS)
+  }
+  if (child.exitCode !== 0) throw new BenchError('not all bills match')
+}

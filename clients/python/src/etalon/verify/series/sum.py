@@ -1,0 +1,50 @@
+"""The verdict on several series that belong to one bill, such as those of a meter and its successor."""
+
+from dataclasses import dataclass
+from decimal import Decimal
+from itertools import combinations
+
+from ..faults import require
+from .bill import Billed, BillVerdict, compare_bill, total_of
+from .findings import Period
+from .verdict import SeriesVerdict
+
+
+@dataclass(frozen=True)
+class SeriesSum:
+    valid: bool
+    complete: bool
+    """Each series is complete, and together they leave out no part of the period."""
+    from_ms: int
+    to_ms: int
+    series: tuple[SeriesVerdict, ...]
+    """The verdict on each series, for its part of the period."""
+    missing: tuple[str, ...]
+    """Instruments that took over from one of the meters, or handed over to it, and whose series is missing."""
+    kwh: Decimal | None
+    """The sum of the signed energies. None if one is undecided."""
+    bill: BillVerdict | None
+
+
+def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None) -> SeriesSum:
+    for a, b in combinations(series, 2):
+        overlap = a.instrument == b.instrument and a.from_ms < b.to_ms and b.from_ms < a.to_ms
+        require(not overlap, f"two series of {a.instrument} overlap, so their energy would count twice")
+    named = dict.fromkeys(it.instrument for one in series for it in one.findings if it.instrument is not None)
+    missing = tuple(it for it in named if all(one.instrument != it for one in series))
+    until_ms = period.from_ms
+    for part in sorted((it.in_place for it in series if it.in_place), key=lambda it: it.from_ms):
+        if part.from_ms <= until_ms:
+            until_ms = max(until_ms, part.to_ms)
+    is_covered = not missing and until_ms >= period.to_ms
+    energies = [it.energy for it in series]
+    return SeriesSum(
+        valid=all(it.valid for it in series),
+        complete=is_covered and all(it.complete for it in series),
+        from_ms=period.from_ms,
+        to_ms=period.to_ms,
+        series=tuple(series),
+        missing=missing,
+        kwh=total_of(energies, lambda it: it.kwh),
+        bill=None if billed is None else compare_bill(billed, energies, is_covered),
+    )

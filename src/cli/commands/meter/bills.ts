@@ -1,0 +1,65 @@
+import { createHash } from 'node:crypto'
+import { createReadStream } from 'node:fs'
+import { join } from 'node:path'
+import { toHex } from '../../../base/bytes.js'
+import { openBills } from '../../../readers/lists/bills.js'
+import { BILL_RESULTS } from '../../../tasks/bills/check.js'
+import { BillFolder, MISMATCHES_FILE, RESULTS_FILE } from '../../../tasks/bills/folder.js'
+import { runBills } from '../../../tasks/bills/run.js'
+import { atMostEvery, timeLeft } from '../../../tasks/progress.js'
+import { wordingOf } from '../../bill-period.js'
+import { lightOf } from '../../check.js'
+import { checking } from '../../command.js'
+import { failUnless, printResult, say } from '../../output.js'
+import { readToken } from '../../submitter.js'
+import { card } from '../../table.js'
+import { LIST_OPTIONS } from './list-options.js'
+
+const PROGRESS_MS = 5_000
+
+/** Checks all bills of a run before any is sent, and saves their series. */
+export const bills = checking('bills')
+  .description('save a series for each row of a table of bills, and list the bills that do not match')
+  .argument(
+    '<table>',
+    'CSV or xlsx with the columns meter, from, to and billed, and optionally bill, register, serial and user',
+  )
+  .requiredOption('--out <dir>', 'folder for the series and the results; an interrupted run continues in it')
+  .option(...LIST_OPTIONS.zone)
+  .option('--end-excluded', 'a date as the end of a period is the first day after it, and not its last day')
+  .option(...LIST_OPTIONS.column)
+  .option(...LIST_OPTIONS.part)
+  .option('--gateway <url>', 'address of the gateway', 'http://127.0.0.1:8100')
+  .option('--token-file <file>', 'file with the operator token of the gateway')
+  .action(async (path, options) => {
+    const { out, column: columns, part, gateway } = options
+    const light = lightOf(options)
+    const wording = wordingOf(options)
+    const token = options.tokenFile === undefined ? undefined : readToken(options.tokenFile)
+    const zone = options.zone === undefined ? undefined : wording.zone.offsetAt
+    const reading = { columns, part, zone, isEndExcluded: options.endExcluded === true }
+    const table = await openBills(path, reading, ({ line, reason }) => say(`line ${line} is left out: ${reason}`))
+    const folder = new BillFolder(out, table, await idOfRun(path, [toHex(light.networkId), options.zone, reading]))
+    const earlier = BILL_RESULTS.reduce((sum, it) => sum + folder.counts[it], 0)
+    if (earlier > 0) say(`${earlier} of ${table.count} bills were checked earlier`)
+    const [startMs, report] = [performance.now(), atMostEvery(PROGRESS_MS, say)]
+    try {
+      await runBills(table, folder, { gateway, token, light, wording }, (added) =>
+        report(`${earlier + added} of ${table.count} bills, ${timeLeft(startMs, added, table.count - earlier)}`),
+      )
+    } finally {
+      folder.close()
+    }
+    const { counts } = folder
+    const files = { results: join(out, RESULTS_FILE), mismatches: join(out, MISMATCHES_FILE) }
+    const others = BILL_RESULTS.slice(1).flatMap((it) => (counts[it] === 0 ? [] : [[it, `${counts[it]}`] as const]))
+    const text = card(`${counts.matches} of ${table.count} bills match`, [...others, ...Object.entries(files)])
+    printResult(options.json, { bills: table.count, ...counts, ...files }, text)
+    failUnless(counts.matches === table.count)
+  })
+
+async function idOfRun(path: string, settings: readonly unknown[]): Promise<string> {
+  const hash = createHash('sha256').update(JSON.stringify(settings))
+  for await (const bytes of createReadStream(path)) hash.update(bytes)
+  return hash.digest('hex')
+}

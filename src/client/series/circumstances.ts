@@ -1,0 +1,119 @@
+import { type InstrumentRecord, statusAt } from '../../domain/pki/key-status.js'
+import { operatorsBetween } from '../../domain/pki/legal-life.js'
+import { userOf } from '../../formats/user.js'
+import type { Counted, Counters } from './counters.js'
+import { isOnlyTime, type Register } from './energy.js'
+import { HOUR_MS, type Period, type SeriesFinding, type SeriesFindingCode } from './findings.js'
+import type { ProvenChain } from './proof.js'
+
+/** Findings on what surrounds the records of a series: the legal life of the meter, its users, and what the file leaves out. */
+
+/** Returns the part of a period that lies between the exchanges of an instrument, and a finding for each. */
+export function placeOf(
+  { history }: InstrumentRecord,
+  asked: Period,
+): { readonly inPlace: Period; readonly seams: readonly SeriesFinding[] } {
+  let { fromMs, toMs } = asked
+  const seams: SeriesFinding[] = []
+  for (const { event, sinceMs, predecessor, successor } of history) {
+    if ((event !== 'installed' && event !== 'exchanged') || sinceMs <= fromMs || sinceMs >= toMs) continue
+    if (event === 'installed') fromMs = sinceMs
+    else toMs = sinceMs
+    seams.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
+  }
+  return { inPlace: { fromMs, toMs }, seams }
+}
+
+/** Finds a broken seal or a suspension between the readings. No record need have been signed in that time. */
+export function lifeFindings(
+  keys: InstrumentRecord,
+  counted: readonly Counted[],
+  used: readonly Counted[],
+  { fromMs, toMs }: Period,
+): readonly SeriesFinding[] {
+  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
+  const changes = keys.history.map(({ sinceMs }) => sinceMs).filter((timeMs) => timeMs > firstMs && timeMs < toMs)
+  const times = [firstMs, ...changes.sort((a, b) => a - b)]
+  const numbers = [...new Set(counted.map(({ key }) => key))]
+  return (['seal-broken', 'suspended'] as const).flatMap((code) => {
+    const timeMs = times.find((it) => numbers.some((number) => statusAt(keys, number, it) === code))
+    return timeMs === undefined ? [] : [{ code, timeMs }]
+  })
+}
+
+/** Checks that no hidden entry can be a record of the period, or another version of one on which an energy rests. */
+export function hiddenFindings(
+  { hidden }: ProvenChain,
+  counters: Counters,
+  used: readonly Counted[],
+): readonly SeriesFinding[] {
+  const firstMs = used.reduce((it, { timeMs }) => Math.min(it, timeMs), counters.firstMs)
+  const lastMs = used.reduce((it, { timeMs }) => Math.max(it, timeMs), counters.lastMs)
+  const within = hidden.filter((timeMs) => timeMs === null || (timeMs >= firstMs && timeMs <= lastMs))
+  return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
+}
+
+/** Checks that the series begins early enough, in the only books that count for the period. */
+export function rangeFindings(
+  { keys, height, last, startMs }: ProvenChain,
+  counted: readonly Counted[],
+  { fromMs, toMs }: Period,
+): readonly SeriesFinding[] {
+  const findings: SeriesFinding[] = []
+  const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
+  // A closing may have records up to an hour ahead of its own time.
+  if (startMs !== undefined && startMs + HOUR_MS >= earliestMs)
+    findings.push({ code: 'closings-missing', timeMs: startMs })
+  // The first archive of an organization has no rival for the time before it.
+  const isLater = last.archive > 1 && last.openedMs > fromMs
+  if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
+    findings.push({ code: 'other-archive', timeMs: null })
+  }
+  if (height < last.height) findings.push({ code: 'proof-too-old', timeMs: null })
+  return findings
+}
+
+/** A bill may print only the end of a serial number, if that has at least so many characters. */
+const SERIAL_END_LENGTH_MIN = 6
+
+const plainSerial = (text: string): string => text.replaceAll(/[^A-Za-z0-9]/g, '').toUpperCase()
+
+/** Finds a bill for another meter, and transactions of several users, which no single bill should cover. */
+export function partyFindings(
+  keys: InstrumentRecord,
+  counted: readonly Counted[],
+  registers: readonly Register[],
+  serial: string | undefined,
+): readonly SeriesFinding[] {
+  const findings: SeriesFinding[] = []
+  if (serial !== undefined) {
+    const billed = plainSerial(serial)
+    const names = new Set([
+      keys.instrument,
+      keys.serial ?? keys.instrument,
+      ...counted.flatMap((it) => it.signed.serials ?? []),
+    ])
+    const fits = (name: string): boolean =>
+      billed.length >= SERIAL_END_LENGTH_MIN ? name.endsWith(billed) : name === billed
+    if (![...names].map(plainSerial).some(fits)) findings.push({ code: 'other-meter', timeMs: null, serial })
+  }
+  const ends = registers.flatMap(({ basis, steps }) => (basis === 'transactions' ? steps.map(([, end]) => end) : []))
+  const users = new Set(ends.flatMap((it) => userOf(it.counted.record) ?? []))
+  if (users.size > 1) findings.push({ code: 'several-users', timeMs: null, count: users.size })
+  return findings
+}
+
+/** Returns the time from the begin to the end of the session that the registers have. It is empty if they have none. */
+export function spanOf(registers: readonly Register[]): Period {
+  const times = registers.flatMap(({ steps }) => steps.flat().map(({ timeMs }) => timeMs)).sort((a, b) => a - b)
+  return { fromMs: times[0] ?? 0, toMs: times.at(-1) ?? 0 }
+}
+
+/** These say that other records may exist, or that the meter served for only a part of the period. */
+const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
+  ...(['begin-unproven', 'end-unproven', 'counter-gap', 'counter-restarted', 'record-repeated'] as const),
+  ...(['record-hidden', 'closings-missing', 'other-archive', 'installed', 'exchanged'] as const),
+]
+
+export const concernsSession = (finding: SeriesFinding): boolean =>
+  !ONLY_OF_PERIODS.includes(finding.code) && !isOnlyTime(finding)

@@ -1,0 +1,90 @@
+import { TEXTS } from './texts.js'
+
+/** Writes texts, times and energies as the reader of a bill knows them: in one language and one named zone. */
+
+export const LANGUAGES = ['en', 'de', 'pt'] as const
+export type Language = (typeof LANGUAGES)[number]
+
+/** A text in the order of `LANGUAGES`. `{name}` stands for a value, and `{name|one|many}` for a form that depends on it. */
+export type Translated = readonly [string, string, string]
+
+export interface LocalZone {
+  readonly name: string
+  /** Returns the offset from UTC at an instant, ms. */
+  readonly offsetAt: (timeMs: number) => number
+}
+
+/** Returns the zone of this machine or browser. */
+export const ownZone = (): LocalZone => ({
+  name: Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC',
+  offsetAt: (timeMs) => Math.round(new Date(timeMs).getTimezoneOffset() * -60_000),
+})
+
+export const LOCALES = { en: 'en', de: 'de', pt: 'pt-BR' } as const
+
+/** Written out, so that a verdict reads the same with every version of Unicode's data. */
+const MONTHS = {
+  en: 'Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec'.split(' '),
+  de: 'Jan. Feb. März Apr. Mai Juni Juli Aug. Sept. Okt. Nov. Dez.'.split(' '),
+  pt: 'jan. fev. mar. abr. maio jun. jul. ago. set. out. nov. dez.'.split(' '),
+} as const
+
+type Values = Readonly<Record<string, string | number>>
+
+export class Wording {
+  readonly language: Language
+  readonly zone: LocalZone
+  /** Whether the verdict has taken the zone for that of a meter which signs none. */
+  readonly isMeterZone: boolean
+
+  constructor(language: Language, zone: LocalZone, isMeterZone = false) {
+    this.language = language
+    this.zone = zone
+    this.isMeterZone = isMeterZone
+  }
+
+  text(key: keyof typeof TEXTS, values: Values = {}): string {
+    return this.fill(TEXTS[key], values)
+  }
+
+  fill(text: Translated, values: Values): string {
+    const own = text[LANGUAGES.indexOf(this.language)] ?? text[0]
+    return own.replaceAll(/\{(\w+)(?:\|([^|]*)\|([^}]*))?\}/g, (_, name: string, one?: string, many?: string) => {
+      const form = values[name] === 1 ? one : many
+      return form ?? String(values[name])
+    })
+  }
+
+  /** @param exact a number with a decimal point */
+  number(exact: string): string {
+    return this.language === 'en' ? exact : exact.replace('.', ',')
+  }
+
+  kWh(exact: string): string {
+    return `${this.number(exact)} kWh`
+  }
+
+  /** Returns a date whose fields in UTC are those of the local time. */
+  localDate(timeMs: number): Date {
+    return new Date(timeMs + this.zone.offsetAt(timeMs))
+  }
+
+  month(local: Date): string {
+    return `${MONTHS[this.language][local.getUTCMonth()]} ${local.getUTCFullYear()}`
+  }
+
+  day(local: Date): string {
+    return `${local.getUTCDate()}${this.language === 'de' ? '.' : ''} ${this.month(local)}`
+  }
+
+  /** Returns a text such as `1 Mar 2026, 00:15`, with seconds only if there are any. */
+  moment(timeMs: number): string {
+    const local = this.localDate(timeMs)
+    if (Number.isNaN(local.getTime())) return `${timeMs} ms`
+    const clock = local.toISOString().slice(-13, -1)
+    return `${this.day(local)}, ${this.number(clock.replace(/(?::00)?\.000$/, ''))}`
+  }
+}
+
+/** For texts that have no times. */
+export const ENGLISH = new Wording('en', { name: 'UTC', offsetAt: () => 0 })
