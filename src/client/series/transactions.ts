@@ -100,6 +100,9 @@ export function mostAcrossGaps(values: readonly Value[], { inPlace, isFile }: En
   const [first, last] = [values[low], values[high]]
   // A register that begins at zero may do so in each transaction.
   if (first === undefined || last === undefined || first.kWh.unscaled === 0n) return undefined
+  // A controller can sign for several meters, and the missing records may be of another one.
+  if (values.some(({ meter, counted }) => meter !== first.meter || new Set(counted.signed.serials).size > 1))
+    return undefined
   const around = values.slice(low, high + 1)
   // The record of an end often repeats the begin.
   const distinct = [...new Map(around.map((it) => [keyOf(it), it])).values()]

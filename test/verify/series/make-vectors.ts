@@ -415,6 +415,12 @@ const bills = (): Row[] => [
     bill('0.9 kWh', '0.9', 'differs', '0.7'),
   ],
   [
+    'a lost session at a controller, which may have been of another meter',
+    series([earlier, T(2, [0.1, 100, 'B'], [0.5, 300, 'E']), later(4)].map((it) => ofMeter('left', it))),
+    incomplete('0.2', finding('counter-gap', 0.5, { counter: 3, count: 1 })),
+    bounded('0.2', null),
+  ],
+  [
     'a lost record within a session',
     series([earlier, T(2, [0.1, 100, 'B']), T(5, [1, 350, 'E']), later(6)]),
     { energy: { kWh: null, undecided: 'begin-missing', range: null } },

@@ -80,5 +80,8 @@ def most_across_gaps(values: list[Placed], period: Period) -> Decimal | None:
     high = first_from(values, period.to_ms)
     if low < 0 or high == len(values) or values[low].value.kwh == 0:
         return None
+    # A controller can sign for several meters, and the missing records may be of another one.
+    if any(it.meter != values[low].meter or len(set(it.record.serials)) > 1 for it in values):
+        return None
     distinct = list({it.key: it for it in values[low : high + 1]}.values())
     return rise((values[low], distinct[-1])) if rises_steadily(distinct) else None
