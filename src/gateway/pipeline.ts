@@ -13,6 +13,7 @@ import { type Network, witnessesOf } from './network.js'
 import { pause } from './pause.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
+import { keepOfArchive } from './sharing/retention.js'
 import { Steadiness } from './steadiness.js'
 import { type Counts, QUEUES, type Queue } from './store/rows.js'
 import { Trimmer } from './trim.js'
@@ -190,12 +191,12 @@ export class Pipeline implements Intake {
 
   /** Deleting a closing may take long, or wait for a backup of the database, so it can outlast the pass. */
   async #trim(signal: AbortSignal): Promise<void> {
-    const { trouble, keeper } = this.#modules
-    const { keepMs = 0 } = this.#options
-    if (keepMs === 0 || this.#trimming !== undefined) return
+    const { trouble, keeper, store } = this.#modules
+    const keepMs = (): number => keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
+    if (keepMs() === 0 || this.#trimming !== undefined) return
     const trim = async (): Promise<void> => {
       try {
-        await this.#repeat(signal, () => this.#trimmer.trim(keepMs, keeper))
+        await this.#repeat(signal, async () => keepMs() > 0 && (await this.#trimmer.trim(keepMs(), keeper)))
         trouble.withdraw('not-deleting')
       } catch (error) {
         if (!signal.aborted)

@@ -1,5 +1,6 @@
 import type { Height, TimeMs } from '../types/index.js'
-import { type ArchiveStore, type Kept, timeOf } from './archive/archive-store.js'
+import { type ArchiveStore, covers, type Kept } from './archive/archive-store.js'
+import { HoldCache } from './archive/holds.js'
 import type { Keeper } from './archive/keeper.js'
 import { expireClosing } from './archive/retention.js'
 import { asidePages, discardAside } from './aside.js'
@@ -17,6 +18,7 @@ export class Trimmer {
   readonly #modules: Observed
   readonly #network: Network
   readonly #archive: ArchiveStore
+  readonly #holds = new HoldCache()
   #newest: { readonly height: Height; readonly timeMs: TimeMs } | undefined
   /** The entries below `before` were set aside before any block above `height` was known. */
   #undated: { readonly before: number; readonly height: Height } | undefined
@@ -53,7 +55,7 @@ export class Trimmer {
     if (height === null || height === 0) return false
     const untilMs = (await this.#timeOf(height)) - keepMs
     const trimRecords = async (): Promise<boolean> =>
-      (await expireClosing(this.#archive, this.#modules, untilMs)) || (await this.#trimUnclosed(untilMs))
+      (await expireClosing(this.#archive, this.#modules, untilMs, this.#holds)) || (await this.#trimUnclosed(untilMs))
     return [await keeper.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
   }
 
@@ -104,7 +106,7 @@ export class Trimmer {
     // The end of a period counts too, because its series needs that reading.
     const isHeld = (it: Kept): boolean =>
       holds.some(
-        ({ instrument, fromMs, toMs }) => instrument === it.instrument && timeOf(it) >= fromMs && timeOf(it) <= toMs,
+        ({ instrument, fromMs, toMs }) => instrument === it.instrument && covers({ fromMs, toMs: toMs + 1 }, it),
       )
     for await (const records of recordsIn(this.#modules.store, done)) if (records.some(isHeld)) return true
     return false

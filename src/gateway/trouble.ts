@@ -19,6 +19,8 @@ export const WARNINGS = [
   'personal-data',
   'held',
   'not-deleting',
+  'not-purged',
+  'keep-differs',
   'lost-commits',
   'missing-records',
   'blocks-skipped',

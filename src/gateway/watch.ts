@@ -1,7 +1,7 @@
 import { energyValuesOf, exactText } from '../client/series/values.js'
 import type { BareRecord, SignedRecord } from '../domain/pki/signed-record.js'
 import { compareDecimals, parseDecimal } from '../formats/frozen/decimal.js'
-import { isWithin, type Selection, timeOf } from './archive/archive-store.js'
+import { hasSoundTime, isWithin, type Selection, timeOf } from './archive/archive-store.js'
 import {
   type Accepted,
   type CounterRange,
@@ -118,7 +118,9 @@ export class Watch {
     const isComparable = counter > highest && (found.length === 0 || !traits.isOfTransaction)
     if (isNewest && decreases(values, traits) && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
-    const timeMs = isNewest ? timeOf(accepted) : seen.timeMs
+    // An erasure finds the last values by this time.
+    const ownMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
+    const timeMs = isNewest ? ownMs : seen.timeMs
     streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
     this.#changed.add(instrument)
     return found

@@ -260,7 +260,9 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
     [
       'an erasure',
       async (archive: ArchiveStore) =>
-        (await archive.erasures('', 1)).length === 0 ? archive.erase(erasure) : archive.settle(),
+        (await archive.erasures('', 1)).length === 0
+          ? archive.erase(erasure)
+          : archive.settle().then(() => archive.purge()),
     ],
   ])('ends like a run without a kill, if it is killed at any write of %s', async (_, task) => {
     const prepared = newPlace()

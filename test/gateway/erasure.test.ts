@@ -154,7 +154,42 @@ describe('an erasure', () => {
   })
 })
 
+describe('a record with a wild time', () => {
+  const WILD_MS = Date.UTC(2099, 0, 1)
+
+  it('is in no later series, and is erased by its arrival, for good', async () => {
+    const meter = await world.enrol()
+    const gateway = await start()
+    const wild = reading(meter, 2, WILD_MS)
+    await gateway.deliver([hourly(meter, 1), wild, hourly(meter, 3, 6)].join('\n'))
+    await gateway.close()
+    const later = await world.series(gateway, during(meter, 'series', 4, 9))
+    expect([codesOf(later), later.records]).toEqual([['end-unproven'], 3])
+    expect(await gateway.json(during(meter, 'records', 1, 4), 'DELETE')).toMatchObject({ records: 2, outside: 1 })
+    const today = `/v1/instruments/${meter.instrument}/records?from=${Date.now() - HOUR_MS}&to=${Date.now() + 1_000}`
+    expect(await gateway.json(today, 'DELETE')).toMatchObject({ records: 1, outside: 0 })
+    expect(await gateway.json(at(meter.instrument, 2))).toMatchObject({ records: [] })
+    expect(await gateway.deliver(wild)).toMatchObject([{ erased: true }])
+  })
+})
+
 describe('a hold', () => {
+  it('keeps the readings beyond its boundaries from an erasure, closed or not', async () => {
+    const meter = await world.enrol()
+    const gateway = await start()
+    await gateway.deliver(hourly(meter, 1, 9))
+    const hold = during(meter, 'holds', 3.5, 5.5)
+    expect(await gateway.json(hold, 'PUT')).toMatchObject({ deletedUntil: null })
+    const erase = (from: number, to: number) => gateway.json(during(meter, 'records', from, to), 'DELETE')
+    for (let pass = 0; pass < 2; pass++) {
+      expect([await erase(1, 3.25), await erase(5.75, 8)]).toMatchObject([{ status: 409 }, { status: 409 }])
+      await gateway.close()
+    }
+    expect([await erase(1, 3), await erase(6.5, 10)]).toMatchObject([{ records: 2 }, { records: 3 }])
+    expect((await world.series(gateway, during(meter, 'series', 3.5, 5.5))).complete).toBe(true)
+    await gateway.json(hold, 'DELETE')
+  })
+
   it('keeps a period from an erasure and from --keep, until it is released', async () => {
     const [meter, neighbour] = [await world.enrol(), await world.enrol()]
     let gateway = await start()
@@ -190,6 +225,8 @@ describe('a hold', () => {
     expect(await gateway.json(hold, 'DELETE')).toMatchObject({ instrument: meter.instrument })
     expect(await gateway.json(hold, 'DELETE')).toMatchObject({ status: 404 })
     await eventually(async () => (await count(meter)) === 0, 'the meter is deleted')
+    expect(await gateway.json(hold, 'PUT')).toMatchObject({ deletedUntil: expect.any(String) })
+    await gateway.json(hold, 'DELETE')
     await gateway.stop()
 
     gateway = await start()

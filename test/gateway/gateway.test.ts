@@ -117,6 +117,8 @@ describe.each(MODES)('a gateway in %s mode', (mode) => {
     expect(outcomes(again)).toEqual(['gateway/too-old', 'accepted'])
     await gateway.drained()
     expect(await anchored()).toBe(3)
+    // A counter can jump or begin again.
+    expect(outcomes(await gateway.deliver(reading(meter, 1, Date.now())))).toEqual(['accepted'])
   })
 })
 

@@ -1,6 +1,6 @@
 import { readCorrectedRecord } from '../../client/corrected-record.js'
 import type { Period } from '../../client/series/findings.js'
-import { statedTimeOf } from '../../client/series/uncertain-time.js'
+import { isPlausible, statedTimeOf } from '../../client/series/uncertain-time.js'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import type { Digest, Height, TimeMs } from '../../types/index.js'
@@ -112,6 +112,8 @@ export interface Erasure {
   readonly onLedger: number
   /** Entries that were set aside. */
   readonly aside: number
+  /** Records that stay although their counters lie among the erased ones. Neither their time nor their arrival is in the period. */
+  readonly outside: number
 }
 
 /**
@@ -150,11 +152,15 @@ export interface ArchiveStore {
   erase(selection: Selection): Promise<Erasure>
   /** Lists what was erased, by instrument. */
   erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]>
-  /** Completes what a crash or a second delivery of an erased record has left to do. */
+  /** Completes the changes of rows that a crash has interrupted. */
   settle(): Promise<void>
+  /** Removes from the files what an interrupted erasure, or a second delivery of an erased record, has left there. */
+  purge(): Promise<void>
 
   holds(): Promise<readonly Selection[]>
   saveHolds(holds: readonly Selection[]): Promise<void>
+  /** Returns the time up to which `--keep` has deleted records, if it has deleted any. */
+  trimmedUntil(): Promise<TimeMs | undefined>
   /** Deletes the runs of a closing, except those of some instruments. @returns the number of their records */
   expire(sequence: number, held: ReadonlySet<string>): Promise<number>
   /** Deletes the tree of the closing before this one, and the batches of this one. */
@@ -163,17 +169,27 @@ export interface ArchiveStore {
 
 export const isKept = (entry: Kept | Erased): entry is Kept => 'record' in entry
 
-/** Returns the time by which a record is listed, held and erased. */
+type Timed = Pick<Kept, 'timeMs' | 'receivedMs' | 'record' | 'instrument'>
+
+/** Returns the time by which a record is listed. */
 export const timeOf = ({ timeMs, receivedMs }: Pick<Kept, 'timeMs' | 'receivedMs'>): TimeMs => timeMs || receivedMs
 
 /** Returns the time by which a record belongs to a series: the signed one, or a plausible one of a clock that was not set, or 0. */
-export function dateOf({ timeMs, receivedMs, record, instrument }: Kept): TimeMs {
+export function dateOf({ timeMs, receivedMs, record, instrument }: Timed): TimeMs {
   if (timeMs > 0) return timeMs
   const signed = readCorrectedRecord('p256', { ...record, instrument })
   return (isProblem(signed) ? undefined : statedTimeOf(record, signed, receivedMs)) ?? 0
 }
 
 export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => timeMs >= fromMs && timeMs < toMs
+
+/** Returns whether the meter has signed a time at which the record can have been made. */
+export const hasSoundTime = ({ timeMs, receivedMs }: Pick<Kept, 'timeMs' | 'receivedMs'>): boolean =>
+  isPlausible(timeMs, receivedMs)
+
+/** Returns whether a hold or an erasure covers a record. A clock may be wrong, so the arrival counts too unless its time is sound. */
+export const covers = (period: Period, it: Timed): boolean =>
+  isWithin(period, dateOf(it) || it.receivedMs) || (!hasSoundTime(it) && isWithin(period, it.receivedMs))
 
 export const overlaps = ({ fromMs, toMs }: Period, { firstMs, lastMs }: RunSummary): boolean =>
   lastMs >= fromMs && firstMs < toMs

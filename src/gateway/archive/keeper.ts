@@ -6,6 +6,7 @@ import type { Network } from '../network.js'
 import { pause } from '../pause.js'
 import type { ArchiveStore, Closing, Erasure, Selection } from './archive-store.js'
 import { buildClosing } from './close.js'
+import { isAgainstHold } from './holds.js'
 import { currentArchive, newArchiveId, publish } from './publish.js'
 
 /**
@@ -109,7 +110,23 @@ export class Keeper {
         hasFailed = true
         checkIn(signal.aborted || this.#report(error) ? CHECK_PASSES : RETRY_PASSES)
       }
+      await this.#purge()
       await pause(passMs, signal)
+    }
+  }
+
+  /** The rows are deleted already, so a failure keeps nothing else from going on. */
+  async #purge(): Promise<void> {
+    const { store, trouble } = this.#observed
+    try {
+      await this.#store.purge()
+      if (!store.counts.isPurgeDue) trouble.withdraw('not-purged')
+    } catch (error) {
+      if (this.#signal.aborted) return
+      trouble.warn(
+        'not-purged',
+        `erased records may still be in the files, and their removal is tried again: ${(error as Error).message}`,
+      )
     }
   }
 
@@ -211,9 +228,10 @@ export class Keeper {
     const { instrument, fromMs, toMs } = selection
     const { logger, totals } = this.#observed
     return this.exclusively(async () => {
-      const holds = await this.#store.holds()
-      if (holds.some((it) => it.instrument === instrument && it.fromMs < toMs && it.toMs > fromMs)) {
-        throw new EtalonError('gateway/held', `records of ${instrument} in this period are held`)
+      for (const hold of await this.#store.holds()) {
+        if (!(await isAgainstHold(this.#store, selection, hold))) continue
+        const period = [hold.fromMs, hold.toMs].map((it) => new Date(it).toISOString()).join(' until ')
+        throw new EtalonError('gateway/held', `the hold from ${period} needs records of ${instrument} in this period`)
       }
       const erasure = await this.#store.erase(selection)
       totals.deleted.erased += erasure.records

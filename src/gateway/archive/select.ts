@@ -1,14 +1,13 @@
 import { readCorrectedRecord } from '../../client/corrected-record.js'
 import { byCounter } from '../../client/series/counters.js'
 import type { Period } from '../../client/series/findings.js'
-import { isPlausible } from '../../client/series/uncertain-time.js'
 import { endsEarlier, isBegin } from '../../domain/pki/findings/transaction.js'
 import type { SignedRecord } from '../../domain/pki/signed-record.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import type { Reading } from '../../formats/frozen/reading.js'
 import { sessionOf } from '../../formats/user.js'
 import type { TimeMs } from '../../types/index.js'
-import { dateOf, type Erased, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
+import { dateOf, type Erased, hasSoundTime, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
 
 /** Chooses the records that a series shows: those of the period, and no more of the others than a verifier needs. */
 
@@ -35,7 +34,7 @@ function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: P
   const { fromMs, toMs } = period
   const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
   // A record from a moment in which the clock ran wild is no neighbour of those with a sound time.
-  const isWild = ({ timeMs, receivedMs }: Kept): boolean => timeMs > receivedMs && !isPlausible(timeMs, receivedMs)
+  const isWild = (it: Kept): boolean => it.timeMs > it.receivedMs && !hasSoundTime(it)
   const kept = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
   const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
   /** The times that the verifier needs of each stream. */

@@ -71,7 +71,9 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
   app.put<OfPeriod>('/v1/instruments/:instrument/holds', async (request) => {
     const hold = selectionOf(request)
     await ask('setHold', hold, true)
-    return selectionDocument(hold)
+    const untilMs = await archive.trimmedUntil()
+    const isLate = untilMs !== undefined && untilMs >= hold.fromMs
+    return { ...selectionDocument(hold), deletedUntil: isLate ? isoTime(untilMs) : null }
   })
   app.delete<OfPeriod>('/v1/instruments/:instrument/holds', async (request) => {
     const hold = selectionOf(request)

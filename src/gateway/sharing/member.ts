@@ -7,6 +7,7 @@ import { RowArchive } from '../store/row-archive.js'
 import type { Sharing } from '../store/rows.js'
 import { warnOfLosses } from './losses.js'
 import { Orders } from './orders.js'
+import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
 /**
@@ -114,6 +115,7 @@ export class Member implements Leadership {
     if (sharing.leader?.token === token) this.#lead(new Term(store.engine, token))
     else if (sharing.leader?.member !== this.#id) this.#leading?.term.end()
     warnOfLosses(sharing, trouble)
+    warnOfKeep(sharing, trouble)
     if (this.#leading !== undefined) return
     for (const part of LEADERS_PARTS) {
       if (sharing.report[part] === undefined) trouble.clear(part)
@@ -130,6 +132,10 @@ export class Member implements Leadership {
     for (const [member, { version, beats }] of this.#watched) {
       if (beats >= silentBeats && sharing.members[member] === version) remove(sharing, member)
     }
+    const hasWritten = ([member, { version }]: [string, { readonly version: number }]): boolean =>
+      (sharing.members[member] ?? version) > version
+    const running = [...this.#watched].filter(hasWritten).map(([member]) => member)
+    noteKeep(sharing, id, this.#options.keepMs ?? 0, running)
     this.#orders.tidy(sharing)
     if (inbox.pile === undefined) delete sharing.piles[id]
     else sharing.piles[id] = inbox.pile.sinceMs
@@ -170,6 +176,7 @@ export class Member implements Leadership {
 function remove(sharing: Sharing, member: string): void {
   delete sharing.members[member]
   delete sharing.piles[member]
+  delete sharing.keeps?.[member]
   if (sharing.leader?.member === member) sharing.leader = null
   if (Object.keys(sharing.members).length === 0) sharing.report = { hasCaughtUp: false }
 }

@@ -1,7 +1,8 @@
 import { addPages } from '../anchoring/batches.js'
 import { addSingle } from '../anchoring/singles.js'
 import { setAside } from '../aside.js'
-import { isErased } from '../store/erase.js'
+import { floorAbove } from '../store/anchored.js'
+import { demandPurge, isErased } from '../store/erase.js'
 import { type Accepted, type Delivery, type FindingCode, KEYS, type Reason } from '../store/rows.js'
 import { closedRecords } from '../store/runs.js'
 import type { Change } from '../store/store.js'
@@ -88,7 +89,7 @@ export class Placing {
     const change = this.#change
     for (const it of 'accepted' in judged ? [...judged.objected, judged.accepted] : judged.objected) {
       if (isErased(change, it)) {
-        Object.assign(change.counts, { isPurgeDue: true, purgesAsked: change.counts.purgesAsked + 1 })
+        demandPurge(change)
         return { outcome: 'duplicate', id: it.id, erased: true }
       }
       if (this.#isStored(it)) return { outcome: 'duplicate', id: it.id }
@@ -96,8 +97,8 @@ export class Placing {
     if ('reason' in judged) return judged.reason
     const { accepted, traits, single } = judged
     const { id, counter } = accepted
-    const floor = change.counts.isTrimmed && !isAgain ? change.get(KEYS.floor(accepted)) : undefined
-    if (floor !== undefined && counter !== null && counter <= floor) {
+    const floor = isAgain ? undefined : floorAbove(change, accepted)
+    if (floor !== undefined) {
       return { code: 'gateway/too-old', detail: `its counter is ${counter}, and those up to ${floor} are trimmed` }
     }
     if (single === undefined) this.#paged.set(id, judged)

@@ -1,4 +1,5 @@
-import type { Kept } from '../archive/archive-store.js'
+import { HOUR_MS } from '../../client/series/findings.js'
+import { hasSoundTime, type Kept } from '../archive/archive-store.js'
 import {
   type Accepted,
   type Anchored,
@@ -68,14 +69,32 @@ export function forgetBatch(change: Change, { firstPage, lastPage }: Batch): voi
   change.delete(KEYS.batch(lastPage))
 }
 
-/** Keeps only what refuses the record if it arrives again: the highest counter, or else its id. */
+/** Returns whether a trimmed record is recognized by its counter and its time. Of any other, the id is kept. */
+export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
+  accepted.counter !== null && hasSoundTime(accepted)
+
+/** Keeps only what refuses the record if it arrives again. */
 export function forget(change: Change, accepted: Accepted): void {
-  const { id, counter } = accepted
-  change.counts.isTrimmed = true
-  if (counter === null) {
-    change.put(KEYS.record(id), 'trimmed')
-    return
-  }
-  change.delete(KEYS.record(id))
-  change.put(KEYS.floor(accepted), Math.max(counter, change.get(KEYS.floor(accepted)) ?? 0))
+  const { counts } = change
+  // An earlier release noted no time, but what it trimmed had arrived before this record.
+  counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
+  counts.isTrimmed = true
+  const timeMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
+  counts.trimmedUntilMs = Math.max(counts.trimmedUntilMs, timeMs)
+  if (isTrimmedByCounter(accepted)) {
+    change.delete(KEYS.record(accepted.id))
+    change.put(KEYS.floor(accepted), Math.max(accepted.counter, change.get(KEYS.floor(accepted)) ?? 0))
+  } else change.put(KEYS.record(accepted.id), 'trimmed')
+}
+
+/**
+ * Returns the highest trimmed counter if a record may have been trimmed. A counter can jump or begin again, so a record
+ * that is newer than all trimmed ones is new whatever its counter is.
+ */
+export function floorAbove(rows: Rows, accepted: Accepted): number | undefined {
+  const { isTrimmed, trimmedUntilMs } = rows.counts
+  if (!isTrimmed || accepted.counter === null) return undefined
+  if (trimmedUntilMs !== null && hasSoundTime(accepted) && accepted.timeMs > trimmedUntilMs) return undefined
+  const floor = rows.get(KEYS.floor(accepted))
+  return floor !== undefined && accepted.counter <= floor ? floor : undefined
 }

@@ -5,13 +5,14 @@ import { chainTimeOf } from '../../client/series/chain.js'
 import type { Period } from '../../client/series/findings.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import {
+  covers,
   type Erasure,
+  hasSoundTime,
   isKept,
   isWithin,
   type Kept,
-  overlaps,
+  type Run,
   type Selection,
-  timeOf,
 } from '../archive/archive-store.js'
 import { leafOf } from '../archive/close.js'
 import { asidePages, takeAside } from '../aside.js'
@@ -19,8 +20,18 @@ import { idsOf, namesIn } from '../directory/names.js'
 import { unpack } from '../unpack.js'
 import { dismiss, Watch } from '../watch.js'
 import { unclosedOf } from './anchored.js'
-import { type Accepted, type Delivery, isPlace, isSingle, KEYS, RANGES, type Range } from './rows.js'
-import { encodeRun, readRun, summariesOf } from './runs.js'
+import {
+  type Accepted,
+  type Delivery,
+  type Finding,
+  isBinary,
+  isPlace,
+  isSingle,
+  KEYS,
+  RANGES,
+  runOfKey,
+} from './rows.js'
+import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
 import { type Change, need, type Rows, type Store } from './store.js'
 
 /** Erases records from the store. The first write notes the task, so the next start completes an interrupted one. */
@@ -35,8 +46,10 @@ const ROWS_AT_ONCE = 256
 /** Returns whether a record must not be stored again. */
 export function isErased(rows: Rows, accepted: Accepted): boolean {
   if (!rows.counts.hasErased) return false
-  if (accepted.timeMs === 0) return rows.get(KEYS.erasedRecord(accepted)) !== undefined
-  return rows.get(KEYS.erasures(accepted.instrument))?.some((it) => isWithin(it, accepted.timeMs)) === true
+  const periods = rows.get(KEYS.erasures(accepted.instrument))
+  if (periods === undefined) return false
+  if (accepted.timeMs > 0 && periods.some((it) => isWithin(it, accepted.timeMs))) return true
+  return rows.get(KEYS.erasedRecord(accepted)) !== undefined
 }
 
 export async function erase(store: Store, selection: Selection): Promise<Erasure> {
@@ -57,68 +70,132 @@ export async function erase(store: Store, selection: Selection): Promise<Erasure
     )
     Object.assign(change.counts, { erasing: selection, hasErased: true })
   })
-  return await finishErasure(store)
+  const erasure = await finishErasure(store)
+  await purgeErased(store)
+  return erasure
 }
 
+/** What an erasure has met of an instrument's records. */
+class Tally {
+  readonly #erased = new Set<string>()
+  /** The lowest and the highest erased counter of each key and stream. */
+  readonly #spans = new Map<string, readonly [number, number]>()
+  /** Key and stream, and counter, of the records without a sound time that stay. */
+  readonly #staying = new Map<string, readonly [string, number]>()
+
+  note({ id, key, stream, counter }: Kept, isErased: boolean): void {
+    if (isErased) this.#erased.add(id)
+    if (counter === null) return
+    const name = `${key} ${stream}`
+    const [low, high] = this.#spans.get(name) ?? [counter, counter]
+    if (isErased) this.#spans.set(name, [Math.min(low, counter), Math.max(high, counter)])
+    else this.#staying.set(id, [name, counter])
+  }
+
+  get counts(): Pick<Erasure, 'records' | 'outside'> {
+    const among = [...this.#staying.values()].filter(([name, counter]) => {
+      const [low = counter, high = counter] = this.#spans.get(name) ?? []
+      return counter > low && counter < high
+    })
+    return { records: this.#erased.size, outside: among.length }
+  }
+}
+
+/** Deletes the rows of the erasure that is under way. The files may still have them afterwards. */
 export async function finishErasure(store: Store): Promise<Erasure> {
   const selection = store.counts.erasing
-  if (selection === null) return { records: 0, onLedger: 0, aside: 0 }
+  if (selection === null) return { records: 0, onLedger: 0, aside: 0, outside: 0 }
   const { instrument } = selection
-  const ids = new Set<string>()
+  const tally = new Tally()
+  const isDue = (it: Kept): boolean => {
+    const isCovered = covers(selection, it)
+    if (isCovered || !hasSoundTime(it)) tally.note(it, isCovered)
+    return isCovered
+  }
   let onLedger = 0
   for await (const it of unclosedOf(store, instrument)) {
-    if (!isWithin(selection, timeOf(it))) continue
-    await store.update((change) => eraseUnclosed(change, it))
-    ids.add(it.id)
+    if (!isDue(it)) continue
+    await store.update((change) => eraseUnclosed(change, it, selection))
     if ((it.sent ?? it.anchored) !== undefined) onLedger += 1
   }
-  const summaries = (await store.read((rows) => summariesOf(rows, instrument))).filter((it) => overlaps(selection, it))
-  for (const summary of summaries) {
-    await store.update((change) => {
-      const run = readRun(change, instrument, summary)
-      if (run === undefined) return
-      const entries = run.entries.map((it) => {
-        if (!isKept(it) || !isWithin(selection, timeOf(it))) return it
-        ids.add(it.id)
-        deleteId(change, it)
-        return { timeMs: it.timeMs, leaf: toHex(leafOf(it)) }
-      })
-      change.put(KEYS.run(run.sequence, instrument, run.part), encodeRun(entries))
-    })
+  // The index has no arrival of the records that an earlier release closed, so every run is read.
+  for (const summary of await store.read((rows) => summariesOf(rows, instrument))) {
+    const run = await store.read((rows) => readRun(rows, instrument, summary))
+    const due = new Set(run?.entries.filter(isKept).filter(isDue))
+    if (run !== undefined && due.size > 0) await store.update((change) => eraseInRun(change, run, due, selection))
   }
+  await eraseUnlisted(store, instrument)
   const aside = await eraseAside(store, selection)
   await eraseNotes(store, selection)
-  const own = (key: string): Range<unknown> => ({ gt: key, lt: `${key}\u007f` })
-  await store.engine.purge([
-    ...RANGES.deliveries,
-    RANGES.pages,
-    ...[KEYS.record(`${instrument}~`), KEYS.noted(`${instrument}~`), KEYS.seen(instrument), `turn/${instrument} `].map(
-      own,
-    ),
-    ...summaries.map(({ sequence, part }) => own(KEYS.run(sequence, instrument, part))),
-  ])
-  await store.update(({ counts }) => {
-    counts.erasing = null
+  await store.update((change) => {
+    const own = [
+      KEYS.record(`${instrument}~`),
+      KEYS.noted(`${instrument}~`),
+      KEYS.seen(instrument),
+      `turn/${instrument} `,
+    ]
+    demandPurge(change, [RANGES.pages.gt, ...own])
+    change.counts.erasing = null
   })
-  return { records: ids.size, onLedger, aside }
+  return { ...tally.counts, onLedger, aside }
 }
 
-/** Removes the deliveries that have passed through the inbox from the files. */
-export async function purgeDeliveries(store: Store): Promise<void> {
-  const { purgesAsked } = store.counts
-  await store.engine.purge(RANGES.deliveries)
-  await store.update(({ counts }) => {
-    counts.isPurgeDue = counts.purgesAsked > purgesAsked
+function eraseInRun(change: Change, run: Run, due: ReadonlySet<Kept>, selection: Selection): void {
+  for (const it of due) deleteId(change, it, selection)
+  const entries = run.entries.map((it) =>
+    isKept(it) && due.has(it) ? { timeMs: it.timeMs, leaf: toHex(leafOf(it)) } : it,
+  )
+  const key = KEYS.run(run.sequence, run.instrument, run.part)
+  change.put(key, encodeRun(entries))
+  demandPurge(change, [key])
+}
+
+/** `--keep` takes a run out of the index before it deletes it, and a dump of the database can delay the deletion. */
+async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
+  const { dropped, closed } = store.counts.books
+  if (!store.counts.isTrimmed) return
+  for (let sequence = dropped + 1; sequence <= closed; sequence++) {
+    for await (const keys of store.keys(RANGES.runs(sequence, instrument), ROWS_AT_ONCE)) {
+      const unlisted = await store.read((rows) => keys.filter((key) => !isListed(rows, runOfKey(key))))
+      if (unlisted.length === 0) continue
+      await store.update((change) => {
+        for (const key of unlisted) change.delete(key)
+        demandPurge(change, unlisted)
+      })
+    }
+  }
+}
+
+/** @param starts of the keys whose old values must leave the files */
+export function demandPurge(change: Change, starts: readonly string[] = []): void {
+  if (starts.length > 0) change.put(KEYS.unpurged, [...new Set([...(change.get(KEYS.unpurged) ?? []), ...starts])])
+  change.counts.isPurgeDue = true
+  change.counts.purgesAsked += 1
+}
+
+/** Removes erased values, and the deliveries that have passed through the inbox, from the files. */
+export async function purgeErased(store: Store): Promise<void> {
+  const { purgesAsked, books } = store.counts
+  const starts = await store.read((rows) => {
+    // PostgreSQL cannot clean the table of a closing that `--keep` has dropped since.
+    const isDropped = (key: string): boolean =>
+      isBinary(key) && runOfKey(key).sequence <= books.expired && !isListed(rows, runOfKey(key))
+    return (rows.get(KEYS.unpurged) ?? []).filter((key) => !isDropped(key))
+  })
+  await store.engine.purge([...RANGES.deliveries, ...starts.map((gt) => ({ gt, lt: `${gt}\u007f` }))])
+  await store.update((change) => {
+    change.counts.isPurgeDue = change.counts.purgesAsked > purgesAsked
+    if (!change.counts.isPurgeDue) change.delete(KEYS.unpurged)
   })
 }
 
 /** An id has a hash of the content, which can be guessed. */
-function deleteId(change: Change, kept: Kept): void {
+function deleteId(change: Change, kept: Kept, selection: Selection): void {
   change.delete(KEYS.record(kept.id))
-  if (kept.timeMs === 0) change.put(KEYS.erasedRecord(kept), true)
+  if (kept.timeMs === 0 || !isWithin(selection, kept.timeMs)) change.put(KEYS.erasedRecord(kept), true)
 }
 
-function eraseUnclosed(change: Change, kept: Kept): void {
+function eraseUnclosed(change: Change, kept: Kept, selection: Selection): void {
   // The record may have been anchored or set aside since it was found.
   const row = change.get(KEYS.record(kept.id))
   if (isPlace(row)) {
@@ -129,7 +206,7 @@ function eraseUnclosed(change: Change, kept: Kept): void {
     change.delete(KEYS.turn(row, (isProblem(signed) ? undefined : signed.timeMs) ?? 0))
     change.counts.singles -= 1
   }
-  deleteId(change, kept)
+  deleteId(change, kept, selection)
 }
 
 async function eraseAside(store: Store, selection: Selection): Promise<number> {
@@ -147,8 +224,13 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
 function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection
   return unpack(delivery).some(({ delivery: own, read }) => {
-    if (!isWithin(selection, (isProblem(read) ? 0 : chainTimeOf(read.signed)) || own.receivedMs)) return false
-    if (!isProblem(read)) return [...namesIn(own, read)].some((name) => idsOf(rows, name).includes(instrument))
+    const { receivedMs } = own
+    if (!isProblem(read)) {
+      if (!covers(selection, { instrument, record: read.record, timeMs: chainTimeOf(read.signed), receivedMs }))
+        return false
+      return [...namesIn(own, read)].some((name) => idsOf(rows, name).includes(instrument))
+    }
+    if (!isWithin(selection, receivedMs)) return false
     const names = [instrument, rows.get(KEYS.instrument(instrument))?.serial ?? instrument]
     return own.instrument === instrument || names.some((name) => own.text.includes(`"${name}"`))
   })
@@ -157,9 +239,11 @@ function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean
 /** Deletes the findings of the period, the last values, and the ids of records that were refused. */
 async function eraseNotes(store: Store, selection: Selection): Promise<void> {
   const { instrument } = selection
+  const isOfPeriod = (it: Finding | undefined): boolean =>
+    it !== undefined && (isWithin(selection, it.timeMs) || (!hasSoundTime(it) && isWithin(selection, it.receivedMs)))
   for await (const keys of store.keys(RANGES.findings(instrument), ROWS_AT_ONCE)) {
     await store.update((change) => {
-      for (const key of keys) if (isWithin(selection, change.get(key)?.timeMs ?? -1)) dismiss(change, key)
+      for (const key of keys) if (isOfPeriod(change.get(key))) dismiss(change, key)
     })
   }
   for await (const keys of store.keys(RANGES.noted(instrument), ROWS_AT_ONCE)) {

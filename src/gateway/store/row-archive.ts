@@ -13,17 +13,17 @@ import {
   type RunSummary,
   type Selection,
 } from '../archive/archive-store.js'
-import { anchorKeys, anchorsOf, forget, forgetBatch, recordsIn, unclosedOf } from './anchored.js'
-import { erase, finishErasure, purgeDeliveries } from './erase.js'
+import { anchorKeys, anchorsOf, forget, forgetBatch, isTrimmedByCounter, recordsIn, unclosedOf } from './anchored.js'
+import { erase, finishErasure, purgeErased } from './erase.js'
 import { migrate } from './migrate.js'
 import { type Done, KEYS, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
-import { decodeRun, encodeRun, putRun, readRun, summariesOf, unlistRun } from './runs.js'
+import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
 
 /** Rows that are deleted in one write. */
 const ROWS_AT_ONCE = 64
-/** A gateway spends at most about this share of its time on removing the second deliveries of erased records. */
+/** A gateway spends at most about this share of its time on removing erased records from its files in the background. */
 const PURGE_SHARE = 0.1
 
 /** The archive in the store of a gateway, which also has the records that are not closed yet. */
@@ -171,10 +171,16 @@ export class RowArchive implements ArchiveStore {
     await migrate(store)
     await this.#deletePages()
     await finishErasure(store)
-    if (!store.counts.isPurgeDue || performance.now() < this.#purgeMs) return
+  }
+
+  async purge(): Promise<void> {
     const startMs = performance.now()
-    await purgeDeliveries(store)
-    this.#purgeMs = startMs + (performance.now() - startMs) / PURGE_SHARE
+    if (!this.#store.counts.isPurgeDue || startMs < this.#purgeMs) return
+    try {
+      await purgeErased(this.#store)
+    } finally {
+      this.#purgeMs = startMs + (performance.now() - startMs) / PURGE_SHARE
+    }
   }
 
   /** Deletes the pages whose records are in runs now. Their leaves stay, for the proofs of batches. */
@@ -209,12 +215,21 @@ export class RowArchive implements ArchiveStore {
     return this.#store.update((change) => change.put(KEYS.holds, holds))
   }
 
+  async trimmedUntil(): Promise<TimeMs | undefined> {
+    const { trimmedUntilMs, books } = await this.#store.currentCounts()
+    return trimmedUntilMs ?? (await this.closing(books.expired))?.anchoredMs
+  }
+
   async expire(sequence: number, held: ReadonlySet<string>): Promise<number> {
     const store = this.#store
     let records = 0
     const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
-      for (const key of keys) if (held.has(runOfKey(key).instrument)) kept.add(key)
+      // An interrupted attempt may have taken a run out of the index, and a later hold does not bring it back.
+      const ofHolds = keys.filter((key) => held.has(runOfKey(key).instrument))
+      const listed =
+        ofHolds.length === 0 ? [] : await store.read((rows) => ofHolds.filter((key) => isListed(rows, runOfKey(key))))
+      for (const key of listed) kept.add(key)
       const due = keys.filter((key) => !kept.has(key))
       const runs = (await store.needAll(due)).map((bytes, index) => {
         const { instrument, part } = runOfKey(due[index] as string)
@@ -251,10 +266,11 @@ export class RowArchive implements ArchiveStore {
   }
 }
 
-/** Returns the records of a run that have a row of their own, or the highest counter of their key and stream. */
+/** Returns the records of a run that leave a trace: each with a row of its own, the highest counters, and the newest time. */
 function withTraces(entries: readonly Kept[]): readonly Kept[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))
-  const traceOf = ({ id, key, stream, counter, place }: Kept): string =>
-    place === undefined || counter === null ? id : `${key} ${stream}`
-  return [...new Map(ascending.map((it) => [traceOf(it), it])).values()]
+  const traceOf = (it: Kept): string =>
+    it.place !== undefined && isTrimmedByCounter(it) ? `${it.key} ${it.stream}` : it.id
+  const newest = entries.filter(isTrimmedByCounter).sort((a, b) => b.timeMs - a.timeMs)
+  return [...new Map(ascending.map((it) => [traceOf(it), it])).values(), ...newest.slice(0, 1)]
 }

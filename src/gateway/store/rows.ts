@@ -3,7 +3,7 @@ import type { ProvenRecovery } from '../../client/light-client.js'
 import type { Period } from '../../client/series/findings.js'
 import type { InstrumentRecord } from '../../domain/pki/key-status.js'
 import type { Height, TimeMs } from '../../types/index.js'
-import type { Books, Bucket, Closing, Cut, Kept, Selection } from '../archive/archive-store.js'
+import type { Books, Bucket, Closing, Cut, Kept, Run, Selection } from '../archive/archive-store.js'
 
 /** Every row in the store of a gateway: its key and the type of its value, which is JSON or bytes. Format `etalon-gateway-2`. */
 
@@ -193,6 +193,10 @@ export interface Sharing {
   orders: Record<string, Order>
   /** The sessions at brokers by client id. `isOwn`: the member has not merely taken it over from one that is gone. */
   sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
+  /** The `--keep` of each member, ms; 0 is for ever. */
+  keeps?: Record<string, number>
+  /** The longest `--keep` of gateways that disagreed. It holds until as many gateways agree. */
+  disputedKeep?: { readonly keepMs: number; readonly members: number }
   /** When a gateway last found that commits were lost. */
   lostMs?: TimeMs
   /** Records of the organization that the ledger has and the database lacks. */
@@ -223,6 +227,8 @@ export interface Counts {
   /** Progress of a listing of all instruments. */
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
+  /** The newest sound time of a trimmed record. `null`: none is trimmed, or only by an earlier release. */
+  trimmedUntilMs: TimeMs | null
   /** Newest block with a trimmed record. */
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */
@@ -239,7 +245,7 @@ export interface Counts {
   /** The erasure that is under way. */
   erasing: Selection | null
   hasErased: boolean
-  /** Second deliveries of erased records so far, and whether the files may still have one. */
+  /** Erasures and second deliveries of erased records so far, and whether the files may still have what one deleted. */
   purgesAsked: number
   isPurgeDue: boolean
   /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
@@ -263,6 +269,7 @@ export const noCounts = (): Counts => ({
   height: null,
   filling: null,
   isTrimmed: false,
+  trimmedUntilMs: null,
   trimmedHeight: 0,
   recoveries: [],
   books: { id: null, replaces: 0, before: 0, closed: 0, expired: 0, dropped: 0, sinceMs: null },
@@ -319,7 +326,7 @@ export const KEYS = {
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
   /** Names that have changed in the directory, until the entries that await them are retried. */
   changedNames: 'changed-names' as Key<readonly string[]>,
-  /** `trimmed` remains of a record without a counter. */
+  /** `trimmed` remains of a record without a counter or without a sound time. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
   turn: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
@@ -329,7 +336,7 @@ export const KEYS = {
   leaves: (page: number): Key<PageLeaves> => `leaves/${sorted(page)}`,
   batch: (lastPage: number): Key<Batch & Anchored> => `batch/${sorted(lastPage)}`,
   done: (number: number): Key<Done> => `done/${sorted(number)}`,
-  /** Highest counter of the trimmed records. */
+  /** Highest counter of the trimmed records that have a sound time. */
   floor: ({ instrument, key, stream }: Accepted): Key<number> => `floor/${instrument} ${key} ${stream}`,
   aside: (number: number): Key<Aside> => `aside/${sorted(number)}`,
   /** Number of the entry with this content. */
@@ -356,9 +363,11 @@ export const KEYS = {
   bucket: (sequence: number, part: keyof Bucket, prefix: number): Key<Uint8Array> =>
     `tree/${sorted(sequence)} ${part} ${sorted(prefix)}`,
   erasures: (instrument: string): Key<readonly Period[]> => `erased/${instrument}`,
-  /** Keeps out an erased record that has no signed time. */
-  erasedRecord: ({ instrument, key, stream, counter, id }: Accepted): Key<true> =>
-    `erased-record/${instrument} ${key} ${stream} ${counter ?? id}`,
+  /** Keeps out an erased record whose signed time is not in the erased period. */
+  erasedRecord: ({ instrument, key, stream, counter, id, timeMs }: Accepted): Key<true> =>
+    `erased-record/${instrument} ${key} ${stream} ${counter ?? id}${timeMs === 0 ? '' : ` ${timeMs}`}`,
+  /** Starts of the keys whose erased values the files may still have. */
+  unpurged: 'unpurged' as Key<readonly string[]>,
   holds: 'holds' as Key<readonly Selection[]>,
 } as const
 
@@ -382,7 +391,8 @@ export const RANGES = {
   findings: (instrument?: string): Range<Finding> =>
     within(`finding/${instrument === undefined ? '' : `${instrument} `}`),
   pages: within<unknown>('page/'),
-  runs: (sequence: number): Range<Uint8Array> => within(`run/${sorted(sequence)} `),
+  runs: (sequence: number, instrument?: string): Range<Uint8Array> =>
+    within(`run/${sorted(sequence)} ${instrument === undefined ? '' : `${instrument} `}`),
   buckets: (sequence: number): Range<Uint8Array> => within(`tree/${sorted(sequence)} `),
   erasures: within<readonly Period[]>(KEYS.erasures('')),
   /** Where the text of a delivery can be. */
@@ -405,7 +415,7 @@ export function queuedOfKey(key: string): { readonly number: number; readonly me
   return { number: Number(number), member }
 }
 
-export function runOfKey(key: string): { readonly instrument: string; readonly part: number } {
-  const [, instrument = '', part] = key.split(' ')
-  return { instrument, part: Number(part) }
+export function runOfKey(key: string): Pick<Run, 'sequence' | 'instrument' | 'part'> {
+  const [, sequence, instrument = '', part] = key.split(/[/ ]/)
+  return { sequence: Number(sequence), instrument, part: Number(part) }
 }

@@ -1,6 +1,14 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { BareRecord } from '../../domain/pki/signed-record.js'
-import { dateOf, type Erased, isKept, type Kept, type Run, type RunSummary, timeOf } from '../archive/archive-store.js'
+import {
+  dateOf,
+  type Erased,
+  hasSoundTime,
+  isKept,
+  type Kept,
+  type Run,
+  type RunSummary,
+} from '../archive/archive-store.js'
 import { idPrefix, KEYS, type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
 import type { Change, Rows } from './store.js'
 
@@ -44,7 +52,11 @@ export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Kept
 /** A delivery may repeat every record of a run, and each is looked up. */
 const decoded = new WeakMap<Uint8Array, Run['entries']>()
 
-export function readRun(rows: Rows, instrument: string, { sequence, part }: RunSummary): Run | undefined {
+export function readRun(
+  rows: Rows,
+  instrument: string,
+  { sequence, part }: Pick<Run, 'sequence' | 'part'>,
+): Run | undefined {
   const bytes = rows.get(KEYS.run(sequence, instrument, part))
   if (bytes === undefined) return undefined
   const entries = decoded.get(bytes) ?? decodeRun(instrument, bytes)
@@ -62,7 +74,7 @@ export function encodeRun(entries: Run['entries']): Uint8Array {
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
   const kept = run.entries.filter(isKept)
-  const times = kept.flatMap((it) => [timeOf(it), dateOf(it) || it.receivedMs])
+  const times = kept.flatMap((it) => (hasSoundTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs]))
   const counters = kept.flatMap(({ counter }) => counter ?? [])
   const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
   const key = KEYS.runIndex(instrument, sequence)
@@ -72,6 +84,9 @@ export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   }
   change.put(KEYS.run(sequence, instrument, part), encoded)
 }
+
+export const isListed = (rows: Rows, { instrument, sequence, part }: Omit<Run, 'entries'>): boolean =>
+  (rows.get(KEYS.runIndex(instrument, sequence)) ?? []).some((it) => it[0] === sequence && it[1] === part)
 
 /** Takes a run out of the index. */
 export function unlistRun(change: Change, instrument: string, sequence: number, part: number): void {
