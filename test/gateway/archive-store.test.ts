@@ -125,10 +125,20 @@ const STORES = [
   },
 ]
 
+/** Counter n is signed n seconds after the start of 2025. */
+const timeAt = (n: number): number => Date.UTC(2025, 0, 1) + n * 1_000
+
 function kept(meter: number, counter: number): Kept {
   const instrument = `m-${meter}`
   const record = { format: 'etalon-2', message: `${counter} µ`, signature: 'AA==', counter } as const
-  const facts = { key: 1, stream: 'record', counter, timeMs: counter * 1_000, source: 'test', receivedMs: 5 }
+  const facts = {
+    key: 1,
+    stream: 'record',
+    counter,
+    timeMs: timeAt(counter),
+    source: 'test',
+    receivedMs: timeAt(9_000),
+  }
   return { id: `${instrument}~${counter}~${counter.toString(16)}`, instrument, ...facts, record }
 }
 
@@ -203,8 +213,8 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       await anchor(fleet(1, 3, 5_100), 1)
       await close(archive)
       await anchor([kept(0, 2), kept(0, 5_101), kept(1, 2)], 2)
-      const first = await listRecords(archive, { instrument: 'm-0', fromMs: 0, toMs: 9_000_000 })
-      const second = await listRecords(archive, { instrument: 'm-0', fromMs: first.nextMs ?? 0, toMs: 9_000_000 })
+      const first = await listRecords(archive, { instrument: 'm-0', fromMs: 0, toMs: timeAt(9_000) })
+      const second = await listRecords(archive, { instrument: 'm-0', fromMs: first.nextMs ?? 0, toMs: timeAt(9_000) })
       expect([first.records.length, second.nextMs]).toEqual([5_000, undefined])
       const all = [...first.records, ...second.records]
       expect(all.map(({ kept }) => kept.counter)).toEqual(Array.from({ length: 5_100 }, (_, i) => i + 2))
@@ -216,10 +226,10 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       await anchor(fleet(2, 1, 5), 2)
       const first = await close(archive)
       await anchor(fleet(2, 6, 9), 2)
-      const selection = { instrument: 'm-0', fromMs: 4_000, toMs: 8_000 }
-      expect(await archive.erase(selection)).toEqual({ records: 4, onLedger: 0, aside: 0 })
-      await archive.erase({ ...selection, fromMs: 8_000, toMs: 8_001 })
-      expect(await archive.erasures('', 10)).toEqual([{ ...selection, toMs: 8_001 }])
+      const selection = { instrument: 'm-0', fromMs: timeAt(4), toMs: timeAt(8) }
+      expect(await archive.erase(selection)).toEqual({ records: 4, onLedger: 0, aside: 0, outside: 0 })
+      await archive.erase({ ...selection, fromMs: timeAt(8), toMs: timeAt(8) + 1 })
+      expect(await archive.erasures('', 10)).toEqual([{ ...selection, toMs: timeAt(8) + 1 }])
       const second = await close(archive)
       expect((await entriesOf(archive, 'm-0')).map((it) => (isKept(it) ? it.counter : 'erased'))).toEqual([
         1,
@@ -243,7 +253,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
         await anchor(fleet(2, first, first + 1), 2)
         await close(archive)
       }
-      await archive.saveHolds([{ instrument: 'm-0', fromMs: 3_000, toMs: 4_500 }])
+      await archive.saveHolds([{ instrument: 'm-0', fromMs: timeAt(3), toMs: timeAt(4.5) }])
       while (await expireClosing(archive, { logger: createLogger('silent'), totals: new Totals() }, 1));
       expect([await entriesOf(archive, 'm-0'), await entriesOf(archive, 'm-1')]).toMatchObject([
         [{ counter: 3 }, { counter: 4 }],
@@ -251,7 +261,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
-  const erasure = { instrument: 'm-1', fromMs: 2_000, toMs: 16_000 }
+  const erasure = { instrument: 'm-1', fromMs: timeAt(2), toMs: timeAt(16) }
   it.each([
     [
       'a closing',

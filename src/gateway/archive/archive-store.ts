@@ -94,6 +94,8 @@ export interface Books {
   readonly closed: number
   /** Up to this closing, only held records remain. */
   readonly expired: number
+  /** The newest closing of which `--keep` has begun to delete records. Unlike `expired`, it never falls. */
+  readonly trimmed?: number
   /** The trees before this closing are deleted. */
   readonly dropped: number
   /** Time of the network at the last cut, or at which the store began to wait for the first one. */
@@ -166,6 +168,10 @@ export interface ArchiveStore {
   /** Deletes the tree of the closing before this one, and the batches of this one. */
   drop(sequence: number): Promise<void>
 }
+
+/** Returns whether `--keep` may have deleted records of a closing. */
+export const isTrimmed = ({ expired, trimmed = 0 }: Books, sequence: number): boolean =>
+  sequence <= Math.max(expired, trimmed)
 
 export const isKept = (entry: Kept | Erased): entry is Kept => 'record' in entry
 

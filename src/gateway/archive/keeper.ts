@@ -251,7 +251,8 @@ export class Keeper {
         throw new EtalonError('gateway/invalid-request', `the gateway has ${HOLDS_MAX} holds; release one first`)
       }
       // The closings that the hold has outlived are due again.
-      if (!isHeld) await store.saveBooks({ expired: (await store.books()).dropped })
+      const { expired, dropped, trimmed = 0 } = await store.books()
+      if (!isHeld) await store.saveBooks({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))
       this.#observed.logger.info({ ...hold }, isHeld ? 'began a hold' : 'released a hold')
       return true

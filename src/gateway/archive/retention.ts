@@ -15,7 +15,7 @@ export async function expireClosing(
   cache = new HoldCache(),
 ): Promise<boolean> {
   const holds = await cache.closingsHeld(store)
-  const { expired, dropped } = await store.books()
+  const { expired, dropped, trimmed = 0 } = await store.books()
   const next = await store.closing(expired + 1)
   if (next === undefined || next.anchoredMs > untilMs) return false
   const { sequence, closing } = next
@@ -25,6 +25,7 @@ export async function expireClosing(
     if (sequence > base && sequence <= last) held.add(instrument)
     needed = Math.min(needed, base)
   }
+  if (sequence > trimmed) await store.saveBooks({ trimmed: sequence })
   const records = await store.expire(sequence, held)
   for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
   await store.saveBooks({ expired: sequence, dropped: Math.max(dropped, needed) })

@@ -21,6 +21,7 @@ import {
   type Closing,
   type Erased,
   isKept,
+  isTrimmed,
   type Kept,
   overlaps,
   type Run,
@@ -210,7 +211,7 @@ export async function writeSeries(
     if (sequence === base) {
       start = { digest: closing === 1 ? NO_DIGEST : (await finalOf(store, base - 1)).final.digest, link: toHex(stored) }
     } else if (!equalBytes(extended(link, entries), stored)) {
-      if (sequence <= (await store.books()).expired) expired()
+      if (isTrimmed(await store.books(), sequence)) expired()
       throw new EtalonError('gateway/store-failed', `the records of ${instrument} do not lead to closing ${closing}`)
     }
     link = stored

@@ -9,6 +9,7 @@ import {
   type Erasure,
   hasSoundTime,
   isKept,
+  isTrimmed,
   isWithin,
   type Kept,
   type Run,
@@ -179,7 +180,7 @@ export async function purgeErased(store: Store): Promise<void> {
   const starts = await store.read((rows) => {
     // PostgreSQL cannot clean the table of a closing that `--keep` has dropped since.
     const isDropped = (key: string): boolean =>
-      isBinary(key) && runOfKey(key).sequence <= books.expired && !isListed(rows, runOfKey(key))
+      isBinary(key) && isTrimmed(books, runOfKey(key).sequence) && !isListed(rows, runOfKey(key))
     return (rows.get(KEYS.unpurged) ?? []).filter((key) => !isDropped(key))
   })
   await store.engine.purge([...RANGES.deliveries, ...starts.map((gt) => ({ gt, lt: `${gt}\u007f` }))])
