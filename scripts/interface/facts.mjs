@@ -60,6 +60,9 @@ export function compareFacts(released, current) {
     const values = new Map([...was].map(split))
     const isStricter = (trait) => {
       const [name, value] = split(trait)
+      // No user of the release passes an option that it lacked, so the choices of a new option restrict nobody.
+      const flag = /^oneOf\((--.+)\)$/.exec(name)?.[1]
+      if (flag !== undefined && !values.has(flag)) return false
       return !values.has(name) || !demandOf(trait)(values.get(name), value)
     }
     return [
