@@ -4,6 +4,7 @@ import { generate, type IConnackPacket, type Packet, parser } from 'mqtt-packet'
 import { onTestFinished } from 'vitest'
 
 const V5 = { protocolVersion: 5 }
+const withoutPrefix = (filter: string): string => filter.replace(/^\$share\/[^/]+\//, '')
 
 /** A broker of MQTT 5 with persistent sessions, which a test can make misbehave. It routes no messages by itself. */
 export class Broker {
@@ -17,6 +18,10 @@ export class Broker {
   properties: IConnackPacket['properties'] = {}
   /** Whether a client learns why it is disconnected when another one takes its id. */
   givesReason = true
+  /** As in EMQX up to 5.3, an UNSUBSCRIBE ends a filter whatever its prefix `$share/GROUP/` is. */
+  ignoresPrefix = false
+  /** The filters of each UNSUBSCRIBE. */
+  readonly unsubscribed: (readonly string[])[] = []
 
   static async start(): Promise<Broker> {
     const broker = new Broker()
@@ -61,6 +66,9 @@ export class Broker {
         })
         send({ cmd: 'suback', messageId, granted })
       } else if (packet.cmd === 'unsubscribe') {
+        this.unsubscribed.push(packet.unsubscriptions)
+        const ended = this.ignoresPrefix ? packet.unsubscriptions.map(withoutPrefix) : []
+        for (const filter of filters) if (ended.includes(withoutPrefix(filter))) filters.delete(filter)
         send({
           cmd: 'unsuback',
           messageId,

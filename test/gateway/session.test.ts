@@ -94,6 +94,60 @@ describe('the session at the broker', () => {
   })
 })
 
+describe('an UNSUBSCRIBE', () => {
+  const SHARED = '$share/all/meters/#'
+
+  /** Runs a gateway until it has taken a message, and the broker has seen what it sent before its stop. */
+  async function take(broker: Broker, options: Start, topic = 'meters/1'): Promise<void> {
+    const gateway = await start(broker, options)
+    await gateway.healthy()
+    const before = (await gateway.aside()).length
+    broker.publish(topic, `message ${before}`)
+    await eventually(async () => (await gateway.aside()).length > before, 'the message')
+    await gateway.stop()
+  }
+
+  it('is not sent in a session that the gateway has begun, at any start', async () => {
+    const broker = await Broker.start()
+    const options = { data: world.newFolder(), topics: [SHARED], clientId: 'one' }
+    await take(broker, options)
+    await take(broker, options)
+    expect([broker.unsubscribed, broker.filters]).toEqual([[], [SHARED]])
+  })
+
+  it('names only the noted filters, 8 at a time, although their messages still arrive', async () => {
+    const [broker, data] = [await Broker.start(), world.newFolder()]
+    const old = Array.from({ length: 9 }, (_, i) => `old/${i}/#`)
+    await visit(broker, { data, topics: old })
+    await take(broker, { data }, 'old/1/records')
+    expect([broker.unsubscribed, broker.filters]).toEqual([[old.slice(0, 8), old.slice(8)], ['meters/#']])
+  })
+
+  it.each([
+    ['meters/#', SHARED],
+    [SHARED, 'meters/#'],
+    ['$share/other/meters/#', SHARED],
+  ])('of %s leaves %s at a broker that ignores the prefix', async (old, wanted) => {
+    const [broker, data] = [await Broker.start(), world.newFolder()]
+    broker.ignoresPrefix = true
+    await visit(broker, { data, topics: [old] })
+    await take(broker, { data, topics: [wanted] })
+    expect(broker.filters).toEqual([wanted])
+  })
+
+  it('in an inherited session leaves the shared subscription at such a broker, and has at most 8 filters', async () => {
+    const broker = await Broker.start()
+    broker.ignoresPrefix = true
+    broker.sessions.set('one', new Set(['meters/#', '+/+/+']))
+    await (await start(broker, { topics: [SHARED], clientId: 'one' })).healthy()
+    broker.publish('meters/1/records', 'wanted')
+    await eventually(() => !broker.filters.includes('+/+/+'), 'the end of the overlapping filter')
+    expect(broker.filters).toEqual([SHARED])
+    expect(broker.unsubscribed.flat().filter((it) => it === 'meters/#')).toHaveLength(1)
+    expect(Math.max(...broker.unsubscribed.map((it) => it.length))).toBe(8)
+  })
+})
+
 describe('the client id', () => {
   it('is the same for a replacement on an empty folder, and stays when the topics change', async () => {
     const [broker, data] = [await Broker.start(), world.newFolder()]

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pause } from '../pause.js'
 import type { ClientId } from './client-id.js'
 import type { InputModules } from './input.js'
-import { filtersMatching, type Topics } from './topics.js'
+import { bare, filtersMatching, type Topics } from './topics.js'
 
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
 /** Reason code of a DISCONNECT in MQTT 5. */
@@ -11,6 +11,8 @@ const SESSION_TAKEN_OVER = 0x8e
 const SHORT_CONNECTIONS = 3
 /** A connection is short if it ends within so many pauses. The other client reconnects after one. */
 const SHORT_PAUSES = 5
+/** Filters in one UNSUBSCRIBE. AWS IoT Core takes no more. */
+const FILTERS_PER_REQUEST = 8
 
 /** What a session needs of the client of MQTT. */
 interface Subscriber {
@@ -45,6 +47,10 @@ export class Session {
   #shortConnections = 0
   /** Monotonic time of the last search for unknown subscriptions. */
   #searchedMs: number | undefined
+  /** The gateway has resumed a session that it had not noted, and has not searched its subscriptions yet. */
+  #isInherited = false
+  /** Noted filters that were unsubscribed, without their prefix. The queue may still have their messages. */
+  readonly #ended = new Set<string>()
 
   constructor(client: Subscriber, options: SessionOptions, modules: InputModules) {
     this.#client = client
@@ -78,7 +84,7 @@ export class Session {
       try {
         if (!isExamined) await this.#examine(connack)
         isExamined = true
-        await this.#subscribe(missing, signal)
+        await this.#adjust(connack, missing, signal)
         this.#wasSubscribed = true
         // Otherwise two gateways with one id would both look healthy half of the time.
         if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
@@ -117,7 +123,7 @@ export class Session {
    * filter that the session may have.
    * @param missing loses each filter that the broker grants
    */
-  async #subscribe(missing: Set<string>, signal: AbortSignal): Promise<void> {
+  async #adjust({ sessionPresent }: Connack, missing: Set<string>, signal: AbortSignal): Promise<void> {
     const { store, logger } = this.#modules
     const { topics, clientId } = this.#options
     const note = async (filters: readonly string[]): Promise<void> => {
@@ -125,8 +131,23 @@ export class Session {
       signal.throwIfAborted()
     }
     const known = await store.get(clientId.noteKey)
-    const old = (known?.filters ?? []).filter((filter) => !topics.filters.includes(filter))
+    const earlier = sessionPresent ? [...(known?.filters ?? [])] : []
+    if (sessionPresent && known?.clientId !== clientId.value) {
+      this.#isInherited = true
+      // It may have had the same topics before they were shared.
+      earlier.push(...topics.unshared)
+    }
+    const old = [...new Set(earlier)].filter((filter) => !topics.filters.includes(filter))
     await note([...topics.filters, ...old])
+    await this.#subscribe(missing, signal)
+    if (old.length === 0) return
+    await this.#unsubscribe(old, missing, signal)
+    for (const filter of old) this.#ended.add(bare(filter))
+    await note(topics.filters)
+    logger.info({ filters: old.join(' ') }, 'ended the subscriptions of an earlier start')
+  }
+
+  async #subscribe(missing: Set<string>, signal: AbortSignal): Promise<void> {
     const refusals: string[] = []
     for (const filter of missing) {
       const refusal = await this.#client.subscribeAsync(filter, { qos: 1 }).then(
@@ -138,34 +159,40 @@ export class Session {
       else refusals.push(`${filter} (${refusal})`)
     }
     if (missing.size > 0) throw new Error(`the broker does not grant QoS 1 for ${refusals.join(', ')}`)
-    // A session that the gateway has not noted may have had the same topics before they were shared.
-    if (known === undefined) this.#endUnknown(topics.unshared)
-    if (old.length === 0) return
-    await this.#client.unsubscribeAsync(old)
-    await note(topics.filters)
-    logger.info({ filters: old.join(' ') }, 'ended the subscriptions of an earlier start')
+  }
+
+  /** EMQX up to 5.3 ignores the prefix of a shared subscription, so ending a filter also ends its twins, which are renewed. */
+  async #unsubscribe(filters: readonly string[], missing: Set<string>, signal: AbortSignal): Promise<void> {
+    for (let at = 0; at < filters.length; at += FILTERS_PER_REQUEST) {
+      const request = filters.slice(at, at + FILTERS_PER_REQUEST)
+      await this.#client.unsubscribeAsync(request)
+      signal.throwIfAborted()
+      for (const twin of this.#options.topics.twinsOf(request)) missing.add(twin)
+      await this.#subscribe(missing, signal)
+    }
   }
 
   /**
-   * Ends the subscriptions that the gateway does not know and that may have brought a message. MQTT cannot list them, so
-   * it names every filter that matches the topic. Next to a shared subscription, they would bring each message twice.
+   * Ends the subscriptions that the gateway has not noted and that may have brought a message. MQTT cannot list them, so it
+   * names every filter that matches the topic. It guesses only if the topic has no other explanation, and once in an
+   * inherited session, where such a filter would bring the messages of a shared subscription twice.
    */
   received(topic: string): void {
     const { topics, clientId, pauseMs } = this.#options
-    const nowMs = performance.now()
-    const isFirst = this.#searchedMs === undefined
-    if (!this.#isSubscribed || clientId.isOnProbation || nowMs - (this.#searchedMs ?? -pauseMs) < pauseMs) return
+    const signal = this.#connection?.end.signal
+    if (signal === undefined || !this.#isSubscribed || clientId.isOnProbation) return
     const isWanted = topics.matches(topic)
-    if (isWanted && !(isFirst && topics.unshared.length > 0)) return
+    if (isWanted && !(this.#isInherited && topics.unshared.length > 0)) return
+    const nowMs = performance.now()
+    if (nowMs - (this.#searchedMs ?? -pauseMs) < pauseMs) return
     this.#searchedMs = nowMs
-    if (!isWanted) this.#modules.trouble.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
-    this.#endUnknown(filtersMatching(topic))
-  }
-
-  /** A broker may refuse some of these guesses, and still ends the others. */
-  #endUnknown(guesses: readonly string[]): void {
-    const others = guesses.filter((filter) => !this.#options.topics.filters.includes(filter))
-    if (others.length > 0) this.#client.unsubscribeAsync(others).catch(() => undefined)
+    const matching = filtersMatching(topic)
+    if (isWanted) this.#isInherited = false
+    else this.#modules.trouble.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
+    if (!isWanted && matching.some((filter) => this.#ended.has(filter))) return
+    // A guess must never cost a subscription that is wanted.
+    const guesses = matching.filter((filter) => topics.twinsOf([filter]).length === 0)
+    this.#unsubscribe(guesses, new Set(), signal).catch(() => undefined)
   }
 
   /** Reports a connection that has ended or failed. @param reasonCode of the broker's DISCONNECT, if it sent one */

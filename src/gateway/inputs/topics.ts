@@ -11,6 +11,9 @@ const SHARED = /^(?:\$share\/[^/]*|\$queue)\//
  */
 const SEARCHED_LEVELS_MAX = 6
 
+/** Returns a filter without the prefix of a shared subscription. */
+export const bare = (filter: string): string => filter.replace(SHARED, '')
+
 /** The topic filters of a gateway. */
 export class Topics {
   /** As the broker takes them. */
@@ -29,13 +32,18 @@ export class Topics {
       throw new EtalonError('cli/usage', `"${bad.join('/')}" is not a topic filter`, { remedy })
     }
     this.filters = [...new Set(patterns.map((pattern) => pattern.replace(INSTRUMENT, '+')))]
-    this.unshared = this.filters.filter((filter) => SHARED.test(filter)).map((filter) => filter.replace(SHARED, ''))
-    this.#levels = patterns.map((pattern) => pattern.replace(SHARED, '').split('/'))
+    this.unshared = this.filters.filter((filter) => SHARED.test(filter)).map(bare)
+    this.#levels = patterns.map((pattern) => bare(pattern).split('/'))
   }
 
   matches(topic: string): boolean {
     const parts = topic.split('/')
     return this.#levels.some((levels) => matches(levels, parts))
+  }
+
+  /** Returns the own filters that differ from one of the given ones at most by the prefix of a shared subscription. */
+  twinsOf(others: readonly string[]): readonly string[] {
+    return this.filters.filter((filter) => others.map(bare).includes(bare(filter)))
   }
 
   /** Returns the id of the instrument in a topic, if a filter says where it is. */
