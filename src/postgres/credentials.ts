@@ -42,8 +42,29 @@ export function passwordOf({ parameters, database, user }: Settings, { name, por
   return plain(found[4])
 }
 
+/** Returns what TLS leaves unchecked of the server's certificate. */
+function uncheckedOf({ parameters, sslMode }: Settings): 'certificate' | 'name' | undefined {
+  if (sslMode === 'no-verify') return 'certificate'
+  // Anyone can get a certificate from a public authority, so it means nothing without its name.
+  if (sslMode === 'verify-full' || parameters.sslrootcert === 'system') return undefined
+  if ((parameters.sslrootcert ?? atHome('.postgresql/root.crt')) !== undefined) return 'name'
+  return sslMode === 'verify-ca' ? undefined : 'certificate'
+}
+
+/** Returns a warning if another server could pose as the right one, unless TLS is switched off or does not apply. */
+export function tlsWarningOf(settings: Settings): string | undefined {
+  const { sslMode, hosts } = settings
+  const unchecked = uncheckedOf(settings)
+  if (unchecked === undefined || sslMode === 'disable') return undefined
+  if (hosts.every(({ address }) => address.startsWith('/'))) return undefined
+  const what = unchecked === 'name' ? "the name in the server's certificate" : "the server's certificate"
+  const plain = sslMode === 'allow' || sslMode === 'prefer' ? ', and may use plain text' : ''
+  return `the connection to PostgreSQL does not check ${what}${plain}; write sslmode=verify-full in its URL`
+}
+
 /** @throws Refused if a file that is named cannot be read */
-export function tlsOf({ parameters, sslMode }: Settings, { name }: Host): ConnectionOptions {
+export function tlsOf(settings: Settings, { name }: Host): ConnectionOptions {
+  const { parameters } = settings
   const file = (named: string | undefined, usual: string): string | undefined => {
     const path = named ?? atHome(`.postgresql/${usual}`)
     const text = path && read(path)
@@ -54,8 +75,7 @@ export function tlsOf({ parameters, sslMode }: Settings, { name }: Host): Connec
   const isSystem = parameters.sslrootcert === 'system'
   const ca = isSystem ? undefined : file(parameters.sslrootcert, 'root.crt')
   const cert = file(parameters.sslcert, 'postgresql.crt')
-  // Anyone can get a certificate from a public authority, so it means nothing without its name.
-  const checksName = sslMode === 'verify-full' || ca === undefined
+  const unchecked = uncheckedOf(settings)
   return {
     ca,
     crl: ca && file(parameters.sslcrl, 'root.crl'),
@@ -63,8 +83,8 @@ export function tlsOf({ parameters, sslMode }: Settings, { name }: Host): Connec
     key: cert && file(parameters.sslkey, 'postgresql.key'),
     passphrase: parameters.sslpassword,
     servername: isIP(name) === 0 ? name : undefined,
-    rejectUnauthorized: sslMode !== 'no-verify' && (ca !== undefined || isSystem || sslMode.startsWith('verify')),
-    checkServerIdentity: (_, certificate) => (checksName ? nameProblem(name, certificate) : undefined),
+    rejectUnauthorized: unchecked !== 'certificate',
+    checkServerIdentity: (_, certificate) => (unchecked === undefined ? nameProblem(name, certificate) : undefined),
   }
 }
 

@@ -131,11 +131,15 @@ function hostsOf({ host, hostaddr, port = '' }: Parameters): readonly Host[] {
 }
 
 function sslModeOf(given: Parameters, all: Parameters): string {
-  const stated = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode
-  if (stated !== undefined) return stated
+  const mode = given.sslmode ?? MODE_OF_SSL[given.ssl ?? ''] ?? given.ssl ?? all.sslmode ?? usualSslMode(given, all)
+  // libpq would answer a certificate that fails the check against this root by going on in plain text.
+  return all.sslrootcert !== undefined && (mode === 'allow' || mode === 'prefer') ? 'require' : mode
+}
+
+function usualSslMode(given: Parameters, all: Parameters): string {
   if (all.sslrootcert === 'system') return 'verify-full'
   // Release 0.2.0 never connected without TLS for such a URL.
-  return given.sslrootcert || given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
+  return given.sslcert || all.sslnegotiation === 'direct' ? 'require' : 'prefer'
 }
 
 function oneOf<const T extends string>(name: string, value: string, allowed: readonly T[]): T {

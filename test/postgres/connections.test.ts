@@ -35,7 +35,6 @@ refused  plain@$primary?sslmode=require
 standby  either@$standby?sslmode=prefer
 refused  either@$standby?sslmode=require
 tls      either@$primary?sslmode=require                                    PGSSLMODE=disable
-plain    either@$primary                                                    PGSSLROOTCERT=$dir/other.crt
 refused  either@$primary?sslmode=require                                    PGSSLROOTCERT=$dir/other.crt
 tls      either@$primary?sslmode=verify-ca                                  PGSSLROOTCERT=$dir/ca.crt
 refused  either@$primary?sslmode=verify-ca
@@ -71,6 +70,15 @@ standby  either@$primary,$standby?target_session_attrs=read-only
 standby  either@$primary,$standby?target_session_attrs=prefer-standby
 tls      either@$primary?target_session_attrs=prefer-standby
 away     either@$standby?target_session_attrs=read-write`
+
+/** With a named root, psql goes on in plain text in all these cases. */
+const UNLIKE_PSQL = `
+refused  either@$primary                                                    PGSSLROOTCERT=$dir/other.crt
+refused  either@$primary?sslmode=prefer&sslrootcert=$dir/other.crt
+refused  plain@$primary?sslmode=prefer&sslrootcert=$dir/ca.crt
+tls      either@$primary?sslmode=allow&sslrootcert=$dir/ca.crt`
+
+const linesOf = (table: string): string[] => table.trim().replace(/ +/g, ' ').split('\n')
 
 describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections to PostgreSQL', () => {
   const at = temporaryFolder()
@@ -146,7 +154,8 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
   const backends = async () =>
     (await primary.query("SELECT 1 FROM pg_stat_activity WHERE application_name = 'pool'")).length
 
-  it.each(LIKE_PSQL.trim().replace(/ +/g, ' ').split('\n'))('agree with psql: %s', async (line) => {
+  /** Connects as a line of a table says, with the pool and with psql. */
+  async function tryBoth(line: string): Promise<{ expected: string; own: unknown; psql: string }> {
     const [expected = '', rest = '', ...variables] = line.split(' ')
     for (const name of Object.keys(process.env)) if (name.startsWith('PG')) vi.stubEnv(name, undefined)
     for (const it of ['HOME=$dir', 'PGPASSWORD=se:cret', 'PGDATABASE=postgres', 'PGGSSENCMODE=disable', ...variables])
@@ -161,7 +170,17 @@ describe.skipIf(!hasPostgres || !existsSync(PSQL) || !hasOpenssl)('connections t
         expect(error.message).not.toContain('cret')
         return isLasting(error) ? 'refused' : 'away'
       })
-    expect([own, await psql]).toEqual([expected, expected.replace(/refused|away/, 'failed')])
+    return { expected, own, psql: await psql }
+  }
+
+  it.each(linesOf(LIKE_PSQL))('agree with psql: %s', async (line) => {
+    const { expected, own, psql } = await tryBoth(line)
+    expect([own, psql]).toEqual([expected, expected.replace(/refused|away/, 'failed')])
+  })
+
+  it.each(linesOf(UNLIKE_PSQL))('never fall back to plain text: %s', async (line) => {
+    const { expected, own, psql } = await tryBoth(line)
+    expect([own, psql]).toEqual([expected, 'plain'])
   })
 
   it('are opened on demand, and no more than the size of the pool', async () => {
