@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { Topics } from '../../src/gateway/inputs/topics.js'
+import { usualWorkers } from '../../src/gateway/workers.js'
 import { inProcess } from '../cli/support.js'
 
 describe('etalon gateway', () => {
@@ -19,6 +20,27 @@ describe('etalon gateway', () => {
     const { exit, stderr } = await inProcess('gateway', '--data', 'data', ...options.split(' '))
     expect([exit, stderr]).toEqual([2, expect.stringContaining(message)])
     expect(stderr).not.toContain('secret')
+  })
+})
+
+describe('the usual number of workers', () => {
+  it.each([
+    [1, 8_192, 0],
+    [3, 8_192, 3],
+    [16, 8_192, 4],
+    [16, 1_280, 4],
+    [16, 1_024, 2],
+    [16, 704, 1],
+    [16, 703, 0],
+    [16, 256, 0],
+  ])('with %i cores and %i MiB is %i', (cores, mebibytes, workers) => {
+    expect(usualWorkers(cores, mebibytes * 2 ** 20)).toBe(workers)
+  })
+
+  it('follows the limit of the container', () => {
+    const limit = vi.spyOn(process, 'constrainedMemory').mockReturnValue(2 ** 30)
+    onTestFinished(() => limit.mockRestore())
+    expect(usualWorkers(16)).toBe(2)
   })
 })
 

@@ -1,5 +1,4 @@
 import '../../../base/polyfill.js'
-import { availableParallelism } from 'node:os'
 import { resolve } from 'node:path'
 import { defined } from '../../../base/defined.js'
 import { BATCH_RECORDS_MAX } from '../../../contracts/pki/methods/anchor.js'
@@ -7,6 +6,7 @@ import { resizeKeyCache } from '../../../crypto/native.js'
 import { type GatewayOptions, startGateway } from '../../../gateway/gateway.js'
 import { Topics } from '../../../gateway/inputs/topics.js'
 import { GATEWAY_KEY_BYTES_MAX } from '../../../gateway/sorting/judges.js'
+import { USUAL_WORKERS, usualWorkers } from '../../../gateway/workers.js'
 import { readSecretText } from '../../../node/keystore.js'
 import { createLogger } from '../../../node/logger.js'
 import { isLoopback } from '../../../node/open-reads.js'
@@ -21,8 +21,6 @@ import { addressOf, SCHEMA_OPTION } from './data.js'
 
 /** Removes all rights of others from new files. */
 const OWNER_ONLY = 0o077
-/** The main thread of a gateway cannot keep more workers busy. */
-const USUAL_WORKERS = 4
 const DEFAULT_WAIT = { batch: '10s', single: '2s' } as const
 
 const declared = submittingAs('gateway')
@@ -34,7 +32,7 @@ const declared = submittingAs('gateway')
   .option(...SCHEMA_OPTION)
   .option(
     '--workers <n>',
-    `threads that check records (default: one for each core, at most ${USUAL_WORKERS}; 0 with one core)`,
+    `threads that check records (default: one for each core, at most ${USUAL_WORKERS}, as far as the memory allows; 0 with one core)`,
   )
   .option('--single', 'anchor each record by a transaction of its own, instead of in batches')
   .option('--batch-size <n>', 'most records in a batch', '10000')
@@ -99,11 +97,10 @@ function gatewayOptions(options: Options): GatewayOptions {
   if (data === undefined)
     throw usage("required option '--data <dir>' not specified", 'Name the data folder of the gateway.')
   const mode = options.single === true ? 'single' : 'batch'
-  const cores = availableParallelism()
   return {
     data,
     schema: addressOf({ ...options, data })?.schema,
-    workers: wholeNumber('--workers', options.workers, 0, 64) ?? (cores === 1 ? 0 : Math.min(cores, USUAL_WORKERS)),
+    workers: wholeNumber('--workers', options.workers, 0, 64) ?? usualWorkers(),
     mode,
     batchSize: readInteger('--batch-size', options.batchSize, 1, BATCH_RECORDS_MAX),
     waitMs: readDuration(options.wait ?? DEFAULT_WAIT[mode]),
