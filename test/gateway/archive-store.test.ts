@@ -88,10 +88,11 @@ const postgresStore = async (place: string): Promise<Store> =>
 
 /** All rows, and the counts without the processes that wrote them. */
 function postgresContent(place: string) {
-  const rows = TABLES.map((it) => `SELECT key, value::text FROM ${tablesOf(place)}_${it}`)
-  return postgres.query(
-    `${rows.join(' UNION ALL ')} UNION ALL SELECT '', (counts::jsonb - 'sharing')::text FROM ${tablesOf(place)} ORDER BY 1`,
+  const rows = TABLES.map(
+    (it) => `SELECT key, value::text FROM ${tablesOf(place)}_${it} WHERE key <> 'counts' AND value IS NOT NULL`,
   )
+  const counts = `SELECT '', (value::jsonb - 'sharing')::text FROM ${tablesOf(place)}_current WHERE key = 'counts'`
+  return postgres.query(`${[...rows, counts].join(' UNION ALL ')} ORDER BY 1`)
 }
 
 async function copyPostgres(from: string, to: string): Promise<void> {

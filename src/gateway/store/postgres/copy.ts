@@ -4,7 +4,7 @@ import { movedError, openStore } from '../open-store.js'
 import { type Counts, KEYS, noCounts } from '../rows.js'
 import { type Address, Database } from './database.js'
 import { countsIn } from './engine.js'
-import { type Header, refused, TABLES } from './schema.js'
+import { CURRENT, type Header, refused, TABLES } from './schema.js'
 import { Statements } from './statements.js'
 
 /** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
@@ -83,7 +83,8 @@ export async function moveToDatabase(
     await database.transaction('write', async (client, header) => {
       demandOwn(header)
       folder.markMoved()
-      await client.query(`UPDATE ${named()} SET moving = NULL, counts = $1`, [JSON.stringify(counts)])
+      await new Statements(client, named, counts).write({ counts, written: new Map() })
+      await client.query(`UPDATE ${named()} SET moving = NULL`)
     })
     return { rows, closings: counts.books.closed, mqttClientId: (await store.get(KEYS.session))?.clientId ?? null }
   } finally {
@@ -102,14 +103,19 @@ export async function copyDatabase(address: Address, path: string): Promise<stri
   const database = new Database(address, {})
   return await database
     .transaction('copy', async (client, header) => {
-      const counts = unshared(countsIn(header))
-      const source = new Statements(client, database.named, counts)
+      const source = new Statements(client, database.named, noCounts())
+      const tables = TABLES.filter((table) => table !== CURRENT || header.schema_version > 1)
+      const [stored] = tables.includes(CURRENT) ? await source.getMany([KEYS.counts]) : [header.counts]
+      const counts = unshared(countsIn({ ...header, counts: typeof stored === 'string' ? stored : null }))
       const { store, name } = await openStore(path, header.network)
       try {
         name(header.id)
         await store.engine.write(async () => ({ counts, written: new Map() }))
-        for (const table of TABLES) {
-          const rows = rowsOf({ keys: (...it) => source.keys(...it, table), getMany: (keys) => source.getMany(keys) })
+        for (const table of tables) {
+          const rows = rowsOf({
+            keys: (...it) => source.keys(...it, table),
+            getMany: (keys) => source.getMany(keys, table),
+          })
           for await (const written of rows) await store.engine.write(async () => ({ counts, written }))
         }
       } finally {

@@ -1,7 +1,19 @@
 import pg from 'pg'
 import { EtalonError } from '../../../base/errors.js'
 import { isLasting, Pool } from '../../../postgres/pool.js'
-import { checkOwner, type Header, LOCK_CLASS, type Names, namesIn, type Owner, setUp } from './schema.js'
+import { KEYS } from '../rows.js'
+import {
+  checkOwner,
+  type Header,
+  LOCK_CLASS,
+  lockOfWriters,
+  type Names,
+  namesIn,
+  type Owner,
+  oidOf,
+  selectCurrent,
+  setUp,
+} from './schema.js'
 
 /**
  * Connections with which a gateway reads from PostgreSQL. It has one more, with which it writes.
@@ -62,13 +74,15 @@ export class Database {
     task: (client: pg.Client, header: Header & { readonly epoch: string }) => Promise<T>,
   ): Promise<T> {
     await this.#setUp()
-    const table = `${pg.escapeLiteral(this.named())}::regclass::oid`
+    // A copy also reads the tables of version 1, so it looks for the counts itself.
+    const counts = access === 'copy' ? 'counts' : `(${selectCurrent(this.named, 'value', `'${KEYS.counts}'`)})`
     const begin = [
       beginning(access),
-      ...(access === 'write' ? [`SELECT pg_advisory_xact_lock(${LOCK_CLASS}, ${table}::integer)`] : []),
+      ...(access === 'write' ? [lockOfWriters(this.named)] : []),
       // A snapshot does not bring back a partition that is dropped.
       ...(access === 'copy' ? [`LOCK ${this.named('runs')}, ${this.named('trees')} IN ACCESS SHARE MODE`] : []),
-      `SELECT *, concat(pg_postmaster_start_time(), tableoid) AS epoch FROM ${this.named()}`,
+      `SELECT id, schema_version, network, organization, moving, ${counts} AS counts,
+        concat(pg_postmaster_start_time(), tableoid) AS epoch FROM ${this.named()}`,
     ]
     const run = async (client: pg.Client): Promise<{ readonly result: T } | { readonly error: unknown }> => {
       const results = (await client.query(begin.join(';'))) as unknown as pg.QueryResult[]
@@ -90,7 +104,7 @@ export class Database {
     }
     const pool = access === 'write' ? this.#writer : this.#readers
     const outcome = await pool.use(run, access === 'copy' ? UNBOUNDED_MS : TRANSACTION_MS_MAX).catch(async (error) => {
-      if ((error as pg.DatabaseError).code === LOCK_NOT_AVAILABLE) await this.#endSilentWriter(table)
+      if ((error as pg.DatabaseError).code === LOCK_NOT_AVAILABLE) await this.#endSilentWriter()
       return explain(error)
     })
     if ('error' in outcome) throw outcome.error
@@ -115,17 +129,26 @@ export class Database {
    * No timeout of PostgreSQL ends a client that stops in the middle of a message. A commit that waits for a standby must
    * never be ended, because that would make it visible.
    */
-  async #endSilentWriter(table: string): Promise<void> {
+  async #endSilentWriter(): Promise<void> {
     const end = `SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
-      WHERE locktype = 'advisory' AND granted AND classid = ${LOCK_CLASS} AND objid = ${table} AND datname = current_database()
+      WHERE locktype = 'advisory' AND granted AND classid = ${LOCK_CLASS} AND objid = ${oidOf(this.named)} AND datname = current_database()
       AND wait_event_type = 'Client' AND state_change < now() - interval '${LOCK_MS_MAX / 2} ms'`
     await this.#readers.use((client) => client.query(end), LOCK_MS_MAX).catch(() => undefined)
   }
 
-  /** A table that autovacuum is working on is left to it. */
-  async vacuum(tables: readonly string[]): Promise<void> {
-    const vacuum = `VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${tables.map(this.named).join(', ')}`
-    await this.#readers.use((client) => client.query(vacuum), UNBOUNDED_MS).catch(explain)
+  /**
+   * A table that autovacuum is working on is left to it.
+   * @param isPatient lifts `statement_timeout`, except behind a pooler
+   */
+  async vacuum(table: string, { isPatient = false } = {}): Promise<void> {
+    const vacuum = async (client: pg.Client): Promise<void> => {
+      // VACUUM runs in no transaction, so only a setting of the session reaches it. A failure ends that session.
+      const isLifted = isPatient && (await hasOwnSession(client))
+      if (isLifted) await client.query('SET statement_timeout = 0')
+      await client.query(`VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
+      if (isLifted) await client.query('RESET statement_timeout')
+    }
+    await this.#readers.use(vacuum, UNBOUNDED_MS).catch((error) => explain(error, `VACUUM ${this.named(table)}: `))
   }
 
   /** VACUUM never shrinks an index. Building it again locks its table, so that is done only if the table is almost empty. */
@@ -156,8 +179,14 @@ function beginning(access: Access): string {
   return [begin, ...settings.map((it) => `SET LOCAL ${it}`), ...(access === 'write' ? [durable] : [])].join(';')
 }
 
-function explain(cause: unknown): never {
+/** A pooler greets its client with a process id that no backend has. */
+async function hasOwnSession(client: pg.Client): Promise<boolean> {
+  const { processID } = client as pg.Client & { readonly processID: number }
+  return (await client.query('SELECT WHERE pg_backend_pid() = $1', [processID])).rowCount === 1
+}
+
+function explain(cause: unknown, context = ''): never {
   if (cause instanceof EtalonError) throw cause
   const code = isLasting(cause) ? 'gateway/database-refused' : 'gateway/database-away'
-  throw new EtalonError(code, `PostgreSQL: ${(cause as Error).message}`, { cause })
+  throw new EtalonError(code, `PostgreSQL: ${context}${(cause as Error).message}`, { cause })
 }

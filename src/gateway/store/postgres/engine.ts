@@ -7,11 +7,17 @@ import { type Address, Database } from './database.js'
 import { type Header, type Owner, refused } from './schema.js'
 import { placeOf, Statements } from './statements.js'
 
-/** @throws EtalonError `gateway/store-failed` while the tables are being filled */
+/** @throws EtalonError `gateway/store-failed` while the tables are being filled, or if they are damaged */
 export function countsIn({ counts, moving }: Header): Counts {
-  if (moving === null) return { ...noCounts(), ...JSON.parse(counts) }
-  throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
+  if (moving !== null) {
+    throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
+  }
+  if (counts === null) throw refused('the archive lacks the row counts', 'Restore the database from a backup.')
+  return { ...noCounts(), ...JSON.parse(counts) }
 }
+
+const placesOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
+  new Set(ranges.map(({ gt }) => placeOf(gt)))
 
 /** The rows of an archive in PostgreSQL, which any number of gateways share. */
 export class PostgresEngine implements Engine {
@@ -24,6 +30,7 @@ export class PostgresEngine implements Engine {
   readonly #turns = new Turns()
   /** Version of the last commit of this process. */
   #committed = 0
+  #hasPurgeFailed = false
 
   /** Succeeds also while the database is away. @throws EtalonError as `Database.transaction` */
   static async open(address: Address, owner: Owner): Promise<PostgresEngine> {
@@ -87,16 +94,26 @@ export class PostgresEngine implements Engine {
 
   async compact(ranges: readonly Range<unknown>[]): Promise<void> {
     try {
-      await this.purge(ranges)
-      for (const { gt } of ranges) await this.#database.shrinkIndexes(placeOf(gt))
+      for (const table of placesOf(ranges)) {
+        await this.#database.vacuum(table)
+        await this.#database.shrinkIndexes(table)
+      }
     } catch (error) {
-      // A backup may hold the tables. Autovacuum then makes the space usable again.
+      // A backup may hold the tables, or a timeout may end VACUUM. Autovacuum then makes the space usable again.
       if ((error as EtalonError).code !== 'gateway/database-away') throw error
     }
   }
 
-  purge(ranges: readonly Range<unknown>[]): Promise<void> {
-    return this.#database.vacuum([...new Set(ranges.map(({ gt }) => placeOf(gt)))])
+  /** The first attempt keeps to `statement_timeout`, because a request waits for it. The attempt after a failure does not. */
+  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    const isPatient = this.#hasPurgeFailed
+    this.#hasPurgeFailed = false
+    try {
+      for (const table of placesOf(ranges)) await this.#database.vacuum(table, { isPatient })
+    } catch (error) {
+      this.#hasPurgeFailed = true
+      throw error
+    }
   }
 
   async close(): Promise<void> {

@@ -1,11 +1,18 @@
 import pg from 'pg'
 import { EtalonError } from '../../../base/errors.js'
-import { noCounts } from '../rows.js'
+import { KEYS, noCounts } from '../rows.js'
 
 /** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
 
 /** First half of the keys of advisory locks. Any number would do. */
 export const LOCK_CLASS = 0x65746177
+
+/**
+ * The table of the rows that are written again and again. PostgreSQL keeps all their versions while an old snapshot is
+ * open, and a search by key would read them all. So the index also has a `generation`, which grows with the `writes` of a
+ * row, and a search begins with the newest one. For the same reason, a deleted row stays there, with NULL as its value.
+ */
+export const CURRENT = 'current'
 
 /** The table of a row, by the start of its key. Rows with the same lifetime share one, and all others are notes. */
 const TABLE_BY_KIND: ReadonlyMap<string, string> = new Map(
@@ -13,7 +20,8 @@ const TABLE_BY_KIND: ReadonlyMap<string, string> = new Map(
     deliveries: ['inbox', 'retries', 'aside', 'aside-hash'],
     pages: ['page'],
     records: ['record', 'turn', 'noted'],
-    counters: ['seen', 'floor'],
+    counters: ['floor'],
+    [CURRENT]: ['counts', 'sealed', 'changed-names', 'seen'],
     directory: ['instrument', 'name'],
     runs: ['run'],
     trees: ['tree'],
@@ -35,6 +43,16 @@ export function namesIn(schema: string | undefined): Names {
   return (table) => `${prefix}etalon_gateway${table === undefined ? '' : `_${table}`}`
 }
 
+/** Returns the SQL that selects a row of `CURRENT`. @param key an expression in SQL */
+export const selectCurrent = (named: Names, columns: string, key: string): string =>
+  `SELECT ${columns} FROM ${named(CURRENT)} WHERE key = ${key} ORDER BY generation DESC LIMIT 1`
+
+/** Returns the SQL that makes a transaction the only writer of an archive. */
+export const lockOfWriters = (named: Names): string =>
+  `SELECT pg_advisory_xact_lock(${LOCK_CLASS}, ${oidOf(named)}::integer)`
+
+export const oidOf = (named: Names): string => `${pg.escapeLiteral(named())}::regclass::oid`
+
 /** Entry n brings the tables from version n to n + 1. An entry that was released never changes. */
 export const MIGRATIONS: readonly ((named: Names) => string)[] = [
   (named) => {
@@ -54,6 +72,14 @@ export const MIGRATIONS: readonly ((named: Names) => string)[] = [
       ),
     ].join(';')
   },
+  // None of these statements waits for a dump.
+  (named) => `CREATE TABLE ${named('current')} (key text COLLATE "C", value text, writes bigint NOT NULL DEFAULT 0,
+      generation bigint NOT NULL DEFAULT 0) WITH (fillfactor = 70);
+    WITH seen AS (DELETE FROM ${named('counters')} WHERE key > 'seen/' AND key < 'seen0' RETURNING *),
+      notes AS (DELETE FROM ${named('notes')} WHERE key IN ('sealed', 'changed-names') RETURNING *)
+    INSERT INTO ${named('current')} (key, value) TABLE seen UNION ALL TABLE notes UNION ALL SELECT 'counts', counts FROM ${named()};
+    ALTER TABLE ${named('current')} ADD PRIMARY KEY (key, generation);
+    UPDATE ${named()} SET counts = ''`,
 ]
 
 export interface Header {
@@ -64,12 +90,13 @@ export interface Header {
   readonly organization: string | null
   /** Names the run of `gateway move` that is filling the tables. */
   readonly moving: string | null
-  readonly counts: string
+  /** Since version 2 they are a row of `CURRENT`, which a move may not have written yet. */
+  readonly counts: string | null
 }
 
 /** Whose archive the tables must hold. */
 export interface Owner {
-  /** Network id, hexadecimal. Without it, the tables must exist. */
+  /** Network id, hexadecimal. Without it, the tables must exist, and are not migrated. */
   readonly network?: string
   readonly organization?: string
 }
@@ -92,7 +119,9 @@ export async function setUp(
   const header = exists
     ? checkOwner((await client.query(`SELECT * FROM ${named()}`)).rows[0], owner, migrations)
     : undefined
-  if (!exists && owner.network === undefined) {
+  if (owner.network === undefined) {
+    // A backup or an export must not lock out the gateways of an earlier release.
+    if (exists) return
     throw refused('the database has no archive of a gateway', 'Pass the --data and --schema of the gateways.')
   }
   // IF NOT EXISTS would need the right to create a schema even if it exists.
@@ -101,12 +130,14 @@ export async function setUp(
   }
   const due = migrations.slice(header?.schema_version ?? 0)
   if (due.length === 0 && (header?.organization !== null || owner.organization === undefined)) return
-  // Gateways of the earlier release wait here, and then find a version that they refuse.
-  if (exists && due.length > 0) await client.query(`LOCK ${named()}`)
+  // Writers of the earlier release wait here, and then find a version that they refuse.
+  if (exists) await client.query(lockOfWriters(named))
+  await client.query('SET LOCAL statement_timeout = 0')
   for (const migration of due) await client.query(migration(named))
   if (!exists) {
-    const insert = `INSERT INTO ${named()} (id, schema_version, network, counts) VALUES ('etalon' || right(gen_random_uuid()::text, 12), 0, $1, $2)`
-    await client.query(insert, [owner.network, JSON.stringify(noCounts())])
+    const insert = `INSERT INTO ${named()} (id, schema_version, network, counts) VALUES ('etalon' || right(gen_random_uuid()::text, 12), 0, $1, '')`
+    await client.query(insert, [owner.network])
+    await client.query(`INSERT INTO ${named(CURRENT)} VALUES ($1, $2)`, [KEYS.counts, JSON.stringify(noCounts())])
   }
   const update = `UPDATE ${named()} SET schema_version = $1, organization = coalesce(organization, $2)`
   await client.query(update, [migrations.length, owner.organization])

@@ -1,10 +1,12 @@
 import pg from 'pg'
 import type { Transaction, Value, Written } from '../engine.js'
-import { type Counts, isBinary, type Range } from '../rows.js'
-import { type Names, tableOf } from './schema.js'
+import { type Counts, isBinary, KEYS, type Range } from '../rows.js'
+import { CURRENT, type Names, selectCurrent, tableOf } from './schema.js'
 
 const { TEXT, BYTEA } = pg.types.builtins
 const ARRAY_HEADER_BYTES = 20
+/** The most versions of a row of `CURRENT` that a search reads. Within a generation, an update leaves the index alone. */
+const WRITES_PER_GENERATION = 16
 
 /** A serial number or a path may have characters that a text of PostgreSQL cannot hold. JSON escapes them in values. */
 const storable = (key: string): string => key.replace(/[\0\p{Cs}]/gu, '\ufffd')
@@ -28,7 +30,9 @@ function byTable(keys: Iterable<string>): ReadonlyMap<string, readonly string[]>
   const groups = new Map<string, string[]>()
   for (const key of keys) {
     const table = tableOf(key)
-    if (groups.get(table)?.push(key) === undefined) groups.set(table, [key])
+    const group = groups.get(table) ?? []
+    group.push(key)
+    groups.set(table, group)
   }
   return groups
 }
@@ -56,18 +60,24 @@ export class Statements implements Transaction {
     return (await this.#client.query<T>({ text, values, rowMode: 'array' })).rows
   }
 
-  async getMany(keys: readonly string[]): Promise<readonly (Value | undefined)[]> {
+  /** @param from the table that has all the rows, whatever their keys */
+  async getMany(keys: readonly string[], from?: string): Promise<readonly (Value | undefined)[]> {
     const asked = keys.map(storable)
     const found = new Map<string, Value>()
-    for (const [table, own] of byTable(asked)) {
-      const select = `SELECT key, value FROM ${this.#named(table)} WHERE key = ANY($1::text[])`
+    for (const [table, own] of from === undefined ? byTable(asked) : new Map([[from, asked]])) {
+      const select =
+        table === CURRENT
+          ? `SELECT asked, value FROM unnest($1::text[]) asked, LATERAL (${selectCurrent(this.#named, 'value', 'asked')}) newest
+            WHERE value IS NOT NULL`
+          : `SELECT key, value FROM ${this.#named(table)} WHERE key = ANY($1::text[])`
       for (const [key, value] of await this.#rows<[string, Value]>(select, arrayOf(own))) found.set(key, value)
     }
     return asked.map((key) => found.get(key))
   }
 
   #scan(columns: string, { gt, lt }: Range<unknown>, limit: number, table = tableOf(gt)): Promise<[string, string][]> {
-    const select = `SELECT ${columns} FROM ${this.#named(table)} WHERE key > $1 AND key < $2 ORDER BY key LIMIT $3`
+    const exists = table === CURRENT ? 'AND value IS NOT NULL' : ''
+    const select = `SELECT ${columns} FROM ${this.#named(table)} WHERE key > $1 AND key < $2 ${exists} ORDER BY key LIMIT $3`
     return this.#rows(select, storable(gt), storable(lt), limit)
   }
 
@@ -81,22 +91,41 @@ export class Statements implements Transaction {
 
   /** Writes all rows and the counts with one statement. */
   async write({ counts, written }: Written): Promise<void> {
-    const values: unknown[] = [JSON.stringify(counts)]
+    const values: unknown[] = []
     const array = (items: readonly Value[]): string =>
       `$${values.push(arrayOf(items))}::${typeof items[0] === 'string' ? 'text' : 'bytea'}[]`
-    const steps = [`UPDATE ${this.#named()} SET counts = $1`]
-    const rows = new Map<string, Value | undefined>()
+    const steps: string[] = []
+    const rows = new Map<string, Value | undefined>([[KEYS.counts, JSON.stringify(counts)]])
     for (const [key, value] of written) rows.set(storable(key), value)
     for (const [table, keys] of byTable(rows.keys())) {
+      if (table === CURRENT) {
+        steps.push(...this.#replacing(array(keys), array(keys.map((key) => rows.get(key) ?? ''))))
+        continue
+      }
       const deleted = keys.filter((key) => rows.get(key) === undefined)
       const put = keys.filter((key) => rows.get(key) !== undefined)
-      if (deleted.length > 0) steps.push(`DELETE FROM ${this.#named(table)} WHERE key = ANY(${array(deleted)})`)
+      if (deleted.length > 0)
+        steps.push(`delete_${table} AS (DELETE FROM ${this.#named(table)} WHERE key = ANY(${array(deleted)}))`)
       if (put.length === 0) continue
       for (const closing of new Set(put.filter(isBinary).map(closingOf))) await this.#addPartition(closing)
       const source = `SELECT unnest(${array(put)}), unnest(${array(put.map((key) => rows.get(key) as Value))})`
-      steps.push(`INSERT INTO ${this.#named(table)} ${source} ON CONFLICT (key) DO UPDATE SET value = excluded.value`)
+      steps.push(
+        `put_${table} AS (INSERT INTO ${this.#named(table)} ${source} ON CONFLICT (key) DO UPDATE SET value = excluded.value)`,
+      )
     }
-    await this.#rows(`WITH ${steps.map((step, index) => `step${index} AS (${step})`).join(', ')} SELECT`, ...values)
+    await this.#rows(`WITH ${steps.join(', ')} SELECT`, ...values)
+  }
+
+  /** Returns the steps that write rows of `CURRENT`. Both arguments are arrays in SQL, and an empty value deletes its row. */
+  #replacing(keys: string, values: string): readonly string[] {
+    const table = this.#named(CURRENT)
+    const place = selectCurrent(this.#named, 'ctid', 'given.key')
+    return [
+      `found AS (SELECT key, nullif(value, '') AS value, (${place}) AS place FROM unnest(${keys}, ${values}) given (key, value))`,
+      `replaced AS (UPDATE ${table} SET value = found.value, writes = writes + 1, generation = writes / ${WRITES_PER_GENERATION}
+        FROM found WHERE ctid = place)`,
+      `added AS (INSERT INTO ${table} SELECT key, value FROM found WHERE place IS NULL)`,
+    ]
   }
 
   /** Unlike CREATE TABLE … PARTITION OF, these two steps wait for no reader, such as pg_dump. */
