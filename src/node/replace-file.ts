@@ -10,6 +10,11 @@ export function replaceFile(path: string, content: string | Uint8Array, mode = 0
   rmSync(path + suffix, { force: true })
   writeFileSync(path + suffix, content, { mode, flush: true })
   renameSync(path + suffix, path)
+  syncFolderOf(path)
+}
+
+/** Makes the name of a new file survive a loss of power. Syncing the file covers only its content. */
+export function syncFolderOf(path: string): void {
   const folder = openSync(dirname(path), 'r')
   try {
     fsyncSync(folder)
