@@ -130,9 +130,24 @@ describe('interval data', () => {
       /line 4: .* does not last 15 minutes/,
       table('Start,End,kWh', (at, it, end, i) => `2026-03-13 ${at},${i === 2 ? '01:00' : end},${it}`),
     ],
+    [
+      /line 4: .* does not last 15 minutes/,
+      table('Start,End,kWh', (at, it, end, i) => `2026-03-13 ${at},${i === 2 ? '00:43' : end},${it}`),
+    ],
     [/line 2: no column has a time of day/, lines('Date,kWh', '2026-03-13,5', '2026-03-14,6')],
   ])('is refused with %s', (cause, text, options = {}) => {
     expect(outcome(text, { ...BERLIN, ...options })).toMatch(cause)
+  })
+
+  it('takes feed-in that is negative throughout, but not one negative value among zeros', () => {
+    const feedIn = (...values: readonly number[]) =>
+      outcome(
+        table('Start,Export (Wh)', (at, _, __, i) => `2026-03-13 ${at},${values[i]}`),
+        { ...BERLIN, column: 'Export (Wh)' },
+      )
+    expect(feedIn(-5, 0, -1)).toBe('2026-03-12T23:00 15 5,0,1')
+    expect(feedIn(0, -1, 0)).toMatch(/line 3: the value -1 is negative/)
+    expect(feedIn(-5, 2, -1)).toMatch(/line 2: the value -5 is negative/)
   })
 
   it('covers the longest month, and names the options for a longer table', () => {
