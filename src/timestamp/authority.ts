@@ -55,7 +55,7 @@ export class Authority {
     const hashAlgorithm = new AlgorithmIdentifier({ algorithm: HASH_IDS[hash] })
     const messageImprint = new MessageImprint({ hashAlgorithm, hashedMessage: new OctetString(root) })
     const body = AsnConvert.serialize(new TimeStampReq({ messageImprint, nonce: nonce.buffer, certReq: true }))
-    const [info, answer] = membersOf(parse(await download(this.#url, { method: 'POST', headers: this.#headers, body })))
+    const [info, answer] = membersOf(parse(await download(this.#url, { headers: this.#headers, body })))
     const { status, statusString = [] } = AsnConvert.parse(bytesOf(info), PKIStatusInfo)
     if (status > PKIStatus.grantedWithMods || answer === undefined)
       throw new Error(`it refused with status ${status} ${statusString.join(' ').slice(0, 200)}`.trim())

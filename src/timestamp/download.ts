@@ -1,5 +1,5 @@
 /**
- * Time for the answer of an authority, or for a certificate or a revocation list that its token names.
+ * Time for the answer of an authority, or for a certificate or a revocation list that its token names, with all redirects.
  * @limit ms: The request is repeated later.
  */
 const TIMEOUT_MS = 30_000
@@ -8,12 +8,63 @@ const TIMEOUT_MS = 30_000
  * @limit bytes: It is not used.
  */
 const ANSWER_BYTES_MAX = 1_048_576
+/**
+ * Redirects on the way to such an answer.
+ * @limit redirects: The request is repeated later.
+ */
+const REDIRECTS_MAX = 20
 
-/** Returns the body of a successful answer. @throws Error */
-export async function download(url: string, request: RequestInit = {}): Promise<Buffer> {
-  const response = await fetch(url, { ...request, signal: AbortSignal.timeout(TIMEOUT_MS) }).catch((error: Error) => {
+const SEE_OTHER = 303
+const REDIRECTS = [301, 302, SEE_OTHER, 307, 308]
+
+/** What a POST request sends. */
+export interface Post {
+  readonly headers: Readonly<Record<string, string>>
+  readonly body: ArrayBuffer
+}
+
+/**
+ * Returns the body of a successful answer. It follows redirects itself, because `fetch` drops the body of a request after
+ * the status 301 or 302.
+ * @throws Error that names the address to which it was redirected, without the query, which may be secret
+ */
+export async function download(address: string, post?: Post): Promise<Buffer> {
+  const signal = AbortSignal.timeout(TIMEOUT_MS)
+  const headers = new Headers(post?.headers)
+  let body = post?.body ?? null
+  let url = new URL(address)
+  for (let redirects = 0; redirects <= REDIRECTS_MAX; redirects++) {
+    try {
+      const response = await send(url, { method: body === null ? 'GET' : 'POST', headers, body, signal })
+      const location = response.headers.get('location')
+      if (!REDIRECTS.includes(response.status) || location === null) return await bodyOf(response)
+      await response.body?.cancel()
+      const next = targetOf(location, url)
+      if (next.origin !== url.origin) headers.delete('authorization')
+      if (response.status === SEE_OTHER) body = null
+      url = next
+    } catch (error) {
+      if (redirects === 0) throw error
+      throw new Error(`after a redirect to ${url.origin}${url.pathname}: ${(error as Error).message}`)
+    }
+  }
+  throw new Error(`there are more than ${REDIRECTS_MAX} redirects`)
+}
+
+function send(url: URL, request: RequestInit): Promise<Response> {
+  return fetch(url, { ...request, redirect: 'manual' }).catch((error: Error) => {
     throw error.cause instanceof Error && error.cause.message !== '' ? error.cause : error
   })
+}
+
+function targetOf(location: string, from: URL): URL {
+  const url = URL.canParse(location, from.href) ? new URL(location, from) : undefined
+  if (url === undefined || !/^https?:$/.test(url.protocol)) throw new Error('it redirects to no address of HTTP')
+  if (url.username !== '' || url.password !== '') throw new Error('it redirects to an address with a login')
+  return url
+}
+
+async function bodyOf(response: Response): Promise<Buffer> {
   const chunks: Uint8Array[] = []
   let size = 0
   for await (const chunk of response.body ?? []) {
