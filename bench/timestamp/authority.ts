@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { generateKeyPairSync, randomBytes, X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
-import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer, type IncomingMessage } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -80,11 +80,15 @@ export class LocalAuthority {
     this.#issue('tsa', 'ca', days)
   }
 
-  /** Revokes the current certificate of the authority, or that of its CA. */
+  /** Revokes the current certificate of the authority, or that of its CA, in place of an earlier entry. The reason may be empty. */
   revoke(holder: 'tsa' | 'ca' = 'tsa', reason = 'keyCompromise'): void {
     const { validTo, serialNumber } = this.#certificate(holder)
-    const row = ['R', utcTime(Date.parse(validTo)), `${utcTime(this.nowMs())},${reason}`, serialNumber, '-', '/CN=-']
-    appendFileSync(join(this.#folder, holder === 'tsa' ? 'ca.revoked' : 'root.revoked'), `${row.join('\t')}\n`)
+    const entry = utcTime(this.nowMs()) + (reason === '' ? '' : `,${reason}`)
+    const row = ['R', utcTime(Date.parse(validTo)), entry, serialNumber, '-', '/CN=-']
+    const name = holder === 'tsa' ? 'ca.revoked' : 'root.revoked'
+    const rows = readFileSync(join(this.#folder, name), 'utf8').split(/^/m)
+    const others = rows.filter((it) => !it.includes(serialNumber))
+    this.#write(name, `${others.join('')}${row.join('\t')}\n`)
   }
 
   /** Returns a new revocation list in DER, which is valid for a week. */

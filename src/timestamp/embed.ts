@@ -1,13 +1,13 @@
-import { X509Certificate } from 'node:crypto'
+import type { X509Certificate } from 'node:crypto'
 import { AsnConvert } from '@peculiar/asn1-schema'
 import * as asn from '@peculiar/asn1-x509'
 import { trustOf } from '../verify/age/record-age.js'
-import { openToken, readToken } from '../verify/age/token.js'
-import { CHAIN_MAX, isSignedBy } from '../verify/x509/chain.js'
+import { openToken, readToken, type Token } from '../verify/age/token.js'
+import { CHAIN_MAX, type Chain, findChains, isSignedBy } from '../verify/x509/chain.js'
 import { isWellFormed, parse } from '../verify/x509/der.js'
-import { revocationOf } from '../verify/x509/revocation.js'
+import { revocationOf, type Times } from '../verify/x509/revocation.js'
 import type { RevocationList } from '../verify/x509/revocation-list.js'
-import { readRevocationLists, type TrustStore } from '../verify/x509/trust.js'
+import { readCertificates, readRevocationLists, type TrustStore } from '../verify/x509/trust.js'
 import { extensionOf, type Profile, profileOf } from '../verify/x509/x509.js'
 import { download } from './download.js'
 
@@ -42,7 +42,7 @@ export class Embedder {
     const token = readToken(bytes)
     const { anchors, revocationLists } = this.#given
     const failures: string[] = []
-    const chain = await this.#chainOf(token.signer, [...anchors, ...token.certificates], failures)
+    const chain = await this.#chainOf(token, failures)
     const lists: RevocationList[] = []
     for (const [i, issuer] of chain.slice(1).entries()) {
       const certificate = chain[i] as Profile
@@ -67,13 +67,9 @@ export class Embedder {
       { anchors: anchors.length > 0 ? anchors : [top.x509], revocationLists: [] },
       nowMs,
     )
-    const isWhole = top.subject === top.issuer || anchors.some(({ raw }) => raw.equals(top.x509.raw))
-    const { state, why } = revocationOf(chain, lists, { atMs: nowMs, nowMs })
-    const lack = !isWhole
-      ? `the issuer of ${top.name} is not known (--tsa-trust)`
-      : state === 'not-checked' && chain.length > 1
-        ? why
-        : undefined
+    const times = { atMs: nowMs, nowMs, stampedMs: token.latestMs }
+    const { state, why } = revocationOf(chain, lists, times)
+    const lack = lackOf(chain, lists, anchors, times)
     if (lack !== undefined) this.lacks.add([lack, ...failures].join('; '))
     return {
       bytes: openToken(bytes).embedding({
@@ -86,16 +82,17 @@ export class Embedder {
     }
   }
 
-  async #chainOf(signer: Profile, known: readonly X509Certificate[], failures: string[]): Promise<readonly Profile[]> {
-    const chain = [signer]
-    for (let last = signer; last.subject !== last.issuer && chain.length < CHAIN_MAX; chain.push(last)) {
-      const issuerIn = (all: readonly X509Certificate[] = []): Profile | undefined =>
-        all.flatMap((it) => (last.x509.checkIssued(it) && profileOf(it)) || []).find((it) => isSignedBy(last, it))
-      const issuer =
-        issuerIn(known) ??
-        issuerIn(await this.#first(addressesOf(last).issuers, (it) => [new X509Certificate(it)], failures))
-      if (issuer === undefined) break
-      last = issuer
+  /** Downloads the issuers of the last certificate for as long as that makes the chain longer. */
+  async #chainOf(token: Token, failures: string[]): Promise<Chain> {
+    const { anchors } = this.#given
+    const certificates = [...token.certificates]
+    let chain = chainIn(token, anchors)
+    for (let length = 0; length < chain.length && isOpen(chain); ) {
+      length = chain.length
+      const { issuers } = addressesOf(chain.at(-1) as Profile)
+      const fetched = await this.#first(issuers, (it) => readCertificates('the answer', it), failures)
+      certificates.push(...(fetched ?? []))
+      chain = chainIn({ ...token, certificates }, anchors)
     }
     return chain
   }
@@ -112,6 +109,47 @@ export class Embedder {
     }
     return undefined
   }
+}
+
+/** Returns why a stored token does not show by itself that its chain was not revoked at a time. */
+export function storedLackOf(bytes: Buffer, anchors: TrustStore['anchors'], atMs: number): string | undefined {
+  const token = readToken(bytes)
+  const times = { atMs, nowMs: Math.max(Date.now(), atMs), stampedMs: token.latestMs }
+  return lackOf(chainIn(token, anchors), token.lists, anchors, times)
+}
+
+function lackOf(
+  chain: Chain,
+  lists: readonly RevocationList[],
+  anchors: TrustStore['anchors'],
+  times: Times,
+): string | undefined {
+  const top = chain.at(-1) as Profile
+  const isWhole = top.subject === top.issuer || anchors.some(({ raw }) => raw.equals(top.x509.raw))
+  if (!isWhole) return `the issuer of ${top.name} is not known (--tsa-trust)`
+  const { state, why } = revocationOf(chain, lists, times)
+  return state === 'not-checked' && chain.length > 1 ? why : undefined
+}
+
+const isOpen = (chain: Chain): boolean => chain.length < CHAIN_MAX && chain.at(-1)?.subject !== chain.at(-1)?.issuer
+
+/**
+ * Follows the issuers of the signer as far as they are known. A .p7c file may have several certificates for the key of a
+ * CA. One that was valid at the time of the stamp comes first, and among those one that leads to an anchor.
+ */
+function chainIn({ signer, certificates, timeMs }: Token, anchors: readonly X509Certificate[]): Chain {
+  const chain = [signer]
+  while (isOpen(chain)) {
+    const last = chain.at(-1) as Profile
+    const issuers = [...anchors, ...certificates]
+      .flatMap((it) => (last.x509.checkIssued(it) && profileOf(it)) || [])
+      .filter((it) => isSignedBy(last, it) && !chain.some(({ x509 }) => x509.raw.equals(it.x509.raw)))
+    const valid = issuers.filter(({ fromMs, toMs }) => fromMs <= timeMs && timeMs <= toMs)
+    const issuer = valid.find((it) => findChains(it, certificates, anchors).chains.length > 0) ?? valid[0] ?? issuers[0]
+    if (issuer === undefined) break
+    chain.push(issuer)
+  }
+  return chain
 }
 
 /** A list that the verifier refuses would spoil the token. */

@@ -48,7 +48,7 @@ export const TIMESTAMP_METRICS: readonly MetricFamily<Stamper>[] = [
   },
   {
     name: 'etalon_timestamp_revocation_data_missing',
-    help: '1 if the last stamp of an authority, or the last renewal since the start, lacks a chain or a revocation list.',
+    help: '1 if the last stamp of an authority, or the last renewal, lacks a chain or a revocation list.',
     label: 'task',
     read: (it) => each(['renewal', ...namesOf(it)], (task) => Math.min(1, it.lacks.get(task)?.length ?? 0)),
   },

@@ -7,6 +7,7 @@ import type { Authority } from './authority.js'
 import { collect, type Network } from './collect.js'
 import { Embedder } from './embed.js'
 import type { Round, StampFolder } from './folder.js'
+import { storedLacks } from './lacks.js'
 import { type Renewal, renew } from './renew.js'
 import { encoded, newestStamp, stampsOf, treeOver, unstamped } from './rounds.js'
 import { renewalDueMs, type Summary, summarize } from './summary.js'
@@ -40,7 +41,7 @@ export class Stamper {
   /** The last error of each task that fails: `network`, `renewal`, `folder`, or the name of an authority. */
   readonly failures = new Map<string, Error>()
   /** Why the newest stamp of an authority, or the last renewal, lacks a chain or a revocation list. */
-  readonly lacks = new Map<string, readonly string[]>()
+  readonly lacks: Map<string, readonly string[]>
   /** Time since which each authority has blocks to stamp. */
   readonly #waitingSinceMs = new Map<string, number>()
   readonly #retries = new Map<string, { readonly atMs: number; readonly pauseMs: number }>()
@@ -57,6 +58,8 @@ export class Stamper {
     this.#folder = folder
     this.#logger = logger
     this.summary = this.#summarize()
+    const names = options.authorities.map(({ name }) => name)
+    this.lacks = storedLacks(folder, names, options.trust().anchors)
   }
 
   /** Makes passes until the process ends. */
@@ -173,8 +176,11 @@ export class Stamper {
   async #request(task: string, run: (embedder: Embedder) => Promise<void>): Promise<void> {
     await this.#attempt(task, async () => {
       const embedder = new Embedder(this.options.trust())
+      const written = (): number => this.counts.stamped + this.counts.renewed
+      const before = written()
       await run(embedder).finally(() => {
-        this.lacks.set(task, [...embedder.lacks])
+        // Without a new stamp, the last one still lacks what it lacked.
+        if (written() > before || embedder.lacks.size > 0) this.lacks.set(task, [...embedder.lacks])
         for (const why of embedder.lacks) this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')
       })
     })

@@ -250,6 +250,71 @@ describe.skipIf(!hasFaketime)('the age of evidence', () => {
     })
   })
 
+  describe('after a revocation', () => {
+    /** Stamps on day 0, and returns a function that verifies with the lists of day 40 and the given ones. */
+    async function stampedBy(tsa: LocalAuthority) {
+      const timestamps = (await folderOf(own).stamp(tsa, [state])).filesFor(state)
+      return (...earlier: readonly Buffer[]) => {
+        goTo(40)
+        const crl = [...earlier, tsa.list('ca'), tsa.list('root')]
+        return verdictOn(state, { genesis: own, tsaTrust: anchorsOf(tsa), crl, timestamps })
+      }
+    }
+    const proven = { existedBy: day(0), revocation: 'not-revoked', notes: [] }
+    const voided = error('bad-time-stamp', 'is revoked as of')
+
+    it.each<[string, 'tsa' | 'ca', object]>([
+      ['unspecified', 'tsa', proven],
+      ['affiliationChanged', 'tsa', proven],
+      ['superseded', 'tsa', proven],
+      ['cessationOfOperation', 'tsa', proven],
+      ['cessationOfOperation', 'ca', proven],
+      ['', 'tsa', voided],
+      ['keyCompromise', 'tsa', voided],
+      ['CACompromise', 'ca', voided],
+    ])('depends on the reason "%s" for the %s', async (reason, holder, expected) => {
+      const tsa = await newAuthority()
+      const verify = await stampedBy(tsa)
+      goTo(30)
+      tsa.revoke(holder, reason)
+      expect(await verify()).toMatchObject(expected)
+    })
+
+    it.each([
+      ['before the stamp', -1_000, voided],
+      ['within the accuracy of the stamp', 60_000, voided],
+      ['after that', 61_000, { revocation: 'not-revoked' }],
+    ])('depends on whether the authority retired %s', async (_, afterMs, expected) => {
+      const tsa = await newAuthority({ settings: ['accuracy = secs:60'] })
+      const verify = await stampedBy(tsa)
+      vi.setSystemTime(dayMs(0) + afterMs)
+      tsa.revoke('tsa', 'superseded')
+      expect(await verify()).toMatchObject(expected)
+    })
+
+    it('is lost if the key of a retired authority turns out to be compromised', async () => {
+      const tsa = await newAuthority()
+      const verify = await stampedBy(tsa)
+      goTo(20)
+      tsa.revoke('tsa', 'cessationOfOperation')
+      const earlier = tsa.list()
+      goTo(30)
+      tsa.revoke('tsa', 'keyCompromise')
+      expect(await verify(earlier)).toEqual(voided)
+    })
+
+    it('is kept if a hold ends in a retirement', async () => {
+      const tsa = await newAuthority()
+      const verify = await stampedBy(tsa)
+      goTo(20)
+      tsa.revoke('tsa', 'certificateHold')
+      const hold = tsa.list()
+      expect(await verify()).toEqual(error('bad-time-stamp', 'is on hold'))
+      tsa.revoke('tsa', 'cessationOfOperation')
+      expect(await verify(hold)).toMatchObject(proven)
+    })
+  })
+
   it('needs a trusted authority, whose name is not enough', async () => {
     expect(
       await verdictOn(state, { ...stamped, tsaTrust: anchorsOf(await newAuthority({ name: 'Example' })) }),

@@ -298,6 +298,64 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(1), failures()]).toEqual([[[0, 186]], {}])
   })
 
+  it('reports a missing list until a stamp has it, also after a restart or a failed request', async () => {
+    const missing = () => metric('revocation_data_missing')
+    start([a, b])
+    await pass(0, 1)
+    a.intercept = ({ url }, genuine) => (url === '/ca.crl' ? 503 : genuine())
+    await pass(1, 2)
+    expect(healthOf(stamper).warnings).toEqual([expect.stringMatching(/A TSA.*ca\.crl.*503/)])
+    setDay(20)
+    start([a, b])
+    expect(missing()).toEqual({ renewal: 0, [a.url]: 1, [b.url]: 0 })
+    a.intercept = () => 503
+    await pass(20, 3)
+    expect(healthOf(stamper).warnings).toEqual([expect.stringContaining('list covers the certificate of CN=A TSA')])
+    start([b])
+    expect(healthOf(stamper).warnings).toEqual([])
+    start([a, b])
+    a.intercept = undefined
+    await pass(21)
+    expect(missing()).toEqual({ renewal: 0, [a.url]: 0, [b.url]: 0 })
+    setDay(40)
+    start([a, b])
+    expect(healthOf(stamper).warnings).toEqual([])
+  })
+
+  it('reports after a restart what the last renewal lacks, for whichever authority', async () => {
+    start([a, b])
+    await pass(0, 1)
+    setDay(30)
+    a.intercept = () => 503
+    b.intercept = (_, genuine) => {
+      vi.setSystemTime(Date.now() + 1_000)
+      return genuine()
+    }
+    await stamper.renew('all')
+    start([a, b])
+    await stamper.renew('due')
+    expect(metric('revocation_data_missing')).toEqual({ renewal: 1, [a.url]: 0, [b.url]: 0 })
+    setDay(60)
+    await pass(60, 2)
+    await stamper.renew('all')
+    start([a, b])
+    expect(metric('revocation_data_missing')).toMatchObject({ renewal: 0 })
+  })
+
+  it('renews the stamps of a retired authority without alarm, and takes no new one from it', async () => {
+    const tsa = await ownAuthority()
+    start([tsa, b])
+    await pass(0, 1)
+    setDay(10)
+    tsa.revoke('tsa', 'cessationOfOperation')
+    await pass(11, 2)
+    expect(healthOf(stamper).failures).toEqual([expect.stringContaining('is revoked as of')])
+    await stamper.renew('all')
+    setDay(400)
+    expect(provenDays(1, 2)).toEqual([[0, 0], [11]])
+    expect(log.filter((it) => it.includes('not trusted'))).toEqual([])
+  })
+
   it('stamps the blocks of a damaged round again, and notices its restoration', async () => {
     await pass(0, 1)
     await pass(1, 2)

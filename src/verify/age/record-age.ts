@@ -24,7 +24,7 @@ export interface RecordAge {
 
 /** Judges the signer of a token at a time, also by the lists in the token. */
 export const trustOf = (
-  { signer, certificates, lists }: Token,
+  { signer, certificates, lists, latestMs }: Token,
   { anchors, revocationLists }: TrustStore,
   atMs: number,
 ): TrustReport =>
@@ -32,7 +32,7 @@ export const trustOf = (
     signer.x509,
     certificates,
     { anchors, revocationLists: [...revocationLists, ...lists] },
-    { claimedMs: undefined, provenMs: atMs },
+    { claimedMs: undefined, provenMs: atMs, stampedMs: latestMs },
     'time-stamps',
   )
 

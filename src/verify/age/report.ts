@@ -13,7 +13,7 @@ export interface Age {
       readonly existedBy: string | null
       readonly authority: string | null
     }[]
-    /** Whether revocation lists clear the certificates of the authorities. */
+    /** Whether revocation lists clear the certificates of the authorities. A retirement after a stamp does not count. */
     readonly revocation: 'not-revoked' | 'unknown'
     /** What was not checked, and the stamps that do not count. */
     readonly notes: readonly string[]

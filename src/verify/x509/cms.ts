@@ -6,7 +6,7 @@ import { fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
 import { compareBytes } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import { DIGESTS, signatureSchemeOf } from './algorithms.js'
-import { der, membersOf, TAG } from './der.js'
+import { bytesOf, der, membersOf, TAG } from './der.js'
 import type { SignatureFinding } from './report.js'
 import { type CertificateDigest, selectSigner } from './signer.js'
 
@@ -60,8 +60,22 @@ export function openSigned(bytes: Uint8Array): SignedContainer {
   return { content, signature: verifySigner(signer, content, certificatesOf(body)) }
 }
 
+/**
+ * Returns the certificates of a "certs-only" message (RFC 5280, section 4.2.2.1). A signed file has none to offer, so that
+ * nobody makes its signer a trust anchor by mistake.
+ * @returns `undefined` if the bytes are no container
+ * @throws Error if the container cannot be read
+ */
+export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate[] | undefined {
+  const [type, content] = membersOf(fromBER(bytes).result)
+  if (!(type instanceof ObjectIdentifier) || type.getValue() !== SIGNED_DATA) return undefined
+  const [signedData] = membersOf(content)
+  const signers = membersOf(membersOf(signedData).at(-1))
+  return signers.length === 0 ? certificatesOf(bytesOf(signedData)) : []
+}
+
 /** Returns the certificates with their own bytes, because a new encoding can have another digest. */
-function certificatesOf(signedData: ArrayBuffer): readonly X509Certificate[] {
+function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] {
   // They are the member with the context-specific tag 0.
   const set = membersOf(fromBER(signedData).result).find(
     ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === 0,

@@ -38,8 +38,9 @@ interface Scope {
   readonly reasons: number
 }
 
-interface Entry {
-  readonly kind: 'revoked' | 'on-hold' | 'removed'
+export interface Entry {
+  /** `retired`: revoked for a stated reason that casts no doubt on the key (RFC 3161, section 4). */
+  readonly kind: 'revoked' | 'retired' | 'on-hold' | 'removed'
   /** Time of the revocation, or the invalidity date if that is earlier. */
   readonly sinceMs: number
 }
@@ -60,6 +61,10 @@ const OF_LIST = [
 ]
 const OF_ENTRY = [asn.id_ce_cRLReasons, asn.id_ce_invalidityDate]
 const KINDS: Readonly<Record<number, Entry['kind']>> = {
+  [asn.CRLReasons.unspecified]: 'retired',
+  [asn.CRLReasons.affiliationChanged]: 'retired',
+  [asn.CRLReasons.superseded]: 'retired',
+  [asn.CRLReasons.cessationOfOperation]: 'retired',
   [asn.CRLReasons.certificateHold]: 'on-hold',
   [asn.CRLReasons.removeFromCRL]: 'removed',
 }
@@ -125,7 +130,8 @@ function entriesOf(body: asn.TBSCertList, isIndirect: boolean): Pick<RevocationL
     const names = isIndirect ? extensionOf(all, asn.id_ce_certificateIssuer, asn.CertificateIssuer) : undefined
     if (names !== undefined) isOwn = names.some(({ directoryName: it }) => it !== undefined && nameOf(it) === issuer)
     if (!isOwn) continue
-    const reason = extensionOf(all, asn.id_ce_cRLReasons, asn.CRLReason)?.reason ?? asn.CRLReasons.unspecified
+    // Without a reason, the key may be compromised.
+    const reason = extensionOf(all, asn.id_ce_cRLReasons, asn.CRLReason)?.reason ?? asn.CRLReasons.keyCompromise
     const invalidMs = extensionOf(all, asn.id_ce_invalidityDate, asn.InvalidityDate)?.value.getTime()
     const sinceMs = Math.min(msOf(revocationDate), invalidMs ?? Number.POSITIVE_INFINITY)
     const serial = serialOf(userCertificate)

@@ -1,6 +1,6 @@
 import type { Chain } from './chain.js'
 import type { TrustReport } from './report.js'
-import type { RevocationList } from './revocation-list.js'
+import type { Entry, RevocationList } from './revocation-list.js'
 import { ALL_REASONS, type Profile } from './x509.js'
 
 /**
@@ -17,6 +17,8 @@ export interface Times {
   /** The time in question. A later revocation does not concern a signature that existed before it. */
   readonly atMs: number
   readonly nowMs: number
+  /** Only for a time stamp: the latest time at which it was made, by its own word. A later retirement leaves it valid. */
+  readonly stampedMs?: number | undefined
 }
 
 const NOT_REVOKED: Revocation = { state: 'not-revoked', why: 'no certificate of the chain is revoked' }
@@ -36,7 +38,7 @@ function statusOf(certificate: Profile, above: Chain, lists: readonly Revocation
   // A CA that has changed its key appears several times in the chain.
   const issuers = above.filter(({ subject }) => subject === certificate.issuer)
   const authentic = named.filter((list) => listFlawOf(list, issuers) === undefined)
-  const revoked = revokedOf(certificate, authentic, times.atMs)
+  const revoked = revokedOf(certificate, authentic, times)
   if (revoked !== undefined) return { state: 'revoked', why: `the certificate of ${certificate.name} ${revoked}` }
   const gaps = new Set<string>()
   let reasons = 0
@@ -60,19 +62,25 @@ function listFlawOf(list: RevocationList, issuers: Chain): string | undefined {
 
 /**
  * Returns in words since when the certificate was revoked or on hold. Only a hold can end: with a newer complete list
- * that omits it, or with `removeFromCRL`.
+ * that omits it, with `removeFromCRL`, or with a retirement that leaves the time stamp valid.
  */
-function revokedOf({ serial }: Profile, lists: readonly RevocationList[], atMs: number): string | undefined {
+function revokedOf(
+  { serial }: Profile,
+  lists: readonly RevocationList[],
+  { atMs, stampedMs }: Times,
+): string | undefined {
+  const isHarmless = ({ kind, sinceMs }: Entry): boolean =>
+    kind === 'removed' || (kind === 'retired' && stampedMs !== undefined && stampedMs < sinceMs)
   const isReleasedBy = (hold: RevocationList, later: RevocationList): boolean => {
     if (later.scope.id !== hold.scope.id || !isAfter(later, hold) || later.issuedMs > atMs) return false
     const entries = later.entries.get(serial)
-    return entries === undefined ? later.baseNumber === undefined : entries.every(({ kind }) => kind === 'removed')
+    return entries === undefined ? later.baseNumber === undefined : entries.every(isHarmless)
   }
   for (const list of lists) {
-    for (const { kind, sinceMs } of list.entries.get(serial) ?? []) {
-      if (kind === 'removed' || sinceMs > atMs) continue
-      const since = new Date(sinceMs).toISOString()
-      if (kind === 'revoked') return `is revoked as of ${since}`
+    for (const entry of list.entries.get(serial) ?? []) {
+      if (isHarmless(entry) || entry.sinceMs > atMs) continue
+      const since = new Date(entry.sinceMs).toISOString()
+      if (entry.kind !== 'on-hold') return `is revoked as of ${since}`
       if (!lists.some((later) => isReleasedBy(list, later))) return `is on hold as of ${since}`
     }
   }

@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto'
 import { EtalonError } from '../../base/errors.js'
 import { fileText } from '../../base/file-text.js'
 import { type Chain, chainFlawOf, findChains, type Purpose } from './chain.js'
+import { bundledCertificates } from './cms.js'
 import type { TrustReport } from './report.js'
 import { isSignerRevoked, revocationOf } from './revocation.js'
 import { parseRevocationList, type RevocationList } from './revocation-list.js'
@@ -22,6 +23,8 @@ export interface SigningTime {
   readonly claimedMs: number | undefined
   /** The signature existed at this time: now, or the time at which the network registered the file. */
   readonly provenMs: number
+  /** Only for a time stamp: the time that it states, plus its accuracy. */
+  readonly stampedMs?: number
 }
 
 const PEM = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g
@@ -34,10 +37,12 @@ function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly B
     .map(([, , body = '']) => Buffer.from(body, 'base64'))
 }
 
-/** Reads trust anchors or other certificates, PEM or DER. @throws EtalonError `dcc/bad-trust-file` */
+/** Reads trust anchors or other certificates, PEM or DER, also from a .p7c file. @throws EtalonError `dcc/bad-trust-file` */
 export function readCertificates(path: string, file: Uint8Array): readonly X509Certificate[] {
   try {
-    const found = documentsOf(file, 'CERTIFICATE').map((der) => new X509Certificate(der))
+    const found = documentsOf(file, 'CERTIFICATE', 'PKCS7', 'CMS').flatMap(
+      (der) => bundledCertificates(der) ?? new X509Certificate(der),
+    )
     if (found.length > 0) return found
   } catch {
     // The file is damaged, and is rejected below.
@@ -80,7 +85,7 @@ export function judgeTrust(
   signer: X509Certificate,
   others: readonly X509Certificate[],
   { anchors, revocationLists }: TrustStore,
-  { claimedMs, provenMs }: SigningTime,
+  { claimedMs, provenMs, stampedMs }: SigningTime,
   purpose: Purpose = 'documents',
 ): TrustReport {
   const atMs = Math.min(claimedMs ?? provenMs, provenMs)
@@ -90,7 +95,7 @@ export function judgeTrust(
   }
   const profile = profileOf(signer)
   if (profile === undefined) return withoutChain('the certificate of the signer is damaged')
-  const times = { atMs: provenMs, nowMs: Math.max(Date.now(), provenMs) }
+  const times = { atMs: provenMs, nowMs: Math.max(Date.now(), provenMs), stampedMs }
   const judge = (chain: Chain): TrustReport => {
     const anchor = chain.at(-1)?.name ?? ''
     const { state: revocation, why: revocationWhy } = revocationOf(chain, revocationLists, times)

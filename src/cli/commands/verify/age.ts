@@ -37,7 +37,12 @@ export class AgeCheck implements Check {
     const { blocks, revocation, notes } = age.timestamps
     this.text = card(age.existedBy === null ? 'age UNKNOWN' : `existed by ${age.existedBy}`, [
       ...[...new Set(blocks.flatMap(({ authority }) => authority ?? []))].map((it) => ['stamped by', it] as const),
-      ['revocation', revocation === 'unknown' ? revocation : 'no certificate of an authority is revoked'],
+      [
+        'revocation',
+        revocation === 'unknown'
+          ? revocation
+          : 'no certificate of an authority is revoked in a way that voids its stamp',
+      ],
       ['not covered', 'the signers and recoveries that the file names; those in the stamped files count'],
       ...notes.map((it) => ['note', it] as const),
     ])
