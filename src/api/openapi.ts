@@ -1,15 +1,23 @@
-import { reportedProblem } from './problems.js'
+import {
+  type Answer,
+  COMPONENTS,
+  count,
+  described,
+  flag,
+  hash,
+  type Json,
+  listOf,
+  type Operation,
+  object,
+  open,
+  text,
+} from './description.js'
 
 /**
  * Answers of each route, for the OpenAPI document only. Answers are not filtered by these schemas, so a newer replica
  * can add members.
  */
 
-type Json = Readonly<Record<string, unknown>>
-type Schema = Json
-interface Operation extends Json {
-  readonly parameters?: readonly (Json & { readonly name?: string })[]
-}
 /** The parts of an OpenAPI document that are changed here. */
 export interface Document extends Json {
   readonly paths?: Readonly<Record<string, Readonly<Record<string, Operation>>>>
@@ -22,39 +30,6 @@ const TAGS = {
   Network: 'What the network consists of',
   Operation: 'State of this replica, for its operator',
 } as const
-
-interface Answer {
-  readonly id: string
-  readonly tag: keyof typeof TAGS
-  readonly schema: Schema
-  readonly type?: string
-  /** Body, if it is not JSON. */
-  readonly body?: Json
-  /** Codes of its problems, besides those of every route. */
-  readonly problems?: readonly string[]
-  /** The client can ask whether its copy is still the same. */
-  readonly kept?: true
-  /** Schema of the answer 202, if the client need not wait. */
-  readonly accepted?: Schema
-  /** Other statuses with the same schema. */
-  readonly also?: Readonly<Record<number, string>>
-}
-
-const text: Schema = { type: 'string' }
-const flag: Schema = { type: 'boolean' }
-const count: Schema = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
-const hash: Schema = { type: 'string', pattern: '^[0-9a-f]{64}$' }
-const open: Schema = { type: 'object', additionalProperties: true }
-const listOf = (items: Schema): Schema => ({ type: 'array', items })
-const object = (
-  properties: Readonly<Record<string, Schema>>,
-  optional: Readonly<Record<string, Schema>> = {},
-): Schema => ({
-  type: 'object',
-  properties: { ...properties, ...optional },
-  required: Object.keys(properties),
-  additionalProperties: true,
-})
 
 const receipt = object({ format: { const: 'etalon-receipt-1' } })
 const proof = { header: text, certificate: { type: ['object', 'null'] } }
@@ -78,7 +53,7 @@ const ENCODED = {
   content: { 'application/octet-stream': { schema: { type: 'string', format: 'binary' } } },
 }
 
-const ANSWERS: Readonly<Record<string, Answer>> = {
+const ANSWERS: Readonly<Record<string, Answer<keyof typeof TAGS>>> = {
   'post /v1/transactions': {
     id: 'submitTransaction',
     tag: 'Transactions',
@@ -211,63 +186,26 @@ const ANSWERS: Readonly<Record<string, Answer>> = {
 
 const EVERYWHERE = ['api/invalid-request', 'api/too-many-requests', 'api/internal']
 
-const PROBLEM: Schema = object(
-  { type: text, title: text, status: count, code: text, detail: text, remedy: text },
-  { retryAfterMs: count },
-)
-
 /** Adds names, answers and problems to the document that the routes result in. */
 export function completed(document: Document): Document {
   const paths = Object.entries(document.paths ?? {}).map(([path, methods]) => {
     const named = path.replace('{*}', '{key}')
     const operations = Object.entries(methods).map(
-      ([method, operation]) => [method, described(`${method} ${named}`, operation)] as const,
+      ([method, operation]) => [method, described(operation, answerOf(`${method} ${named}`), EVERYWHERE)] as const,
     )
     return [named, Object.fromEntries(operations)] as const
   })
   const tags = Object.entries(TAGS).map(([name, description]) => ({ name, description }))
-  const securitySchemes = { client: { type: 'http', scheme: 'bearer' } } as const
   return {
     ...document,
     paths: Object.fromEntries(paths),
     tags,
-    components: { ...document.components, schemas: { Problem: PROBLEM }, securitySchemes },
+    components: { ...document.components, ...COMPONENTS },
   }
 }
 
-function described(route: string, operation: Operation): Operation {
+function answerOf(route: string): Answer {
   const answer = ANSWERS[route]
   if (answer === undefined) throw new Error(`the answers of ${route} are not described`)
-  const { id, tag, schema, type = 'application/json', also = {}, problems = [], body, accepted, kept } = answer
-  const statuses = { 200: 'The answer', ...also }
-  const responses: [string, Json][] = Object.entries(statuses).map(([status, description]) => [
-    status,
-    { description, content: { [type]: { schema } } },
-  ])
-  if (accepted !== undefined) {
-    const content = { 'application/json': { schema: accepted } }
-    responses.push(['202', { description: 'The call was accepted, and is not final yet', content }])
-  }
-  if (kept === true) responses.push(['304', { description: 'The client has the answer already' }])
-  const parameters = operation.parameters?.map((it) => (it.name === '*' ? { ...it, name: 'key' } : it))
-  return {
-    ...operation,
-    operationId: id,
-    tags: [tag],
-    security: [{}, { client: [] }],
-    ...(body === undefined ? {} : { requestBody: body }),
-    ...(parameters === undefined ? {} : { parameters }),
-    responses: { ...problemsOf([...EVERYWHERE, ...problems]), ...Object.fromEntries(responses) },
-  }
-}
-
-/** Describes problems by their status, with all codes that have it. */
-function problemsOf(codes: readonly string[]): Json {
-  const byStatus = new Map<number, readonly string[]>()
-  for (const code of codes) {
-    const { status } = reportedProblem(code, '')
-    byStatus.set(status, [...(byStatus.get(status) ?? []), code])
-  }
-  const content = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }
-  return Object.fromEntries([...byStatus].map(([status, its]) => [status, { description: its.join(', '), content }]))
+  return answer
 }

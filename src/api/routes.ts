@@ -2,6 +2,7 @@ import swagger from '@fastify/swagger'
 import type { FastifyInstance } from 'fastify'
 import { callRoutes } from './calls.js'
 import { dashboardRoutes } from './dashboard.js'
+import { headOf } from './description.js'
 import { eventRoutes } from './events.js'
 import { healthRoutes } from './health.js'
 import { restrictReads } from './members-only.js'
@@ -14,16 +15,7 @@ import { transactionRoutes } from './transactions.js'
 /** Registers all routes, and their description at `/openapi.json`. Nothing calls the modules before the first request. */
 export async function registerRoutes(app: FastifyInstance, modules: RouteModules): Promise<void> {
   await app.register(swagger, {
-    openapi: {
-      openapi: '3.1.0',
-      info: {
-        title: 'etalon replica',
-        version: '1',
-        description: 'See docs/reference/http-api.md.',
-        license: { name: 'Apache-2.0', identifier: 'Apache-2.0' },
-      },
-      servers: [{ url: '/' }],
-    },
+    openapi: headOf('etalon replica', 'See docs/reference/http-api.md.'),
     transformObject: (document) => completed('openapiObject' in document ? (document.openapiObject as Document) : {}),
   })
   transactionRoutes(app, modules)

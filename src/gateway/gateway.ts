@@ -5,11 +5,13 @@ import { toHex } from '../base/bytes.js'
 import type { EtalonError } from '../base/errors.js'
 import { diskOf } from '../node/disk.js'
 import type { Logger } from '../ports.js'
+import { isKnown } from './directory/known.js'
 import { eventsOf } from './events.js'
 import { archiveRoutes, closingDocument } from './http/archive.js'
 import { asideRoutes } from './http/aside.js'
 import { deliveryRoutes, type Tickets } from './http/deliveries.js'
 import { findingRoutes } from './http/findings.js'
+import { openApiDocument } from './http/openapi.js'
 import { recordRoutes } from './http/records.js'
 import { createServer, type HttpOptions, listen } from './http/server.js'
 import { Inbox } from './inbox.js'
@@ -87,11 +89,13 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   let mqtt: MqttInput | SharedSessions | undefined
 
   const registry = registryOf(observed)
+  const knows = (instrument: string): Promise<boolean> => isKnown(modules, instrument)
   deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
-  recordRoutes(app, new Proofs(store, client, recoveries), archive)
-  archiveRoutes(app, { archive, ask: leadership.ask, client })
+  recordRoutes(app, new Proofs(store, client, recoveries), archive, knows)
+  archiveRoutes(app, { archive, ask: leadership.ask, client, knows })
   findingRoutes(app, store)
   asideRoutes(app, observed)
+  app.get('/openapi.json', async () => openApiDocument())
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   app.get('/v1/health', async (_, reply) => {
     const health = await healthOf(observed, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)

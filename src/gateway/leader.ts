@@ -1,8 +1,8 @@
 import { EtalonError } from '../base/errors.js'
 import type { Closing, Erasure, Selection } from './archive/archive-store.js'
 import { Keeper, type KeeperOptions } from './archive/keeper.js'
+import { isKnown } from './directory/known.js'
 import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
-import { KEYS } from './store/rows.js'
 
 export type LeaderOptions = PipelineOptions & KeeperOptions
 export type LeaderModules = Omit<PipelineModules, 'keeper'>
@@ -78,8 +78,7 @@ export class Leader implements Leadership, Duties {
 
   /** A mistyped id must not look like an erasure or a hold that succeeded. */
   async #demandKnown({ instrument }: Selection): Promise<void> {
-    const { store, archive } = this.#modules
-    if ((await store.get(KEYS.instrument(instrument))) || (await archive.summaries(instrument)).length > 0) return
+    if (await isKnown(this.#modules, instrument)) return
     throw new EtalonError('gateway/not-found', `the gateway knows no instrument ${instrument}`)
   }
 }

@@ -123,7 +123,7 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     }
     await gateway.deliver('text with one \0 in the middle of it')
     expect(await gateway.aside()).toHaveLength(4)
-    expect(await gateway.json(at('a%00b', 1))).toEqual({ records: [] })
+    expect(await gateway.json(at('a%00b', 1))).toEqual({ records: [], known: false })
   })
 
   it('pass the lead on if the leader cannot reach the replicas', async () => {

@@ -16,7 +16,7 @@ const digestOf = (token: string): Buffer => hash('sha256', token, 'buffer')
 /** @throws EtalonError `gateway/unauthorized` unless the request may use its route */
 export function demandAccess({ operator, sender }: Tokens, request: FastifyRequest): void {
   const { method, headers, hostname, routeOptions } = request
-  if (routeOptions.url === '/v1/health') return
+  if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
   if (operator === undefined) {
     // A web page can make a browser on this machine send requests, also under a name of its own.
     if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return

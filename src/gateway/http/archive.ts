@@ -22,6 +22,7 @@ export interface ArchiveModules {
   readonly archive: ArchiveStore
   readonly ask: AskLeader
   readonly client: EtalonClient
+  readonly knows: (instrument: string) => Promise<boolean>
 }
 
 export function closingDocument({ closing, root, records, chains, final }: Closing): object {
@@ -37,7 +38,7 @@ const selectionDocument = ({ instrument, fromMs, toMs }: Selection): object => (
 
 /** The routes for closings, series, erasures and holds. */
 export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): void {
-  const { archive, ask, client } = modules
+  const { archive, ask, client, knows } = modules
 
   app.post('/v1/closings', async () => closingDocument(await ask('close')))
   app.post<{ Querystring: { replace?: string } }>('/v1/archive', async ({ query }) => {
@@ -48,6 +49,12 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
 
   app.get<OfPeriod>('/v1/instruments/:instrument/series', async (request, reply) => {
     const selection = selectionOf(request, ['user', 'counters'])
+    const { instrument } = selection
+    if (!(await knows(instrument))) {
+      // Released programs expect this code for every instrument without a closed record.
+      const detail = `the archive has no closed record of ${instrument}, and the gateway knows no such instrument`
+      throw new EtalonError('gateway/not-closed', detail)
+    }
     const text = await writeSeries(archive, client, selection, filterOf(request.query))
     return reply.type('application/json').send(text)
   })

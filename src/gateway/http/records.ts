@@ -12,7 +12,12 @@ interface ByCounter {
 }
 
 /** The routes that show accepted records and their proofs. */
-export function recordRoutes(app: FastifyInstance, proofs: Proofs, archive: ArchiveStore): void {
+export function recordRoutes(
+  app: FastifyInstance,
+  proofs: Proofs,
+  archive: ArchiveStore,
+  knows: (instrument: string) => Promise<boolean>,
+): void {
   const byId = async (id: string): Promise<Found> => (await proofs.byId(id)) ?? notFound(`with the id ${id}`)
   const byCounter = async ({ instrument, counter }: ByCounter['Params'], { key, stream }: ByCounter['Querystring']) => {
     const all = await proofs.byCounter(instrument, wholeNumber('the counter', counter))
@@ -21,6 +26,9 @@ export function recordRoutes(app: FastifyInstance, proofs: Proofs, archive: Arch
       ({ accepted }) => (number ?? accepted.key) === accepted.key && (stream ?? accepted.stream) === accepted.stream,
     )
   }
+  /** A mistyped id must not look like an instrument without records. */
+  const markOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
+    records.length > 0 || (await knows(instrument)) ? {} : { known: false }
   const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
     const proof = await proofs.proof(found)
     return reply.type('application/json').send(proof)
@@ -36,11 +44,13 @@ export function recordRoutes(app: FastifyInstance, proofs: Proofs, archive: Arch
     return {
       records: records.map(({ kept, isClosed }) => ({ ...factsOf(kept), closed: isClosed, record: kept.record })),
       next: nextMs === undefined ? null : isoTime(nextMs),
+      ...(await markOf(params.instrument, records)),
     }
   })
-  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => ({
-    records: (await byCounter(params, query)).map(documentOf),
-  }))
+  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => {
+    const records = (await byCounter(params, query)).map(documentOf)
+    return { records, ...(await markOf(params.instrument, records)) }
+  })
   app.get<ByCounter>('/v1/instruments/:instrument/records/:counter/proof', async ({ params, query }, reply) => {
     const all = await byCounter(params, query)
     const which = `of ${params.instrument} with the counter ${params.counter}`

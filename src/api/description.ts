@@ -1,0 +1,102 @@
+import { reportedProblem } from './problems.js'
+
+/** The parts from which the replica and the gateway build their OpenAPI documents. */
+
+export type Json = Readonly<Record<string, unknown>>
+export type Schema = Json
+export interface Operation extends Json {
+  readonly parameters?: readonly (Json & { readonly name?: string })[]
+}
+
+/** What a route answers. */
+export interface Answer<Tag extends string = string> {
+  readonly id: string
+  readonly tag: Tag
+  readonly schema: Schema
+  readonly type?: string
+  /** Body, if it is not JSON. */
+  readonly body?: Json
+  /** Codes of its problems, besides those of every route. */
+  readonly problems?: readonly string[]
+  /** The client can ask whether its copy is still the same. */
+  readonly kept?: true
+  /** Schema of the answer 202, if the client need not wait. */
+  readonly accepted?: Schema
+  /** Other statuses with the same schema. */
+  readonly also?: Readonly<Record<number, string>>
+}
+
+export const text: Schema = { type: 'string' }
+export const flag: Schema = { type: 'boolean' }
+export const count: Schema = { type: 'integer', minimum: 0, maximum: Number.MAX_SAFE_INTEGER }
+export const hash: Schema = { type: 'string', pattern: '^[0-9a-f]{64}$' }
+export const open: Schema = { type: 'object', additionalProperties: true }
+export const listOf = (items: Schema): Schema => ({ type: 'array', items })
+export const object = (
+  properties: Readonly<Record<string, Schema>>,
+  optional: Readonly<Record<string, Schema>> = {},
+): Schema => ({
+  type: 'object',
+  properties: { ...properties, ...optional },
+  required: Object.keys(properties),
+  additionalProperties: true,
+})
+
+const PROBLEM: Schema = object(
+  { type: text, title: text, status: count, code: text, detail: text, remedy: text },
+  { retryAfterMs: count },
+)
+
+type Info = Json & { readonly title: string; readonly version: string }
+
+/** Returns the fields of a document besides its paths and tags. */
+export const headOf = (
+  title: string,
+  description: string,
+): { openapi: string; info: Info; servers: { url: string }[] } => ({
+  openapi: '3.1.0',
+  info: { title, version: '1', description, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
+  servers: [{ url: '/' }],
+})
+
+/** What the operations of `described` refer to. */
+export const COMPONENTS: Json = {
+  schemas: { Problem: PROBLEM },
+  securitySchemes: { client: { type: 'http', scheme: 'bearer' } },
+}
+
+/** Adds its name, answers and problems to an operation. @param everywhere codes of the problems of every route */
+export function described(operation: Operation, answer: Answer, everywhere: readonly string[]): Operation {
+  const { id, tag, schema, type = 'application/json', also = {}, problems = [], body, accepted, kept } = answer
+  const statuses = { 200: 'The answer', ...also }
+  const responses: [string, Json][] = Object.entries(statuses).map(([status, description]) => [
+    status,
+    { description, content: { [type]: { schema } } },
+  ])
+  if (accepted !== undefined) {
+    const content = { 'application/json': { schema: accepted } }
+    responses.push(['202', { description: 'The request was accepted, and its outcome is still open', content }])
+  }
+  if (kept === true) responses.push(['304', { description: 'The client has the answer already' }])
+  const parameters = operation.parameters?.map((it) => (it.name === '*' ? { ...it, name: 'key' } : it))
+  return {
+    ...operation,
+    operationId: id,
+    tags: [tag],
+    security: [{}, { client: [] }],
+    ...(body === undefined ? {} : { requestBody: body }),
+    ...(parameters === undefined ? {} : { parameters }),
+    responses: { ...problemsOf([...everywhere, ...problems]), ...Object.fromEntries(responses) },
+  }
+}
+
+/** Describes problems by their status, with all codes that have it. */
+function problemsOf(codes: readonly string[]): Json {
+  const byStatus = new Map<number, readonly string[]>()
+  for (const code of codes) {
+    const { status } = reportedProblem(code, '')
+    byStatus.set(status, [...(byStatus.get(status) ?? []), code])
+  }
+  const content = { 'application/problem+json': { schema: { $ref: '#/components/schemas/Problem' } } }
+  return Object.fromEntries([...byStatus].map(([status, its]) => [status, { description: its.join(', '), content }]))
+}
