@@ -1,6 +1,6 @@
 import type { Height, TimeMs } from '../types/index.js'
-import { type ArchiveStore, covers, type Kept } from './archive/archive-store.js'
-import { HoldCache } from './archive/holds.js'
+import type { ArchiveStore } from './archive/archive-store.js'
+import { HoldCache, neededBy } from './archive/holds.js'
 import type { Keeper } from './archive/keeper.js'
 import { expireClosing } from './archive/retention.js'
 import { asidePages, discardAside } from './aside.js'
@@ -103,12 +103,16 @@ export class Trimmer {
   async #isHeld(done: Done): Promise<boolean> {
     const holds = await this.#archive.holds()
     if (holds.length === 0) return false
-    // The end of a period counts too, because its series needs that reading.
-    const isHeld = (it: Kept): boolean =>
-      holds.some(
-        ({ instrument, fromMs, toMs }) => instrument === it.instrument && covers({ fromMs, toMs: toMs + 1 }, it),
-      )
-    for await (const records of recordsIn(this.#modules.store, done)) if (records.some(isHeld)) return true
+    const ids = new Map<string, Set<string>>(holds.map(({ instrument }) => [instrument, new Set()]))
+    for await (const records of recordsIn(this.#modules.store, done)) {
+      for (const { instrument, id } of records) ids.get(instrument)?.add(id)
+    }
+    for (const hold of holds) {
+      const own = ids.get(hold.instrument)
+      if (own === undefined || own.size === 0) continue
+      const { records } = await neededBy(this.#archive, hold)
+      if (records.some(({ id }) => own.has(id))) return true
+    }
     return false
   }
 

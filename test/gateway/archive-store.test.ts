@@ -257,7 +257,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       await archive.saveHolds([{ instrument: 'm-0', fromMs: timeAt(3), toMs: timeAt(4.5) }])
       while (await expireClosing(archive, { logger: createLogger('silent'), totals: new Totals() }, 1));
       expect([await entriesOf(archive, 'm-0'), await entriesOf(archive, 'm-1')]).toMatchObject([
-        [{ counter: 3 }, { counter: 4 }],
+        [{ counter: 3 }, { counter: 4 }, { counter: 5 }, { counter: 6 }],
         [],
       ])
     }))

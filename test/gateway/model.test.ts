@@ -7,6 +7,7 @@ import { openStore } from '../../src/gateway/store/open-store.js'
 import { PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
 import { Store } from '../../src/gateway/store/store.js'
 import { History } from './model/history.js'
+import { memoryEngine } from './model/memory-engine.js'
 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
@@ -17,18 +18,29 @@ beforeAll(async () => {
 })
 afterAll(() => postgres?.remove())
 
+let memory = memoryEngine()
+
 const STORES = [
+  {
+    name: 'memory',
+    isThere: true,
+    seeds: 60,
+    open: async () => new Store(memory),
+    remove() {
+      memory = memoryEngine()
+    },
+  },
   {
     name: 'LevelDB',
     isThere: true,
-    seeds: 30,
+    seeds: 10,
     open: async (folder: string) => (await openStore(folder, 'network')).store,
     remove() {},
   },
   {
     name: 'PostgreSQL',
     isThere: hasPostgres,
-    seeds: 6,
+    seeds: 4,
     open: async () =>
       new Store(await PostgresEngine.open({ url: postgres.url(), schema: 'model' }, { network: 'network' })),
     remove: () => postgres.query('DROP SCHEMA model CASCADE'),

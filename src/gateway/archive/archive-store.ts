@@ -163,8 +163,13 @@ export interface ArchiveStore {
   saveHolds(holds: readonly Selection[]): Promise<void>
   /** Returns the time up to which `--keep` has deleted records, if it has deleted any. */
   trimmedUntil(): Promise<TimeMs | undefined>
-  /** Deletes the runs of a closing, except those of some instruments. @returns the number of their records */
-  expire(sequence: number, held: ReadonlySet<string>): Promise<number>
+  /**
+   * Deletes the runs of a closing.
+   * @param held instruments whose runs stay
+   * @param chained instruments of whose records the times and hashes stay
+   * @returns the number of deleted records
+   */
+  expire(sequence: number, held: ReadonlySet<string>, chained?: ReadonlySet<string>): Promise<number>
   /** Deletes the tree of the closing before this one, and the batches of this one. */
   drop(sequence: number): Promise<void>
 }

@@ -12,20 +12,43 @@ const planOf = (store: ArchiveStore, hold: Selection): ReturnType<typeof planSer
     throw error
   })
 
+/** The records that the series of a hold needs, once the ledger has all closings. */
+export interface Needed {
+  readonly records: readonly Kept[]
+  /** The closings with such records that the ledger lacks. */
+  readonly pending: readonly number[]
+  readonly plan: Awaited<ReturnType<typeof planSeries>>
+}
+
+export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Needed> {
+  const plan = await planOf(store, hold)
+  const candidates: Kept[] = [...(plan?.shown ?? [])]
+  for await (const it of store.unclosed(hold.instrument)) candidates.push(it)
+  const sequences = new Map<Kept, number>()
+  for (const summary of (await store.summaries(hold.instrument)).toReversed()) {
+    if ((await store.closing(summary.sequence))?.final !== undefined) break
+    const run = await store.run(hold.instrument, summary)
+    for (const it of run?.entries.filter(isKept) ?? []) sequences.set(it, summary.sequence)
+  }
+  const all = [...candidates, ...sequences.keys()]
+  const { shown } = select(all, hold)
+  const records = all.filter((it) => shown.has(it) || covers(hold, it))
+  return { records, pending: records.flatMap((it) => sequences.get(it) ?? []), plan }
+}
+
 /** Returns whether an erasure would remove a record that a hold protects, or keep out the reading at its end. */
 export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hold: Selection): Promise<boolean> {
   if (hold.instrument !== erasure.instrument) return false
   if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true
-  const records: Kept[] = [...((await planOf(store, hold))?.shown ?? [])]
-  for await (const it of store.unclosed(hold.instrument)) records.push(it)
-  if ([...select(records, hold).shown].some((it) => covers(erasure, it))) return true
+  const { records } = await neededBy(store, hold)
+  if (records.some((it) => covers(erasure, it))) return true
   // A record without a sound time can belong to two periods.
   const isOfBoth = (it: Kept): boolean => covers(hold, it) && covers(erasure, it)
   for (const summary of await store.summaries(hold.instrument)) {
     if (!overlaps(hold, summary) || !overlaps(erasure, summary)) continue
     if ((await store.run(hold.instrument, summary))?.entries.filter(isKept).some(isOfBoth)) return true
   }
-  return records.some(isOfBoth)
+  return false
 }
 
 /** The closings that a hold needs: those after `base`, up to `last`. */
@@ -59,7 +82,8 @@ export class HoldCache {
 
 async function closingsOf(store: ArchiveStore, hold: Selection): Promise<HeldClosings> {
   const own = (await store.summaries(hold.instrument)).filter((it) => overlaps(hold, it))
-  const plan = await planOf(store, hold)
-  const base = Math.min((own[0]?.sequence ?? Number.POSITIVE_INFINITY) - 1, plan?.base ?? Number.POSITIVE_INFINITY)
-  return { instrument: hold.instrument, base, last: Math.max(own.at(-1)?.sequence ?? 0, plan?.last.sequence ?? 0) }
+  const { plan, pending } = await neededBy(store, hold)
+  const sequences = [...own.map(({ sequence }) => sequence), ...new Set(pending)]
+  const base = Math.min(Math.min(...sequences) - 1, plan?.base ?? Number.POSITIVE_INFINITY)
+  return { instrument: hold.instrument, base, last: Math.max(...sequences, plan?.last.sequence ?? 0) }
 }

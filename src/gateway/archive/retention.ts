@@ -5,7 +5,8 @@ import { HoldCache } from './holds.js'
 
 /**
  * Deletes the records of the next closing if all were anchored by a time. A hold keeps what its series needs: the runs of its
- * instrument, and the hashes of all closings from its first one on.
+ * instrument, and the hashes of all closings from its first one on. Later runs of the instrument keep their hashes, because
+ * a record of the period may still arrive, and its series then passes through them.
  * @returns whether it deleted a closing
  */
 export async function expireClosing(
@@ -20,13 +21,15 @@ export async function expireClosing(
   if (next === undefined || next.anchoredMs > untilMs) return false
   const { sequence, closing } = next
   const held = new Set<string>()
+  const chained = new Set<string>()
   let needed = sequence
   for (const { instrument, base, last } of holds) {
     if (sequence > base && sequence <= last) held.add(instrument)
+    else if (sequence > base) chained.add(instrument)
     needed = Math.min(needed, base)
   }
   if (sequence > trimmed) await store.saveBooks({ trimmed: sequence })
-  const records = await store.expire(sequence, held)
+  const records = await store.expire(sequence, held, chained)
   for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
   await store.saveBooks({ expired: sequence, dropped: Math.max(dropped, needed) })
   totals.deleted.record += records

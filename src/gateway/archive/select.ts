@@ -34,7 +34,7 @@ function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: P
   const { fromMs, toMs } = period
   const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
   // A record from a moment in which the clock ran wild is no neighbour of those with a sound time.
-  const isWild = (it: Kept): boolean => it.timeMs > it.receivedMs && !hasSoundTime(it)
+  const isWild = (it: Kept): boolean => it.timeMs > 0 && !hasSoundTime(it)
   const kept = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
   const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
   /** The times that the verifier needs of each stream. */

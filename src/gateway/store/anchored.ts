@@ -77,6 +77,7 @@ export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & {
 export function forget(change: Change, accepted: Accepted): void {
   const { counts } = change
   // An earlier release noted no time, but what it trimmed had arrived before this record.
+  if (counts.trimmedUntilMs === null && counts.isTrimmed) counts.hasUntimedFloors = true
   counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
   counts.isTrimmed = true
   const timeMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
@@ -89,12 +90,15 @@ export function forget(change: Change, accepted: Accepted): void {
 
 /**
  * Returns the highest trimmed counter if a record may have been trimmed. A counter can jump or begin again, so a record
- * that is newer than all trimmed ones is new whatever its counter is.
+ * that is newer than all trimmed ones is new whatever its counter is. One without a sound time is known by its id.
  */
 export function floorAbove(rows: Rows, accepted: Accepted): number | undefined {
-  const { isTrimmed, trimmedUntilMs } = rows.counts
+  const { isTrimmed, trimmedUntilMs, hasUntimedFloors } = rows.counts
   if (!isTrimmed || accepted.counter === null) return undefined
-  if (trimmedUntilMs !== null && hasSoundTime(accepted) && accepted.timeMs > trimmedUntilMs) return undefined
+  if (trimmedUntilMs !== null) {
+    const isNew = hasSoundTime(accepted) ? accepted.timeMs > trimmedUntilMs : hasUntimedFloors !== true
+    if (isNew) return undefined
+  }
   const floor = rows.get(KEYS.floor(accepted))
   return floor !== undefined && accepted.counter <= floor ? floor : undefined
 }

@@ -6,6 +6,7 @@ import type { Period } from '../../client/series/findings.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import {
   covers,
+  type Erased,
   type Erasure,
   hasSoundTime,
   isKept,
@@ -141,11 +142,11 @@ export async function finishErasure(store: Store): Promise<Erasure> {
   return { ...tally.counts, onLedger, aside }
 }
 
+export const withoutContent = (it: Kept | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
+
 function eraseInRun(change: Change, run: Run, due: ReadonlySet<Kept>, selection: Selection): void {
   for (const it of due) deleteId(change, it, selection)
-  const entries = run.entries.map((it) =>
-    isKept(it) && due.has(it) ? { timeMs: it.timeMs, leaf: toHex(leafOf(it)) } : it,
-  )
+  const entries = run.entries.map((it) => (isKept(it) && due.has(it) ? withoutContent(it) : it))
   const key = KEYS.run(run.sequence, run.instrument, run.part)
   change.put(key, encodeRun(entries))
   demandPurge(change, [key])

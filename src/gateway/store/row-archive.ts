@@ -14,9 +14,9 @@ import {
   type Selection,
 } from '../archive/archive-store.js'
 import { anchorKeys, anchorsOf, forget, forgetBatch, isTrimmedByCounter, recordsIn, unclosedOf } from './anchored.js'
-import { erase, finishErasure, purgeErased } from './erase.js'
+import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
 import { migrate } from './migrate.js'
-import { type Done, KEYS, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
+import { type Done, KEYS, type Key, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
 import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
@@ -220,16 +220,19 @@ export class RowArchive implements ArchiveStore {
     return trimmedUntilMs ?? (await this.closing(books.expired))?.anchoredMs
   }
 
-  async expire(sequence: number, held: ReadonlySet<string>): Promise<number> {
+  async expire(sequence: number, held: ReadonlySet<string>, chained: ReadonlySet<string> = new Set()): Promise<number> {
     const store = this.#store
     let records = 0
     const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
       // An interrupted attempt may have taken a run out of the index, and a later hold does not bring it back.
-      const ofHolds = keys.filter((key) => held.has(runOfKey(key).instrument))
+      const ofHolds = keys.filter((key) => [held, chained].some((it) => it.has(runOfKey(key).instrument)))
       const listed =
         ofHolds.length === 0 ? [] : await store.read((rows) => ofHolds.filter((key) => isListed(rows, runOfKey(key))))
-      for (const key of listed) kept.add(key)
+      for (const key of listed) {
+        kept.add(key)
+        if (!held.has(runOfKey(key).instrument)) records += await this.#keepHashes(key)
+      }
       const due = keys.filter((key) => !kept.has(key))
       const runs = (await store.needAll(due)).map((bytes, index) => {
         const { instrument, part } = runOfKey(due[index] as string)
@@ -246,6 +249,19 @@ export class RowArchive implements ArchiveStore {
     }
     await store.engine.clear(RANGES.runs(sequence), kept)
     return records
+  }
+
+  /** Replaces the records of a run by their hashes. @returns their number */
+  async #keepHashes(key: Key<Uint8Array>): Promise<number> {
+    const [bytes] = await this.#store.needAll([key])
+    const entries = decodeRun(runOfKey(key).instrument, bytes as Uint8Array)
+    const records = entries.filter(isKept)
+    if (records.length === 0) return 0
+    await this.#store.update((change) => {
+      for (const it of withTraces(records)) forget(change, it)
+      change.put(key, encodeRun(entries.map(withoutContent)))
+    })
+    return records.length
   }
 
   async drop(sequence: number): Promise<void> {

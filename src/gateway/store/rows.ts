@@ -229,6 +229,8 @@ export interface Counts {
   isTrimmed: boolean
   /** The newest sound time of a trimmed record. `null`: none is trimmed, or only by an earlier release. */
   trimmedUntilMs: TimeMs | null
+  /** Whether 0.3.0 or 0.2.0 has trimmed records. They kept only the counter, also of a record without a sound time. */
+  hasUntimedFloors?: true
   /** Newest block with a trimmed record. */
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */

@@ -21,21 +21,21 @@ interface Modelled extends Sent {
 }
 
 interface Hold extends Selection {
-  /** The records that it must keep. */
-  readonly records: Set<Modelled>
-  /** The records of its series, if it has had one. */
-  series?: readonly string[]
+  /** The records that it had to keep at the last check. */
+  needed: readonly Modelled[]
+  /** Whether a series has shown all of them. */
+  wasWhole: boolean
 }
 
 const isWithin = ({ fromMs, toMs }: Selection, timeMs: number): boolean => timeMs >= fromMs && timeMs < toMs
 
+const isSound = ({ timeMs, receivedMs }: Modelled): boolean =>
+  timeMs >= Date.UTC(2010, 0, 1) && timeMs <= receivedMs + HOUR_MS
+
 /** The rule of the manual: a record counts at its signed time, and also at its arrival if that time is impossible. */
-function belongsTo(period: Selection, { instrument, timeMs, receivedMs }: Modelled): boolean {
-  if (instrument !== period.instrument) return false
-  if (timeMs !== undefined && isWithin(period, timeMs)) return true
-  const isPossible = timeMs !== undefined && timeMs >= Date.UTC(2010, 0, 1) && timeMs <= receivedMs + HOUR_MS
-  return !isPossible && isWithin(period, receivedMs)
-}
+const belongsTo = (period: Selection, it: Modelled): boolean =>
+  it.instrument === period.instrument &&
+  (isWithin(period, it.timeMs) || (!isSound(it) && isWithin(period, it.receivedMs)))
 
 function ocmf(mark: string, counter: number, timeMs: number): string {
   const TM = `${new Date(timeMs).toISOString().slice(0, -1).replace('.', ',')}+0000 S`
@@ -57,6 +57,8 @@ export class History {
   #holds: Hold[] = []
   /** `--keep` may have deleted what arrived by this time. */
   #trimmedUntilMs = 0
+  /** The ledger has a closing for all that arrived before this time. */
+  #closedMs = 0
   #site: Site
 
   /** @param seen receives the names of the situations that occur */
@@ -119,6 +121,7 @@ export class History {
   async #close(): Promise<void> {
     await this.#site.anchor()
     await this.#site.keeper.close(this.#ledger.nowMs)
+    this.#closedMs = this.#ledger.nowMs
   }
 
   async #deliver(instrument: string, counter: number, timeMs?: number): Promise<string> {
@@ -197,7 +200,7 @@ export class History {
   async #hold(): Promise<void> {
     const period = this.#period()
     this.#note('hold', period)
-    if (await this.#site.keeper.setHold(period, true)) this.#holds.push({ ...period, records: new Set() })
+    if (await this.#site.keeper.setHold(period, true)) this.#holds.push({ ...period, needed: [], wasWhole: false })
   }
 
   async #release(): Promise<void> {
@@ -234,29 +237,33 @@ export class History {
     for (const hold of this.#holds) await this.#checkHold(hold)
   }
 
-  async #checkHold(hold: Hold): Promise<void> {
-    const { instrument, fromMs, toMs, records } = hold
-    const lost = [...records].filter(({ state }) => state !== 'kept')
-    expect(lost, 'held records that are gone').toEqual([])
-    for (const it of this.#records) if (it.state === 'kept' && belongsTo(hold, it)) records.add(it)
-    const series = await this.#site.series({ instrument, fromMs, toMs })
-    if (hold.series !== undefined) {
-      expect(series, `the series of the hold from ${fromMs}`).toBeDefined()
-      const [before, now] = [hold.series, series].map((texts) => this.#reach(hold, texts))
-      expect(now, `the series of the hold from ${fromMs}`).toEqual(expect.arrayContaining(before))
-      if (before.includes('end') && toMs < this.#trimmedUntilMs) this.#note('held beyond --keep')
-    }
-    hold.series = series
+  /** Returns the records of a period, and the nearest readings at its boundaries or beyond them. */
+  #neededBy(hold: Hold, isThere: (it: Modelled) => boolean): readonly Modelled[] {
+    const all = this.#records.filter((it) => it.instrument === hold.instrument)
+    const own = all.filter(isThere)
+    // If the nearest reading is erased, the one behind it proves nothing.
+    const candidates = all.filter((it) => isThere(it) || it.state === 'erased')
+    const readings = candidates.filter(isSound).sort((a, b) => a.timeMs - b.timeMs)
+    const begin = readings.findLast(({ timeMs }) => timeMs <= hold.fromMs)
+    const end = readings.find(({ timeMs }) => timeMs >= hold.toMs)
+    return own.filter((it) => it === begin || it === end || belongsTo(hold, it))
   }
 
-  /** Returns what a series has: the records of its period, and a reading at each boundary or beyond it. */
-  #reach(period: Selection, series: readonly string[]): readonly string[] {
-    const shown = this.#records.filter(({ text }) => series.includes(text))
-    const sound = shown.filter(({ timeMs, receivedMs }) => timeMs > Date.UTC(2010, 0, 1) && timeMs <= receivedMs)
-    return [
-      ...shown.filter(({ timeMs }) => isWithin(period, timeMs)).map(({ mark }) => mark),
-      ...(sound.some(({ timeMs }) => timeMs <= period.fromMs) ? ['begin'] : []),
-      ...(sound.some(({ timeMs }) => timeMs >= period.toMs) ? ['end'] : []),
-    ]
+  async #checkHold(hold: Hold): Promise<void> {
+    const { instrument, fromMs, toMs } = hold
+    const what = `the hold from ${fromMs}`
+    const needed = this.#neededBy(hold, (it) => it.state === 'kept' || hold.needed.includes(it))
+    const lost = needed.filter(({ state }) => state !== 'kept').map(({ mark }) => mark)
+    expect(lost, `records of ${what} that are gone`).toEqual([])
+    hold.needed = needed
+    const series = await this.#site.series({ instrument, fromMs, toMs })
+    if (hold.wasWhole) expect(series, `the series of ${what}`).toBeDefined()
+    const readings = needed.filter(isSound)
+    const isWhole = readings.length > 0 && readings.every(({ text }) => series?.includes(text))
+    const isClosed = readings.every(({ receivedMs }) => receivedMs < this.#closedMs)
+    if (hold.wasWhole && isClosed) expect(isWhole, `the series of ${what} is whole`).toBe(true)
+    if (hold.wasWhole && toMs < this.#trimmedUntilMs) this.#note('held beyond --keep')
+    // Until both boundaries have a reading, a nearer one can replace all that the series shows.
+    hold.wasWhole ||= isWhole && readings.some((it) => it.timeMs <= fromMs) && readings.some((it) => it.timeMs >= toMs)
   }
 }

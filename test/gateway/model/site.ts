@@ -93,6 +93,8 @@ export class Site {
     const { engine } = this.store
     const write = engine.write.bind(engine)
     let left = writes
+    const close = engine.close.bind(engine)
+    engine.close = () => Object.assign(engine, { write, close }).close()
     engine.write = async (task) => {
       left -= 1
       if (left >= 0) return await write(task)
@@ -146,9 +148,12 @@ export class Site {
   /** Returns all rows that can have the content of a record, also those that no index leads to. */
   async dump(): Promise<string> {
     const { store } = this
+    // PostgreSQL has a table for the runs of each closing, and LevelDB is faster with few ranges.
     const runs = Array.from({ length: store.counts.books.closed + 1 }, (_, i) => RANGES.runs(i + 1))
+    const others = [RANGES.pages, RANGES.records(''), ...RANGES.deliveries]
+    const ranges = store.engine.member === undefined ? [{ gt: '', lt: 'tree/' }] : [...others, ...runs]
     const texts: string[] = []
-    for (const range of [RANGES.pages, RANGES.records(''), ...RANGES.deliveries, ...runs]) {
+    for (const range of ranges) {
       for await (const keys of store.keys(range, 1_000)) {
         const values = await store.engine.read((it) => it.getMany(keys))
         for (const [i, key] of keys.entries()) {
