@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
 import { generateKeyPairSync, type KeyPairKeyObjectResult, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { LocalAuthority } from '../../bench/timestamp/authority.js'
 import { Authority } from '../../src/timestamp/authority.js'
 import { Embedder, storedLackOf } from '../../src/timestamp/embed.js'
@@ -79,6 +79,22 @@ describe.skipIf(spawnSync('openssl', ['version']).status !== 0)('the chain in a 
     expect(lacks).toEqual([`${lack}; ${new URL('/root.cer', tsa.url)}: the answer contains no X.509 certificate`])
     expect(storedLackOf(token, [], Date.now())).toBe(lack)
     expect(storedLackOf(token, [ca], Date.now())).toBeUndefined()
+  })
+
+  it('gets no revocation list that another key has signed in the name of its CA', async () => {
+    const namesake = await LocalAuthority.start()
+    onTestFinished(() => namesake.close())
+    const rootList = tsa.list('root')
+    const { token } = await stamp({ '/ca.crl': namesake.list('ca'), '/root.crl': rootList })
+    expect(readToken(token).lists.map((it) => Buffer.from(it.der))).toEqual([rootList])
+  })
+
+  it('expires with its root if the signer outlives that', async () => {
+    const lasting = await LocalAuthority.start({ days: 20 * 365 + 1 })
+    onTestFinished(() => lasting.close())
+    const embedder = new Embedder({ anchors: [], revocationLists: [] })
+    const { expiresMs } = await new Authority(lasting.url).stamp('sha256', Buffer.alloc(32), embedder)
+    expect(expiresMs).toBe(Date.parse(new X509Certificate(readFileSync(lasting.rootPath)).validTo))
   })
 
   it('gives no trust anchors, as a .p7c file does', async () => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync, statSync } from 'node:fs'
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 import { pathsIn, sha256Of } from '../stored/support.js'
@@ -19,10 +19,25 @@ it('attaches the same bytes from that folder, which verify after the first certi
   vi.setSystemTime('2026-06-01')
   onTestFinished(() => void vi.useRealTimers())
   for (const file of [`${RELEASE}/receipts/logbook.json`, `${RELEASE}/receipts/after-recovery.json`]) {
-    await inProcess('timestamp', 'attach', file, '--data', `${FIXTURE}/folder`, '--out', at())
+    await inProcess('timestamp', 'attach', file, '--data', `${FIXTURE}/folder`, '--out', at('first'))
     const stamps = ['--timestamps', `${FIXTURE}/attached`, '--tsa-trust', `${FIXTURE}/root.pem`]
     const outcome = await inProcess('verify', file, '--genesis', `${RELEASE}/network/genesis.json`, ...stamps, '--json')
     expect(lastJson(outcome)).toMatchObject({ valid: true, existedBy: '2026-01-01T00:00:00.000Z' })
   }
-  expect(filesIn(at())).toEqual(filesIn(`${FIXTURE}/attached`))
+  expect(filesIn(at('first'))).toEqual(filesIn(`${FIXTURE}/attached`))
+})
+
+it('attaches again into the same folder, but replaces no file that has other content', async () => {
+  const out = at('again')
+  const file = `${RELEASE}/receipts/logbook.json`
+  const attach = () => inProcess('timestamp', 'attach', file, '--data', `${FIXTURE}/folder`, '--out', out)
+  await attach()
+  expect((await attach()).exit).toBe(0)
+  const record = `${out}/${readdirSync(out).find((it) => it.endsWith('.ers'))}`
+  writeFileSync(record, 'an earlier record')
+  expect(await attach()).toMatchObject({
+    exit: 2,
+    stderr: expect.stringContaining(`${record} exists with other content`),
+  })
+  expect(readFileSync(record, 'utf8')).toBe('an earlier record')
 })

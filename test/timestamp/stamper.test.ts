@@ -73,6 +73,17 @@ async function ownAuthority(days = 365): Promise<LocalAuthority> {
   return tsa
 }
 
+/** Lets an authority answer as if it were another day. */
+function answerAt(day: number): LocalAuthority['intercept'] {
+  return (_, genuine) => {
+    const nowMs = Date.now()
+    setDay(day)
+    const answer = genuine()
+    vi.setSystemTime(nowMs)
+    return answer
+  }
+}
+
 /** Cuts a file short, and returns a function that restores it. */
 function damage(shelf: 'segments' | 'rounds', number: number): () => void {
   const path = join(folder[shelf].path, `0000000${number}.json.gz`)
@@ -172,6 +183,13 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     }
   })
 
+  it('stores no stamp that is dated back', async () => {
+    a.intercept = answerAt(0)
+    await pass(0.5, 1)
+    expect(healthOf(stamper).failures).toEqual([expect.stringContaining('its time is 2030-01-01T00:00:00')])
+    expect(folder.rounds.last()).toBe(0)
+  })
+
   it('continues after a stop at each write of a stamp, a renewal and a rehash', async () => {
     const tsa = await ownAuthority()
     /** Restarts a step until it succeeds. The first run may write no file, and each later one a single file. */
@@ -239,6 +257,14 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     expect([provenDays(4), failures(), metric('height')]).toEqual([[[0]], { network: 'timestamp/forked' }, 4])
   })
 
+  it('takes a replica that has missed a recovery for no fork', async () => {
+    network.recover(2)
+    await pass(0, 4)
+    network = new SyntheticNetwork()
+    await pass(1, 5)
+    expect([failures(), metric('height')]).toEqual([{}, 4])
+  })
+
   it('skips pruned blocks only if all replicas answer, and keeps saying so', async () => {
     Object.assign(network, { oldest: 4, doubt: new EtalonError('client/unreachable', 'silent') })
     await pass(0, 5)
@@ -284,6 +310,14 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     await pass(186)
     await stamper.renew('all')
     expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url, a.url])
+  })
+
+  it('renews with no stamp that is older than the one it covers', async () => {
+    await pass(1, 1)
+    start([a, b])
+    a.intercept = answerAt(1 - 10_000 / DAY_MS)
+    await stamper.renew('all')
+    expect(folder.rounds.read(1).chains[0]?.stamps.map((it) => it.authority)).toEqual([a.url, b.url])
   })
 
   it('waits for a revocation list until the last week', async () => {
@@ -386,6 +420,16 @@ describe.skipIf(!hasFaketime)('the stamper', () => {
     restore()
     await pass(4)
     expect([provenDays(1), metric('stamped_height')]).toEqual([[[0, 4]], { [a.url]: 4, [b.url]: 4 }])
+  })
+
+  it('gives no record from a segment that has changed since its stamp', async () => {
+    await pass(0, 2)
+    const segment = folder.segments.read(1)
+    folder.segments.write(1, { ...segment, blocks: segment.blocks.slice(0, 1) })
+    const headers = new Map([[network.hashes.get(1) as Digest, 1]])
+    const damages: string[] = []
+    expect(() => attachments(folder, headers, ({ message }) => damages.push(message))).toThrow('has no time stamp')
+    expect(damages).toEqual(['segment 1 is not the one that was stamped'])
   })
 
   it('refuses the folder of another network, one with other files, and a damaged manifest', () => {
