@@ -46,15 +46,15 @@ export class Pool {
   /**
    * Runs a task with a connection of its own. If it fails or is late, the connection ends, which rolls back an open
    * transaction. A COMMIT that was sent may still take effect.
-   * @param timeoutMs includes the time in the queue and the time to connect
+   * @param timeoutMs includes the time in the queue and the time to connect. The task can lift it
    */
-  async use<T>(task: (client: pg.Client) => Promise<T>, timeoutMs: number): Promise<T> {
+  async use<T>(task: (client: pg.Client, liftTimeout: () => void) => Promise<T>, timeoutMs: number): Promise<T> {
     if (this.#isClosed) throw new Error(CLOSED)
     this.#connector ??= new Connector(settingsOf(this.#options.url), this.#options.name)
     let timer: NodeJS.Timeout | undefined
     return await new Promise<T>((resolve, reject) => {
       const run = async (client: pg.Client): Promise<void> => {
-        const result = await task(client)
+        const result = await task(client, () => clearTimeout(timer))
         if (this.#running.delete(loan) && !this.#dead.has(client)) this.#idle.add(client)
         resolve(result)
         this.#dispatch()

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { hasPgBouncer, PgBouncer } from '../../bench/feed/pgbouncer.js'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { openStore } from '../../src/gateway/store/open-store.js'
-import { copyDatabase } from '../../src/gateway/store/postgres/copy.js'
+import { copyDatabase, moveToDatabase } from '../../src/gateway/store/postgres/copy.js'
 import { Database } from '../../src/gateway/store/postgres/database.js'
 import { countsIn, PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
 import { checkOwner, lockOfWriters, MIGRATIONS, namesIn } from '../../src/gateway/store/postgres/schema.js'
@@ -59,10 +59,18 @@ const put = (store: Store, keys: readonly string[], value: string | undefined): 
     for (const key of keys) written.set(key, value)
   })
 
-/** Returns the rows of a folder into which a database is copied. */
-async function copied(url: string, keys: readonly string[]) {
+function newFolder(): string {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-copy-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
+  return folder
+}
+
+const someoneWaits = (name: string): Promise<void> =>
+  eventually(async () => (await postgres.query('SELECT FROM pg_locks WHERE NOT granted', name)).length > 0, 'a wait')
+
+/** Returns the rows of a folder into which a database is copied. */
+async function copied(url: string, keys: readonly string[]) {
+  const folder = newFolder()
   await copyDatabase({ url }, folder)
   const { store } = await openStore(folder)
   const texts = await store.texts(keys)
@@ -96,6 +104,17 @@ describe.skipIf(!hasPostgres)('a transaction of a gateway', () => {
     const count = (store: Store) => store.update(({ counts }) => ++counts.instruments)
     await Promise.all(Array.from({ length: 40 }, (_, index) => count(index % 2 === 0 ? first : second)))
     expect((await first.currentCounts()).instruments).toBe(40)
+  })
+
+  it('notices that its commit is lost, although another gateway has made up for the version', async () => {
+    const { name, url } = await newDatabase()
+    const [first, second] = [await open(url), await open(url)]
+    await put(first, [KEYS.holds], '"kept"')
+    await postgres.query('CREATE TABLE backup AS TABLE etalon_gateway_current', name)
+    await put(first, [KEYS.sealed], '"lost"')
+    await postgres.query('DELETE FROM etalon_gateway_current; INSERT INTO etalon_gateway_current TABLE backup', name)
+    const lostMs = (store: Store) => store.update(({ counts }) => counts.sharing.lostMs)
+    expect([await lostMs(second), await lostMs(first)]).toEqual([undefined, expect.any(Number)])
   })
 
   it('does not take an archive without its counts for an empty one', async () => {
@@ -146,6 +165,21 @@ describe.skipIf(!hasPostgres)('a copy of an archive', () => {
     await store.update(({ counts }) => ++counts.instruments)
     expect(await copied(url, REWRITTEN)).toMatchObject({ counts: { instruments: 1 }, texts: [undefined, '{}', '{}'] })
   })
+
+  it('has all rows of a table that is read in several parts', async () => {
+    const { url } = await newDatabase()
+    const keys = Array.from({ length: 5_000 }, (_, index) => KEYS.instrument(`meter-${index}`))
+    await put(await open(url), keys, '{}')
+    expect((await copied(url, keys)).texts.filter((it) => it === '{}')).toHaveLength(keys.length)
+  })
+
+  it('keeps the closings of its snapshot from being dropped', async () => {
+    const { url } = await newDatabase()
+    const store = await open(url)
+    await store.update((change) => change.put(KEYS.run(1, 'meter', 0), new Uint8Array(1)))
+    const drop = (): Promise<void> => store.engine.clear(RANGES.runs(1), new Set())
+    await connections(url).transaction('copy', () => expect(drop()).rejects.toThrow('lock timeout'))
+  })
 })
 
 describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
@@ -161,7 +195,14 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
     const [keys, texts] = [rows.map(({ key }): string => key), rows.map(({ value }): string => value)]
     expect(keys).toEqual(expect.arrayContaining([expect.stringMatching(/^seen\//), expect.stringMatching(/^floor\//)]))
     const { sharing: _sharing, ...counts } = JSON.parse(header.counts)
-    return { name, url, client, owner: { network: header.network }, content: { counts, texts }, keys }
+    return {
+      name,
+      url,
+      client,
+      owner: { network: header.network, organization: header.organization },
+      content: { counts, texts },
+      keys,
+    }
   }
 
   it('are migrated with all their rows, also while a dump runs', async () => {
@@ -175,13 +216,31 @@ describe.skipIf(!hasPostgres)('the tables of 0.3.0', () => {
     const { name, url, client, owner, content } = await restored()
     await client.query(`BEGIN; ${lockOfWriters(namesIn(undefined))}`)
     const opening = open(url, owner)
-    const isWaiting = async () => (await postgres.query('SELECT FROM pg_locks WHERE NOT granted', name)).length > 0
-    await eventually(isWaiting, 'the migration to wait')
+    await someoneWaits(name)
     await client.query('UPDATE etalon_gateway SET counts = $1', [JSON.stringify({ ...content.counts, aside: 77 })])
     await client.query('COMMIT')
     expect((await opening).counts.aside).toBe(77)
     const [header] = (await client.query('SELECT * FROM etalon_gateway')).rows
     expect(() => checkOwner(header, owner, MIGRATIONS.slice(0, 1))).toThrow('have version 2')
+  })
+
+  it('are migrated however long that takes', async () => {
+    const { name, url, client, owner, content } = await restored()
+    await client.query('BEGIN; LOCK etalon_gateway_counters')
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
+    onTestFinished(() => void vi.useRealTimers())
+    const opening = open(url, owner)
+    await someoneWaits(name)
+    vi.advanceTimersByTime(3_600_000)
+    await client.query('COMMIT')
+    expect((await opening).counts).toMatchObject(content.counts)
+  })
+
+  it('are not migrated by a move that they refuse', async () => {
+    const [{ name, url, owner }, folder] = [await restored(), newFolder()]
+    await (await openStore(folder, owner.network)).store.close()
+    await expect(moveToDatabase(folder, { url }, () => undefined)).rejects.toThrow('has an archive already')
+    expect(await postgres.query('SELECT schema_version FROM etalon_gateway', name)).toEqual([[1]])
   })
 
   it('are copied whole, and stay as they are for the gateways that use them', async () => {

@@ -4,7 +4,7 @@ import { movedError, openStore } from '../open-store.js'
 import { type Counts, KEYS, noCounts } from '../rows.js'
 import { type Address, Database } from './database.js'
 import { countsIn } from './engine.js'
-import { CURRENT, type Header, refused, TABLES } from './schema.js'
+import { CURRENT, type Header, refused, TABLES, usedAlready } from './schema.js'
 import { Statements } from './statements.js'
 
 /** Copies an archive between a folder and PostgreSQL. Both have the same rows, so all proofs stay the same. */
@@ -95,7 +95,7 @@ export async function moveToDatabase(
 
 function demandUnused({ inbox, books, sharing }: Counts): void {
   if (inbox.next === 0 && books.id === null && Object.keys(sharing.members).length === 0) return
-  throw refused('the database has an archive already, or a gateway uses it', 'Name an empty database or --schema.')
+  throw usedAlready()
 }
 
 /** Writes one snapshot of a database into a new data folder, while its gateways run. @returns the id of its network */

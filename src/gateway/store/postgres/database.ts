@@ -7,6 +7,7 @@ import {
   type Header,
   LOCK_CLASS,
   lockOfWriters,
+  MIGRATIONS,
   type Names,
   namesIn,
   type Owner,
@@ -21,7 +22,7 @@ import {
  */
 const READERS_MAX = 4
 /**
- * Time for one transaction of a gateway in PostgreSQL.
+ * Time for one transaction of a gateway in PostgreSQL, except a migration.
  * @limit ms: The gateway connects again, and repeats the work.
  */
 const TRANSACTION_MS_MAX = 60_000
@@ -113,9 +114,10 @@ export class Database {
 
   #setUp(): Promise<void> {
     this.#ready ??= this.#writer
-      .use(async (client) => {
+      .use(async (client, liftTimeout) => {
         await client.query(beginning('write'))
-        await setUp(client, this.#schema, this.#owner)
+        // A migration takes as long as the archive is large, and another attempt would be no faster.
+        await setUp(client, this.#schema, this.#owner, MIGRATIONS, liftTimeout)
         await client.query('COMMIT')
       }, TRANSACTION_MS_MAX)
       .catch((error: unknown) => {

@@ -107,6 +107,7 @@ export async function setUp(
   schema: string | undefined,
   owner: Owner,
   migrations = MIGRATIONS,
+  onMigration?: () => void,
 ): Promise<void> {
   const named = namesIn(schema)
   const holds = async (condition: string, value: string): Promise<boolean> =>
@@ -130,8 +131,13 @@ export async function setUp(
   }
   const due = migrations.slice(header?.schema_version ?? 0)
   if (due.length === 0 && (header?.organization !== null || owner.organization === undefined)) return
-  // Writers of the earlier release wait here, and then find a version that they refuse.
-  if (exists) await client.query(lockOfWriters(named))
+  if (header !== undefined) {
+    // A move knows no organization. If it names the wrong database, it must not lock out the gateways there.
+    if (owner.organization === undefined && header.organization !== null && header.moving === null) throw usedAlready()
+    // Writers of the earlier release wait here, and then find a version that they refuse.
+    await client.query(lockOfWriters(named))
+    onMigration?.()
+  }
   await client.query('SET LOCAL statement_timeout = 0')
   for (const migration of due) await client.query(migration(named))
   if (!exists) {
@@ -164,3 +170,6 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
 
 export const refused = (message: string, remedy: string): EtalonError =>
   new EtalonError('gateway/store-failed', message, { remedy })
+
+export const usedAlready = (): EtalonError =>
+  refused('the database has an archive already, or a gateway uses it', 'Name an empty database or --schema.')
