@@ -7,15 +7,17 @@ import { Inbox } from '../../src/gateway/inbox.js'
 import { Topics } from '../../src/gateway/inputs/topics.js'
 import { Term } from '../../src/gateway/sharing/term.js'
 import { Judges } from '../../src/gateway/sorting/judges.js'
+import { Database } from '../../src/gateway/store/postgres/database.js'
 import { PostgresEngine } from '../../src/gateway/store/postgres/engine.js'
 import { LOCK_CLASS, MIGRATIONS, setUp, TABLES } from '../../src/gateway/store/postgres/schema.js'
 import { Statements } from '../../src/gateway/store/postgres/statements.js'
+import { RowArchive } from '../../src/gateway/store/row-archive.js'
 import { KEYS, RANGES } from '../../src/gateway/store/rows.js'
 import { Store } from '../../src/gateway/store/store.js'
 import { inProcess } from '../cli/support.js'
 import { eventually } from '../support/processes.js'
 import { Broker } from './broker.js'
-import { at, type Caller, during, hourly, MODES, newMeter, outcomes, World } from './support.js'
+import { at, type Caller, during, HOUR_MS, hourly, MODES, newMeter, outcomes, World } from './support.js'
 
 let postgres: Postgres
 let schemas = 0
@@ -216,7 +218,60 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     }
   })
 
-  it('drop the partitions of old closings, and keep anchoring while a backup holds them', async () => {
+  it('keep records for the longest --keep, and warn until they agree', async () => {
+    const [meter, place] = [await world.enrol(), newPlace()]
+    const patient = await world.startArchive({ ...place, keepMs: 400 * 24 * HOUR_MS })
+    const hasty = await world.start({ ...place, keepMs: 1 })
+    for (const gateway of [patient, hasty]) expect(await gateway.warning('keep-differs')).toContain('for 400 days')
+    await patient.stop()
+    await eventually(async () => (await hasty.health()).leader, 'the takeover')
+    await hasty.deliver(hourly(meter, 1))
+    await hasty.close()
+    await world.block()
+    await hasty.pass(hourly(meter, 1))
+    await hasty.close()
+    const count = async () => (await hasty.json<{ records: [] }>(at(meter.instrument, 1))).records.length
+    expect(await count()).toBe(1)
+    await world.start({ ...place, keepMs: 1 })
+    await eventually(async () => (await count()) === 0, 'the deletion')
+    await eventually(async () => !('keep-differs' in (await hasty.health()).warnings), 'the end of the warning')
+  })
+
+  it('close and hold while VACUUM fails after an erasure, and warn until it succeeds', async () => {
+    const meter = await world.enrol()
+    const gateway = await world.startArchive(newPlace())
+    await gateway.deliver(hourly(meter, 1, 3))
+    const timeout = new EtalonError('gateway/database-away', 'statement timeout')
+    const vacuum = vi.spyOn(Database.prototype, 'vacuum').mockRejectedValue(timeout)
+    onTestFinished(() => vacuum.mockRestore())
+    expect(await gateway.json(during(meter, 'records', 1, 2), 'DELETE')).toMatchObject({ status: 503 })
+    expect(await gateway.warning('not-purged')).toContain(timeout.message)
+    expect(await gateway.close()).toMatchObject({ records: 2 })
+    expect(await gateway.json(during(meter, 'holds', 2, 3), 'PUT')).toMatchObject({ instrument: meter.instrument })
+    vacuum.mockRestore()
+    await eventually(async () => !('not-purged' in (await gateway.health()).warnings), 'the end of the warning')
+  })
+
+  it('read what a hold needs once, however many closings it keeps', async () => {
+    const [meter, other, place] = [await world.enrol(), await world.enrol(), newPlace()]
+    const before = await world.startArchive(place)
+    for (let counter = 1; counter <= 6; counter++) {
+      await before.deliver(`${hourly(meter, counter)}\n${hourly(other, counter)}`)
+      await before.close()
+    }
+    await before.json(during(meter, 'holds', 1, 6), 'PUT')
+    await before.stop()
+    await world.block()
+    const summaries = vi.spyOn(RowArchive.prototype, 'summaries')
+    onTestFinished(() => summaries.mockRestore())
+    const gateway = await world.start({ ...place, keepMs: 1 })
+    const deletions = () => gateway.log.filter(({ message }) => message === 'deleted the records of a closing')
+    await eventually(() => deletions().length === 6, 'six deletions')
+    expect(summaries).toHaveBeenCalledWith(meter.instrument)
+    expect(summaries.mock.calls.length).toBeLessThan(6)
+  })
+
+  it('drop the partitions of old closings, and keep anchoring and erasing while a backup holds them', async () => {
     const [meter, place] = [await world.enrol(), newPlace()]
     const before = await world.startArchive(place)
     await before.deliver(hourly(meter, 1, 3))
@@ -231,6 +286,10 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     await gateway.deliver(hourly(meter, 4))
     await gateway.drained()
     expect(await partitions()).toEqual([['etalon_gateway_runs_1']])
+    const runs = () => postgres.query(`SELECT key FROM ${place.schema}.etalon_gateway_runs`)
+    expect(await runs()).toHaveLength(1)
+    expect(await gateway.json(during(meter, 'records', 1, 2), 'DELETE')).toMatchObject({ unread: 0 })
+    expect(await runs()).toEqual([])
     await backup.query('COMMIT')
     await eventually(async () => (await partitions()).length === 0, 'the drop')
     expect(outcomes(await gateway.deliver(hourly(meter, 3)))).toEqual(['gateway/too-old'])
