@@ -23,6 +23,9 @@ export class Broker {
   /** The filters of each UNSUBSCRIBE. */
   readonly unsubscribed: (readonly string[])[] = []
 
+  /** The packet id of each PUBACK. */
+  readonly acknowledged: number[] = []
+
   static async start(): Promise<Broker> {
     const broker = new Broker()
     const server = createServer((socket) => broker.#serve(socket)).listen(0, '127.0.0.1')
@@ -38,8 +41,8 @@ export class Broker {
   }
 
   /** Sends a message to every client. */
-  publish(topic: string, payload: string): void {
-    const packet = generate({ cmd: 'publish', topic, payload, qos: 1, messageId: 1, dup: false, retain: false }, V5)
+  publish(topic: string, payload: string, messageId = 1): void {
+    const packet = generate({ cmd: 'publish', topic, payload, qos: 1, messageId, dup: false, retain: false }, V5)
     for (const socket of this.connections.values()) socket.write(packet)
   }
 
@@ -74,7 +77,7 @@ export class Broker {
           messageId,
           granted: packet.unsubscriptions.map((it) => (filters.delete(it) ? 0 : 0x11)),
         })
-      }
+      } else if (packet.cmd === 'puback') this.acknowledged.push(messageId)
     })
     socket.on('data', (data: Buffer) => packets.parse(data)).on('error', () => undefined)
   }

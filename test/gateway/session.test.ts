@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { DELIVERY_BYTES_MAX, Inbox } from '../../src/gateway/inbox.js'
 import { Topics } from '../../src/gateway/inputs/topics.js'
 import { eventually } from '../support/processes.js'
 import { Broker } from './broker.js'
@@ -91,6 +92,34 @@ describe('the session at the broker', () => {
     expect(await gateway.warning('old-topic')).toContain('site/7/records')
     await eventually(async () => (await gateway.aside()).length === 2, 'both messages')
     expect(broker.sessions).toEqual(new Map([[id, new Set(['$share/all/meters/#'])]]))
+  })
+})
+
+describe('a PUBACK', () => {
+  it('is not sent on a later connection, where its id may stand for another message', async () => {
+    const broker = await Broker.start()
+    const gateway = await start(broker)
+    await gateway.healthy()
+    let sync = (): void => undefined
+    const accept = vi.spyOn(Inbox.prototype, 'accept').mockReturnValueOnce(new Promise((resolve) => (sync = resolve)))
+    onTestFinished(() => accept.mockRestore())
+    broker.publish('meters/a', 'first', 1)
+    await eventually(() => accept.mock.calls.length === 1, 'the first message')
+    for (const socket of broker.connections.values()) socket.destroy()
+    await eventually(() => gateway.log.some(({ resumed }) => resumed === true), 'the second connection')
+    sync()
+    broker.publish('meters/a', 'second', 2)
+    await eventually(() => broker.acknowledged.includes(2), 'the PUBACK')
+    expect(broker.acknowledged).toEqual([2])
+  })
+
+  it('makes room for more bytes than the gateway holds at a time', async () => {
+    const broker = await Broker.start()
+    await (await start(broker)).healthy()
+    const ids = [1, 2, 3, 4, 5, 6]
+    for (const id of ids) broker.publish('meters/a', 'x'.repeat(DELIVERY_BYTES_MAX + 1), id)
+    await eventually(() => broker.acknowledged.length === ids.length, 'all PUBACKs')
+    expect(broker.acknowledged).toEqual(ids)
   })
 })
 
