@@ -17,6 +17,7 @@ interface Modelled extends Sent {
   readonly mark: string
   /** Absent if the text is no record. */
   readonly timeMs?: number
+  readonly wasAccepted: boolean
   state: 'refused' | 'kept' | 'aside' | 'erased' | 'trimmed'
 }
 
@@ -130,7 +131,7 @@ export class History {
     const sent = { instrument, text, receivedMs: this.#ledger.nowMs }
     const [outcome] = await this.#site.deliver([sent])
     const state = { accepted: 'kept', duplicate: 'refused' }[outcome] ?? 'aside'
-    this.#records.push({ ...sent, mark, timeMs, state })
+    this.#records.push({ ...sent, mark, timeMs, state, wasAccepted: state === 'kept' })
     this.#note(outcome, { mark, instrument, counter, timeMs })
     if (state === 'refused') expect(this.#erasures.some((it) => isWithin(it, timeMs))).toBe(true)
     return outcome
@@ -241,9 +242,9 @@ export class History {
   #neededBy(hold: Hold, isThere: (it: Modelled) => boolean): readonly Modelled[] {
     const all = this.#records.filter((it) => it.instrument === hold.instrument)
     const own = all.filter(isThere)
-    // If the nearest reading is erased, the one behind it proves nothing.
-    const candidates = all.filter((it) => isThere(it) || it.state === 'erased')
-    const readings = candidates.filter(isSound).sort((a, b) => a.timeMs - b.timeMs)
+    // The hash of a deleted record keeps its stated time. If that is the nearest, the reading behind it proves nothing.
+    const isHash = (it: Modelled): boolean => !isThere(it) && it.wasAccepted
+    const readings = all.filter((it) => isHash(it) || (isThere(it) && isSound(it))).sort((a, b) => a.timeMs - b.timeMs)
     const begin = readings.findLast(({ timeMs }) => timeMs <= hold.fromMs)
     const end = readings.find(({ timeMs }) => timeMs >= hold.toMs)
     return own.filter((it) => it === begin || it === end || belongsTo(hold, it))
