@@ -5,8 +5,9 @@ import type { SeriesSum } from '../../client/series/sum.js'
 import type { SeriesVerdict } from '../../client/series/verdict.js'
 import { fields, html, list, section, webPage } from '../page.js'
 import { energyChart } from './chart.js'
+import { LOCALES } from './languages.js'
 import { type BillReport, seriesReport, sumReport } from './report.js'
-import { LOCALES, type Wording } from './wording.js'
+import type { Wording } from './wording.js'
 
 /** The verdict on the series of one bill, as one web page for a phone. */
 

@@ -1,9 +1,7 @@
+import { LANGUAGES, type Language } from './languages.js'
 import { TEXTS } from './texts.js'
 
 /** Writes texts, times and energies as the reader of a bill knows them: in one language and one named zone. */
-
-export const LANGUAGES = ['en', 'de', 'pt'] as const
-export type Language = (typeof LANGUAGES)[number]
 
 /** A text in the order of `LANGUAGES`. `{name}` stands for a value, and `{name|one|many}` for a form that depends on it. */
 export type Translated = readonly [string, string, string]
@@ -19,8 +17,6 @@ export const ownZone = (): LocalZone => ({
   name: Intl.DateTimeFormat().resolvedOptions().timeZone ?? 'UTC',
   offsetAt: (timeMs) => Math.round(new Date(timeMs).getTimezoneOffset() * -60_000),
 })
-
-export const LOCALES = { en: 'en', de: 'de', pt: 'pt-BR' } as const
 
 /** Written out, so that a verdict reads the same with every version of Unicode's data. */
 const MONTHS = {
