@@ -28,7 +28,9 @@ async function rows(): Promise<readonly [string, Buffer][]> {
       .all()
       .finally(() => level.close())
   }
-  const selects = TABLES.map((it) => `SELECT key, coalesce(value::text, '') FROM folder_${basename(data)}.etalon_gateway_${it}`)
+  const selects = TABLES.map(
+    (it) => `SELECT key, coalesce(value::text, '') FROM folder_${basename(data)}.etalon_gateway_${it}`,
+  )
   const found = (await world.postgres.query(selects.join(' UNION ALL '))) as [string, string][]
   return found.map(([key, value]) => [key, isBinary(key) ? Buffer.from(value.slice(2), 'hex') : Buffer.from(value)])
 }
