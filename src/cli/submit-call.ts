@@ -10,7 +10,8 @@ import { remedyOf } from '../tasks/remedies.js'
 import { summarize } from '../verify/receipt-summary.js'
 import type { NetworkOptions, SubmitOptions } from './command.js'
 import { ConfirmingClient } from './confirming-client.js'
-import { type Endpoint, endpointsOf, genesisOf, urlsOf } from './network.js'
+import { causeOfFault } from './contract-faults.js'
+import { type Endpoint, endpointsOf, genesisOf, UP_FOLDER, urlsOf } from './network.js'
 import { CheckFailed, printResult, say } from './output.js'
 import { askingAs } from './read-access.js'
 import { anchoredRows, receiptText } from './receipt-text.js'
@@ -69,7 +70,9 @@ export async function submitCall(
   const receipt = await submitOnce(client, intent, encode, say)
   const [read] = endpoints
   if (read !== undefined && read.url !== urls[0]) await reached(askingAs(options, { identity }), read, receipt)
-  printReceipt(client, receipt, options, text)
+  const isFault = receipt.code === 'runtime/contract-fault'
+  const cause = isFault ? await causeOfFault(options.up ?? UP_FOLDER, receipt.transaction) : undefined
+  printReceipt(client, receipt, { ...options, cause }, text)
 }
 
 /**
@@ -83,12 +86,17 @@ async function reached(ask: Ask, { url }: Endpoint, { transaction, height }: Ver
 
 /**
  * Prints a verified receipt, and writes it to the file of `--out`.
+ * @param options `cause` says why the contract failed
  * @throws CheckFailed if the contract refused the transaction
  */
 export function printReceipt(
   { light: { genesis, networkId } }: EtalonClient,
   receipt: VerifiedReceipt,
-  options: { readonly json?: boolean | undefined; readonly out?: string | undefined } & OwnFields,
+  options: {
+    readonly json?: boolean | undefined
+    readonly out?: string | undefined
+    readonly cause?: string | undefined
+  } & OwnFields,
   text: (receipt: VerifiedReceipt) => string | undefined = () => undefined,
 ): void {
   if (options.out !== undefined) writeNewFile(options.out, receipt.file)
@@ -102,6 +110,7 @@ export function printReceipt(
   if (options.out !== undefined) say(`receipt written to ${options.out}; anyone can verify it with \`etalon verify\``)
   if (receipt.status === 'done') return
   say(`error ${receipt.code}: ${refusalText(receipt.detail)}`)
+  if (options.cause !== undefined) say(`  cause: ${options.cause}`)
   const remedy = remedyOf(receipt.code) ?? `See \`etalon contracts ${receipt.code.split('/')[0]}\` for this code.`
   say(`  what to do: ${remedy} Nothing was changed.`)
   throw new CheckFailed()

@@ -6,6 +6,7 @@ import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
 import { refuseFormat2 } from '../codec/format-2.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
+import { faultText } from '../contracts/engine/canonical.js'
 import { createRuntime, type Runtime } from '../contracts/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
@@ -108,9 +109,9 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
     contracts,
     suite: nativeSuite,
     genesis,
-    onFault: ({ contract, method, error }) => {
+    onFault: ({ contract, method, transaction, error }) => {
       counters.add('contract-faults')
-      options.logger.error({ contract, method, problem: String(error) }, 'a contract failed')
+      options.logger.error({ contract, method, transaction, problem: faultText(error) }, 'a contract failed')
     },
   })
   createPrivateFolder(config.data)

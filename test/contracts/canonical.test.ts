@@ -1,7 +1,13 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compareBytes, utf8 } from '../../src/base/bytes.js'
-import { compareUtf8, encodeCanonical, JSON_DEPTH_MAX, NotCanonical } from '../../src/contracts/engine/canonical.js'
+import {
+  compareUtf8,
+  encodeCanonical,
+  faultText,
+  JSON_DEPTH_MAX,
+  NotCanonical,
+} from '../../src/contracts/engine/canonical.js'
 import type { Json } from '../../src/contracts/index.js'
 
 const text = fc.string({ unit: 'binary' })
@@ -89,6 +95,19 @@ describe('canonical JSON', () => {
   ])('refuses %s', (_, it) => {
     expect(() => encodeCanonical(it as Json)).toThrow(NotCanonical)
     expect(() => encodeCanonical([it as Json])).toThrow(NotCanonical)
+  })
+
+  it.each<[Json, string]>([
+    [0.5, 'a value'],
+    [{ a: 1, parts: [{ share: 1 }, { share: 0.5 }] }, 'the field parts.1.share'],
+  ])('names the place in %j only to the author, because a contract can store the message', (value, place) => {
+    expect.assertions(2)
+    try {
+      encodeCanonical(value)
+    } catch (error) {
+      expect(String(error)).toBe('NotCanonical: a number is not an integer')
+      expect(faultText(error)).toBe(`${place} cannot be stored: a number is not an integer`)
+    }
   })
 
   it('accepts the documented number of levels', () => {

@@ -11,6 +11,7 @@ import { readGenesisFile } from '../../readers/whole-file.js'
 import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../tasks/surveys/demo.js'
 import { command, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
+import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
 
@@ -48,19 +49,20 @@ export const up = declared.action(async (options) => {
   const genesis = join(options.data, 'genesis.json')
   if (existsSync(genesis)) refuseFormat2(readGenesisFile(genesis))
   mkdirSync(options.data, { recursive: true, mode: 0o700 })
-  const log = join(options.data, 'replicas.log')
   const cluster = await LocalCluster.prepare({
     folder: options.data,
     replicas,
     organizations,
-    logTo: openSync(log, 'a'),
+    logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
   })
   const ended = endOf(forMs)
+  const stopReporting = reportFaults(options.data)
   try {
     return await run(cluster, options, ended)
   } finally {
     await cluster.stop()
+    await stopReporting()
   }
 })
 
@@ -122,7 +124,7 @@ function welcome(
   say(`  dashboard  ${started[0]?.url}`)
   say(`  genesis    ${join(options.data, 'genesis.json')}`)
   say(`  keys       ${join(options.data, '<organization>')}/*.json, tokens in client.token`)
-  say(`  logs       ${join(options.data, 'replicas.log')}`)
+  say(`  logs       ${logIn(options.data)}`)
   if (options.demo) say(`  receipt    ${join(options.data, 'last-receipt.json')}, updated every few seconds`)
   if (options.demo) {
     const statement = join(options.data, 'maker', DEMO_STATEMENT)

@@ -15,6 +15,15 @@ export const JSON_DEPTH_MAX = 32
 /** The value has no canonical encoding. In a result of a contract this is a bug of the contract. */
 export class NotCanonical extends Error {
   override readonly name = 'NotCanonical'
+  /** Keys and indices that lead to the part. The message lacks them, because a contract may put it into a receipt. */
+  readonly path: (string | number)[] = []
+}
+
+/** Describes what a handler threw, or why its output was refused, for the author of the contract. */
+export function faultText(error: unknown): string {
+  if (!(error instanceof NotCanonical)) return String(error)
+  const place = error.path.length === 0 ? 'a value' : `the field ${error.path.join('.')}`
+  return `${place} cannot be stored: ${error.message}`
 }
 
 /**
@@ -60,6 +69,15 @@ function encode(value: unknown, depth: number): string {
   }
 }
 
+function encodeMember(key: string | number, value: unknown, depth: number): string {
+  try {
+    return encode(value, depth)
+  } catch (error) {
+    if (error instanceof NotCanonical) error.path.unshift(key)
+    throw error
+  }
+}
+
 /** ASCII characters that JSON does not escape. */
 const PLAIN = /^[ !#-[\]-~]*$/
 
@@ -71,7 +89,7 @@ function encodeText(text: string): string {
 
 function encodeList(list: readonly unknown[], depth: number): string {
   let out = '['
-  for (let i = 0; i < list.length; i++) out += (i === 0 ? '' : ',') + encode(list[i], depth)
+  for (let i = 0; i < list.length; i++) out += (i === 0 ? '' : ',') + encodeMember(i, list[i], depth)
   return `${out}]`
 }
 
@@ -82,7 +100,7 @@ function encodeObject(object: object, depth: number): string {
   let out = '{'
   for (let i = 0; i < keys.length; i++) {
     const key = keys[i] as string
-    out += (i === 0 ? '' : ',') + encodeName(key) + encode((object as Record<string, unknown>)[key], depth)
+    out += (i === 0 ? '' : ',') + encodeName(key) + encodeMember(key, (object as Record<string, unknown>)[key], depth)
   }
   return `${out}}`
 }

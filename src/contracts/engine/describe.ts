@@ -111,8 +111,8 @@ export const RUNTIME_REFUSALS = {
     remedy: 'Submit with the key of a member (`--key`), not with a token.',
   },
   'runtime/contract-fault': {
-    title: 'The contract failed in the same way on every replica. Nothing was changed. Please report this bug',
-    remedy: 'Report this bug.',
+    title: 'The contract failed in the same way on every replica. Nothing was changed',
+    remedy: "Give the cause to the contract's author. The log of a replica has it, and `etalon up` prints it.",
   },
   'identity/unknown-organization': {
     title: 'No organization with this id is enrolled',

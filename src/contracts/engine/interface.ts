@@ -35,6 +35,8 @@ export interface Fault {
   readonly contract: string
   readonly method: string
   readonly error: unknown
+  /** Absent for a query. */
+  readonly transaction?: Digest
 }
 
 /** Options of {@link createRuntime}. */

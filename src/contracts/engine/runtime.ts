@@ -264,7 +264,8 @@ class ContractRuntime implements Runtime {
   }
 
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {
-    this.#options.onFault?.({ contract: transaction.contract, method: transaction.method, error })
+    const { contract, method, id } = transaction
+    this.#options.onFault?.({ contract, method, error, transaction: id })
     // Message and type of the error are excluded, because they differ between versions of V8.
     return refusedReceipt(transaction, FAULT)
   }

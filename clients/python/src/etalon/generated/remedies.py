@@ -356,7 +356,7 @@ REMEDIES: dict[str, str] = {
     "replica/left-behind": "Move the folder `ledger` aside, keep it as evidence, and start with an empty one.",
     "replica/other-contracts": "Start it with the contracts of the other replicas and an empty data folder.",
     "replica/stopping": "Use another replica.",
-    "runtime/contract-fault": "Report this bug.",
+    "runtime/contract-fault": "Give the cause to the contract's author. The log of a replica has it, and `etalon up` prints it.",
     "runtime/contract-missing": "For a built-in contract, install a release that has the version. For any other, name its module under `contracts` in the config, or with `--module` where a command has this option.",
     "runtime/invalid-arguments": "Correct the argument that the detail names.",
     "runtime/signature-required": "Submit with the key of a member (`--key`), not with a token.",

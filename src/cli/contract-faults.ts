@@ -1,0 +1,57 @@
+import { existsSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Digest } from '../types/index.js'
+import { chunksOf, entryOf, linesOf } from './log-file.js'
+import { say, sayError } from './output.js'
+
+/**
+ * A receipt cannot say why a contract failed, because the text of an error may differ between replicas. On a development
+ * network their log is at hand, and it has the cause.
+ */
+
+interface LoggedFault {
+  readonly replica: number
+  readonly contract: string
+  readonly method: string
+  /** Absent for a query. */
+  readonly transaction?: Digest
+  readonly problem: string
+}
+
+/** Returns the path of the log that the replicas of `etalon up` share. */
+export const logIn = (folder: string): string => join(folder, 'replicas.log')
+
+async function* faultsIn(chunks: AsyncIterable<string>): AsyncGenerator<LoggedFault> {
+  for await (const line of linesOf(chunks)) {
+    const entry = entryOf(line)
+    if (entry?.msg === 'a contract failed') yield entry as unknown as LoggedFault
+  }
+}
+
+/** Returns why a contract failed on a transaction, if the network of that folder has executed it. */
+export async function causeOfFault(folder: string, id: Digest): Promise<string | undefined> {
+  const log = logIn(folder)
+  if (!existsSync(log)) return undefined
+  for await (const { transaction, problem } of faultsIn(chunksOf(log, () => false))) {
+    if (transaction === id) return problem
+  }
+  return undefined
+}
+
+/** Prints the cause of each fault from now on. Returns a function that ends this. */
+export function reportFaults(folder: string): () => Promise<void> {
+  const log = logIn(folder)
+  let follows = true
+  const report = async (): Promise<void> => {
+    for await (const fault of faultsIn(chunksOf(log, () => follows, statSync(log).size))) {
+      // Every replica executes a transaction, but only one answers a query.
+      const isRepeated = fault.transaction !== undefined && fault.replica !== 0
+      if (!isRepeated) say(`${fault.contract} ${fault.method} failed: ${fault.problem}`)
+    }
+  }
+  const reported = report().catch(sayError)
+  return () => {
+    follows = false
+    return reported
+  }
+}
