@@ -42,6 +42,7 @@ const LONG = [
   'dashboard/dashboard',
   'process/snapshot-join',
   'process/up',
+  'process/up-module',
   'process/one-rule',
   'process/total-crash',
   'process/storage-faults',

@@ -146,7 +146,7 @@ export const ERROR_GROUPS = {
       'config/contract-module': {
         title: 'A module of contracts cannot be loaded, or a contract in it is invalid',
         remedy:
-          'Check `contracts` in the config. Each entry is the path of a JavaScript file that exports contracts, relative to the config.',
+          '`--module` and `contracts` in the config name JavaScript files that export contracts, so compile TypeScript first. A path in the config is relative to it. `node --check FILE` shows the line of a syntax error.',
       },
       'config/not-in-genesis': {
         title: 'The genesis contains no replica with this number',
@@ -434,6 +434,10 @@ export const ERROR_GROUPS = {
       'cluster/other-size': {
         title: 'The folder contains a network with another number of replicas',
         remedy: 'Pass its number of replicas, another folder, or `--fresh` to start over.',
+      },
+      'cluster/other-contracts': {
+        title: 'The folder contains a network with other contracts than those of the modules',
+        remedy: 'Pass `--fresh` to remove its data and start over, another folder, or the modules as they were.',
       },
       'cluster/start-failed': {
         title: 'The process of a replica exited or did not start in time',

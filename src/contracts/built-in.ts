@@ -45,7 +45,7 @@ const SYSTEM: SystemContracts = {
 }
 
 /**
- * Creates the runtime that executes a set of contracts. Nodes create one themselves; call it to test a contract without a network.
+ * Creates the runtime that executes a set of contracts. Nodes create one themselves, and so does `TestNetwork`.
  * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
  * @throws EtalonError `runtime/contract-missing` if the genesis names a version that is not among the contracts
  * @example

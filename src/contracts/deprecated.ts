@@ -78,7 +78,7 @@ function inCurrentForm(contract: ContractWithParameters): Contract {
 }
 
 /**
- * Creates the runtime that executes a set of contracts. Nodes create one themselves; call it to test a contract without a network.
+ * Creates the runtime that executes a set of contracts. Nodes create one themselves, and so does `TestNetwork`.
  * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
  * @example
  * const runtime = createRuntime({ contracts: [...BUILT_IN_CONTRACTS, weights], suite, genesis })

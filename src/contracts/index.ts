@@ -186,3 +186,4 @@ export {
   privacyKeys,
   type RecipientRecord,
 } from './privacy/records.js'
+export { type TestCaller, TestNetwork, type TestNetworkOptions, type TestReceipt } from './test-network.js'

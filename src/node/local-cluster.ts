@@ -3,7 +3,7 @@ import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
-import { join } from 'node:path'
+import { resolve as absolute, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { refuseFormat2 } from '../codec/format-2.js'
@@ -13,6 +13,7 @@ import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import type { Genesis, ReplicaInfo } from '../types/index.js'
 import type { NodeConfigFile } from './config.js'
 import { verifyWorkersDefault } from './config-defaults.js'
+import { loadContracts } from './contract-modules.js'
 import { readReplicaKeys } from './keystore.js'
 import { type LinkRelay, startLinkRelay } from './link-relay.js'
 import { createDevelopmentNetwork, type DevelopmentOptions } from './network-files.js'
@@ -37,6 +38,8 @@ export interface ClusterOptions {
   readonly apiPort?: number
   readonly members?: DevelopmentOptions['members']
   readonly parameters?: DevelopmentOptions['parameters']
+  /** Paths of JavaScript modules with further contracts. Without them, an earlier network keeps its modules. */
+  readonly modules?: readonly string[]
   readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
   /**
    * One-way delay of every link between replicas, ms. If it is given, even as 0, their traffic passes through relays in
@@ -122,6 +125,7 @@ export class LocalCluster {
         organizations,
         ports,
         createdMs: Date.now(),
+        contracts: await loadContracts(options.modules),
         ...(members === undefined ? {} : { members }),
         ...(parameters === undefined ? {} : { parameters }),
       })
@@ -133,7 +137,8 @@ export class LocalCluster {
         Promise.all(p2p.map((port) => startLinkRelay(port, delayMs)))
       cluster.#relays = await Promise.all(p2p.map(relaysOf))
     }
-    cluster.#setPorts(p2p, api, options.config)
+    const contracts = options.modules?.map((path) => absolute(path))
+    cluster.#setPorts(p2p, api, { ...(contracts === undefined ? {} : { contracts }), ...options.config })
     return cluster
   }
 

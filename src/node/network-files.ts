@@ -4,8 +4,9 @@ import { join } from 'node:path'
 import { toHex } from '../base/bytes.js'
 import { EtalonError } from '../base/errors.js'
 import { DEFAULT_PARAMETERS } from '../codec/genesis.js'
-import { foundingVersions } from '../contracts/index.js'
+import { type Contract, foundingVersions } from '../contracts/index.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
+import { DEVELOPMENT_ORGANIZATIONS } from '../domain/development-organizations.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
 import type { Genesis, Member, NetworkParameters, ReplicaInfo, Role } from '../types/index.js'
 import type { NodeConfigFile } from './config.js'
@@ -27,18 +28,6 @@ export interface MemberKeyFile {
   readonly seed: string
   readonly publicKey: string
 }
-
-/** The organizations of a network that one person sets up for trials. */
-const DEVELOPMENT_ORGANIZATIONS: readonly {
-  readonly id: string
-  readonly name: string
-  readonly roles: readonly Role[]
-}[] = [
-  { id: 'nmi', name: 'National Metrology Institute', roles: ['nmi', 'enroller'] },
-  { id: 'notified', name: 'Notified Body', roles: ['notified-body', 'laboratory'] },
-  { id: 'maker', name: 'Meter Manufacturer', roles: ['manufacturer'] },
-  { id: 'utility', name: 'Utility and Market Surveillance', roles: ['utility', 'owner', 'surveillance', 'enroller'] },
-]
 
 export interface DevelopmentNetwork {
   readonly genesis: string
@@ -64,6 +53,8 @@ export interface DevelopmentOptions {
   /** Further member keys by organization id, registered in the genesis. */
   readonly members?: Readonly<Record<string, readonly Member[]>>
   readonly createdMs: number
+  /** The genesis names their newest versions. By default the built-in ones. */
+  readonly contracts?: readonly Contract[]
 }
 
 /** Returns the organization of the n-th replica in a development network. */
@@ -99,7 +90,7 @@ export async function createDevelopmentNetwork(options: DevelopmentOptions): Pro
     })),
     replicas: made.slice(0, options.replicas).map(({ info }) => info),
     parameters: { ...DEFAULT_PARAMETERS, ...options.parameters },
-    contracts: foundingVersions(),
+    contracts: foundingVersions(options.contracts),
   }
   writeFileSync(genesisPath, `${JSON.stringify(genesis, undefined, 2)}\n`)
   return { genesis: genesisPath, replicas: made.map((replica) => writeReplica(options, replica)) }

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { weightRegistry } from '../../examples/own-contract/contract.js'
+import type { EtalonError } from '../../src/base/errors.js'
 import { EtalonClient } from '../../src/client/index.js'
-import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, TestNetwork } from '../../src/contracts/index.js'
 import { genesisHashOf } from '../../src/node/genesis-block.js'
 import { until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
@@ -48,6 +49,34 @@ describe('a contract that is not built in', () => {
     })
     await network.stop(3)
     await expect(network.start(3)).rejects.toMatchObject({ code: 'ledger/other-genesis' })
+  })
+
+  it('gives the same outcomes in a test network', async () => {
+    await Promise.all([0, 1, 2, 3].map((id) => network.start(id, {}, { contracts })))
+    const inMemory = new TestNetwork([weightRegistry])
+    const outcomeOf = async (call: () => unknown) => {
+      try {
+        const { status, code, detail, result, events } = (await call()) as Record<string, unknown>
+        return { status, code, detail, result, events }
+      } catch (error) {
+        return { thrown: (error as EtalonError).code }
+      }
+    }
+    const weight = { id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' }
+    const calls: [string, object, string][] = [
+      ['register', weight, 'done'],
+      ['register', weight, 'refused'],
+      ['register', { ...weight, nominalGram: 0.5 }, 'runtime/invalid-arguments'],
+      ['register', { id: 'x'.repeat(50_000) }, 'transaction/malformed'],
+      ['calibrate', { id: 'kg-7', errorMicrogram: 0, uncertaintyMicrogram: 1 }, 'identity/not-authorized'],
+    ]
+    const maker = clientOf(2)
+    for (const [method, args, expected] of calls) {
+      const real = await outcomeOf(() => maker.submit('weights', method, args))
+      expect(real.status ?? real.thrown).toBe(expected)
+      expect(await outcomeOf(() => inMemory.submit('maker', 'weights', method, args))).toEqual(real)
+    }
+    expect(await inMemory.query('weights', 'weights')).toEqual(await maker.query('weights', 'weights', {}))
   })
 
   it('halts a replica that lacks the contract, and no other', async () => {

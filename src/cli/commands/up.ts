@@ -1,5 +1,5 @@
-import { existsSync, mkdirSync, openSync, rmSync } from 'node:fs'
-import { join } from 'node:path'
+import { existsSync, mkdirSync, openSync, realpathSync, rmSync } from 'node:fs'
+import { join, sep } from 'node:path'
 import { refuseFormat2 } from '../../codec/format-2.js'
 import { startDemoGateway } from '../../demo/gateway.js'
 import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../demo/households.js'
@@ -9,11 +9,12 @@ import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-
 import { replaceFile } from '../../node/replace-file.js'
 import { readGenesisFile } from '../../readers/whole-file.js'
 import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../tasks/surveys/demo.js'
-import { command, type OptionsOf } from '../command.js'
+import { collect, command, MODULE, type OptionsOf } from '../command.js'
 import { compare, finalizedHeight } from '../compare.js'
 import { logIn, reportFaults } from '../contract-faults.js'
-import { failUnless, printJson, readDuration, readInteger, say, wholeNumber } from '../output.js'
+import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
+import { foundingContracts, resumedContracts } from '../up-contracts.js'
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
@@ -32,6 +33,7 @@ const declared = command('up')
   .option('--for <duration>', 'stop after this time, e.g. 20s')
   .option('--fresh', 'remove the data of earlier runs and start over')
   .option('--no-demo', 'run no gateway, and submit no demo transactions')
+  .option(...MODULE, collect)
 
 type UpOptions = OptionsOf<typeof declared>
 
@@ -43,37 +45,59 @@ export const up = declared.action(async (options) => {
     wholeNumber('--port', options.port, 1, PORT_MAX - REPLICAS_MAX) ??
     ((await claimPorts(PORT_DEFAULT, organizations)) ? PORT_DEFAULT : undefined)
   const forMs = options.for === undefined ? undefined : readDuration(options.for)
-  if (options.fresh === true && existsSync(join(options.data, 'genesis.json'))) {
-    rmSync(options.data, { recursive: true })
-  }
-  const genesis = join(options.data, 'genesis.json')
-  if (existsSync(genesis)) refuseFormat2(readGenesisFile(genesis))
-  mkdirSync(options.data, { recursive: true, mode: 0o700 })
+  const contracts = await prepareFolder(options)
   const cluster = await LocalCluster.prepare({
     folder: options.data,
     replicas,
     organizations,
     logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
+    ...(options.module === undefined ? {} : { modules: options.module }),
   })
   const ended = endOf(forMs)
   const stopReporting = reportFaults(options.data)
   try {
-    return await run(cluster, options, ended)
+    return await run(cluster, options, contracts, ended)
   } finally {
     await cluster.stop()
     await stopReporting()
   }
 })
 
-async function run(cluster: LocalCluster, options: UpOptions, ended: Promise<void>): Promise<void> {
+/** Returns a line about each contract that is not built in. A wrong module leaves the folder as it is. */
+async function prepareFolder({ data, fresh, module: modules }: UpOptions): Promise<readonly string[]> {
+  const genesis = join(data, 'genesis.json')
+  const hasNetwork = existsSync(genesis)
+  if (hasNetwork && fresh !== true) {
+    refuseFormat2(readGenesisFile(genesis))
+    return resumedContracts(data, modules)
+  }
+  const contracts = await foundingContracts(modules ?? [])
+  if (hasNetwork) {
+    const lost = modules?.find((path) => realpathSync(path).startsWith(realpathSync(data) + sep))
+    if (lost !== undefined) throw usage(`--fresh would remove ${lost}`, 'Keep the module outside the folder of --data.')
+    rmSync(data, { recursive: true })
+  }
+  mkdirSync(data, { recursive: true, mode: 0o700 })
+  return contracts
+}
+
+async function run(
+  cluster: LocalCluster,
+  options: UpOptions,
+  contracts: readonly string[],
+  ended: Promise<void>,
+): Promise<void> {
   say(`starting ${cluster.genesis.replicas.length} replicas of network ${cluster.genesis.network}`)
   const started = await cluster.start()
   const restarted = Math.max(...started.map(({ finalizedAtStart }) => finalizedAtStart))
   const gateway = options.demo
     ? await startDemoGateway(cluster, started[0]?.url.endsWith(`:${PORT_DEFAULT}`) === true)
     : undefined
-  welcome(cluster, started, options, restarted, gateway?.url)
+  welcome(cluster, started, options, gateway?.url)
+  for (const line of contracts) say(`  contract   ${line}`)
+  if (restarted > 0) say(`resumed at height ${restarted}`)
+  if (restarted > 0 && contracts.length > 0) say('the state stays as earlier code wrote it; --fresh starts over')
   const demo = options.demo ? new DemoWorld(cluster, say, [surveyScene]) : undefined
   demo?.start(gateway?.url)
   const receiptPath = join(options.data, 'last-receipt.json')
@@ -114,7 +138,6 @@ function welcome(
   cluster: LocalCluster,
   started: readonly ClusterReplica[],
   options: UpOptions,
-  restarted: number,
   gateway: string | undefined,
 ): void {
   const names = new Map(cluster.genesis.organizations.map(({ id, name }) => [id, name]))
@@ -135,7 +158,6 @@ function welcome(
     say(`  session    ${join(options.data, SESSION_FILE)}, a driver's charging session, in a few seconds`)
     say(`  series     ${join(options.data, SERIES_FILE)}, a household's last week`)
   }
-  if (restarted > 0) say(`resumed at height ${restarted}`)
 }
 
 /** Resolves when the time is over or the process is asked to stop. */

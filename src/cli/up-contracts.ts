@@ -1,0 +1,63 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../base/errors.js'
+import { newestVersions } from '../contracts/engine/next-version.js'
+import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
+import { type NodeConfig, readConfig } from '../node/config.js'
+import { configuredRuntime, openConfiguredLedger } from '../node/configured-ledger.js'
+import { loadContracts } from '../node/contract-modules.js'
+import { readGenesisFile } from '../readers/whole-file.js'
+
+/** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */
+
+const OTHER_CONTRACTS: readonly string[] = ['runtime/contract-missing', 'ledger/other-genesis']
+
+/**
+ * Returns a line about each contract of a new network that is not built in.
+ * @throws EtalonError `config/contract-module`
+ */
+export async function foundingContracts(modules: readonly string[]): Promise<readonly string[]> {
+  const own = await ownContracts(modules)
+  return own.map(({ name, version }) => `${name} ${version}`)
+}
+
+/**
+ * Returns a line about each contract of an earlier network that is not built in.
+ * @param given by default, the modules of the last run
+ * @throws EtalonError `config/contract-module`, `cluster/other-contracts`, `ledger/locked`
+ */
+export async function resumedContracts(folder: string, given?: readonly string[]): Promise<readonly string[]> {
+  const [first] = readGenesisFile(join(folder, 'genesis.json')).replicas
+  const config = readConfig(join(folder, first?.organization ?? '', 'config.json'))
+  const modules = given ?? config.contracts ?? []
+  if (modules.length === 0) return []
+  const own = await ownContracts(modules)
+  const inForce = await versionsInForce({ ...config, contracts: modules }).catch((error: unknown) => {
+    if (!(error instanceof EtalonError && OTHER_CONTRACTS.includes(error.code))) throw error
+    const message = `the network in ${folder} began with other contracts: one is new, is missing, or has another version or declaration`
+    throw new EtalonError('cluster/other-contracts', message, { cause: error })
+  })
+  return own.map(({ name, version }) => {
+    const running = inForce.find((it) => it.name === name)?.version
+    return running === version
+      ? `${name} ${version}`
+      : `${name} ${running ?? 'is not in force'}; ${version} needs votes, or --fresh`
+  })
+}
+
+async function ownContracts(modules: readonly string[]): Promise<readonly Contract[]> {
+  const all = await loadContracts(modules)
+  return newestVersions(all.slice(BUILT_IN_CONTRACTS.length))
+}
+
+async function versionsInForce(config: NodeConfig): Promise<readonly ContractVersion[]> {
+  const runtime = await configuredRuntime(config)
+  // Only a replica may create its ledger.
+  if (!existsSync(join(config.data, 'ledger'))) return runtime.inForce(1, new Map()).versions
+  const ledger = await openConfiguredLedger(config, { runtime })
+  try {
+    return runtime.inForce(ledger.tip().header.height + 1, ledger).versions
+  } finally {
+    await ledger.close()
+  }
+}

@@ -1,0 +1,222 @@
+import { assert } from '../base/assert.js'
+import { fromUtf8, toHex, utf8 } from '../base/bytes.js'
+import { EtalonError } from '../base/errors.js'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../codec/genesis.js'
+import { decodeTransaction, encodeTransaction, encodeTransactionBody, isRefused } from '../codec/transaction.js'
+import { nobleSuite } from '../crypto/noble.js'
+import { DEVELOPMENT_ORGANIZATIONS } from '../domain/development-organizations.js'
+import type { StateChange } from '../ports.js'
+import type { Authentication, Genesis, Height, Member, Receipt, Role, TimeMs, Transaction } from '../types/index.js'
+import { BUILT_IN_CONTRACTS, createRuntime, foundingVersions } from './built-in.js'
+import type { RefusalInfo } from './engine/callers.js'
+import { compareUtf8, faultText } from './engine/canonical.js'
+import type { Contract, Json } from './engine/contract.js'
+import type { Runtime } from './engine/interface.js'
+import type { QueryReader } from './engine/query-context.js'
+
+/** Options of {@link TestNetwork}. */
+export interface TestNetworkOptions {
+  /** By default those of `etalon up`: `nmi`, `notified`, `maker` and `utility`. Each one has a replica, and so a vote. */
+  readonly organizations?: readonly { readonly id: string; readonly roles: readonly Role[] }[]
+  /** Time at the start. By default the beginning of 2026 in UTC. */
+  readonly timeMs?: TimeMs
+  /** Versions with which contracts start, by name. By default the newest ones. */
+  readonly versions?: Readonly<Record<string, string>>
+}
+
+/** The id of an organization, whose admin signs; its member of a kind, who signs; or a client that its replica vouches for. */
+export type TestCaller =
+  | string
+  | { readonly organization: string; readonly kind: Member['kind'] }
+  | { readonly organization: string; readonly client: string }
+
+/** The receipt that a client gets, without its proof. */
+export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'code' | 'detail'> {
+  readonly height: Height
+  readonly timeMs: TimeMs
+  /** `null` if the call was refused. */
+  readonly result: Json
+  readonly events: readonly { readonly name: string; readonly data: Json }[]
+  /** The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw. */
+  readonly fault?: Error
+}
+
+const START_MS = 1_767_225_600_000
+const KINDS: readonly Member['kind'][] = ['admin', 'operator', 'client']
+const { sha256 } = nobleSuite
+
+/**
+ * Executes contracts with the runtime of a replica, in memory, for tests. Each call gets a block of its own. The same calls
+ * always give the same receipts. Nothing is signed, and there is no consensus.
+ * @example
+ * const network = new TestNetwork([weights])
+ * const { status, result, events } = network.submit('maker', 'weights', 'register', { id: 'kg-7' })
+ * const weight = await network.query('weights', 'weight', { id: 'kg-7' })
+ */
+export class TestNetwork {
+  readonly #runtime: Runtime
+  readonly #networkId: Uint8Array
+  readonly #founders: readonly string[]
+  readonly #state = new MemoryState()
+  #height: Height = 0
+  #timeMs: TimeMs
+  /** The last fault that the runtime has reported. */
+  #fault: Error | undefined
+
+  /**
+   * @param contracts those besides the built-in ones, as a module exports them
+   * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
+   */
+  constructor(contracts: readonly Contract[], options: TestNetworkOptions = {}) {
+    const all = [...BUILT_IN_CONTRACTS, ...contracts]
+    const genesis = genesisOf(all, options)
+    this.#timeMs = genesis.createdMs
+    this.#networkId = networkIdOf(sha256, genesis)
+    this.#founders = genesis.organizations.map(({ id }) => id)
+    this.#runtime = createRuntime({
+      contracts: all,
+      suite: nobleSuite,
+      genesis,
+      onFault: ({ error }) => {
+        this.#fault = new Error(faultText(error), { cause: error })
+      },
+    })
+    this.#state.apply(this.#runtime.genesisState())
+  }
+
+  /** The time of the next block. Only `advance` changes it. */
+  get timeMs(): TimeMs {
+    return this.#timeMs
+  }
+
+  /** Lets time pass. */
+  advance(ms: number): void {
+    assert(Number.isSafeInteger(ms) && ms >= 0, `expected a whole number of ms that is not negative, got ${ms}`)
+    this.#timeMs += ms
+  }
+
+  /**
+   * Executes a call. As with `EtalonClient.submit`, a refusal by the contract is a receipt with the status `refused`.
+   * @throws EtalonError if a replica would reject the transaction, for example for its arguments or the roles of its caller
+   */
+  submit(caller: TestCaller, contract: string, method: string, args: unknown): TestReceipt {
+    const block = { height: this.#height + 1, timeMs: this.#timeMs }
+    const transaction = this.#transactionOf(caller, contract, method, args)
+    const rejection = this.#runtime.admit(transaction, this.#state, block.height)
+    if (rejection !== undefined) throw this.#errorOf(rejection)
+    if (this.#runtime.inForce(block.height, this.#state).costOf(transaction) > DEFAULT_PARAMETERS.proposalCostMax)
+      throw new EtalonError('transaction/over-cost', `${contract}/${method} costs more than a block`)
+    const { receipts, changes } = this.#runtime.execute(block, [transaction], this.#state)
+    this.#state.apply(changes)
+    this.#height = block.height
+    const receipt = receipts[0] as Receipt
+    const fault = this.#faultOf(receipt)
+    return {
+      ...receipt,
+      ...block,
+      result: receipt.status === 'done' ? parsed(receipt.result) : null,
+      events: receipt.events.map(({ name, data }) => ({ name, data: parsed(data) })),
+      ...(fault === undefined ? {} : { fault }),
+    }
+  }
+
+  /**
+   * Returns the answer to a query. `T` is the type that the caller expects.
+   * @throws EtalonError with the code of the refusal. That of a `runtime/contract-fault` has the reason as its `cause`.
+   */
+  async query<T = Json>(contract: string, query: string, args: unknown = {}): Promise<T> {
+    const answer = await this.#runtime.query(contract, query, transmitted(args), this.#state, this.#height)
+    if (!answer.ok) throw this.#errorOf(answer)
+    return transmitted(answer.value) as T
+  }
+
+  /** Encodes and decodes a call, so that the limits of a real transaction apply. */
+  #transactionOf(caller: TestCaller, contract: string, method: string, args: unknown): Transaction {
+    const who = typeof caller === 'string' ? ({ organization: caller, kind: 'admin' } as const) : caller
+    const { organization } = who
+    if ('kind' in who && !this.#founders.includes(organization)) {
+      const remedy = `Call as one of ${this.#founders.join(', ')}, or pass the option \`organizations\`.`
+      throw EtalonError.reported('identity/unknown-key', `the test network has no keys of ${organization}`, remedy)
+    }
+    const authentication: Authentication =
+      'client' in who ? { mode: 'vouched', client: who.client } : { mode: 'signed', ...keyOf(organization, who.kind) }
+    const body = encodeTransactionBody(this.#networkId, {
+      organization,
+      authentication,
+      contract,
+      method,
+      args: utf8(JSON.stringify(args)),
+      validUntilMs: this.#timeMs,
+      nonce: sha256(utf8(String(this.#height))),
+    })
+    const signature = new Uint8Array('client' in who ? 0 : 64)
+    const transaction = decodeTransaction({ networkId: this.#networkId, sha256 }, encodeTransaction(body, signature))
+    if (isRefused(transaction)) throw new EtalonError(transaction.refused, transaction.detail)
+    return transaction
+  }
+
+  #faultOf({ code }: RefusalInfo): Error | undefined {
+    return code === 'runtime/contract-fault' ? this.#fault : undefined
+  }
+
+  #errorOf(refusal: RefusalInfo): EtalonError {
+    const error = EtalonError.reported(refusal.code, refusal.detail, this.#runtime.explain(refusal.code)?.remedy)
+    const cause = this.#faultOf(refusal)
+    return cause === undefined ? error : Object.assign(error, { cause })
+  }
+}
+
+const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string) as Json
+
+/** Returns a value as it arrives at the other end of a connection. */
+const transmitted = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+
+/** No signature is verified, so any 32 bytes serve as a key. */
+const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | 'publicKey'> => ({
+  keyType: 'ed25519',
+  publicKey: toHex(sha256(utf8(`${organization} ${holder}`))),
+})
+
+function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions): Genesis {
+  const { organizations = DEVELOPMENT_ORGANIZATIONS, timeMs = START_MS, versions } = options
+  return {
+    format: 'etalon-genesis-1',
+    network: 'test',
+    createdMs: timeMs,
+    organizations: organizations.map((organization) => ({
+      name: organization.id,
+      ...organization,
+      members: KINDS.map((kind) => ({ name: kind, kind, ...keyOf(organization.id, kind) })),
+    })),
+    replicas: organizations.map(({ id: organization }, id) => ({
+      id,
+      organization,
+      consensusKey: keyOf(organization, 'replica').publicKey,
+      peerId: organization,
+      addresses: [],
+    })),
+    parameters: DEFAULT_PARAMETERS,
+    contracts: { ...foundingVersions(contracts), ...versions },
+  }
+}
+
+class MemoryState implements QueryReader {
+  readonly #values = new Map<string, Uint8Array>()
+
+  apply(changes: readonly StateChange[]): void {
+    for (const { key, value } of changes) {
+      if (value === undefined) this.#values.delete(key)
+      else this.#values.set(key, value)
+    }
+  }
+
+  get(key: string): Uint8Array | undefined {
+    return this.#values.get(key)
+  }
+
+  list(prefix: string, limit: number, after = ''): ReturnType<QueryReader['list']> {
+    const entries = [...this.#values].filter(([key]) => key.startsWith(prefix) && compareUtf8(key, after) > 0)
+    const first = entries.toSorted(([a], [b]) => compareUtf8(a, b)).slice(0, Math.max(limit, 0))
+    return Promise.resolve(first.map(([key, value]) => ({ key, value })))
+  }
+}
