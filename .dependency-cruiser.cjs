@@ -11,6 +11,7 @@ const FLOORS = [
   ['format-2', 'postgres', 'wrappers'],
   ['verify', 'demo', 'gateway', 'tables', 'readers', 'timestamp'],
   ['tasks'],
+  ['benchmark'],
   ['cli'],
 ]
 

@@ -3,18 +3,22 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { compare } from '../src/cli/compare.js'
+import type { FleetOrder } from '../src/benchmark/fleet.js'
+import { Latencies } from '../src/benchmark/latencies.js'
+import { USUAL_CLIENTS } from '../src/benchmark/load.js'
+import { INTERVAL_MS } from '../src/benchmark/measurement.js'
+import { processUsage } from '../src/benchmark/process-usage.js'
+import { FLEET_MAKER, membersOf, ORDERING_CONTRACT } from '../src/benchmark/workloads.js'
 import { type ClusterReplica, LocalCluster } from '../src/node/local-cluster.js'
 import { developmentOrganization } from '../src/node/network-files.js'
-import type { Member } from '../src/types/index.js'
-import type { FleetOrder } from './fleet.js'
+import { compare } from '../src/tasks/compare-replicas.js'
 import { floodCost } from './flood-cost.js'
 import { isFlood } from './flood-names.js'
-import { type LoadMessage, type LoadResult, WARM_UP_CLIENTS } from './load.js'
-import { processUsage, restrictToCores } from './process-usage.js'
+import type { LoadMessage, LoadOrder, ProbedResult } from './load-process.js'
+import { restrictToCores } from './process-family.js'
+import { REFUEL_PARTIES } from './refuels.js'
 import { cpuOf, NOTHING, Tally, type Totals } from './totals.js'
 import { WarmUp } from './warm-up.js'
-import { clientPublicKey, FLEET_MAKER, type LoadOrder, REFUEL_PARTIES } from './workloads.js'
 
 export interface ClusterBenchOptions {
   readonly auth: 'signed' | 'vouched'
@@ -97,7 +101,7 @@ export async function benchCluster(
     folder,
     replicas: options.replicas,
     ...(options.fleet && { organizations: 4 }),
-    members: membersOf(options),
+    members: membersOf(keysOf(options)),
     parameters: { window: options.window, ...(options.fleet && { endorsements: 0 }) },
     ...(options.delayMs > 0 ? { linkDelayMs: options.delayMs } : {}),
     program: (id) =>
@@ -108,6 +112,7 @@ export async function benchCluster(
     config: {
       logLevel: 'warn',
       sync: options.sync,
+      ...(options.workload === 'order' && { contracts: [ORDERING_CONTRACT] }),
       ...(options.workers === undefined ? {} : { verifyWorkers: options.workers }),
     },
   })
@@ -132,27 +137,21 @@ async function clusterOf(checkout: string | undefined): Promise<typeof LocalClus
   return ((await import(url.href)) as { LocalCluster: typeof LocalCluster }).LocalCluster
 }
 
-/** Keys of the signing clients, distributed over the organizations. */
-function membersOf({ attack, auth, workload, clients, replicas }: ClusterBenchOptions): Record<string, Member[]> {
-  const members: Record<string, Member[]> = {}
-  const add = (id: string, index: number): void => {
-    const publicKey = clientPublicKey(index, id)
-    const others = members[id]?.filter((member) => member.publicKey !== publicKey) ?? []
-    members[id] = [...others, { name: `bench-${index}`, keyType: 'ed25519', publicKey, kind: 'client' }]
-  }
-  if (workload === 'fleet') add(FLEET_MAKER, 0)
-  if (auth === 'vouched') return members
+/** Returns the organization and the number of each signing client. */
+function keysOf({ attack, auth, workload, clients, replicas }: ClusterBenchOptions): (readonly [string, number])[] {
+  const keys: (readonly [string, number])[] = workload === 'fleet' ? [[FLEET_MAKER, 0]] : []
+  if (auth === 'vouched') return keys
   const used = Array.from({ length: replicas }, (_, id) => id).filter((id) => attack === undefined || id !== ATTACKER)
-  const needed = workload === 'refuel' ? clients : Math.max(clients, WARM_UP_CLIENTS)
+  const needed = workload === 'refuel' ? clients : Math.max(clients, USUAL_CLIENTS)
   for (let index = 0; index < needed; index++) {
     // A refuel needs a signature of the organization that enrolled the vehicle and one of the owner of the dispenser.
     const own =
       workload === 'refuel'
         ? Object.values(REFUEL_PARTIES)
         : [developmentOrganization(used[index % used.length] ?? 0).id]
-    for (const id of own) add(id, index)
+    for (const id of own) keys.push([id, index])
   }
-  return members
+  return keys
 }
 
 async function measure(
@@ -227,13 +226,16 @@ async function measure(
         }),
   })
   const { divergent } = await compare(correct())
-  const { finalized } = result
+  const { finalized, timeline } = result
+  const latenciesMs = Latencies.of([result.latencies]).percentiles
+  const secondHalf = timeline.slice(timeline.length / 2)
+  const tpsSecondHalf = (secondHalf.reduce((sum, it) => sum + it, 0) * 1_000) / (secondHalf.length * INTERVAL_MS)
   const blocks = Math.max(1, after.blocks - before.blocks)
   const perBlock = (name: keyof Totals): number => round((after[name] - before[name]) / blocks)
   return {
     tps: round(finalized / result.seconds),
-    p50Ms: round(result.latenciesMs.p50),
-    p99Ms: round(result.latenciesMs.p99),
+    p50Ms: round(latenciesMs.p50),
+    p99Ms: round(latenciesMs.p99),
     cpuMicrosPerTxReplica: round((after.cpu - before.cpu) / finalized / pids.length),
     mainMicrosPerTxReplica: round((after.main - before.main) / finalized / pids.length),
     cpuMicrosPerTxClient: round(result.cpuMicros / finalized),
@@ -247,15 +249,16 @@ async function measure(
     finalizedTransactions: finalized,
     divergent,
     ...(options.killLeaderAtSeconds === undefined ? {} : { gapMs: round(result.gapMs) }),
-    ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(result.tpsSecondHalf) }),
+    ...(options.attack === undefined ? {} : { leaderAtHalfTime, tpsSecondHalf: round(tpsSecondHalf) }),
     ...(flood && { flood }),
     throttled: after.throttled - before.throttled,
     ...preparation,
     warmUp: { seconds: round(warmUp.seconds), steady: warmUp.isSteady },
     mainThreadShare: round((after.main - before.main) / (after.cpu - before.cpu), 2),
     refused: result.refused,
+    unanswered: result.unanswered,
     retries: result.retries,
-    acceptedP99Ms: round(result.acceptedMs.p99),
+    acceptedP99Ms: round(Latencies.of([result.accepted]).percentiles.p99),
     transactionsPerBlock: round(finalized / blocks),
     // Totals of all replicas. Under load, several blocks share votes and syncs.
     perBlock: {
@@ -266,7 +269,7 @@ async function measure(
       logSyncs: perBlock('logSyncs'),
       ledgerSyncs: perBlock('ledgerSyncs'),
     },
-    maxMs: round(result.latenciesMs.max),
+    maxMs: round(latenciesMs.max),
     ...options,
     node: process.versions.node,
   }
@@ -288,8 +291,8 @@ interface LoadHooks {
   readonly at?: { readonly seconds: number; readonly run: () => Promise<void> }
 }
 
-function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<LoadResult> {
-  const child = fork(new URL('./load.js', import.meta.url), ['load'], { stdio: ['ignore', 2, 2, 'ipc'] })
+function runLoad(order: LoadOrder, hooks: LoadHooks): Promise<ProbedResult> {
+  const child = fork(new URL('./load-process.js', import.meta.url), ['load'], { stdio: ['ignore', 2, 2, 'ipc'] })
   return new Promise((resolve, reject) => {
     let ended: Promise<unknown> = Promise.resolve()
     child.on('message', (message: LoadMessage) => {

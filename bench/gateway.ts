@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { processUsage } from '../src/benchmark/process-usage.js'
 import type { LocalCluster } from '../src/node/local-cluster.js'
 import { enrol, rounded } from './gateway/archive.js'
 import { Anchorings, type Audit, audit, pathOf } from './gateway/audit.js'
@@ -10,7 +11,6 @@ import type { Mosquitto } from './gateway/mosquitto.js'
 import { etalon, type GatewayProcess, until } from './gateway/processes.js'
 import { Publisher } from './gateway/publisher.js'
 import { REPLICAS, type Say, Site, type SiteOptions } from './gateway/site.js'
-import { processUsage } from './process-usage.js'
 
 /** The replica of the organization that runs the gateway, which the gateway asks first. */
 const UTILITY = 3

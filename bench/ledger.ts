@@ -3,6 +3,8 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { toHex } from '../src/base/bytes.js'
+import { processUsage } from '../src/benchmark/process-usage.js'
+import { VerifyProbe } from '../src/benchmark/verify-probe.js'
 import { encodeReceipt, sealHeader } from '../src/codec/block.js'
 import { MerkleTree } from '../src/crypto/index.js'
 import { nativeSuite as suite } from '../src/crypto/native.js'
@@ -11,8 +13,6 @@ import { stateRootOf } from '../src/ledger/state-tree.js'
 import type { Ledger, NewBlock } from '../src/ports.js'
 import { SNAPSHOT_EVERY_BLOCKS } from '../src/replica/options.js'
 import { filesIn } from '../src/tasks/backup/files.js'
-import { processUsage } from './process-usage.js'
-import { VerifyProbe } from './verify-probe.js'
 
 const NO_DIGEST = '00'.repeat(32)
 

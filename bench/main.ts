@@ -1,17 +1,18 @@
 import '../src/base/polyfill.js'
 import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
+import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../src/benchmark/fleet.js'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
 import type { ClusterBenchResult } from './cluster.js'
 import type { DiskOptions } from './disk.js'
 import type { BackfillOptions } from './feed/backfill.js'
-import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from './fleet.js'
 import { FLOODS } from './flood-names.js'
 import type { GatewayBenchOptions } from './gateway.js'
 import type { LedgerBenchOptions } from './ledger.js'
-import { restrictToCores } from './process-usage.js'
+import { restrictToCores } from './process-family.js'
 import { BenchError } from './report/bench-error.js'
+import type { Scenario } from './report/scenarios.js'
 
 function number(min: number, max: number) {
   return (text: string): number => {
@@ -25,7 +26,7 @@ function number(min: number, max: number) {
 
 interface ClusterFlags {
   readonly auth: 'signed' | 'vouched'
-  readonly workload: 'append' | 'refuel'
+  readonly workload: 'append' | 'order' | 'refuel'
   readonly clients: number
   readonly payload: number
   readonly replicas: number
@@ -39,6 +40,7 @@ interface ClusterFlags {
   readonly workers?: number
   readonly killLeaderAt?: number
   readonly attack?: string
+  readonly checkout?: string
   readonly json?: boolean
 }
 
@@ -58,7 +60,9 @@ program
   .addOption(
     new Option('--auth <mode>', 'how transactions are authenticated').choices(['signed', 'vouched']).default('signed'),
   )
-  .addOption(new Option('--workload <name>', 'what clients do').choices(['append', 'refuel']).default('append'))
+  .addOption(
+    new Option('--workload <name>', 'what clients do').choices(['append', 'order', 'refuel']).default('append'),
+  )
   .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
   .option('--payload <bytes>', 'payload of a transaction', number(1, 4_096), 256)
   .option('--random-payload', 'payloads that cannot be compressed')
@@ -78,6 +82,7 @@ program
       'none',
     ]),
   )
+  .option('--checkout <folder>', 'run the replicas of another built checkout')
   .option('--json', 'the result as one line of JSON')
   .action(async (flags: ClusterFlags) => {
     const { benchCluster } = await import('./cluster.js')
@@ -87,6 +92,7 @@ program
         ...{ auth, workload, clients, payload, replicas, seconds, window, workers },
         randomPayload: flags.randomPayload === true,
         cores: flags.cores,
+        checkout: flags.checkout,
         warmUpSecondsMax: flags.warmUp,
         delayMs: delay,
         sync: sync === 'on',
@@ -119,7 +125,7 @@ program
   .addOption(new Option('--format <name>', 'format of their records').choices(FLEET_FORMATS).default('ocmf'))
   .addOption(new Option('--auth <mode>', 'authentication').choices(['signed', 'vouched']).default('vouched'))
   .option('--clients <n>', 'closed-loop clients, at most half as many as meters', number(1, 50_000), 200)
-  .option('--rate <n>', 'at most so many readings per second', number(0.1, 1e6))
+  .option('--rate <n>', 'so many readings per second, in an open loop', number(0.1, 1e6))
   .option('--replicas <n>', 'replica processes', number(1, 31), 4)
   .option('--seconds <s>', 'measured time', number(0.5, 86_400), 15)
   .option('--warm-up <s>', 'longest warm-up', number(0, 600), 30)
@@ -306,6 +312,18 @@ interface SeriesFlags {
 const rounds = new Option('--rounds <n>', 'runs of each version').argParser(number(1, 100))
 const measured = new Option('--seconds <s>', 'measured time of a run').argParser(number(0.5, 600))
 const warmUp = new Option('--warm-up <s>', 'longest warm-up of a run').argParser(number(0, 600)).default(30)
+const workload = new Option('--workload <name>', 'instead of log entries').choices(['order', 'refuel'])
+const meters = new Option('--meters <n>', 'instead: readings of so many meters').argParser(number(2, 50_000_000))
+
+interface WorkloadFlags {
+  readonly workload?: 'order' | 'refuel'
+  readonly meters?: number
+}
+
+function workloadOf({ workload, meters }: WorkloadFlags): Pick<Scenario, 'workload'> {
+  const chosen = meters ?? workload
+  return chosen === undefined ? {} : { workload: chosen }
+}
 
 program
   .command('compare <version>')
@@ -314,16 +332,21 @@ program
   .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
   .option('--replicas <n>', 'replica processes', number(1, 31), 4)
   .option('--delay <ms>', 'one-way delay between replicas', number(0, 1_000), 0)
+  .addOption(workload)
+  .addOption(meters)
   .addOption(rounds.default(3))
   .addOption(measured.default(10))
   .addOption(warmUp)
   .option('--json', 'the result as one line of JSON')
   .action(
-    async (version: string, flags: SeriesFlags & Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'delay'>) => {
+    async (
+      version: string,
+      flags: SeriesFlags & WorkloadFlags & Pick<ClusterFlags, 'auth' | 'clients' | 'replicas' | 'delay'>,
+    ) => {
       const { compareWith } = await import('./report/compare.js')
       const { comparedFigures, comparison } = await import('./report/table.js')
       const { auth, clients, replicas, delay, seconds } = flags
-      const scenario = { name: `${clients} clients`, auth, clients, replicas, delayMs: delay }
+      const scenario = { name: `${clients} clients`, auth, clients, replicas, delayMs: delay, ...workloadOf(flags) }
       const options = { rounds: flags.rounds, seconds, warmUpSeconds: flags.warmUp }
       const [before, after] = await compareWith(version, scenario, options, say)
       if (flags.json === true)
@@ -335,7 +358,7 @@ program
 program
   .command('check [version]')
   .description(
-    'fails if this version needs over 10 % more CPU time than another; by default, that of the newest report',
+    'fails if this version needs over 10 % more CPU time than another; by default, that of the newest report, and the last release',
   )
   .action(async (version: string | undefined) => {
     const { checkAgainst } = await import('./report/check.js')
@@ -364,14 +387,28 @@ program
   .description('where the leader, a follower and the clients spend their CPU time, in this version or another one')
   .addOption(new Option('--auth <mode>', 'authentication').choices(['signed', 'vouched']).default('vouched'))
   .option('--clients <n>', 'closed-loop clients', number(1, 50_000), 200)
+  .addOption(workload)
+  .addOption(meters)
   .addOption(measured.default(10))
   .addOption(warmUp)
-  .action(async (version: string | undefined, flags: Pick<ClusterFlags, 'auth' | 'clients' | 'seconds' | 'warmUp'>) => {
-    const { benchProfile } = await import('./profile/profile.js')
-    const { auth, clients, seconds } = flags
-    const scenario = { name: `${auth} clients: ${clients}`, auth, clients, replicas: 4, delayMs: 0 }
-    process.stdout.write(`${await benchProfile(version, scenario, { seconds, warmUpSeconds: flags.warmUp }, say)}\n`)
-  })
+  .action(
+    async (
+      version: string | undefined,
+      flags: WorkloadFlags & Pick<ClusterFlags, 'auth' | 'clients' | 'seconds' | 'warmUp'>,
+    ) => {
+      const { benchProfile } = await import('./profile/profile.js')
+      const { auth, clients, seconds } = flags
+      const scenario = {
+        name: `${auth} clients: ${clients}`,
+        auth,
+        clients,
+        replicas: 4,
+        delayMs: 0,
+        ...workloadOf(flags),
+      }
+      process.stdout.write(`${await benchProfile(version, scenario, { seconds, warmUpSeconds: flags.warmUp }, say)}\n`)
+    },
+  )
 
 program
   .command('ledger')

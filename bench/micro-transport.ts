@@ -1,8 +1,8 @@
+import { clientSeed } from '../src/benchmark/workloads.js'
 import { decodeTransportKey, peerIdOf } from '../src/p2p/keys.js'
 import { createLibp2pTransport } from '../src/p2p/libp2p-transport.js'
 import type { Logger, Transport } from '../src/ports.js'
 import type { Measure } from './measure.js'
-import { clientSeed } from './workloads.js'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {} }
 const COALESCED = 128

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fromHex, toHex, utf8 } from '../src/base/bytes.js'
+import { clientPublicKey, clientSeed } from '../src/benchmark/workloads.js'
 import {
   type Call,
   contributionStatement,
@@ -43,7 +44,6 @@ import type { Measure } from './measure.js'
 import { instrumentPublicKey, pkiCases } from './micro-pki.js'
 import { benchTransport } from './micro-transport.js'
 import { type FuelCall, Refuelling, registrations } from './refuels.js'
-import { clientPublicKey, clientSeed } from './workloads.js'
 
 const BLOCK = LIMITS.batchTransactionsMax
 const { sha256 } = nativeSuite

@@ -1,5 +1,7 @@
 import { createHash } from 'node:crypto'
 import { toHex } from '../src/base/bytes.js'
+import type { Workload } from '../src/benchmark/load.js'
+import { type Senders, transactionOf } from '../src/benchmark/workloads.js'
 import { commitArguments, commitReading, revealArguments } from '../src/client/index.js'
 import { nativeSuite } from '../src/crypto/native.js'
 import { ed25519PublicKey } from '../src/crypto/native-keys.js'
@@ -89,5 +91,32 @@ export class Refuelling {
       { from: owner, method: 'declare', args: { dispenser, commitment, volumeMicrolitre: declared } },
       { from: enroller, method: 'reveal', args: revealArguments(opening) },
     ]
+  }
+}
+
+/** Organizations of a development network that have the required roles. */
+export const REFUEL_PARTIES = { enroller: 'nmi', owner: 'utility' } as const
+
+/** Every client is a vehicle. Its registration is vouched in every mode. */
+export function refuelWorkload(senders: Senders, vehicles: number): Workload {
+  const cars = Array.from({ length: vehicles }, (_, index) => new Refuelling(REFUEL_PARTIES, index))
+  /** The remaining calls of each vehicle's current refuel. */
+  const waiting = new Map<number, FuelCall[]>()
+  const from = (of: Senders, client: number, { from: organization, method, args }: FuelCall) =>
+    transactionOf(of, organization, client, { contract: 'fuel', method, args })
+  return {
+    preparation: registrations(REFUEL_PARTIES, vehicles).map((calls) => ({
+      count: calls.length,
+      at: (index) => from({ ...senders, auth: 'vouched' }, 0, calls[index] as FuelCall),
+    })),
+    async next(client) {
+      const remaining = waiting.get(client) ?? []
+      const [call, ...rest] = remaining.length > 0 ? remaining : await (cars[client] as Refuelling).next()
+      waiting.set(client, rest)
+      return from(senders, client, call as FuelCall)
+    },
+    failed(client, { kind }) {
+      if (kind !== 'lost') waiting.delete(client)
+    },
   }
 }

@@ -5,6 +5,8 @@ import { join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
 import { fileURLToPath } from 'node:url'
 import { Random } from '../src/base/random.js'
+import { processUsage } from '../src/benchmark/process-usage.js'
+import { VerifyProbe } from '../src/benchmark/verify-probe.js'
 import { EtalonClient } from '../src/client/index.js'
 import { LISTED_STATIONS_MAX } from '../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../src/contracts/fuel/v1-1/report.js'
@@ -14,8 +16,6 @@ import { inventStations, normal, statementLines } from '../src/demo/statements.j
 import { adminIdentity } from '../src/demo/world.js'
 import { LocalCluster } from '../src/node/local-cluster.js'
 import { chunks, resultOf } from '../src/tasks/surveys/listings.js'
-import { processUsage } from './process-usage.js'
-import { VerifyProbe } from './verify-probe.js'
 
 /** What surveys cost: a large statement for a fleet, and a large region for a replica. */
 

@@ -1,6 +1,6 @@
+import { processUsage } from '../src/benchmark/process-usage.js'
 import type { ClusterReplica } from '../src/node/local-cluster.js'
 import { WASTE_MS_PER_SECOND } from '../src/replica/intake/peer-time.js'
-import { processUsage } from './process-usage.js'
 
 export const NOTHING = {
   cpu: 0,

@@ -33,6 +33,8 @@ const bundle = await rolldown({
   external: EXTERNAL,
   plugins: [sealedOutside],
   makeAbsoluteExternalsRelative: false,
+  // hdr-histogram-js looks for zlib with `eval`, and uses pako if that fails.
+  checks: { eval: false },
 })
 rmSync(FOLDER, { recursive: true, force: true })
 const { output } = await bundle.write({

@@ -21,6 +21,7 @@ const SECTIONS = [
   ['Replica', /^(replica|node|ledger|p2p)\/|^codec\/recovery/],
   ['Gateway', /^gateway\//],
   ['PostgreSQL', /^postgres\//],
+  ['Benchmark', /^benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
   ['Formats', /^(formats|sealed|crypto|domain)\/|^verify\/loose-keys/],

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { hasPostgres, Postgres } from '../feed/postgres.js'
-import { familyMicros } from '../process-usage.js'
+import { familyMicros } from '../process-family.js'
 import { BenchError } from '../report/bench-error.js'
 import { until } from './processes.js'
 

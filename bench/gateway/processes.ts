@@ -4,8 +4,8 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
+import { processUsage } from '../../src/benchmark/process-usage.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
-import { processUsage } from '../process-usage.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */
 export const ETALON = fileURLToPath(import.meta.url).replace(

@@ -12,7 +12,7 @@ const FUNCTIONS_SHOWN = 25
 const MARGIN_SECONDS = 5
 
 /**
- * Profiles the main threads of the leader, a follower and the clients under load, and returns the profiles as text.
+ * Profiles the leader, a follower and the clients under load, and returns the profiles as text.
  * @param version commit, or the folder of a checkout; this version by default
  * @throws BenchError if the version cannot be built, or the run fails
  */
@@ -47,13 +47,22 @@ export async function benchProfile(
   }
 }
 
+interface Recorded {
+  readonly profile: Parameters<typeof summarize>[0]
+  readonly threads: readonly (readonly [name: string, ticks: number])[]
+}
+
 function linesOf(folder: string, role: string): readonly string[] {
   const path = join(folder, role)
   if (!existsSync(path)) throw new BenchError(`the ${role} wrote no profile`)
-  const functions = summarize(JSON.parse(readFileSync(path, 'utf8')))
+  const { profile, threads } = JSON.parse(readFileSync(path, 'utf8')) as Recorded
+  const allTicks = threads.reduce((sum, [, ticks]) => sum + ticks, 0)
+  const functions = summarize(profile)
   const rest = functions.slice(FUNCTIONS_SHOWN)
   const percent = (share: number): string => (100 * share).toFixed(1).padStart(7)
   return [
+    `\n  CPU %          threads of the ${role}`,
+    ...threads.map(([name, ticks]) => `${percent(ticks / allTicks)}          ${name}`),
     `\n  own % total %  main thread of the ${role}`,
     ...functions.slice(0, FUNCTIONS_SHOWN).map(({ name, own, total }) => `${percent(own)} ${percent(total)}  ${name}`),
     `${percent(rest.reduce((sum, { own }) => sum + own, 0))}          ${rest.length} other functions`,

@@ -4,6 +4,7 @@ import { Session } from 'node:inspector/promises'
 import { join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { isMainThread } from 'node:worker_threads'
+import { threadTicks } from './threads.js'
 
 const options = new URL(import.meta.url).searchParams
 const [, , command, config = ''] = process.argv
@@ -24,11 +25,13 @@ async function record(folder: string): Promise<void> {
   session.connect()
   await session.post('Profiler.enable')
   await session.post('Profiler.start')
+  const before = threadTicks()
   await wait('seconds')
+  const threads = Object.entries(threadTicks()).map(([name, ticks]) => [name, ticks - (before[name] ?? 0)])
   const { profile } = await session.post('Profiler.stop')
   // All followers end at once, and the last one wins.
   const own = join(folder, `${process.pid}`)
-  writeFileSync(own, JSON.stringify(profile))
+  writeFileSync(own, JSON.stringify({ profile, threads }))
   renameSync(own, join(folder, await role()))
 }
 

@@ -1,9 +1,9 @@
-import { mkdtempSync, rmSync } from 'node:fs'
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { ClusterBenchResult } from '../cluster.js'
 import { BenchError } from './bench-error.js'
-import { otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
+import { lastRelease, otherCheckout, ownCheckout, reportedCommit } from './checkout.js'
 import { runScenario } from './run.js'
 import { type Scenario, scenario } from './scenarios.js'
 
@@ -24,24 +24,46 @@ const PAIRS_MAX = 6
 const SHORT_RUN = { seconds: 8, warmUpSeconds: 3 }
 
 /**
- * Compares the CPU time of this version with that of another one. Both run at the same time, so a slow or busy machine
+ * Compares the CPU time of this version with that of others. Two versions run at the same time, so a slow or busy machine
  * slows them alike.
- * @param from commit, or the folder of a checkout; by default, the commit of the newest report
+ * @param from commit, or the folder of a checkout; by default, the commit of the newest report and the last release
  * @throws BenchError if a cost is more than 10 % higher in every pair of runs, or if a build or a run fails
  */
 export async function checkAgainst(from: string | undefined, say: (text: string) => void): Promise<void> {
-  const version = from ?? reportedCommit()
-  if (version === undefined) return say('not checked: this checkout lacks the commit of the newest report')
+  const newReport = 'commit a new report'
+  if (from !== undefined) return await check(from, CHECKS, newReport, say)
+  const reported = reportedCommit()
+  if (reported === undefined) say('not checked: this checkout lacks the commit of the newest report')
+  else await check(reported, CHECKS, newReport, say)
+  const changelog = readFileSync(join(ownCheckout().root, 'CHANGELOG.md'), 'utf8')
+  const unannounced = CHECKS.filter(([{ name }]) => !isAnnounced(name, changelog))
+  const newLine = `add a line to the changelog that begins with "${SLOWER}" and has this scenario in quotes`
+  await check(await lastRelease(), unannounced, newLine, say)
+}
+
+const SLOWER = '- **Slower.**'
+
+/** Returns whether the newest section of the changelog says that a scenario has become slower. */
+export function isAnnounced(scenario: string, changelog: string): boolean {
+  const [, newest = ''] = changelog.split(/^## /m)
+  return newest.split('\n').some((line) => line.startsWith(SLOWER) && line.includes(`"${scenario}"`))
+}
+
+async function check(
+  version: string,
+  checks: typeof CHECKS,
+  remedy: string,
+  say: (text: string) => void,
+): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), 'etalon-check-'))
   try {
     const [other, own] = [otherCheckout(version, folder, say), ownCheckout()]
-    for (const [load, costs] of CHECKS) {
+    for (const [load, costs] of checks) {
       const runPair = () => Promise.all([runScenario(other, load, SHORT_RUN), runScenario(own, load, SHORT_RUN)])
       const worse = await regressions(costs, runPair, (text) => say(`${load.name}: ${text} of ${other.name}`))
       if (worse.length === 0) continue
-      throw new BenchError(
-        `${load.name}: ${worse.join(' and ')} rose by more than 10 % since ${other.name}. If this is intended, commit a new report.`,
-      )
+      const rise = `${load.name}: ${worse.join(' and ')} rose by more than 10 % since ${other.name}`
+      throw new BenchError(`${rise}. If this is intended, ${remedy}.`)
     }
   } finally {
     rmSync(folder, { recursive: true, force: true })

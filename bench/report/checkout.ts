@@ -1,7 +1,7 @@
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import { BenchError } from './bench-error.js'
 
 /** A built checkout whose benchmarks can be run. */
@@ -36,6 +36,12 @@ export function reportedCommit(): string | undefined {
   } catch {
     return undefined
   }
+}
+
+/** Returns the commit of the last release. */
+export async function lastRelease(): Promise<string> {
+  const { RELEASES } = (await import(pathToFileURL(join(HERE, 'scripts/releases.mjs')).href)) as { RELEASES: string[] }
+  return RELEASES.at(-1) as string
 }
 
 /**

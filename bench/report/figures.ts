@@ -11,6 +11,8 @@ export interface Figures {
   readonly client: number
   /** CPU time of a block at one replica, v. Absent if the run does not count the transactions of a block. */
   readonly block?: number
+  /** Bytes that a replica writes to its disk for a transaction. */
+  readonly written?: number
   /** Finalized transactions per second. */
   readonly tps: number
   /** Median and 99th percentile of the time to the verified receipt, ms. */
@@ -32,6 +34,7 @@ export function figuresOf(result: ClusterBenchResult): Figures {
     replica,
     client: result.cpuMicrosPerTxClient / verifyMicros,
     ...(typeof transactionsPerBlock === 'number' ? { block: replica * transactionsPerBlock } : {}),
+    ...(typeof result.writtenBytesPerTxReplica === 'number' ? { written: result.writtenBytesPerTxReplica } : {}),
     tps: result.tps,
     p50Ms: result.p50Ms,
     p99Ms: result.p99Ms,

@@ -22,11 +22,11 @@ export function canWarmUp(checkout: Checkout): boolean {
   return stdout.includes('--warm-up')
 }
 
-/** The format-2 release, which has no warm-up either, cannot anchor the records of a fleet. */
+/** The format-2 release, which has no warm-up either, can neither anchor the records of a fleet nor load a contract. */
 export const canRun = (checkout: Checkout, { workload }: Scenario): boolean =>
-  typeof workload !== 'number' || canWarmUp(checkout)
+  workload === undefined || workload === 'refuel' || canWarmUp(checkout)
 
-/** A fleet is always that of this version, because earlier ones have none. */
+/** A fleet and the workload `order` are always those of this version, because earlier ones lack them. */
 function commandOf(checkout: Checkout, scenario: Scenario, { seconds, warmUpSeconds }: RunOptions): readonly string[] {
   const { auth, clients, replicas, delayMs, workload } = scenario
   const flags = (options: object): readonly string[] =>
@@ -37,8 +37,11 @@ function commandOf(checkout: Checkout, scenario: Scenario, { seconds, warmUpSeco
   const warmUp = { 'warm-up': warmUpSeconds }
   if (typeof workload === 'number')
     return [program(ownCheckout()), 'fleet', ...flags({ meters: workload, checkout: checkout.root, ...warmUp })]
+  const usual = { delay: delayMs, payload: PAYLOAD_BYTES }
+  if (workload === 'order')
+    return [program(ownCheckout()), 'cluster', ...flags({ ...usual, workload, checkout: checkout.root, ...warmUp })]
   const more = { ...(workload && { workload }), ...(canWarmUp(checkout) && warmUp) }
-  return [program(checkout), 'cluster', ...flags({ delay: delayMs, payload: PAYLOAD_BYTES, ...more })]
+  return [program(checkout), 'cluster', ...flags({ ...usual, ...more })]
 }
 
 /**

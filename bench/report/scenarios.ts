@@ -7,7 +7,7 @@ export interface Scenario {
   /** One-way delay between replicas. */
   readonly delayMs: number
   /** Log entries by default. A number is the size of a fleet whose readings are anchored. */
-  readonly workload?: 'refuel' | number
+  readonly workload?: 'order' | 'refuel' | number
 }
 
 /** Payload of every transaction in a comparison, also with other systems. */
@@ -26,6 +26,7 @@ export const SCENARIOS: readonly Scenario[] = [
   scenario('20 clients', { clients: 20 }),
   scenario('200 clients'),
   scenario('1,000 clients', { clients: 1_000 }),
+  scenario('1,000 clients, ordering only', { workload: 'order', clients: 1_000 }),
   scenario('one client, signed', { auth: 'signed', clients: 1 }),
   scenario('20 clients, signed', { auth: 'signed', clients: 20 }),
   scenario('200 clients, signed', { auth: 'signed' }),

@@ -6,6 +6,7 @@ export const COLUMNS: readonly (readonly [FigureName, string])[] = [
   ['replica', 'CPU per transaction and replica, v'],
   ['block', 'CPU per block and replica, v'],
   ['client', 'CPU per transaction of a client, v'],
+  ['written', 'written per transaction and replica, bytes'],
   ['tps', 'transactions per second'],
   ['p50Ms', 'median latency, ms'],
   ['p99Ms', '99th percentile, ms'],

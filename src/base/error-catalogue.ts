@@ -443,6 +443,14 @@ export const ERROR_GROUPS = {
         title: 'The process of a replica exited or did not start in time',
         remedy: 'Read the log named in the message, or run `etalon start` with the config of the replica.',
       },
+      'cluster/host-failed': {
+        title: 'A machine of a benchmark could not be reached, or failed',
+        remedy: 'Check that `ssh HOST etalon --version` prints the version of this etalon, and asks for no password.',
+      },
+      'cluster/load-failed': {
+        title: 'The network of a benchmark did not accept the transactions that prepare its load',
+        remedy: 'Use fewer replicas on each machine, and check that the machines reach each other.',
+      },
       'cluster/no-port': { title: 'This machine has too few free ports', remedy: 'Stop the processes that use them.' },
       'cluster/no-relays': {
         title: 'The replicas connect directly, so their links cannot be interrupted',

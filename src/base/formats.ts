@@ -11,6 +11,7 @@ export const FILE_FORMATS: Readonly<Record<string, number>> = {
   'archived-state': 1,
   backup: 1,
   'batch-record': 1,
+  benchmark: 1,
   block: 1,
   config: 1,
   contexts: 1,

@@ -10,6 +10,7 @@ Your commands (docs/README.md has your pages):
   operator of meters      meter import, gateway, meter series
   operator of a replica   init, start, status, why, doctor, backup, org
   programmer              up, contracts, tx, query, state, events
+  researcher              bench run
 
 First steps:
   etalon up                                   run four organizations on this machine
@@ -158,8 +159,8 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
     load: async () => (await import('./commands/logs.js')).logs,
   },
   bench: {
-    description: 'measure the throughput and the latency of a running network',
-    load: async () => (await import('./commands/bench.js')).bench,
+    description: 'measure the throughput and the latency of a running network; `bench run` starts its own',
+    load: async () => (await import('./commands/bench/index.js')).bench,
   },
   context: {
     description: 'name networks, and select one for commands without options',

@@ -1,6 +1,6 @@
 import { connect, createServer, type Socket } from 'node:net'
 
-/** A TCP relay between two replicas on one machine. It simulates distance and interruptions. */
+/** A TCP relay between two replicas, on the machine of the one that dials. It simulates distance and interruptions. */
 export interface LinkRelay {
   readonly port: number
   /** Stops the delivery of all data, also of new connections, as a broken cable does. */
@@ -16,11 +16,11 @@ const IN_FLIGHT_BYTES_MAX = 64 * 1024 * 1024
  * Relays until this process ends, and does not keep it running. So a replica can stop and start again behind its relay.
  * @param delayMs time after which data is delivered, in both directions
  */
-export async function startLinkRelay(toPort: number, delayMs: number): Promise<LinkRelay> {
+export async function startLinkRelay(toPort: number, delayMs: number, toHost = '127.0.0.1'): Promise<LinkRelay> {
   const sockets = new Set<Socket>()
   let isCut = false
   const server = createServer((near) => {
-    const far = connect(toPort, '127.0.0.1')
+    const far = connect(toPort, toHost)
     for (const [from, to] of [
       [near, far],
       [far, near],

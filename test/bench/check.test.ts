@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { regressions } from '../../bench/report/check.js'
+import { isAnnounced, regressions } from '../../bench/report/check.js'
 
 const BEFORE = { cpuMicrosPerTxReplica: 100, cpuMicrosPerTxClient: 100, cpuMicrosPerBlockReplica: 100 }
 
@@ -13,4 +13,13 @@ it.each([
   const runPair = async () => [BEFORE, { ...BEFORE, cpuMicrosPerTxClient: client[pairs++] ?? 100 }] as const
   expect(await regressions(['cpuMicrosPerTxReplica', 'cpuMicrosPerTxClient'], runPair, () => {})).toEqual(expected)
   expect(pairs).toBe(client.length)
+})
+
+it('accepts a rise against a release only if the newest section of the changelog names its scenario', () => {
+  const changelog =
+    '# Changelog\n\n## 2\n\n- "refuels"\n- **Slower.** "200 clients, signed"\n\n## 1\n\n- **Slower.** "one client"\n'
+  const announced = ['refuels', '200 clients', '200 clients, signed', 'one client'].filter((it) =>
+    isAnnounced(it, changelog),
+  )
+  expect(announced).toEqual(['200 clients, signed'])
 })

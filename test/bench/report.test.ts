@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import type { ClusterBenchResult } from '../../bench/cluster.js'
 import { change, figuresOf, spreadOf } from '../../bench/report/figures.js'
-import { drawPlot } from '../../bench/report/plot.js'
 import type { Series } from '../../bench/report/series.js'
 import { comparison, numberText } from '../../bench/report/table.js'
+import { drawPlot } from '../../src/benchmark/plot.js'
 
 const RESULT = {
   cpuMicrosPerTxReplica: 100,

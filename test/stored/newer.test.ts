@@ -38,6 +38,7 @@ const KINDS: readonly (readonly [string, string, string])[] = [
   ['archived-state', 'new', 'export verify /new G'],
   ['backup', 'manifest.json', 'restore /. --config /network/nmi/config.json'],
   ['batch-record', 'new', 'meter check-record /new G'],
+  ['benchmark', 'results.json', 'bench run --out /.'],
   ['block', 'new', 'export verify /new G'],
   ['config', 'new', 'start /new'],
   ['contexts', 'etalon/contexts.json', 'context list'],

@@ -8,9 +8,9 @@ import { DemoWorld } from '../../demo/world.js'
 import { type ClusterReplica, claimPorts, LocalCluster } from '../../node/local-cluster.js'
 import { replaceFile } from '../../node/replace-file.js'
 import { readGenesisFile } from '../../readers/whole-file.js'
+import { compare, finalizedHeight, SETTLE_MS } from '../../tasks/compare-replicas.js'
 import { DEMO_REGION, DEMO_STATEMENT, surveyScene } from '../../tasks/surveys/demo.js'
 import { collect, command, MODULE, type OptionsOf } from '../command.js'
-import { compare, finalizedHeight } from '../compare.js'
 import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
@@ -110,7 +110,7 @@ async function run(
   await demo?.stop()
   await gateway?.stop()
   const running = cluster.running().map(({ url, organization }) => ({ url, token: cluster.token(organization) }))
-  const { finalizedHeight, divergent } = await compare(running)
+  const { finalizedHeight, divergent } = await compare(running, SETTLE_MS, say)
   writeReceipt(receiptPath, demo)
   const result = {
     replicas: started.length,

@@ -31,6 +31,8 @@ REMEDIES: dict[str, str] = {
     "client/unexpected-answer": "Check that the address is that of a replica's API.",
     "client/unproven": "Do not rely on it. Use another replica, and tell the operator of this one.",
     "client/unreachable": "Check the addresses, and that the replicas run. Pass the addresses of several replicas.",
+    "cluster/host-failed": "Check that `ssh HOST etalon --version` prints the version of this etalon, and asks for no password.",
+    "cluster/load-failed": "Use fewer replicas on each machine, and check that the machines reach each other.",
     "cluster/no-port": "Stop the processes that use them.",
     "cluster/no-relays": "Prepare the cluster with `linkDelayMs`; 0 adds no delay.",
     "cluster/no-replica": "Choose a replica of the genesis.",

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process'
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 
 export interface ProcessUsage {
   /** User and system time of all threads so far, in µs. */
@@ -18,7 +18,7 @@ export interface ProcessUsage {
 
 let ticksPerSecond: number | undefined
 
-function ticksOfSecond(): number {
+export function ticksOfSecond(): number {
   ticksPerSecond ??= Number(execFileSync('getconf', ['CLK_TCK'], { encoding: 'utf8' }))
   return ticksPerSecond
 }
@@ -39,41 +39,16 @@ export function processUsage(pid: number): ProcessUsage {
   }
 }
 
-/** Returns the CPU time of the children of this process that have ended, in µs. */
-export function endedChildrenMicros(): number {
-  return (ticksOf('/proc/self/stat', 13) * 1_000_000) / ticksOfSecond()
-}
-
-/** Returns the CPU time of a process and its children, also of those that have ended, in µs. */
-export function familyMicros(pid: number): number {
-  const stat = `/proc/${pid}/stat`
-  const ended = ticksOf(stat, 13)
-  let ticks = ended + ticksOf(stat)
-  for (const other of readdirSync('/proc').filter(Number)) {
-    try {
-      if (Number(fieldsOf(`/proc/${other}/stat`)[1]) === pid) ticks += ticksOf(`/proc/${other}/stat`)
-    } catch {
-      // It has just ended. If it was a child, the count is repeated.
-    }
-  }
-  return ticksOf(stat, 13) === ended ? (ticks * 1_000_000) / ticksOfSecond() : familyMicros(pid)
-}
-
-/** Restricts all threads of a process to the first cores of the machine. Needs `taskset` of util-linux. */
-export function restrictToCores(pid: number, cores: number): void {
-  execFileSync('taskset', ['--all-tasks', '--pid', '--cpu-list', `0-${cores - 1}`, `${pid}`])
-}
-
 const writtenBytesOf = (path: string): number =>
   existsSync(path) ? Number(/^write_bytes: ([0-9]+)$/m.exec(readFileSync(path, 'utf8'))?.[1]) : Number.NaN
 
-function fieldsOf(path: string): readonly string[] {
+export function fieldsOf(path: string): readonly string[] {
   const stat = readFileSync(path, 'utf8')
   // The name in brackets can contain any characters. The numbers follow it.
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ')
 }
 
-function ticksOf(path: string, field = 11): number {
+export function ticksOf(path: string, field = 11): number {
   const fields = fieldsOf(path)
   return Number(fields[field]) + Number(fields[field + 1])
 }

@@ -1,6 +1,6 @@
-import { nativeSuite } from '../src/crypto/native.js'
-import { ed25519PublicKey } from '../src/crypto/native-keys.js'
-import { createSigner } from '../src/node/signer.js'
+import { nativeSuite } from '../crypto/native.js'
+import { ed25519PublicKey } from '../crypto/native-keys.js'
+import { createSigner } from '../node/signer.js'
 
 const PROBE_EVERY_MS = 100
 const PROBE_DOSE = 16

@@ -1,9 +1,9 @@
 import { createECDH, type ECDH, hash } from 'node:crypto'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
-import { toHex } from '../src/base/bytes.js'
-import { CURVES } from '../src/crypto/curves.js'
-import { energyReading, ocmfRecord } from '../src/demo/ocmf.js'
-import { possessionStatement, timedRecordStatement } from '../src/domain/pki/statements.js'
+import { toHex } from '../base/bytes.js'
+import { CURVES } from '../crypto/curves.js'
+import { energyReading, ocmfRecord } from '../demo/ocmf.js'
+import { possessionStatement, timedRecordStatement } from '../domain/pki/statements.js'
 
 /** Curves of meters in the field, with their names in OpenSSL and in OCMF. */
 export const FLEET_CURVES = {
@@ -20,6 +20,8 @@ export interface FleetOrder {
   readonly meters: number
   readonly curve: keyof typeof FLEET_CURVES
   readonly format: (typeof FLEET_FORMATS)[number]
+  /** Number of the first meter, if several fleets share a network. */
+  readonly first?: number
   /** Says how far an earlier run got with this fleet. */
   readonly file?: string
 }
@@ -42,6 +44,7 @@ const STRIDE = 61_803_407
  */
 export class Fleet {
   readonly size: number
+  readonly first: number
   /** Whether the meters are not registered yet. */
   readonly isNew: boolean
   readonly #order: FleetOrder
@@ -63,6 +66,7 @@ export class Fleet {
       throw new Error(`the folder has a fleet of ${saved.meters} meters on ${saved.curve} that send ${saved.format}`)
     }
     this.size = meters
+    this.first = order.first ?? 0
     this.isNew = saved === undefined
     this.#order = order
     this.#sent = saved?.sent ?? 0
@@ -112,7 +116,7 @@ export class Fleet {
 
   /** Returns the meter that sends a reading, by its position among all. */
   meterAt(index: number): number {
-    return ((index % this.size) * STRIDE) % this.size
+    return this.first + (((index % this.size) * STRIDE) % this.size)
   }
 
   /**

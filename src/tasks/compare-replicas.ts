@@ -1,8 +1,7 @@
 import { askReplica } from '../client/ask.js'
 import type { Height } from '../types/index.js'
-import { errorDocument, say } from './output.js'
 
-const SETTLE_MS = 15_000
+export const SETTLE_MS = 15_000
 const LOOK_MS = 100
 const TIMEOUT_MS = 5_000
 
@@ -20,6 +19,7 @@ export interface Comparison {
 export async function compare(
   replicas: readonly { readonly url: string; readonly token?: string }[],
   settleMs = SETTLE_MS,
+  say: (text: string) => void = () => undefined,
 ): Promise<Comparison> {
   const end = Date.now() + settleMs
   let heights: (Height | undefined)[] = []
@@ -31,7 +31,7 @@ export async function compare(
   const answered = heights.filter((height) => height !== undefined)
   const common = answered.length === 0 ? 0 : Math.min(...answered)
   const says = await Promise.all(
-    replicas.map(({ url, token }, i) => (heights[i] === undefined ? url : blockHash(url, common, token))),
+    replicas.map(({ url, token }, i) => (heights[i] === undefined ? url : blockHash(url, common, token, say))),
   )
   const counts = new Map<string, number>()
   for (const said of says) counts.set(said, (counts.get(said) ?? 0) + 1)
@@ -50,14 +50,19 @@ export async function finalizedHeight(url: string): Promise<Height | undefined> 
 }
 
 /** Returns the hash of a block, or a unique value if the replica does not return the block. */
-async function blockHash(url: string, height: Height, token: string | undefined): Promise<string> {
+async function blockHash(
+  url: string,
+  height: Height,
+  token: string | undefined,
+  say: (text: string) => void,
+): Promise<string> {
   if (height === 0) return 'genesis'
   try {
     const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
     const answer = await askReplica(url, `/v1/blocks/${height}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) })
     return (answer as { readonly hash?: string }).hash ?? url
   } catch (error) {
-    say(`${url} did not return block ${height}: ${errorDocument(error).code}`)
+    say(`${url} did not return block ${height}: ${(error as Error).message}`)
     return url
   }
 }

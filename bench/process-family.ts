@@ -1,0 +1,28 @@
+import { execFileSync } from 'node:child_process'
+import { readdirSync } from 'node:fs'
+import { fieldsOf, ticksOf, ticksOfSecond } from '../src/benchmark/process-usage.js'
+
+/** Returns the CPU time of the children of this process that have ended, in µs. */
+export function endedChildrenMicros(): number {
+  return (ticksOf('/proc/self/stat', 13) * 1_000_000) / ticksOfSecond()
+}
+
+/** Returns the CPU time of a process and its children, also of those that have ended, in µs. */
+export function familyMicros(pid: number): number {
+  const stat = `/proc/${pid}/stat`
+  const ended = ticksOf(stat, 13)
+  let ticks = ended + ticksOf(stat)
+  for (const other of readdirSync('/proc').filter(Number)) {
+    try {
+      if (Number(fieldsOf(`/proc/${other}/stat`)[1]) === pid) ticks += ticksOf(`/proc/${other}/stat`)
+    } catch {
+      // It has just ended. If it was a child, the count is repeated.
+    }
+  }
+  return ticksOf(stat, 13) === ended ? (ticks * 1_000_000) / ticksOfSecond() : familyMicros(pid)
+}
+
+/** Restricts all threads of a process to the first cores of the machine. Needs `taskset` of util-linux. */
+export function restrictToCores(pid: number, cores: number): void {
+  execFileSync('taskset', ['--all-tasks', '--pid', '--cpu-list', `0-${cores - 1}`, `${pid}`])
+}

@@ -1,0 +1,34 @@
+import hdr, { type Histogram } from 'hdr-histogram-js'
+
+export interface Percentiles {
+  readonly p50: number
+  readonly p90: number
+  readonly p99: number
+  readonly max: number
+}
+
+/** Durations in ms, kept to a microsecond or to three digits in an HdrHistogram. */
+export class Latencies {
+  readonly #micros: Histogram = hdr.build({ numberOfSignificantValueDigits: 3 })
+
+  /** Merges what `encode` returned. */
+  static of(encoded: readonly string[]): Latencies {
+    const all = new Latencies()
+    for (const it of encoded) all.#micros.add(hdr.decodeFromCompressedBase64(it))
+    return all
+  }
+
+  record(ms: number): void {
+    this.#micros.recordValue(Math.max(0, Math.round(ms * 1_000)))
+  }
+
+  /** Returns the histogram of microseconds, in the compressed form that every port of HdrHistogram reads. */
+  encode(): string {
+    return hdr.encodeIntoCompressedBase64(this.#micros)
+  }
+
+  get percentiles(): Percentiles {
+    const at = (percent: number): number => this.#micros.getValueAtPercentile(percent) / 1_000
+    return { p50: at(50), p90: at(90), p99: at(99), max: at(100) }
+  }
+}

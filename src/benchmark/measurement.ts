@@ -1,0 +1,98 @@
+import { performance } from 'node:perf_hooks'
+import { Latencies } from './latencies.js'
+
+/** Length of an interval of the timeline, ms. */
+export const INTERVAL_MS = 250
+
+/** What a load generator has measured. It passes between processes as JSON. */
+export interface LoadResult {
+  readonly seconds: number
+  /** Receipts that arrived within the measured time, and their number in each interval. */
+  readonly finalized: number
+  readonly timeline: readonly number[]
+  /** Longest time without a receipt, ms. */
+  readonly gapMs: number
+  /** Each transaction that was due within the measured time is done, refused or unanswered. */
+  readonly done: number
+  readonly refused: number
+  readonly unanswered: number
+  /** Number of times that a busy replica asked a client of a closed loop to try again. */
+  readonly retries: number
+  /** Encoded histograms. From the due time to the receipt, or for an unanswered transaction to the end of the wait. */
+  readonly latencies: string
+  /** From the attempt that a replica accepted to the receipt. */
+  readonly accepted: string
+  /** From the due time to the first attempt. */
+  readonly lags: string
+  /** Share of the time in which the generator's thread was busy, from 0 to 1. */
+  readonly busy: number
+  readonly cpuMicros: number
+}
+
+/** Counts the transactions of one stretch of time. All times are those of `performance.now()`. */
+export class Measurement {
+  readonly #beginMs = performance.now()
+  #endMs = Number.POSITIVE_INFINITY
+  readonly #counts = { finalized: 0, done: 0, refused: 0, unanswered: 0, retries: 0 }
+  readonly #timeline: number[] = []
+  readonly #latencies = new Latencies()
+  readonly #accepted = new Latencies()
+  readonly #lags = new Latencies()
+  #lastReceiptMs = this.#beginMs
+  #gapMs = 0
+  #cpu = process.cpuUsage()
+  #loop = performance.eventLoopUtilization()
+
+  /** Returns whether a transaction with this due time counts. */
+  covers(dueMs: number): boolean {
+    return dueMs >= this.#beginMs && dueMs < this.#endMs
+  }
+
+  sent(dueMs: number): void {
+    if (this.covers(dueMs)) this.#lags.record(performance.now() - dueMs)
+  }
+
+  done(dueMs: number, acceptedMs: number): void {
+    const nowMs = performance.now()
+    if (this.covers(nowMs)) {
+      const interval = Math.floor((nowMs - this.#beginMs) / INTERVAL_MS)
+      this.#timeline[interval] = (this.#timeline[interval] ?? 0) + 1
+      this.#counts.finalized += 1
+      this.#gapMs = Math.max(this.#gapMs, nowMs - this.#lastReceiptMs)
+      this.#lastReceiptMs = nowMs
+    }
+    if (!this.covers(dueMs)) return
+    this.#counts.done += 1
+    this.#latencies.record(nowMs - dueMs)
+    this.#accepted.record(nowMs - acceptedMs)
+  }
+
+  count(what: 'refused' | 'unanswered' | 'retries', dueMs: number): void {
+    if (!this.covers(dueMs)) return
+    this.#counts[what] += 1
+    if (what === 'unanswered') this.#latencies.record(performance.now() - dueMs)
+  }
+
+  /** Ends the measured time. Transactions that were due in it still count when they are answered. */
+  end(): void {
+    this.#endMs = performance.now()
+    this.#gapMs = Math.max(this.#gapMs, this.#endMs - this.#lastReceiptMs)
+    this.#cpu = process.cpuUsage(this.#cpu)
+    this.#loop = performance.eventLoopUtilization(this.#loop)
+  }
+
+  get result(): LoadResult {
+    const lengthMs = this.#endMs - this.#beginMs
+    return {
+      seconds: lengthMs / 1_000,
+      ...this.#counts,
+      timeline: Array.from({ length: Math.floor(lengthMs / INTERVAL_MS) }, (_, i) => this.#timeline[i] ?? 0),
+      gapMs: this.#gapMs,
+      latencies: this.#latencies.encode(),
+      accepted: this.#accepted.encode(),
+      lags: this.#lags.encode(),
+      busy: this.#loop.utilization,
+      cpuMicros: this.#cpu.user + this.#cpu.system,
+    }
+  }
+}

@@ -1,0 +1,123 @@
+type Point = readonly [x: number, y: number]
+
+/** A line of a plot. */
+export interface Line {
+  readonly name: string
+  readonly points: readonly Point[]
+  /** A second line in the same colour. */
+  readonly dashed?: readonly Point[]
+  /** Whether each point is drawn as a ring. */
+  readonly hollow?: readonly boolean[]
+}
+
+export interface Plot {
+  readonly title: string
+  readonly x: string
+  readonly y: string
+  /** Logarithmic y axis. All values must be above 0. */
+  readonly logY?: boolean
+  readonly lines: readonly Line[]
+  /** Values of x that get a vertical line. */
+  readonly marks?: readonly number[]
+  readonly note?: string
+}
+
+/** The edges of the area of the lines. The legend is to its right. */
+const [LEFT, RIGHT, TOP, BOTTOM] = [64, 480, 40, 312]
+const LEGEND_X = RIGHT + 24
+const LEGEND_ROW = 18
+/** Width of a character of the legend, at most. */
+const CHARACTER_WIDTH = 7.5
+const COLOURS = [
+  '#1f6f8b',
+  '#d1495b',
+  '#edae49',
+  '#66a182',
+  '#6a4c93',
+  '#555555',
+  '#e377c2',
+  '#17becf',
+  '#8c564b',
+  '#a0a800',
+]
+const TICKS = 6
+/** A line with more points has no dots. */
+const DOTS_MAX = 24
+
+const escaped = (text: string): string =>
+  text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;').replaceAll('"', '&quot;')
+
+/** Returns round values from 0 to at least `max`. */
+function linearTicks(max: number): readonly number[] {
+  const rough = Math.max(max, Number.EPSILON) / TICKS
+  const power = 10 ** Math.floor(Math.log10(rough))
+  const step = ([1, 2, 5, 10].find((factor) => factor * power >= rough) ?? 10) * power
+  return Array.from({ length: Math.ceil(max / step) + 1 }, (_, i) => Number((i * step).toPrecision(12)))
+}
+
+/** Returns the powers of ten around the values. */
+function logTicks(values: readonly number[]): readonly number[] {
+  const from = Math.floor(Math.log10(Math.min(...values)))
+  const to = Math.max(from + 1, Math.ceil(Math.log10(Math.max(...values))))
+  return Array.from({ length: to - from + 1 }, (_, i) => 10 ** (from + i))
+}
+
+/** Maps a value to a position between two ends. */
+function scale(ticks: readonly number[], from: number, to: number, isLog = false): (value: number) => number {
+  const at = (value: number): number => (isLog ? Math.log10(value) : value)
+  const [first, last] = [at(ticks[0] ?? 0), at(ticks.at(-1) ?? 1)]
+  return (value) => Number((from + ((at(value) - first) / (last - first)) * (to - from)).toFixed(1))
+}
+
+const text = (x: number, y: number, content: string, rest = ''): string =>
+  `<text x="${x}" y="${y}" ${rest}>${escaped(content)}</text>`
+
+/** Draws lines with points as an SVG image that needs nothing else. */
+export function drawPlot({ title, x, y, logY = false, lines, marks = [], note }: Plot): string {
+  const points = lines.flatMap((line) => [...line.points, ...(line.dashed ?? [])])
+  const highest = (axis: 0 | 1): number => points.reduce((max, point) => Math.max(max, point[axis]), 0) || 1
+  const xTicks = linearTicks(highest(0))
+  const yTicks = logY ? logTicks(points.map(([, value]) => value)) : linearTicks(highest(1))
+  const atX = scale(xTicks, LEFT, RIGHT)
+  const atY = scale(yTicks, BOTTOM, TOP, logY)
+  const label = (value: number): string => value.toLocaleString('en', { maximumSignificantDigits: 3 })
+  const parts = [
+    text(LEFT, 22, title, 'font-weight="bold"'),
+    ...yTicks.flatMap((value) => [
+      `<path d="M${LEFT} ${atY(value)}H${RIGHT}" stroke="#ddd"/>`,
+      text(LEFT - 8, atY(value) + 4, label(value), 'text-anchor="end"'),
+    ]),
+    ...xTicks.map((value) => text(atX(value), BOTTOM + 18, label(value), 'text-anchor="middle"')),
+    ...marks.map((value) => `<path d="M${atX(value)} ${TOP}V${BOTTOM}" stroke="#222" stroke-dasharray="2 3"/>`),
+    text((LEFT + RIGHT) / 2, BOTTOM + 38, x, 'text-anchor="middle"'),
+    text(0, 0, y, `text-anchor="middle" transform="translate(14 ${(TOP + BOTTOM) / 2}) rotate(-90)"`),
+    ...(note === undefined ? [] : [text(LEFT, BOTTOM + 58, note, 'font-size="11" fill="#555"')]),
+    ...lines.flatMap((line, index) => drawLine(line, index, ([a, b]) => [atX(a), atY(b)])),
+  ]
+  const width = Math.ceil(LEGEND_X + 30 + CHARACTER_WIDTH * Math.max(8, ...lines.map(({ name }) => name.length)))
+  const height = Math.max(BOTTOM + (note === undefined ? 48 : 68), TOP + LEGEND_ROW * lines.length)
+  const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`
+  const style = 'font-family="sans-serif" font-size="12" fill="#222"'
+  const background = `<rect width="${width}" height="${height}" fill="#fff"/>`
+  return `<svg xmlns="http://www.w3.org/2000/svg" ${size} ${style}>\n${[background, ...parts].join('\n')}\n</svg>\n`
+}
+
+function drawLine(
+  { name, points, dashed, hollow }: Line,
+  index: number,
+  place: (point: Point) => Point,
+): readonly string[] {
+  const colour = COLOURS[index % COLOURS.length] as string
+  const stroke = `stroke="${colour}" stroke-width="2"`
+  const through = (all: readonly Point[], style: string): string =>
+    `<polyline points="${all.map((point) => place(point).join()).join(' ')}" fill="none" ${style}/>`
+  const dots = points.length > DOTS_MAX ? [] : points.map(place)
+  const legendY = TOP + 6 + index * LEGEND_ROW
+  return [
+    through(points, stroke),
+    ...(dashed === undefined ? [] : [through(dashed, `stroke="${colour}" stroke-dasharray="4 3"`)]),
+    ...dots.map(([x, y], i) => `<circle cx="${x}" cy="${y}" r="3" fill="${hollow?.[i] ? '#fff' : colour}" ${stroke}/>`),
+    `<path d="M${LEGEND_X} ${legendY}h14" ${stroke}/>`,
+    text(LEGEND_X + 20, legendY + 4, name),
+  ]
+}

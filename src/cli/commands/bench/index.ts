@@ -1,0 +1,91 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { EtalonError } from '../../../base/errors.js'
+import { serveAgent } from '../../../benchmark/host.js'
+import { Latencies } from '../../../benchmark/latencies.js'
+import { Load } from '../../../benchmark/load.js'
+import type { LoadResult } from '../../../benchmark/measurement.js'
+import type { EtalonClient, Submitted } from '../../../client/index.js'
+import { group, submittingAs } from '../../command.js'
+import { printResult, readDuration, readInteger, say, usage } from '../../output.js'
+import { submittingClient } from '../../submit-call.js'
+import { card } from '../../table.js'
+import { run } from './run.js'
+
+/** Largest value of `--clients`. */
+const CLIENTS_MAX = 10_000
+/** Largest value of `--length`, characters. */
+const PAYLOAD_LENGTH_MAX = 10_000
+
+const agent = group('agent')
+  .description('serve `etalon bench run`, which starts this command on each of its machines')
+  .action(async () => {
+    await serveAgent()
+    process.exit()
+  })
+
+/** Measures the throughput and the latency that a running network offers to one client process. */
+export const bench = submittingAs('bench')
+  .option('--clients <n>', 'number of transactions that wait at any time', '20')
+  .option('--for <duration>', 'how long to measure', '10s')
+  .option('--length <n>', 'length of the text in each entry', '100')
+  .option('--yes', 'write the entries, which stay in the ledger for ever (required)')
+  .addHelpText(
+    'after',
+    `
+Without \`run\`, this measures a network that is running. Each transaction is an unlisted entry of the logbook.
+As soon as its receipt is verified, the next one is sent. The measurement includes the work of this process.`,
+  )
+  .action(async (options) => {
+    const clients = readInteger('--clients', options.clients, 1, CLIENTS_MAX)
+    const length = readInteger('--length', options.length, 1, PAYLOAD_LENGTH_MAX)
+    const forMs = readDuration(options.for)
+    if (options.yes !== true) throw usage('the entries stay in the ledger for ever', 'Add --yes to write them.')
+    const { client } = submittingClient(options)
+    say(`${clients} transactions at a time for ${options.for}`)
+    const measured = await measure(client, clients, forMs, 'x'.repeat(length))
+    const { p50, p99, max } = Latencies.of([measured.latencies]).percentiles
+    const result = {
+      transactions: measured.done,
+      refused: measured.retries,
+      seconds: Math.round(measured.seconds * 10) / 10,
+      perSecond: Math.round(measured.finalized / measured.seconds),
+      latencyMs: { p50: Math.round(p50), p99: Math.round(p99), max: Math.round(max) },
+      unanswered: measured.unanswered,
+    }
+    const { transactions, refused, perSecond, latencyMs, unanswered } = result
+    const text = card(`${perSecond} transactions per second`, [
+      ['final', String(transactions)],
+      ['refused', String(refused)],
+      ['unanswered', String(unanswered)],
+      ['latency', `${latencyMs.p50} ms median, ${latencyMs.p99} ms for 99 %, ${latencyMs.max} ms longest`],
+    ])
+    printResult(options.json, result, text)
+  })
+  .enablePositionalOptions()
+  .addCommand(run)
+  .addCommand(agent)
+
+/** Runs a closed loop. A network in use must not get more transactions after a failure, so the first one ends it. */
+async function measure(client: EtalonClient, clients: number, forMs: number, payload: string): Promise<LoadResult> {
+  const failure = new AbortController()
+  const args = { category: 'bench', subject: 'bench', payload }
+  const load = await Load.connect([client], {
+    next: async () => ({ home: 0, isSigned: false, transaction: await client.encode('logbook', 'append', args) }),
+    failed: (_, submitted) => failure.abort(errorOf(submitted)),
+  })
+  load.begin()
+  load.setClients(clients)
+  try {
+    await pause(forMs, undefined, { signal: failure.signal })
+  } catch {
+    load.close()
+    throw failure.signal.reason
+  }
+  return await load.end()
+}
+
+function errorOf(submitted: Submitted): EtalonError {
+  if (submitted.kind === 'lost') return new EtalonError('client/unreachable', 'the replica closed the channel')
+  const { code, detail } = submitted.kind === 'final' ? submitted.proven.receipt : submitted
+  return EtalonError.reported(code, detail, 'See docs/reference/errors.md.')
+}

@@ -1,0 +1,186 @@
+import { isIP } from 'node:net'
+import { Option } from '@commander-js/extra-typings'
+import type { Place } from '../../../benchmark/host.js'
+import { USUAL_CLIENTS } from '../../../benchmark/load.js'
+import { ResultFolder } from '../../../benchmark/result-folder.js'
+import type { Figures, Run, Settings } from '../../../benchmark/results.js'
+import type { Placement } from '../../../benchmark/run.js'
+import { canFinish, combinationsOf, type Progress, runSweep, type Sweep } from '../../../benchmark/sweep.js'
+import { labelOf, varyingIn } from '../../../benchmark/sweep-plots.js'
+import { WORKLOADS } from '../../../benchmark/workloads.js'
+import { PAYLOAD_LENGTH_MAX } from '../../../contracts/logbook/methods/entries.js'
+import { LIMITS } from '../../../types/index.js'
+import { command, type OptionsOf } from '../../command.js'
+import { CheckFailed, failUnless, printResult, readDuration, readInteger, say, usage } from '../../output.js'
+import { onceStopped } from '../../signals.js'
+import { columns } from '../../table.js'
+
+/**
+ * Runs of one `etalon bench run`.
+ * @limit runs: `cli/usage`
+ */
+const RUNS_MAX = 10_000
+const DURATION_MS_MAX = 86_400_000
+/** Largest payloads, bytes. The arguments of a transaction must also hold the other fields. */
+const PAYLOAD_BYTES_MAX = { order: 48_000, log: PAYLOAD_LENGTH_MAX } as const
+/** Exit status after Ctrl-C. */
+const INTERRUPTED = 130
+
+const declared = command('run')
+  .description('start throwaway networks, measure every combination of the settings, and plot the results')
+  .optionsGroup('Settings that take a list, such as 4,7,10:')
+  .option('--replicas <n>', 'number of replicas', '4')
+  .option('--rate <n>', 'open loop: transactions that are due each second')
+  .addOption(
+    new Option('--clients <n>', 'closed loop: clients that wait for their receipts (default: 200)').conflicts('rate'),
+  )
+  .option('--payload <bytes>', 'size of the payload of `order` and `log`', '256')
+  .option('--batch <n>', 'most transactions in a block (default: the usual bounds of a network)')
+  .option('--window <n>', 'blocks that are in progress at once', '8')
+  .option('--delay <ms>', 'added one-way delay between replicas', '0')
+  .option('--dead <n>', 'replicas that never start', '0')
+  .optionsGroup('Settings of all runs:')
+  .addOption(
+    new Option('--workload <name>', 'a contract that does nothing, entries of the logbook, or signed readings')
+      .choices(WORKLOADS)
+      .default('order' as const),
+  )
+  .option('--meters <n>', 'meters that send the readings', '2000')
+  .option('--signed', 'clients sign their transactions; by default, their replica vouches for them')
+  .option('--for <duration>', 'measured time of a run', '10s')
+  .option('--warm-up <duration>', 'load before the measured time', '10s')
+  .option('--repeat <n>', 'runs of each combination', '1')
+  .option('--kill-leader-at <duration>', 'kill the leader at this point of the measured time, and plot a timeline')
+  .option('--out <dir>', 'folder for the results; a sweep continues after the runs that it has', 'bench-results')
+  .optionsGroup('Machines:')
+  .option('--hosts <list>', 'machines for the replicas, each as for ssh, or as DESTINATION=IP (default: this one)')
+  .option('--load-hosts <list>', 'machines for the load generators (default: those of --hosts)')
+  .option('--generators <n>', 'load generators on each of those machines', '1')
+  .option('--ssh <command>', 'ssh with further options, separated by spaces', 'ssh')
+  .option('--remote-etalon <command>', 'command that runs etalon on the machines', 'etalon')
+  .optionsGroup('')
+  .addHelpText(
+    'after',
+    `
+Example:
+  etalon bench run --replicas 4,7 --rate 250,500,1000,2000,4000 --out results
+
+docs/how-to/benchmark.md explains the method and the columns.`,
+  )
+
+type Options = OptionsOf<typeof declared>
+
+export const run = declared.action(async (options) => {
+  const placement = placementOf(options)
+  const combinations = runnable(sweepOf(options, placement.load.length))
+  const folder = new ResultFolder(options.out, placement)
+  const names = [...new Set(['replicas', 'rate', 'clients', ...varyingIn(combinations)] as const)]
+  const progress: Progress = {
+    begins: (settings, number, leftMs) =>
+      say(`run ${number} of ${combinations.length}, ${timeLeft(leftMs)} left: ${labelOf(settings, names)}`),
+    ended: ({ figures }) => say(`  ${[summaryOf(figures), ...remarksOn(figures)].join('; ')}`),
+  }
+  const interrupt = new AbortController()
+  const stopListening = onceStopped(() => {
+    say('stopping; the same command continues the sweep')
+    interrupt.abort(new CheckFailed(INTERRUPTED))
+  })
+  await runSweep(combinations, placement, folder, progress, interrupt.signal).finally(stopListening)
+  const runs = combinations.map((settings) => folder.find(settings) as Run)
+  const files = folder.write()
+  const rows = runs.map(({ settings, figures: it }) => [
+    labelOf(settings, names),
+    ...[it.tps, it.p50Ms, it.p99Ms].map((value) => `${value ?? '-'}`),
+    remarksOn(it).join('; '),
+  ])
+  const table = columns([['run', 'per second', 'median, ms', '99 %, ms', ''], ...rows])
+  const result = { runs: runs.map(({ settings, figures }) => ({ ...settings, ...figures })), files }
+  printResult(options.json, result, `${table}\n\n${files.join('\n')}`)
+  failUnless(runs.every(({ figures }) => figures.divergent === 0 && !isIdle(figures)))
+})
+
+const timeLeft = (ms: number): string =>
+  ms < 90_000 ? `about ${Math.ceil(ms / 5_000) * 5} s` : `about ${Math.round(ms / 60_000)} min`
+
+const summaryOf = ({ tps, p50Ms, p99Ms }: Figures): string =>
+  p50Ms === null ? `${tps} per second` : `${tps} per second, median ${p50Ms} ms, 99 % within ${p99Ms} ms`
+
+const isIdle = ({ tps, done }: Figures): boolean => tps === 0 && done === 0
+
+function remarksOn(figures: Figures): readonly string[] {
+  const { refused, unanswered, generatorLimited, divergent } = figures
+  const remarks = [
+    [divergent > 0, `the ledgers of ${divergent} replicas DIFFER or could not be read`],
+    [isIdle(figures), 'nothing became final'],
+    [refused > 0, `${refused} refused`],
+    [unanswered > 0, `${unanswered} unanswered`],
+    [generatorLimited, 'the load generator was the bottleneck'],
+  ] as const
+  return remarks.filter(([applies]) => applies).map(([, text]) => text)
+}
+
+function sweepOf(options: Options, generators: number): Sweep {
+  const { workload, rate, clients = '200', batch, killLeaderAt } = options
+  const list = (option: string, text: string, min: number, max: number): readonly number[] => [
+    ...new Set(text.split(',').map((value) => readInteger(option, value.trim(), min, max))),
+  ]
+  const forMs = durationOf('--for', options.for, 500, DURATION_MS_MAX)
+  const closed = rate === undefined ? list('--clients', clients, 1, 50_000) : []
+  // Two readings of one meter must not be in flight together.
+  const metersMin = 2 * Math.max(...closed, USUAL_CLIENTS * generators)
+  return {
+    replicas: list('--replicas', options.replicas, 1, LIMITS.replicasMax),
+    rate: rate === undefined ? [null] : list('--rate', rate, 1, 1_000_000),
+    clients: rate === undefined ? closed : [null],
+    workload: [workload],
+    auth: [options.signed === true ? 'signed' : 'vouched'],
+    payloadBytes: workload === 'readings' ? [null] : list('--payload', options.payload, 1, PAYLOAD_BYTES_MAX[workload]),
+    meters: [workload === 'readings' ? readInteger('--meters', options.meters, metersMin, 10_000_000) : null],
+    batch: batch === undefined ? [null] : list('--batch', batch, 1, 32_768),
+    window: list('--window', options.window, 1, LIMITS.windowMax),
+    delayMs: list('--delay', options.delay, 0, 1_000),
+    dead: list('--dead', options.dead, 0, LIMITS.replicasMax),
+    killLeaderAtMs: [killLeaderAt === undefined ? null : durationOf('--kill-leader-at', killLeaderAt, 0, forMs - 500)],
+    forMs: [forMs],
+    warmUpMs: [durationOf('--warm-up', options.warmUp, 0, DURATION_MS_MAX)],
+    repetition: Array.from({ length: readInteger('--repeat', options.repeat, 1, 1_000) }, (_, i) => i + 1),
+  }
+}
+
+function durationOf(option: string, text: string, minMs: number, maxMs: number): number {
+  const ms = readDuration(text)
+  if (ms >= minMs && ms <= maxMs) return ms
+  throw usage(`${option} cannot be ${text}`, `Use a time from ${minMs / 1_000}s to ${maxMs / 1_000}s.`)
+}
+
+/** Returns the combinations in which a quorum stays alive. */
+function runnable(sweep: Sweep): readonly Settings[] {
+  const count = Object.values(sweep).reduce((product, values) => product * values.length, 1)
+  if (count > RUNS_MAX) throw usage(`this sweep has ${count} runs`, `Give fewer values, for at most ${RUNS_MAX} runs.`)
+  const all = combinationsOf(sweep)
+  const kept = all.filter(canFinish)
+  const rule = 'A network needs 3f + 1 replicas to survive the loss of f.'
+  if (kept.length === 0) throw usage('too many replicas would be dead or killed', rule)
+  if (kept.length < all.length) say(`Combinations in which too many replicas are dead are left out. ${rule}`)
+  return kept
+}
+
+function placementOf({ hosts, loadHosts, generators, ssh, remoteEtalon }: Options): Placement {
+  if (hosts === undefined && loadHosts !== undefined)
+    throw usage('--load-hosts needs --hosts', 'Name the machines of the replicas too.')
+  const replicas = hosts === undefined ? [{}] : placesOf(hosts)
+  const each = readInteger('--generators', generators, 1, 64)
+  const machines = loadHosts === undefined ? replicas : placesOf(loadHosts)
+  const load = machines.flatMap((place) => Array.from({ length: each }, () => place))
+  return { replicas, load, ssh: ssh.trim().split(/\s+/), remoteEtalon }
+}
+
+function placesOf(list: string): readonly Place[] {
+  return list.split(',').map((text) => {
+    const [, destination, address] = /^([^\s=-][^\s=]*)(?:=(.+))?$/.exec(text.trim()) ?? []
+    if (destination === undefined || (address !== undefined && isIP(address) === 0)) {
+      throw usage(`"${text}" names no machine`, 'Write it as for ssh, such as node1, me@node1 or node1=10.0.0.1.')
+    }
+    return address === undefined ? { destination } : { destination, address }
+  })
+}
