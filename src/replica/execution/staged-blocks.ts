@@ -2,6 +2,7 @@ import { assert } from '../../base/assert.js'
 import type { StateChange, TransactionLocation } from '../../ports.js'
 import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
+import { renewed } from '../renewed.js'
 import type { ExecutedBlock } from './block-difference.js'
 import { type FinalBlock, loadFinalBlock } from './final-block.js'
 import { bytesOf, type StagedBlock } from './staged-block.js'
@@ -19,7 +20,7 @@ export class StagedBlocks {
   readonly #modules: Modules
   /** Ascending. The first one follows the tip of the ledger. */
   #staged: StagedBlock[] = []
-  readonly #located = new Map<Digest, TransactionLocation>()
+  #located = new Map<Digest, TransactionLocation>()
   /** Certificates of staged heights. Not every height has its own. */
   readonly #certificates = new Map<Height, FinalityCertificate>()
   /** State changes of the newest written blocks, ascending by height. */
@@ -73,6 +74,7 @@ export class StagedBlocks {
       this.#certificates.delete(block.sealed.header.height)
       this.#keepChanges(block)
     }
+    this.#located = renewed(this.#located)
     return written
   }
 

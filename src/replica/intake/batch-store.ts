@@ -1,6 +1,7 @@
 import { assert } from '../../base/assert.js'
 import { type CodecContext, decodeBatch } from '../../codec/transaction.js'
 import type { Batch, Digest, ReplicaId, Transaction } from '../../types/index.js'
+import { renewed } from '../renewed.js'
 
 /**
  * Transactions of one lane that wait in decoded form, which takes more memory than their bytes. Further batches are
@@ -11,7 +12,7 @@ const LANE_DECODED_MAX = 8_192
 /** Batches in memory by digest, and which of them are in the log. The core decides which ones are kept. */
 export class BatchStore {
   readonly #context: CodecContext
-  readonly #batches = new Map<Digest, Batch>()
+  #batches = new Map<Digest, Batch>()
   readonly #logged = new Set<Digest>()
   /** The batches that were kept in decoded form, and the number of their transactions in each lane. */
   readonly #decoded = new Set<Digest>()
@@ -80,6 +81,7 @@ export class BatchStore {
       if (this.#decoded.delete(digest)) this.#count(batch, -1)
       this.#bytes -= batch.bytes.length
     }
+    this.#batches = renewed(this.#batches)
   }
 
   clear(): void {

@@ -8,6 +8,7 @@ import type { Report } from '../events.js'
 import { readHead } from '../execution/lane-heads.js'
 import type { LaneOptions } from '../options.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
+import { renewed } from '../renewed.js'
 
 /** Incarnations per start of a replica: one for the start, and one for each view that begins before the next start. */
 const INCARNATIONS_PER_START = 2 ** 20
@@ -30,7 +31,7 @@ export class Lane {
   readonly #options: LaneOptions
   readonly #modules: LaneModules
   /** Pending batches by number. */
-  readonly #inFlight = new Map<number, Batch>()
+  #inFlight = new Map<number, Batch>()
   #gathered: Transaction[] = []
   #gatheredBytes = 0
   #incarnation: number
@@ -76,6 +77,7 @@ export class Lane {
     }
     if (incarnation < this.#incarnation) return
     for (const known of this.#inFlight.keys()) if (known <= number) this.#inFlight.delete(known)
+    this.#inFlight = renewed(this.#inFlight)
     this.#schedule()
   }
 

@@ -12,6 +12,7 @@ import type { OnEachOutcome, Outcome, Refusal, Submitter } from '../interface.js
 import type { ClockWatch } from '../maintenance/clock-watch.js'
 import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
+import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
 import { Admission } from './admission.js'
 import type { Ingress } from './ingress.js'
@@ -56,7 +57,7 @@ interface Incoming {
 export class Submissions {
   readonly #context: ReplicaContext
   readonly #modules: SubmissionModules
-  readonly #waiting = new Map<Digest, Waiting>()
+  #waiting = new Map<Digest, Waiting>()
   readonly #admission: Admission
   readonly #latencies: Latencies
   #incoming: Incoming[] = []
@@ -269,6 +270,7 @@ export class Submissions {
       this.#latencies.add(nowMs - waiting.sinceMs, nowMs)
       for (const listener of waiting.listeners) answer(listener, { kind: 'final', block, index })
     })
+    this.#waiting = renewed(this.#waiting)
     this.#admission.finished(size - this.#waiting.size)
   }
 
