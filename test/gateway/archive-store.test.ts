@@ -262,6 +262,22 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       ])
     }))
 
+  it('keeps the hashes of later records, through which a late record of a held period is proven', () =>
+    using(newPlace(), async ({ archive, anchor }) => {
+      for (const first of [1, 4]) {
+        await anchor(fleet(2, first, first + 2), 2)
+        const closing = await close(archive)
+        await archive.saveClosing({
+          ...closing,
+          final: { organization: 'utility', archive: 0, digest: closing.root, height: 1, timeMs: 1 },
+        })
+      }
+      await archive.saveHolds([{ instrument: 'm-0', fromMs: timeAt(1), toMs: timeAt(2) }])
+      while (await expireClosing(archive, { logger: createLogger('silent'), totals: new Totals() }, 1));
+      const kept = (await entriesOf(archive, 'm-0')).map((it) => (isKept(it) ? it.counter : 'hash'))
+      expect([kept, await entriesOf(archive, 'm-1')]).toEqual([[1, 2, 3, 'hash', 'hash', 'hash'], []])
+    }))
+
   const erasure = { instrument: 'm-1', fromMs: timeAt(2), toMs: timeAt(16) }
   it.each([
     [
