@@ -49,13 +49,14 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
 
   app.get<OfPeriod>('/v1/instruments/:instrument/series', async (request, reply) => {
     const selection = selectionOf(request, ['user', 'counters'])
+    const only = filterOf(request.query)
     const { instrument } = selection
     if (!(await knows(instrument))) {
       // Released programs expect this code for every instrument without a closed record.
       const detail = `the archive has no closed record of ${instrument}, and the gateway knows no such instrument`
       throw new EtalonError('gateway/not-closed', detail)
     }
-    const text = await writeSeries(archive, client, selection, filterOf(request.query))
+    const text = await writeSeries(archive, client, selection, only)
     return reply.type('application/json').send(text)
   })
 
