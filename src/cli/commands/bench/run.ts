@@ -20,6 +20,7 @@ import { columns } from '../../table.js'
  * @limit runs: `cli/usage`
  */
 const RUNS_MAX = 10_000
+/** Longest warm-up, and longest measured time of a run, ms. */
 const DURATION_MS_MAX = 86_400_000
 /** Largest payloads, bytes. The arguments of a transaction must also hold the other fields. */
 const PAYLOAD_BYTES_MAX = { order: 48_000, log: PAYLOAD_LENGTH_MAX } as const
@@ -56,7 +57,7 @@ const declared = command('run')
   .option('--hosts <list>', 'machines for the replicas, each as for ssh, or as DESTINATION=IP (default: this one)')
   .option('--load-hosts <list>', 'machines for the load generators (default: those of --hosts)')
   .option('--generators <n>', 'load generators on each of those machines', '1')
-  .option('--ssh <command>', 'ssh with further options, separated by spaces', 'ssh')
+  .option('--ssh <command>', 'the ssh program and its options, separated by spaces', 'ssh')
   .option('--remote-etalon <command>', 'command that runs etalon on the machines', 'etalon')
   .optionsGroup('')
   .addHelpText(
