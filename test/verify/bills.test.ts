@@ -14,6 +14,8 @@ import { DAY_MS, GENESIS, HOUR_MS, Meter, newLight, START_MS, seriesText } from 
 /** ETALON_FIRST_SEED and ETALON_SEEDS select further histories. */
 const FIRST_SEED = Number(process.env.ETALON_FIRST_SEED ?? 0)
 const SEEDS = Number(process.env.ETALON_SEEDS ?? shortOrLong(200, 5_000))
+/** Histories that once got a false verdict. In these, every record of the import is lost, and the export remains. */
+const KNOWN_SEEDS = [19_862, 42_170, 56_529]
 
 const whOf = (kWh: string): number => Math.round(Number(kWh) * 1_000)
 
@@ -31,7 +33,7 @@ it('no verdict on a bill is false, for a series or a plain file of generated his
   const out = process.env.ETALON_MUTATIONS && `${process.env.ETALON_MUTATIONS}.bills`
   if (out) writeFileSync(out, `${JSON.stringify({ genesis: GENESIS })}\n`)
   const seen = new Set<string>()
-  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+  for (const seed of [...KNOWN_SEEDS, ...Array.from({ length: SEEDS }, (_, i) => FIRST_SEED + i)]) {
     const random = new Random(seed)
     const { meter, fromMs, toMs, trueWh, honestBills, isDecidable, ofSessions, traits } = historyOf(random)
     const text = seriesText(meter, fromMs, toMs, { neighbours: 0 })
@@ -69,6 +71,14 @@ describe('several series of one bill', () => {
   const whole = (meter: Meter) => seriesText(meter, START_MS, toMs)
   const hours = (from: number, to: number) => seriesText(other, START_MS + from * HOUR_MS, START_MS + to * HOUR_MS)
   const sum = (billed: string, ...texts: string[]) => sumSeries(newLight(), nativeSuite, texts, { billed })
+
+  it('leave a bill undecided if only the export remains of a meter, unless the reader names that register', async () => {
+    const { meter, fromMs, toMs } = historyOf(new Random(KNOWN_SEEDS[0]))
+    const texts = [seriesText(meter, fromMs, toMs, { neighbours: 0 })]
+    expect((await sum('30 kWh', ...texts)).bill?.verdict).toBe('undecided')
+    const named = await sumSeries(newLight(), nativeSuite, texts, { billed: '30 kWh', register: '2.8.0' })
+    expect(named.bill?.verdict).toBe('differs')
+  })
 
   it('add up across an exchange', async () => {
     expect(await sum('9.6 kWh', whole(old), whole(next))).toMatchObject({

@@ -6,7 +6,8 @@ import {
   roundDecimal,
   subtractDecimals,
 } from '../../formats/frozen/decimal.js'
-import type { SeriesEnergy } from './energy.js'
+import { hasGapsIn, type SeriesEnergy } from './energy.js'
+import type { SeriesFinding } from './findings.js'
 import { exactDecimal, exactText, sumOf } from './values.js'
 
 /** Compares the amount on a bill with the signed energy. */
@@ -117,6 +118,12 @@ export function usualRegisters(energies: readonly SeriesEnergy[]): readonly Seri
   const others = energies.filter(({ register }) => !EXPORTED.test(register))
   return others.length === 1 ? others : []
 }
+
+/** Drops an export that nobody named while records are missing, because the import may be in those. */
+export const unlessImportIsLost = (
+  energy: SeriesEnergy | null,
+  findings: readonly SeriesFinding[],
+): SeriesEnergy | null => (energy !== null && EXPORTED.test(energy.register) && hasGapsIn(findings) ? null : energy)
 
 /** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
 export function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy[]): SeriesEnergy | undefined {

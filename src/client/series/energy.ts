@@ -64,6 +64,9 @@ const GAPS: readonly SeriesFindingCode[] = [
   'closings-missing',
 ]
 
+export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
+  findings.some(({ code }) => GAPS.includes(code))
+
 /** What the values of one register say, before the findings on the series are considered. */
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
   readonly steps: readonly Step[]
@@ -152,7 +155,7 @@ export function energiesOf(
   const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
     findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !isOnlyTime(it)))?.code
   const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
-  const hasGaps = findings.some(({ code }) => GAPS.includes(code))
+  const hasGaps = hasGapsIn(findings)
   return registers.map(({ register, basis, steps, lack, findings: own, boundsOf }) => {
     const isTrusted = against.transactions === undefined && own.every(({ code }) => code === 'boundary-apart')
     const bounds = isTrusted ? boundsOf(hasGaps) : undefined

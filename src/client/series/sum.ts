@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import type { CryptoSuite } from '../../crypto/index.js'
 import type { LightClient } from '../light-client.js'
-import { type BillVerdict, compareBill, parseBilled, total } from './bill.js'
+import { type BillVerdict, compareBill, parseBilled, total, unlessImportIsLost } from './bill.js'
 import { parseSeries } from './file.js'
 import type { Period } from './findings.js'
 import { exactText } from './values.js'
@@ -51,7 +51,9 @@ export async function sumSeries(
   const named = series.flatMap(({ findings }) => findings.flatMap(({ instrument }) => instrument ?? []))
   const missing = [...new Set(named)].filter((id) => !series.some(({ instrument }) => instrument === id))
   const isCovered = missing.length === 0 && coveredUntil(fromMs, series) >= toMs
-  const energies = series.map(({ energy }) => energy)
+  const energies = series.map(({ energy, findings }) =>
+    options.register === undefined ? unlessImportIsLost(energy, findings) : energy,
+  )
   const signed = total(energies, ({ kWh }) => kWh)
   return {
     valid: series.every(({ valid }) => valid),

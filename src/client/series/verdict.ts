@@ -6,7 +6,15 @@ import { formatObis, parseObis } from '../../formats/frozen/obis.js'
 import { isProblem } from '../../formats/frozen/problem.js'
 import type { Height, TimeMs } from '../../types/index.js'
 import type { LightClient } from '../light-client.js'
-import { type Billed, type BillVerdict, bestFitting, compareBill, parseBilled, usualRegisters } from './bill.js'
+import {
+  type Billed,
+  type BillVerdict,
+  bestFitting,
+  compareBill,
+  parseBilled,
+  unlessImportIsLost,
+  usualRegisters,
+} from './bill.js'
 import {
   concernsSession,
   hiddenFindings,
@@ -135,7 +143,9 @@ export async function readSeries(
     ...partyFindings(keys, counted, registers, options.serial),
   ].filter((it) => session === undefined || concernsSession(it))
   const energies = energiesOf(registers, before)
-  const energy = billedRegister(energies, options.register, billed) ?? null
+  const chosen = billedRegister(energies, options.register, billed) ?? null
+  const isGuessedForBill = billed !== undefined && options.register === undefined
+  const energy = isGuessedForBill ? unlessImportIsLost(chosen, before) : chosen
   // A station may sign further registers outside its sessions.
   const reported = registers.filter(
     ({ register }) => session === undefined || register === (energy?.register ?? register),

@@ -153,7 +153,7 @@ class Verifier:
             for text, it in zip(texts, whole, strict=True)
         ]
         with reported_as("verify/bad-option"):
-            return add_up(parts, Period(begin, end), amount)
+            return add_up(parts, Period(begin, end), amount, register)
 
     def verify(self, text: str | bytes) -> Receipt | State | Block | RecordVerdict:
         """Verifies a file of any of these kinds, by its `format`. A series has a method of its own."""

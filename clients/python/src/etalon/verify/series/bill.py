@@ -1,7 +1,7 @@
 """The billed register, and the amount on a bill."""
 
 import re
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from decimal import ROUND_DOWN, ROUND_HALF_UP, ROUND_UP, Decimal
 from typing import Literal
@@ -9,7 +9,7 @@ from typing import Literal
 from ..faults import Fault, require
 from ..shape import as_text
 from ..text import BLANKS
-from .energy import Energy
+from .energy import GAPS, Energy
 from .values import EXACT, obis_code, total
 
 _AMOUNT = re.compile(rf"(\d{{1,15}}(?:[.,]\d{{1,9}})?)[{BLANKS}]*(Wh|[kK][wW][hH]|MWh)", re.ASCII)
@@ -66,6 +66,11 @@ def billed_energy(energies: list[Energy], register: str | None, billed: Billed |
     return min(
         usual, key=lambda it: order.index(compare_bill(billed, [it], True).verdict) if billed else 0, default=None
     )
+
+
+def unless_import_is_lost(energy: Energy | None, codes: Iterable[str]) -> Energy | None:
+    """Drops an export that nobody named while records are missing, because the import may be in those."""
+    return None if energy and _EXPORTED.match(energy.register) and not GAPS.isdisjoint(codes) else energy
 
 
 def _usual_registers(energies: list[Energy]) -> list[Energy]:

@@ -16,7 +16,7 @@ _UNDECIDING = INVALID | {
     *("serial-differs", "other-meter", "seal-broken", "suspended"),
 }
 _UNDECIDING_AN_INCREASE = _UNDECIDING | {"record-hidden", "closings-missing"}
-_GAPS = {"counter-gap", "counter-restarted", "begin-unproven", "end-unproven", "record-hidden", "closings-missing"}
+GAPS = {"counter-gap", "counter-restarted", "begin-unproven", "end-unproven", "record-hidden", "closings-missing"}
 
 
 @dataclass(frozen=True)
@@ -109,7 +109,7 @@ class Register:
         if self._is_session:
             return EnergyRange(least, most)
         limits = [most]
-        if self._source.has_transactions and not _GAPS.isdisjoint(codes):
+        if self._source.has_transactions and not GAPS.isdisjoint(codes):
             limits.append(most_across_gaps(self._source.values, self._period))
         if self._source.has_transactions and self._source.plain:
             of_register = bounds_of_increase(self._source.plain, self._period)

@@ -5,7 +5,7 @@ from decimal import Decimal
 from itertools import combinations
 
 from ..faults import require
-from .bill import Billed, BillVerdict, compare_bill, total_of
+from .bill import Billed, BillVerdict, compare_bill, total_of, unless_import_is_lost
 from .findings import Period
 from .verdict import SeriesVerdict
 
@@ -26,7 +26,7 @@ class SeriesSum:
     bill: BillVerdict | None
 
 
-def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None) -> SeriesSum:
+def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None, register: str | None) -> SeriesSum:
     for a, b in combinations(series, 2):
         overlap = a.instrument == b.instrument and a.from_ms < b.to_ms and b.from_ms < a.to_ms
         require(not overlap, f"two series of {a.instrument} overlap, so their energy would count twice")
@@ -38,6 +38,8 @@ def add_up(series: list[SeriesVerdict], period: Period, billed: Billed | None) -
             until_ms = max(until_ms, part.to_ms)
     is_covered = not missing and until_ms >= period.to_ms
     energies = [it.energy for it in series]
+    if register is None:
+        energies = [unless_import_is_lost(it.energy, (found.code for found in it.findings)) for it in series]
     return SeriesSum(
         valid=all(it.valid for it in series),
         complete=is_covered and all(it.complete for it in series),

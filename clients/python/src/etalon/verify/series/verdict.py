@@ -5,7 +5,7 @@ from dataclasses import dataclass
 
 from ..key_status import key_status
 from ..state import State
-from .bill import Billed, BillVerdict, billed_energy, compare_bill
+from .bill import Billed, BillVerdict, billed_energy, compare_bill, unless_import_is_lost
 from .counters import Segment, judge_counters
 from .energy import Energy, Register, registers_of, times_used
 from .findings import HOUR_MS, INVALID, Period, SeriesFinding
@@ -80,6 +80,8 @@ def judge_series(series: ProvenSeries, question: Question) -> SeriesVerdict:
     codes = list(dict.fromkeys(it.code for it in findings if not it.is_only_time))
     energies = [it.energy(codes) for it in registers]
     energy = billed_energy(energies, question.register, billed)
+    if billed is not None and question.register is None:
+        energy = unless_import_is_lost(energy, codes)
     reported = [it for it in registers if session is None or energy is None or it.name == energy.register]
     findings += [finding for it in reported for finding in it.findings]
     return SeriesVerdict(
