@@ -7,6 +7,7 @@ const JOBS = [
   'gateway --meters 1100 --readings 96',
   'gateway --meters 1100 --readings 96 --postgres',
   'gateway --month --meters 20',
+  'cluster --auth vouched --clients 10000 --payload 300 --warm-up 15 --seconds 20',
   'cluster --clients 5 --seconds 40 --attack costly-input',
   'cluster --clients 5 --seconds 40 --attack pin-within-bounds',
   'micro',

@@ -15,8 +15,8 @@ type SodiumNative = typeof sodiumNative
 
 /** Longest input that is hashed in one call, without a `Hash` object. */
 const SMALL_HASH_BYTES_MAX = 1_024
-/** Memory for imported keys in each thread. */
-const KEY_CACHE_BYTES_MAX = 32 * 1024 * 1024
+/** Memory for imported keys in each thread, about 24,000. */
+const KEY_CACHE_BYTES_MAX = 64 * 1024 * 1024
 /** Memory of an imported key with its name, most of it in OpenSSL. */
 const KEY_BYTES = 2_800
 

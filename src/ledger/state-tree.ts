@@ -16,7 +16,7 @@ export const STATE_KEY_BYTES_MAX = 512
 
 const HEX = '0123456789abcdef'
 /** Memory for pages of the tree. Evicted pages are read from disk again. */
-const CACHE_BYTES_MAX = 32 * 1024 * 1024
+const CACHE_BYTES_MAX = 48 * 1024 * 1024
 
 export interface StateTreeOptions {
   readonly sha256: Sha256
@@ -24,7 +24,7 @@ export interface StateTreeOptions {
   readonly root: Uint8Array
   /** Reads a stored page by its path. */
   readonly load: (path: string) => Uint8Array | undefined
-  /** Memory for cached pages, bytes; 32 MiB by default. */
+  /** Memory for cached pages, bytes; 48 MiB by default. */
   readonly cacheBytesMax?: number
 }
 
@@ -75,8 +75,8 @@ export class StateTree {
     this.#sha256 = options.sha256
     this.#load = options.load
     const { cacheBytesMax = CACHE_BYTES_MAX } = options
-    this.#upper = new Cache((3 * cacheBytesMax) / 4, (page) => page.weight())
-    this.#lower = new Cache(cacheBytesMax / 4, (page) => page.weight())
+    this.#upper = new Cache(cacheBytesMax / 2, (page) => page.weight())
+    this.#lower = new Cache(cacheBytesMax / 2, (page) => page.weight())
     this.#root = options.root
   }
 

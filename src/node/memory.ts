@@ -8,7 +8,7 @@ const MIB = 1024 * 1024
  */
 export const REPLICA_MEMORY_BYTES_MIN = 512 * MIB
 /** Memory that is set aside for each thread that verifies signatures. */
-const WORKER_MEMORY_BYTES = 64 * MIB
+const WORKER_MEMORY_BYTES = 96 * MIB
 
 /**
  * Returns the memory that this process may use, bytes: the limit of its container or service, or else that of the machine.

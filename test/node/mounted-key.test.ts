@@ -69,6 +69,8 @@ it('warns of an unprotected key, a missing IP version, and too little memory', a
 
 it('starts only as many threads as the memory limit allows', () => {
   const machine = 8_192 * MIB
-  const limits = [0, 2 ** 64, 256 * MIB, 512 * MIB, 640 * MIB].map((limit) => memoryLimitBytes(limit, machine))
-  expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 2])
+  const limits = [0, 2 ** 64, 256 * MIB, 512 * MIB, 640 * MIB, 704 * MIB].map((limit) =>
+    memoryLimitBytes(limit, machine),
+  )
+  expect(limits.map((bytes) => verifyWorkersDefault(1, 64, bytes))).toEqual([4, 4, 0, 0, 1, 2])
 })
