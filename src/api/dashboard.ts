@@ -3,10 +3,11 @@ import { join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import send from '@fastify/send'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { compiledFile } from '../base/compiled-file.js'
 import { ProblemError } from './problems.js'
 
-/** The built pages. The path is the same from the compiled module and from the bundle. */
-const FOLDER = fileURLToPath(new URL('../../dashboard', import.meta.url))
+/** The built pages. */
+const FOLDER = fileURLToPath(compiledFile('dashboard'))
 const ASSETS = join(FOLDER, 'assets')
 
 /** The pages load nothing from other origins and cannot be embedded. */

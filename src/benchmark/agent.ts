@@ -4,6 +4,7 @@ import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync }
 import { availableParallelism, cpus, release, tmpdir, totalmem, type } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { PROGRAM } from '../base/compiled-file.js'
 import { EtalonError } from '../base/errors.js'
 import { RELEASE } from '../base/release.js'
 import { askReplica } from '../client/ask.js'
@@ -70,8 +71,6 @@ export interface Usage {
   readonly rssMiB: number
 }
 
-/** The bundled program. The path is the same from the compiled module and from the bundle. */
-const PROGRAM = new URL('../../bundle/cli/main.js', import.meta.url)
 const START_TIMEOUT_MS = 180_000
 const LOG_TAIL_CHARACTERS = 1_000
 /** The last part of a warm-up already has the measured load, ms. */

@@ -2,6 +2,7 @@ import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import type { Readable, Writable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
+import { PROGRAM } from '../base/compiled-file.js'
 import { EtalonError } from '../base/errors.js'
 import { Agent } from './agent.js'
 
@@ -37,7 +38,6 @@ interface Reply {
   readonly error?: { readonly code?: string; readonly message: string }
 }
 
-const PROGRAM = fileURLToPath(new URL('../../bundle/cli/main.js', import.meta.url))
 const HEARTBEAT_MS = 1_000
 /**
  * Silence after which `etalon bench run` and its agents take their connection for lost.
@@ -109,7 +109,7 @@ export class Host {
     this.name = destination ?? 'this machine'
     const [program, ...args] =
       destination === undefined
-        ? [process.execPath, PROGRAM, 'bench', 'agent']
+        ? [process.execPath, fileURLToPath(PROGRAM), 'bench', 'agent']
         : [...ssh, '-T', '-o', 'BatchMode=yes', '--', destination, `${remoteEtalon} bench agent`]
     // In a process group of its own, so that Ctrl-C reaches only the command, which then closes the link.
     const child = spawn(program as string, args, { detached: true })

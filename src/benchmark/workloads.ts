@@ -1,6 +1,7 @@
 import { createHash, randomBytes } from 'node:crypto'
 import { fileURLToPath } from 'node:url'
 import { toHex } from '../base/bytes.js'
+import { compiledFile } from '../base/compiled-file.js'
 import { type EncodedTransaction, encodeCall, type Identity } from '../client/index.js'
 import { nativeSuite } from '../crypto/native.js'
 import { ed25519PublicKey } from '../crypto/native-keys.js'
@@ -14,7 +15,7 @@ import type { Next, Step, Workload } from './load.js'
 export const WORKLOADS = ['order', 'log', 'readings'] as const
 
 /** The module of the contract that the workload `order` calls. The path is the same from the bundle. */
-export const ORDERING_CONTRACT = fileURLToPath(new URL('../../src/benchmark/ordering-contract.js', import.meta.url))
+export const ORDERING_CONTRACT = fileURLToPath(compiledFile('src/benchmark/ordering-contract.js'))
 
 /** Organization of a development network that registers meters. */
 export const FLEET_MAKER = 'maker'

@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
+import { compiledFile } from '../base/compiled-file.js'
 
 /** The page without content. The path is the same from the compiled module and from the bundle. */
-const PAGE = fileURLToPath(new URL('../../dashboard/verify.html', import.meta.url))
+const PAGE = fileURLToPath(compiledFile('dashboard/verify.html'))
 
 /**
  * Returns a web page that verifies a proof offline, in any browser. It contains the proof and the genesis document as

@@ -5,6 +5,7 @@ import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { resolve as absolute, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
+import { PROGRAM } from '../base/compiled-file.js'
 import { EtalonError } from '../base/errors.js'
 import { refuseFormat2 } from '../codec/format-2.js'
 import { parseGenesis } from '../codec/genesis.js'
@@ -54,8 +55,6 @@ export interface ClusterOptions {
   readonly logTo?: number
 }
 
-/** The bundled program. The path is the same from the compiled module and from the bundle. */
-const PROGRAM = new URL('../../bundle/cli/main.js', import.meta.url)
 const START_TIMEOUT_MS = 180_000
 const STOP_TIMEOUT_MS = 15_000
 
