@@ -1,21 +1,36 @@
 // The layers of docs/architecture.md. Imports go down only; rooms on one floor do not know each other.
 const FLOORS = [
   ['base', 'sealed'],
-  ['types', 'crypto', 'codec', 'formats'],
-  ['domain'],
-  ['ports.ts'],
-  ['chain'],
+  ['base/crypto'],
+  ['protocol/types', 'protocol/codec', 'metrology/formats'],
+  ['protocol/ports.ts'],
+  ['protocol/chain'],
+  ['metrology/rules'],
   ['consensus', 'contracts', 'ledger', 'p2p'],
   ['replica'],
-  ['client', 'api', 'node', 'sim'],
-  ['format-2', 'postgres', 'wrappers'],
-  ['verify', 'demo', 'gateway', 'tables', 'readers', 'timestamp'],
-  ['tasks'],
-  ['benchmark'],
+  ['client', 'node/api', 'node', 'sim'],
+  ['apps/ledger-format-2', 'apps/postgres', 'apps/readers/unwrap', 'apps/progress.ts'],
+  [
+    'apps/verify',
+    'apps/demo',
+    'apps/gateway',
+    'apps/export/tables',
+    'apps/export/feed',
+    'apps/readers',
+    'apps/timestamp',
+  ],
+  ['apps/operations', 'apps/meters', 'apps/surveys', 'apps/certificates', 'apps/measuring', 'apps/privacy'],
+  ['apps/export', 'apps/benchmark'],
   ['cli'],
 ]
 
-const room = (name) => (name.endsWith('.ts') ? `^src/${name.replace('.', '\\.')}$` : `^src/${name}/`)
+/** Returns the pattern of the files in a room. A room inside its folder is no part of it. */
+function room(name) {
+  if (name.endsWith('.ts')) return `^src/${name.replace('.', '\\.')}$`
+  const inner = FLOORS.flat().filter((other) => other.startsWith(`${name}/`))
+  const exclusions = inner.map((other) => `(?!src/${other}/)`).join('')
+  return `^${exclusions}src/${name}/`
+}
 
 const upwards = FLOORS.flatMap((rooms, floor) => {
   const above = FLOORS.slice(floor + 1).flat()
@@ -31,14 +46,13 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 
 /** Rooms on one floor that may know another: the composition roots serve the API; clients check what the pure core defines. */
 const NEIGHBOURS_ALLOWED = {
-  node: ['api'],
-  sim: ['api', 'client'],
-  demo: ['gateway'],
-  gateway: ['verify'],
-  timestamp: ['verify'],
-  crypto: ['types'],
-  codec: ['types', 'crypto'],
-  formats: ['types', 'crypto'],
+  'protocol/codec': ['protocol/types'],
+  node: ['node/api'],
+  sim: ['node/api', 'client'],
+  'apps/demo': ['apps/gateway'],
+  'apps/export/feed': ['apps/export/tables'],
+  'apps/gateway': ['apps/verify'],
+  'apps/timestamp': ['apps/verify'],
 }
 
 const sideways = FLOORS.flatMap((rooms) =>
@@ -57,21 +71,18 @@ const sideways = FLOORS.flatMap((rooms) =>
   }),
 )
 
-const PURE = [
-  '^src/chain/',
-  '^src/consensus/',
-  '^src/contracts/',
-  '^src/domain/',
-  '^src/types/',
-  '^src/base/',
-  '^src/formats/',
-  '^src/sealed/',
-]
+const PURE = ['base', 'sealed', 'protocol/types', 'protocol/chain', 'metrology', 'consensus', 'contracts'].map(room)
 
 module.exports = {
   forbidden: [
     ...upwards,
     ...sideways,
+    {
+      name: 'only-the-command-line-knows-the-applications',
+      severity: 'error',
+      from: { path: '^src/', pathNot: '^src/(apps|cli)/' },
+      to: { path: '^src/apps/' },
+    },
     {
       name: 'pure-rooms-know-no-platform',
       severity: 'error',
@@ -81,13 +92,13 @@ module.exports = {
     {
       name: 'only-the-stores-know-level',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(ledger|gateway/store)/|^src/timestamp/folder' },
+      from: { path: '^src/', pathNot: '^src/(ledger|apps/gateway/store)/|^src/apps/timestamp/folder' },
       to: { path: 'node_modules/(level|classic-level|memory-level|abstract-level)/' },
     },
     {
       name: 'only-its-input-knows-mqtt',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/gateway/inputs/mqtt\\.ts$' },
+      from: { path: '^src/', pathNot: '^src/apps/gateway/inputs/mqtt\\.ts$' },
       to: { path: 'node_modules/mqtt/' },
     },
     {
@@ -99,14 +110,14 @@ module.exports = {
     {
       name: 'clients-run-in-browsers',
       severity: 'error',
-      from: { path: '^src/(client|chain|codec|domain|formats|crypto/(?!native))', pathNot: '^src/client/node' },
+      from: { path: '^src/(client|protocol|metrology|base/crypto/(?!native))', pathNot: '^src/client/node' },
       to: { dependencyTypes: ['core'] },
     },
     {
       name: 'the-client-knows-nothing-of-the-node',
       severity: 'error',
       from: { path: '^src/client/' },
-      to: { path: '^src/(replica|ledger|p2p|node|api)/' },
+      to: { path: '^src/(replica|ledger|p2p|node)/' },
     },
     {
       name: 'the-client-knows-only-types-of-the-contracts',
@@ -123,20 +134,20 @@ module.exports = {
     {
       name: 'contracts-reach-only-frozen-parsers',
       severity: 'error',
-      from: { path: '^src/(contracts|domain|formats/frozen)/' },
-      to: { path: '^src/formats/', pathNot: '^src/formats/frozen/' },
+      from: { path: '^src/(contracts|metrology/rules|metrology/formats/frozen)/' },
+      to: { path: '^src/metrology/formats/', pathNot: '^src/metrology/formats/frozen/' },
     },
     {
       name: 'format-2-loads-only-for-its-files',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/format-2/' },
-      to: { path: '^src/format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
+      from: { path: '^src/', pathNot: '^src/apps/ledger-format-2/' },
+      to: { path: '^src/apps/ledger-format-2/', dynamic: false, dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'only-ingress-verifies',
       severity: 'error',
-      from: { path: '^src/', pathNot: '^src/(replica/intake/ingress|types/index)\\.ts$' },
-      to: { path: '^src/types/verified\\.ts$', dependencyTypesNot: ['type-only'] },
+      from: { path: '^src/', pathNot: '^src/(replica/intake/ingress|protocol/types/index)\\.ts$' },
+      to: { path: '^src/protocol/types/verified\\.ts$', dependencyTypesNot: ['type-only'] },
     },
     {
       name: 'no-cycles',

@@ -33,14 +33,14 @@ const OLDER_UPGRADE = 'test/releases/upgrade-older.test.ts'
 /** The files of `npm run test:long`, longest first. */
 const LONG = [
   'process/journeys',
-  'gateway/in-postgres',
+  'apps/gateway/in-postgres',
   'process/gateways',
   'process/gateway',
   'process/feed',
-  'gateway/sharing',
-  'benchmark/command',
-  'benchmark/hosts',
-  'benchmark/load',
+  'apps/gateway/sharing',
+  'apps/benchmark/command',
+  'apps/benchmark/hosts',
+  'apps/benchmark/load',
   'process/reconfiguration',
   'dashboard/dashboard',
   'process/snapshot-join',
@@ -55,12 +55,12 @@ const LONG = [
   'interface-check',
   'types',
   'replica/old-copy',
-  'api/generated-requests',
+  'node/api/generated-requests',
   'process/wrong-clock',
   'process/live-backup',
   'process/outcome-unknown',
   'cli/meter-lists',
-  'tables/export',
+  'apps/export/export',
 ].map((name) => `test/${name}.test.ts`)
 
 /** Files that only `npm run test:campaigns` runs: searches, and planted changes that the replay must find. */
@@ -70,9 +70,9 @@ const CAMPAIGNS = ['history/planted', 'sim/adversary', 'sim/command'].map((name)
 const SLOW = [
   'test/consensus/{histories,standing}.test.ts',
   'test/contracts/{privacy,sealed,fuel/worlds}.test.ts',
-  'test/crypto/paillier.test.ts',
+  'test/base/crypto/paillier.test.ts',
   'test/ledger/{on-disk,snapshot,transaction-index}.test.ts',
-  'test/protocol/pitfalls-network.test.ts',
+  'test/consensus/specification/pitfalls-network.test.ts',
   'test/replica/{bounds,lost-disk,reconfiguration,recovery,snapshot,snapshot-transfer,twin}.test.ts',
 ]
 

@@ -1,4 +1,4 @@
-import { ocmfRecord } from '../src/demo/ocmf.js'
+import { ocmfRecord } from '../src/apps/demo/ocmf.js'
 
 /**
  * Returns the arguments of `pki.anchor` for a charging session with its begin and end, in kWh.

@@ -1,15 +1,20 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { p256 } from '@noble/curves/nist.js'
 import { toHex } from '../src/base/bytes.js'
-import { batchStatement } from '../src/chain/index.js'
-import { makeValue } from '../src/codec/block.js'
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../src/codec/consensus.js'
-import { encodeFrame } from '../src/codec/frame.js'
-import { batchDigest, transactionId, transactionStatement } from '../src/codec/statements.js'
-import { encodeBatch, encodeBatchBody, encodeTransaction, encodeTransactionBody } from '../src/codec/transaction.js'
-import type { Signer, TrafficClass, Transport } from '../src/ports.js'
+import { batchStatement } from '../src/protocol/chain/index.js'
+import { makeValue } from '../src/protocol/codec/block.js'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../src/protocol/codec/consensus.js'
+import { encodeFrame } from '../src/protocol/codec/frame.js'
+import { batchDigest, transactionId, transactionStatement } from '../src/protocol/codec/statements.js'
+import {
+  encodeBatch,
+  encodeBatchBody,
+  encodeTransaction,
+  encodeTransactionBody,
+} from '../src/protocol/codec/transaction.js'
+import type { Signer, TrafficClass, Transport } from '../src/protocol/ports.js'
+import { type Digest, LIMITS, type Message } from '../src/protocol/types/index.js'
 import type { ReplicaContext } from '../src/replica/context.js'
-import { type Digest, LIMITS, type Message } from '../src/types/index.js'
 import type { Flood } from './flood-names.js'
 
 /** Time in which the benchmark measures the undisturbed replicas, ms. */

@@ -1,7 +1,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { processUsage } from '../src/benchmark/process-usage.js'
+import { processUsage } from '../src/apps/benchmark/process-usage.js'
 import type { LocalCluster } from '../src/node/local-cluster.js'
 import { enrol, rounded } from './gateway/archive.js'
 import { Anchorings, type Audit, audit, pathOf } from './gateway/audit.js'

@@ -1,7 +1,7 @@
 import '../src/base/polyfill.js'
 import { join } from 'node:path'
 import { Command, InvalidArgumentError, Option } from 'commander'
-import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../src/benchmark/fleet.js'
+import { FLEET_CURVES, FLEET_FORMATS, type FleetOrder } from '../src/apps/benchmark/fleet.js'
 import { printJson, say, sayError } from '../src/cli/output.js'
 import { STRATEGIES } from '../src/sim/adversary/strategies.js'
 import type { ClusterBenchResult } from './cluster.js'

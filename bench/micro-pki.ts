@@ -1,9 +1,9 @@
 import { generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
 import { utf8 } from '../src/base/bytes.js'
-import { ownScheme } from '../src/domain/pki/signed-record.js'
-import { possessionStatement, recordStatement } from '../src/domain/pki/statements.js'
-import { isProblem } from '../src/formats/frozen/problem.js'
-import { type PublicKey, parsePublicKey } from '../src/formats/frozen/public-key.js'
+import { isProblem } from '../src/metrology/formats/frozen/problem.js'
+import { type PublicKey, parsePublicKey } from '../src/metrology/formats/frozen/public-key.js'
+import { ownScheme } from '../src/metrology/rules/pki/signed-record.js'
+import { possessionStatement, recordStatement } from '../src/metrology/rules/pki/statements.js'
 import { chargingSession } from './charging.js'
 
 /** Instruments with keys of each algorithm, and a sequence of records that they sign. */

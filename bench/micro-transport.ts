@@ -1,7 +1,7 @@
-import { clientSeed } from '../src/benchmark/workloads.js'
+import { clientSeed } from '../src/apps/benchmark/workloads.js'
 import { decodeTransportKey, peerIdOf } from '../src/p2p/keys.js'
 import { createLibp2pTransport } from '../src/p2p/libp2p-transport.js'
-import type { Logger, Transport } from '../src/ports.js'
+import type { Logger, Transport } from '../src/protocol/ports.js'
 import type { Measure } from './measure.js'
 
 const silent: Logger = { debug() {}, info() {}, warn() {}, error() {} }

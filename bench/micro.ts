@@ -2,8 +2,20 @@ import { generateKeyPairSync, generatePrimeSync, type KeyObject, sign as signEcd
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { clientPublicKey, clientSeed } from '../src/apps/benchmark/workloads.js'
 import { fromHex, toHex, utf8 } from '../src/base/bytes.js'
-import { clientPublicKey, clientSeed } from '../src/benchmark/workloads.js'
+import { MerkleTree } from '../src/base/crypto/index.js'
+import { nativeSuite } from '../src/base/crypto/native.js'
+import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
+import {
+  ciphertextProblem,
+  modulusProblem,
+  type PaillierSecret,
+  paillierEncrypt,
+  proveModulus,
+  verifyModulus,
+  verifyOpening,
+} from '../src/base/crypto/paillier.js'
 import {
   type Call,
   contributionStatement,
@@ -14,32 +26,20 @@ import {
   paillierPublicPart,
   possessionStatement,
 } from '../src/client/index.js'
-import { decodeReceipt, encodeReceipt, makeValue } from '../src/codec/block.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../src/codec/genesis.js'
-import { batchDigest } from '../src/codec/statements.js'
-import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '../src/codec/transaction.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../src/contracts/index.js'
 import { ALGORITHMS } from '../src/contracts/measuring/algorithms.js'
-import { MerkleTree } from '../src/crypto/index.js'
-import { nativeSuite } from '../src/crypto/native.js'
-import { ed25519PublicKey } from '../src/crypto/native-keys.js'
-import {
-  ciphertextProblem,
-  modulusProblem,
-  type PaillierSecret,
-  paillierEncrypt,
-  proveModulus,
-  verifyModulus,
-  verifyOpening,
-} from '../src/crypto/paillier.js'
 import { openLedger } from '../src/ledger/index.js'
-import { genesisBlock } from '../src/node/genesis-block.js'
-import { createSigner } from '../src/node/signer.js'
-import { systemClock } from '../src/node/system-clock.js'
+import { createSigner } from '../src/node/keys/signer.js'
+import { systemClock } from '../src/node/machine/system-clock.js'
+import { genesisBlock } from '../src/node/storage/genesis-block.js'
+import { decodeReceipt, encodeReceipt, makeValue } from '../src/protocol/codec/block.js'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../src/protocol/codec/genesis.js'
+import { batchDigest } from '../src/protocol/codec/statements.js'
+import { decodeBatch, decodeTransaction, encodeBatch, encodeBatchBody } from '../src/protocol/codec/transaction.js'
+import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/protocol/types/index.js'
 import { Executor } from '../src/replica/execution/executor.js'
 import { contextOf } from '../src/replica/index.js'
 import { Measures } from '../src/replica/ordering/measures.js'
-import { type Batch, type Genesis, LIMITS, ROLES, type Transaction } from '../src/types/index.js'
 import type { Measure } from './measure.js'
 import { instrumentPublicKey, pkiCases } from './micro-pki.js'
 import { benchTransport } from './micro-transport.js'

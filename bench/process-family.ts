@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process'
 import { readdirSync } from 'node:fs'
-import { fieldsOf, ticksOf, ticksOfSecond } from '../src/benchmark/process-usage.js'
+import { fieldsOf, ticksOf, ticksOfSecond } from '../src/apps/benchmark/process-usage.js'
 
 /** Returns the CPU time of the children of this process that have ended, in µs. */
 export function endedChildrenMicros(): number {

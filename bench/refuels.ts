@@ -1,11 +1,11 @@
 import { createHash } from 'node:crypto'
+import type { Workload } from '../src/apps/benchmark/load.js'
+import { type Senders, transactionOf } from '../src/apps/benchmark/workloads.js'
 import { toHex } from '../src/base/bytes.js'
-import type { Workload } from '../src/benchmark/load.js'
-import { type Senders, transactionOf } from '../src/benchmark/workloads.js'
+import { nativeSuite } from '../src/base/crypto/native.js'
+import { ed25519PublicKey } from '../src/base/crypto/native-keys.js'
 import { commitArguments, commitReading, revealArguments } from '../src/client/index.js'
-import { nativeSuite } from '../src/crypto/native.js'
-import { ed25519PublicKey } from '../src/crypto/native-keys.js'
-import { createSigner } from '../src/node/signer.js'
+import { createSigner } from '../src/node/keys/signer.js'
 
 /**
  * Organizations that enrol the vehicles and own the dispensers. They must differ, since vehicles of the owner do not

@@ -1,4 +1,4 @@
-import { processUsage } from '../src/benchmark/process-usage.js'
+import { processUsage } from '../src/apps/benchmark/process-usage.js'
 import type { ClusterReplica } from '../src/node/local-cluster.js'
 import { WASTE_MS_PER_SECOND } from '../src/replica/intake/peer-time.js'
 

@@ -26,8 +26,8 @@ const sealedOutside = {
 const bundle = await rolldown({
   input: {
     main: join(root, 'dist/src/cli/main.js'),
-    worker: join(root, 'dist/src/node/worker.js'),
-    'judge-worker': join(root, 'dist/src/gateway/sorting/judge-worker.js'),
+    worker: join(root, 'dist/src/node/workers/worker.js'),
+    'judge-worker': join(root, 'dist/src/apps/gateway/sorting/judge-worker.js'),
   },
   platform: 'node',
   external: EXTERNAL,

@@ -2,7 +2,7 @@
 // violation that is planted for it.
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
-import { basename, join } from 'node:path'
+import { basename, join, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { cruise } from 'dependency-cruiser'
 import extractTSConfig from 'dependency-cruiser/config-utl/extract-ts-config'
@@ -36,22 +36,25 @@ if (totalCruised < files) fail(`the import check read ${totalCruised} modules of
 /** Each planted import must be found under its rule. */
 const PLANTED = [
   ['consensus', "import 'node:fs'", 'pure-rooms-know-no-platform'],
-  ['consensus', "import '../ledger/keyspaces.js'", 'consensus-does-not-know-its-neighbours'],
-  ['chain', "import '../consensus/index.js'", 'chain-knows-nothing-above'],
-  ['codec', "import '../replica/index.js'", 'codec-knows-nothing-above'],
+  ['consensus', "import 'src/ledger/keyspaces.js'", 'consensus-does-not-know-its-neighbours'],
+  ['protocol/chain', "import 'src/consensus/index.js'", 'protocol/chain-knows-nothing-above'],
+  ['protocol/codec', "import 'src/replica/index.js'", 'protocol/codec-knows-nothing-above'],
   ['replica', "import 'libp2p'", 'only-p2p-knows-libp2p'],
   ['p2p', "import 'level'", 'only-the-stores-know-level'],
-  ['client', "import '../replica/index.js'", 'the-client-knows-nothing-of-the-node'],
-  ['contracts/engine', "import '../identity/records.js'", 'the-engine-knows-no-contract'],
-  ['client', "import '../contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],
-  ['domain', "import '../formats/corrections.js'", 'contracts-reach-only-frozen-parsers'],
+  ['client', "import 'src/replica/index.js'", 'the-client-knows-nothing-of-the-node'],
+  ['contracts/engine', "import 'src/contracts/identity/records.js'", 'the-engine-knows-no-contract'],
+  ['client', "import 'src/contracts/index.js'", 'the-client-knows-only-types-of-the-contracts'],
+  ['metrology/rules', "import 'src/metrology/formats/corrections.js'", 'contracts-reach-only-frozen-parsers'],
+  ['node', "import 'src/apps/verify/index.js'", 'only-the-command-line-knows-the-applications'],
+  ['base', "import 'src/base/crypto/index.js'", 'base-knows-nothing-above'],
+  ['node/api', "import 'src/node/embed.js'", 'node/api-does-not-know-its-neighbours'],
   ['node', "import type { B } from './other.js'\nexport type A = B[]", 'no-cycles'],
 ]
 for (const [room, code, rule] of PLANTED) {
   const folder = mkdtempSync(join('src', room, 'planted-'))
   try {
     const file = join(folder, 'planted.ts')
-    writeFileSync(file, `${code.replace("'../", "'../../")}\n`)
+    writeFileSync(file, `${code.replace("'src/", `'${relative(folder, 'src')}/`)}\n`)
     // Closes a circle of types if the planted file imports it.
     writeFileSync(join(folder, 'other.ts'), "import type { A } from './planted.js'\nexport type B = { a: A }\n")
     const { violations: planted } = await violations([join('src', room, basename(folder))])

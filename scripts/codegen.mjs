@@ -1,4 +1,4 @@
-// Generates the static protobuf code from src/codec/etalon.proto, and the types of the calls of the built-in contracts.
+// Generates the static protobuf code from src/protocol/codec/etalon.proto, and the types of the calls of the built-in contracts.
 // `--check` writes nothing and fails when the committed code is not what the schema gives.
 import { execFileSync } from 'node:child_process'
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { contractCalls, contractNames } from './contract-calls.mjs'
 
 const root = new URL('..', import.meta.url).pathname
-const wire = join(root, 'src/codec/generated')
+const wire = join(root, 'src/protocol/codec/generated')
 const check = process.argv.includes('--check')
 const out = mkdtempSync(join(tmpdir(), 'etalon-codegen-'))
 const FILES = [
@@ -23,7 +23,7 @@ const pbjs = (file, ...options) =>
       join(root, 'node_modules/protobufjs-cli/bin/pbjs'),
       ...['-t', 'static-module', '-w', 'esm', '--force-number', '--no-create', '--no-verify'],
       ...['--no-delimited', '--no-service', '--no-typeurl', '--no-convert', '-r', 'etalon'],
-      ...['-o', join(out, file), ...options, join(root, 'src/codec/etalon.proto')],
+      ...['-o', join(out, file), ...options, join(root, 'src/protocol/codec/etalon.proto')],
     ],
     { stdio: ['ignore', 'ignore', 'inherit'] },
   )

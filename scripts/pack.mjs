@@ -14,7 +14,7 @@ const [part, folder = join(root, `dist/${part}-package`)] = process.argv.slice(2
 const out = resolve(folder)
 const comments = { jsdoc: false, legal: true }
 const CATALOGUE = join(compiled, 'base/error-catalogue.js')
-const WIRE = join(compiled, 'codec/generated/wire.js')
+const WIRE = join(compiled, 'protocol/codec/generated/wire.js')
 
 const { version, license, engines, dependencies } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8'))
 
@@ -66,6 +66,7 @@ async function client() {
   return {
     output,
     external: 'ws',
+    readme: 'src/client/README.md',
     description: 'Client of etalon networks: submits transactions, and verifies receipts and state',
     sideEffects: false,
     exports: {
@@ -89,7 +90,7 @@ const onlyVerifier = {
 /** The package has no libsodium, so OpenSSL verifies Ed25519, with the same verdicts. */
 async function verify() {
   const external = 'libxml2-wasm'
-  const input = { main: join(compiled, 'cli/main.js'), index: join(compiled, 'verify/index.js') }
+  const input = { main: join(compiled, 'cli/main.js'), index: join(compiled, 'apps/verify/index.js') }
   const build = await rolldown({ input, platform: 'node', external, plugins: [onlyVerifier] })
   // The folders are those of dist, because `--page` finds its template by a relative path.
   const { output } = await build.write({ dir: join(out, 'bundle/cli'), chunkFileNames: '[name].js', comments })
@@ -97,9 +98,10 @@ async function verify() {
   return {
     output,
     external,
+    readme: 'src/apps/verify/README.md',
     description: 'Verifies receipts, proofs, signed meter records and calibration certificates offline',
     bin: { 'etalon-verify': 'bundle/cli/main.js' },
-    exports: { '.': { types: './types/verify/index.d.ts', default: './bundle/cli/index.js' } },
+    exports: { '.': { types: './types/apps/verify/index.d.ts', default: './bundle/cli/index.js' } },
   }
 }
 
@@ -115,7 +117,7 @@ function copyTypes(exports) {
 const write = { client, verify }[part]
 if (write === undefined) throw new Error(`the package must be client or verify, not ${part}`)
 rmSync(out, { recursive: true, force: true })
-const { output, external, ...fields } = await write()
+const { output, external, readme, ...fields } = await write()
 const manifest = {
   name: `etalon-${part}`,
   version,
@@ -129,6 +131,6 @@ const manifest = {
 copyTypes(fields.exports)
 for (const path of [`node_modules/${external}`, 'LICENSE'])
   cpSync(join(root, path), join(out, path), { recursive: true })
-cpSync(join(root, 'src', part, 'README.md'), join(out, 'README.md'))
+cpSync(join(root, readme), join(out, 'README.md'))
 writeFileSync(join(out, 'licenses.txt'), licensesOf(output))
 writeFileSync(join(out, 'package.json'), `${JSON.stringify(manifest, undefined, 2)}\n`)

@@ -1,10 +1,10 @@
 // Generates docs/reference/http-api.md and metrics.md from the routes and metrics of a replica.
 import fastify from 'fastify'
-import { metricsOf } from '../dist/src/api/metrics.js'
-import { registerRoutes } from '../dist/src/api/routes.js'
-import { GATEWAY_METRICS } from '../dist/src/gateway/metrics.js'
-import { FEED_METRICS } from '../dist/src/tables/postgres/metrics.js'
-import { TIMESTAMP_METRICS } from '../dist/src/timestamp/metrics.js'
+import { FEED_METRICS } from '../dist/src/apps/export/feed/metrics.js'
+import { GATEWAY_METRICS } from '../dist/src/apps/gateway/metrics.js'
+import { TIMESTAMP_METRICS } from '../dist/src/apps/timestamp/metrics.js'
+import { metricsOf } from '../dist/src/node/api/metrics.js'
+import { registerRoutes } from '../dist/src/node/api/routes.js'
 
 const HTTP_HEADER = `# HTTP API
 

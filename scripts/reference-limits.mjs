@@ -2,9 +2,9 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
 import ts from 'typescript'
-import { DEFAULT_PARAMETERS } from '../dist/src/codec/genesis.js'
 import { newestVersions } from '../dist/src/contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS } from '../dist/src/contracts/index.js'
+import { DEFAULT_PARAMETERS } from '../dist/src/protocol/codec/genesis.js'
 import { defaultBudgets } from '../dist/src/replica/intake/peer-budgets.js'
 
 const SOURCES = new URL('../src/', import.meta.url)
@@ -16,18 +16,18 @@ These are the limits that an operator, a client or a contract can reach. [Errors
 
 /** A limit belongs to the first section that matches its file. */
 const SECTIONS = [
-  ['Transactions and networks', /^types\//],
-  ['API and SDK', /^(api|client)\/|^codec\/(channel|receipt-code)/],
-  ['Replica', /^(replica|node|ledger|p2p)\/|^codec\/recovery/],
-  ['Gateway', /^gateway\//],
-  ['PostgreSQL', /^postgres\//],
-  ['Benchmark', /^benchmark\/|^cli\/commands\/bench\//],
+  ['Transactions and networks', /^protocol\/types\//],
+  ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|receipt-code)/],
+  ['Replica', /^(replica|node(?!\/files\/json-document)|ledger|p2p)\/|^protocol\/codec\/recovery/],
+  ['Gateway', /^apps\/gateway\//],
+  ['PostgreSQL', /^apps\/postgres\//],
+  ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],
   ['Any contract', /^contracts\/engine\//],
   ...newestVersions(BUILT_IN_CONTRACTS).map(({ name }) => [`Contract ${name}`, new RegExp(`^contracts/${name}/`)]),
-  ['Formats', /^(formats|sealed|crypto|domain)\/|^verify\/loose-keys/],
-  ['Calibration certificates', /^verify\/dcc\//],
-  ['Signers and time stamps', /^(timestamp|verify\/(age|x509))\//],
-  ['Files and tables of the command line', /^(cli|tasks|readers|wrappers|tables|verify\/bill)\//],
+  ['Formats', /^(metrology|sealed|base\/crypto)\/|^apps\/verify\/loose-keys/],
+  ['Calibration certificates', /^apps\/verify\/dcc\//],
+  ['Signers and time stamps', /^apps\/(timestamp|verify\/(age|x509))\//],
+  ['Files and tables of the command line', /^(cli|apps|node\/files)\//],
 ]
 
 /** Comments for constants of src/sealed, whose files never change. */

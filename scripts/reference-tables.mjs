@@ -1,6 +1,6 @@
 // Generates the section "Tables" of docs/reference/tables.md from the schema.
-import { OF_EVENT } from '../dist/src/tables/columns.js'
-import { SCHEMA_VERSION, TABLES } from '../dist/src/tables/schema.js'
+import { OF_EVENT } from '../dist/src/apps/export/tables/columns.js'
+import { SCHEMA_VERSION, TABLES } from '../dist/src/apps/export/tables/schema.js'
 
 const HEADING = '## Tables\n'
 

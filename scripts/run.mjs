@@ -10,14 +10,12 @@ const bin = (path) => join(root, 'node_modules', path)
 const [command, ...rest] = process.argv.slice(2)
 
 const QUICK = [
-  'chain',
+  'base/crypto',
   'client',
-  'codec',
   'consensus',
   'contracts',
-  'crypto',
-  'formats',
   'ledger',
+  'metrology',
   'protocol',
   'replica',
   'rooms',

@@ -71,7 +71,7 @@ function compile(checkTypes) {
   ])
   removeOrphans()
   // The compiler leaves out code that is JavaScript already.
-  const [from, to] = ['.', 'dist'].map((folder) => join(root, folder, 'src/codec/generated/wire.js'))
+  const [from, to] = ['.', 'dist'].map((folder) => join(root, folder, 'src/protocol/codec/generated/wire.js'))
   // Another command may be loading the copy.
   if (existsSync(to) && readFileSync(to).equals(readFileSync(from))) return
   mkdirSync(dirname(to), { recursive: true })
@@ -91,7 +91,12 @@ function removeOrphans() {
 function bundle() {
   const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
   // The compiler writes its build info only if something changed. The bundler writes the licenses last.
-  const inputs = ['dist/.tsbuildinfo', 'src/codec/generated/wire.js', 'node_modules/.etalon-lock', 'scripts/bundle.mjs']
+  const inputs = [
+    'dist/.tsbuildinfo',
+    'src/protocol/codec/generated/wire.js',
+    'node_modules/.etalon-lock',
+    'scripts/bundle.mjs',
+  ]
   if (changedMs('dist/bundle/cli/licenses.txt') > Math.max(...inputs.map(changedMs))) return
   say('bundling the program')
   run('the bundler', process.execPath, [join(root, 'scripts/bundle.mjs')])

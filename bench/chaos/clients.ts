@@ -1,4 +1,5 @@
 import { toHex } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   type Channel,
   type EncodedTransaction,
@@ -6,8 +7,7 @@ import {
   type Identity,
   type Submitted,
 } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Digest, Genesis } from '../../src/types/index.js'
+import type { Digest, Genesis } from '../../src/protocol/types/index.js'
 
 /** A receipt that a client has verified. */
 export interface Seen {

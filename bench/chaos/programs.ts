@@ -1,8 +1,8 @@
 import { setTimeout as pause } from 'node:timers/promises'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { machineClock } from '../../src/client/environment.js'
 import { type EncodedTransaction, EtalonClient, EtalonError, OutcomeUnknownError } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Digest, Genesis } from '../../src/types/index.js'
+import type { Digest, Genesis } from '../../src/protocol/types/index.js'
 import type { LoadTarget } from './clients.js'
 
 /** Shorter than many faults, so that transactions expire while their outcome is open, ms. */

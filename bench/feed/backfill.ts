@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { processUsage } from '../../src/benchmark/process-usage.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { end } from '../gateway/processes.js'
 import { BenchError } from '../report/bench-error.js'

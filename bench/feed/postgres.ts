@@ -4,8 +4,8 @@ import { chownSync, existsSync, mkdtempSync, openSync, readdirSync, readFileSync
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import pg from 'pg'
+import type { Row } from '../../src/apps/export/tables/rows.js'
 import { freePorts } from '../../src/node/local-cluster.js'
-import type { Row } from '../../src/tables/rows.js'
 import { until } from '../gateway/processes.js'
 
 const DEBIAN = '/usr/lib/postgresql'

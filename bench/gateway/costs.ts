@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { VerifyProbe } from '../../src/benchmark/verify-probe.js'
+import { VerifyProbe } from '../../src/apps/benchmark/verify-probe.js'
 import { closeNow, rounded } from './archive.js'
 import type { GatewayProcess } from './processes.js'
 import type { Site } from './site.js'

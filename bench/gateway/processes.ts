@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { processUsage } from '../../src/benchmark/process-usage.js'
+import { processUsage } from '../../src/apps/benchmark/process-usage.js'
 import type { LocalCluster } from '../../src/node/local-cluster.js'
 
 /** The bundled command line, from the compiled benchmark and from its source. */

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { ticksOf } from '../../src/benchmark/process-usage.js'
+import { ticksOf } from '../../src/apps/benchmark/process-usage.js'
 
 /** Positions at which Node starts the four threads of V8, which collect garbage and compile. Node 20 gives them no name. */
 const V8_THREADS = [2, 3, 4, 5]

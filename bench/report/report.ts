@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, tmpdir, totalmem } from 'node:os'
 import { join } from 'node:path'
-import { drawPlot, type Plot } from '../../src/benchmark/plot.js'
+import { drawPlot, type Plot } from '../../src/apps/benchmark/plot.js'
 import { measurePeers, type PeerFigures } from '../peers/measure.js'
 import { type Checkout, otherCheckout, ownCheckout } from './checkout.js'
 import { type FigureName, spread } from './figures.js'

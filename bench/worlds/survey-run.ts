@@ -1,6 +1,17 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import {
+  type InventedFleet,
+  type InventedStation,
+  inventStations,
+  statementLines,
+} from '../../src/apps/demo/statements.js'
+import { type Refuel, readStatement } from '../../src/apps/readers/fuel/statement.js'
+import { chunks } from '../../src/apps/surveys/listings.js'
+import type { Period } from '../../src/apps/surveys/period.js'
+import { groupBy } from '../../src/apps/surveys/statistics.js'
+import { surveyRefuels } from '../../src/apps/surveys/survey.js'
 import { Random } from '../../src/base/random.js'
 import { LISTED_STATIONS_MAX } from '../../src/contracts/fuel/v1-1/list.js'
 import { REPORTED_RESULTS_MAX } from '../../src/contracts/fuel/v1-1/report.js'
@@ -10,12 +21,6 @@ import {
   type ReportedResult,
   type StationEvidence,
 } from '../../src/contracts/index.js'
-import { type InventedFleet, type InventedStation, inventStations, statementLines } from '../../src/demo/statements.js'
-import { type Refuel, readStatement } from '../../src/readers/fuel/statement.js'
-import { chunks } from '../../src/tasks/surveys/listings.js'
-import type { Period } from '../../src/tasks/surveys/period.js'
-import { groupBy } from '../../src/tasks/surveys/statistics.js'
-import { surveyRefuels } from '../../src/tasks/surveys/survey.js'
 import { MemoryLedger, resultOf } from './memory-ledger.js'
 import type { SurveyWorld } from './survey-worlds.js'
 

@@ -1,4 +1,4 @@
-import { withoutFormula } from '../../src/formats/spreadsheet.js'
+import { withoutFormula } from '../../src/metrology/formats/spreadsheet.js'
 
 /** Formats rows in the form of RFC 4180, so that a spreadsheet runs no cell as a formula. */
 export const csvText = (rows: readonly (readonly string[])[]): string =>

@@ -1,6 +1,6 @@
 import { render } from 'preact'
 import 'uplot/dist/uPlot.min.css'
-import { LOCALES } from '../../src/verify/bill/languages.js'
+import { LOCALES } from '../../src/apps/verify/bill/languages.js'
 import { App } from './app.js'
 import './style.css'
 import { currentLanguage } from './texts.js'

@@ -1,5 +1,5 @@
 import { EtalonClient } from '../../src/client/client.js'
-import { parseGenesis } from '../../src/codec/genesis.js'
+import { parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { get } from './replica.js'
 import { BASE, READER } from './session.js'
 

@@ -1,6 +1,6 @@
 import { LightClient } from '../../src/client/light-client.js'
-import { parseGenesis } from '../../src/codec/genesis.js'
-import { formatSignedRead, readStatement } from '../../src/codec/signed-read.js'
+import { parseGenesis } from '../../src/protocol/codec/genesis.js'
+import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
 import { BASE, READER, type Reader } from './session.js'
 
 /** Validity of the signature of a read, and of the measured difference between the clocks, ms. */

@@ -1,6 +1,6 @@
 import { type DecodeOpts, decodeQRBatch, type Size } from 'qr/decode.js'
-import { parseReceiptCode } from '../../src/codec/receipt-code.js'
-import { nobleSuite } from '../../src/crypto/index.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import { parseReceiptCode } from '../../src/protocol/codec/receipt-code.js'
 
 /** What the QR codes in a picture say. Empty if there are none. */
 export interface Scanned {

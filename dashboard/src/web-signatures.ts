@@ -1,8 +1,8 @@
 import { fromHex } from '../../src/base/bytes.js'
+import { compactSignature, curvePoint } from '../../src/base/crypto/ecdsa.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
 import type { SignatureCheck } from '../../src/client/series/records.js'
-import { compactSignature, curvePoint } from '../../src/crypto/ecdsa.js'
-import { nobleSuite } from '../../src/crypto/index.js'
-import { type CryptographicVerdict, checkRecord } from '../../src/domain/pki/signed-record.js'
+import { type CryptographicVerdict, checkRecord } from '../../src/metrology/rules/pki/signed-record.js'
 
 /** Checks the signatures of a series. WebCrypto does that for P-256 many times faster than JavaScript. */
 

@@ -1,17 +1,18 @@
 // Reads the interface of a build, released or current, from its compiled modules and from a running replica.
 import { spawnSync } from 'node:child_process'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { register } from 'node:module'
 import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
+import { moduleIn } from '../releases.mjs'
 import { formatFacts, inputFacts, outputFacts } from './facts.mjs'
 import { observe } from './observe.mjs'
 import { printExports } from './print-types.mjs'
 
 /** Releases do not export the schema of the config. */
-const EXPORT_CONFIG_SCHEMA = `export async function load(url, context, next) {
+const exportConfigSchema = (config) => `export async function load(url, context, next) {
   const loaded = await next(url, context)
-  if (!url.endsWith('/dist/src/node/config.js')) return loaded
+  if (url !== ${JSON.stringify(pathToFileURL(realpathSync(config)).href)}) return loaded
   return { ...loaded, source: loaded.source + '\\nexport { ConfigSchema as SCHEMA_FOR_SNAPSHOT }' }
 }`
 
@@ -80,7 +81,7 @@ async function errorFacts(build, load, contracts) {
   const { RUNTIME_REFUSALS = {} } = (await load('contracts/engine/describe.js')) ?? {}
   const codes =
     catalogue === undefined ? page().map(([, code]) => code) : Object.keys({ ...catalogue, ...RUNTIME_REFUSALS })
-  const { API_PROBLEMS = catalogue } = await load('api/problems.js')
+  const { API_PROBLEMS = catalogue } = await load('node/api/problems.js')
   return [...codes, ...refusals].map((code) => [
     code,
     API_PROBLEMS[code]?.status === undefined ? [] : [`status=${API_PROBLEMS[code].status}`],
@@ -92,9 +93,9 @@ const familyFact = ({ name, label }) => [`metric ${name}`, label === undefined ?
 
 /** The position of a column counts, because `SELECT *` and CSV files show it. @param {(path: string) => Promise<any>} load */
 async function tableFacts(load) {
-  const { TABLES } = await load('tables/schema.js')
-  const { SQL_TYPES } = await load('tables/cells.js')
-  const { FEED_METRICS } = await load('tables/postgres/metrics.js')
+  const { TABLES } = await load('apps/export/tables/schema.js')
+  const { SQL_TYPES } = await load('apps/export/tables/cells.js')
+  const { FEED_METRICS } = await load('apps/export/feed/metrics.js')
   return [
     ...Object.entries(TABLES).flatMap(([table, { columns, key, events = [] }]) => [
       [table, [`key=${key}`, ...events.map((event) => `event=${event}`)]],
@@ -120,9 +121,10 @@ function describePython(sources) {
  * @returns {Promise<Record<string, string | undefined>>}
  */
 export async function describeBuild(build) {
-  register(`data:text/javascript,${encodeURIComponent(EXPORT_CONFIG_SCHEMA)}`)
+  const hook = exportConfigSchema(moduleIn(build, 'node/config/config.js'))
+  register(`data:text/javascript,${encodeURIComponent(hook)}`)
   const load = async (path) => {
-    const file = join(build, 'dist/src', path)
+    const file = moduleIn(build, path)
     return existsSync(file) ? await import(pathToFileURL(file).href) : undefined
   }
   const { exports, bin } = JSON.parse(readFileSync(join(build, 'package.json'), 'utf8'))
@@ -134,8 +136,8 @@ export async function describeBuild(build) {
     )
   }
   const { BUILT_IN_CONTRACTS } = await load('contracts/index.js')
-  const has = (path) => existsSync(join(build, path))
-  const main = has('dist/src/gateway') ? join(build, 'dist/src/cli/main.js') : undefined
+  const has = (path) => existsSync(moduleIn(build, path))
+  const main = has('apps/gateway/') ? join(build, 'dist/src/cli/main.js') : undefined
   const { openApi, metrics, answers, gateway } = await observe(load, main)
   // The first release passes an object in which commands leave their exit status. Later ones take the names to load.
   const { createProgram, COMMANDS } = await load('cli/program.js')
@@ -146,14 +148,14 @@ export async function describeBuild(build) {
     commands: formatFacts(Object.keys(bin).flatMap((name) => [...commandFacts(program, name)])),
     openapi: formatFacts(routeFacts(openApi)),
     answers: formatFacts(answers),
-    config: formatFacts(inputFacts('config', (await load('node/config.js')).SCHEMA_FOR_SNAPSHOT, false)),
+    config: formatFacts(inputFacts('config', (await load('node/config/config.js')).SCHEMA_FOR_SNAPSHOT, false)),
     errors: formatFacts(await errorFacts(build, load, BUILT_IN_CONTRACTS)),
-    metrics: formatFacts(metricFacts(metrics, (await load('api/metrics.js'))?.metricsOf({}).registry)),
+    metrics: formatFacts(metricFacts(metrics, (await load('node/api/metrics.js'))?.metricsOf({}).registry)),
     ...(gateway && { gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]) }),
-    ...(has('dist/src/tables') && { tables: formatFacts(await tableFacts(load)) }),
-    ...(has('dist/src/timestamp') && {
-      timestamp: formatFacts((await load('timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),
+    ...(has('apps/export/tables/') && { tables: formatFacts(await tableFacts(load)) }),
+    ...(has('apps/timestamp/') && {
+      timestamp: formatFacts((await load('apps/timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),
     }),
-    ...(has('clients/python') && { python: describePython(join(build, 'clients/python/src')) }),
+    ...(existsSync(join(build, 'clients/python')) && { python: describePython(join(build, 'clients/python/src')) }),
   }
 }

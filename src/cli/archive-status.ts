@@ -1,7 +1,7 @@
+import type { Row } from '../apps/operations/replica-states.js'
 import { timeText } from '../base/time-text.js'
 import { type ListedArchive, listArchives, runsPki22 } from '../client/archive-list.js'
 import { queryWith } from '../client/ask.js'
-import type { Row } from '../tasks/replica-states.js'
 import type { NetworkOptions } from './command.js'
 import { errorDocument } from './output.js'
 import { askingAs } from './read-access.js'

@@ -1,10 +1,10 @@
+import { expandedDate } from '../apps/readers/lists/times.js'
+import { DAY_MS, instantsOf, zoneNamed } from '../apps/readers/table/zones.js'
+import type { Language } from '../apps/verify/bill/languages.js'
+import { type LocalZone, ownZone, Wording } from '../apps/verify/bill/wording.js'
 import { parseTime } from '../base/time-text.js'
 import { SERIES_TIME_MS_MAX } from '../client/series/file.js'
 import type { SeriesOptions } from '../client/series/verdict.js'
-import { expandedDate } from '../readers/lists/times.js'
-import { DAY_MS, instantsOf, zoneNamed } from '../readers/table/zones.js'
-import type { Language } from '../verify/bill/languages.js'
-import { type LocalZone, ownZone, Wording } from '../verify/bill/wording.js'
 import { usage } from './output.js'
 
 /** The period of a bill. A day begins at another instant in each zone, so no zone is guessed for it. */

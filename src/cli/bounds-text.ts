@@ -1,4 +1,4 @@
-import type { ProposalBounds } from '../types/index.js'
+import type { ProposalBounds } from '../protocol/types/index.js'
 
 /** Formats the given bounds of a proposal. */
 export function boundsText({ transactionsMax, bytesMax, costMax }: Partial<ProposalBounds>): string {

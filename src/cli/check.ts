@@ -1,5 +1,5 @@
+import { nativeSuite } from '../base/crypto/native.js'
 import { LightClient } from '../client/light-client.js'
-import { nativeSuite } from '../crypto/native.js'
 import type { NetworkOptions } from './command.js'
 import { genesisOf } from './network.js'
 

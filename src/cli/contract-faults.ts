@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Digest } from '../types/index.js'
+import type { Digest } from '../protocol/types/index.js'
 import { chunksOf, entryOf, linesOf } from './log-file.js'
 import { say, sayError } from './output.js'
 

@@ -1,5 +1,5 @@
-import { readStoredConfig } from '../node/config.js'
-import { checkedFolder, type DataFolder } from '../tasks/stopped-ledger.js'
+import { checkedFolder, type DataFolder } from '../apps/operations/stopped-ledger.js'
+import { readStoredConfig } from '../node/config/config.js'
 import type { NetworkOptions } from './command.js'
 import { genesisOf } from './network.js'
 import { usage } from './output.js'

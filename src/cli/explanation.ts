@@ -1,4 +1,3 @@
-import { timeText } from '../base/time-text.js'
 import {
   type Member,
   type ReplicaState,
@@ -6,7 +5,8 @@ import {
   type SilentMember,
   statesIn,
   twinsIn,
-} from '../tasks/replica-states.js'
+} from '../apps/operations/replica-states.js'
+import { timeText } from '../base/time-text.js'
 
 /** Why a member does not vote, and what ends this. */
 const SILENCE: Readonly<Record<string, readonly [reason: string, end: string]>> = {

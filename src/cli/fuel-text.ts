@@ -1,4 +1,4 @@
-import type { FuelReport, Row } from '../verify/fuel/report.js'
+import type { FuelReport, Row } from '../apps/verify/fuel/report.js'
 import { columns, indent, wrap } from './table.js'
 
 /** Breaks long texts into several rows. Only the first one has the label. */

@@ -1,7 +1,7 @@
-import { isFormat2 } from '../codec/format-2.js'
 import { quorumOf } from '../consensus/index.js'
-import { networkOf } from '../node/network-id.js'
-import type { Genesis, NetworkParameters, Role } from '../types/index.js'
+import { networkOf } from '../node/config/network-id.js'
+import { isFormat2 } from '../protocol/codec/format-2.js'
+import type { Genesis, NetworkParameters, Role } from '../protocol/types/index.js'
 import { card, columns, indent } from './table.js'
 
 /** Contents of a genesis for scripts. The names are stable. */

@@ -1,7 +1,7 @@
 import { open } from 'node:fs/promises'
 import { setTimeout as pause } from 'node:timers/promises'
-import { parseJson } from '../formats/containers/json-span.js'
-import { unreadable } from '../node/bounded-file.js'
+import { parseJson } from '../metrology/formats/containers/json-span.js'
+import { unreadable } from '../node/files/bounded-file.js'
 
 const POLL_MS = 500
 const CHUNK_BYTES = 64 * 1024

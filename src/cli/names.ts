@@ -1,5 +1,5 @@
-import { isName } from '../codec/transaction.js'
-import { ROLES, type Role } from '../types/index.js'
+import { isName } from '../protocol/codec/transaction.js'
+import { ROLES, type Role } from '../protocol/types/index.js'
 import { usage } from './output.js'
 
 /** Reads roles separated by commas. Returns each once, in the order of `ROLES`. @throws EtalonError `cli/usage` */

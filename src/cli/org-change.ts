@@ -1,5 +1,5 @@
+import type { ProposedChange } from '../apps/operations/founding/admission.js'
 import type { Change } from '../contracts/governance/records.js'
-import type { ProposedChange } from '../tasks/founding/admission.js'
 import { boundsText } from './bounds-text.js'
 
 /** Changes that organizations vote on, formatted for people. */

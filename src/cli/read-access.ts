@@ -1,7 +1,7 @@
+import { nativeSuite } from '../base/crypto/native.js'
 import { EtalonError } from '../base/errors.js'
 import { type Ask, askReplica } from '../client/ask.js'
 import { Requests } from '../client/requests.js'
-import { nativeSuite } from '../crypto/native.js'
 import { lightOf } from './check.js'
 import type { NetworkOptions } from './command.js'
 import { urlsOf } from './network.js'

@@ -1,5 +1,5 @@
-import type { Certificate } from '../verify/dcc/certificate.js'
-import type { SignatureReport, TrustReport, ValidSignature } from '../verify/x509/report.js'
+import type { Certificate } from '../apps/verify/dcc/certificate.js'
+import type { SignatureReport, TrustReport, ValidSignature } from '../apps/verify/x509/report.js'
 
 /** The contents of a calibration certificate in words. */
 export function certificateRows({

@@ -1,5 +1,5 @@
+import { expandedDate } from '../apps/readers/lists/times.js'
 import { parseTime } from '../base/time-text.js'
-import { expandedDate } from '../readers/lists/times.js'
 import { usage } from './output.js'
 
 /**

@@ -1,12 +1,12 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import { readGenesisFile } from '../apps/readers/whole-file.js'
 import { EtalonError } from '../base/errors.js'
 import { newestVersions } from '../contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
-import { type NodeConfig, readConfig } from '../node/config.js'
-import { configuredRuntime, openConfiguredLedger } from '../node/configured-ledger.js'
-import { loadContracts } from '../node/contract-modules.js'
-import { readGenesisFile } from '../readers/whole-file.js'
+import { type NodeConfig, readConfig } from '../node/config/config.js'
+import { loadContracts } from '../node/config/contract-modules.js'
+import { configuredRuntime, openConfiguredLedger } from '../node/storage/configured-ledger.js'
 
 /** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */
 

@@ -1,8 +1,8 @@
 import { timeText } from '../base/time-text.js'
 import { keyReason, keyReasonText } from '../client/key-reason.js'
 import type { SignedTime } from '../client/signed-time.js'
-import type { BatchLegalVerdict } from '../domain/pki/batch-verdict.js'
-import { RECORD_FINDINGS, type RecordFinding } from '../domain/pki/findings/findings.js'
+import type { BatchLegalVerdict } from '../metrology/rules/pki/batch-verdict.js'
+import { RECORD_FINDINGS, type RecordFinding } from '../metrology/rules/pki/findings/findings.js'
 
 /** The three verdicts on a record in words, and what the evidence cannot show. */
 

@@ -1,5 +1,5 @@
-import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import type { Height, TimeMs } from '../types/index.js'
+import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
+import type { Height, TimeMs } from '../protocol/types/index.js'
 import type { Blocks } from './blocks.js'
 import { gather } from './gather.js'
 import type { Requests } from './requests.js'

@@ -1,5 +1,5 @@
-import type { ArchiveRecord } from '../domain/pki/archive.js'
-import type { TimeMs } from '../types/index.js'
+import type { ArchiveRecord } from '../metrology/rules/pki/archive.js'
+import type { TimeMs } from '../protocol/types/index.js'
 
 /** The archives of all organizations, as `etalon status` and the dashboard show them. */
 

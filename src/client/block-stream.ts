@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
-import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import type { Digest, Height } from '../types/index.js'
+import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import type { FailedAttempt } from './attempts.js'
 import type { BlockAnswer, Blocks } from './blocks.js'
 import { pause } from './environment.js'

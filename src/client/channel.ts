@@ -1,3 +1,5 @@
+import { inclusionVerifier } from '../base/crypto/inclusion-verifier.js'
+import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import {
   CHANNEL_SUBMISSIONS_MAX,
@@ -6,12 +8,10 @@ import {
   decodeChannelAnswer,
   encodeChannelRequest,
   provenFromChannel,
-} from '../codec/channel.js'
-import { type ProvenReceipt, withCertificate } from '../codec/proven-receipt.js'
-import { digestBytes } from '../codec/statements.js'
-import { inclusionVerifier } from '../crypto/inclusion-verifier.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import type { Digest } from '../types/index.js'
+} from '../protocol/codec/channel.js'
+import { type ProvenReceipt, withCertificate } from '../protocol/codec/proven-receipt.js'
+import { digestBytes } from '../protocol/codec/statements.js'
+import type { Digest } from '../protocol/types/index.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
 import type { EncodedTransaction } from './transaction.js'

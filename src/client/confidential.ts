@@ -3,11 +3,11 @@ import { x25519 } from '@noble/curves/ed25519.js'
 import { hkdf } from '@noble/hashes/hkdf.js'
 import { sha256 } from '@noble/hashes/sha2.js'
 import { concatBytes, fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../base/bytes.js'
+import { leafHash, MerkleTree, verifyInclusion } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
+import { newerFormat, refuseNewer } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
-import { newerFormat, refuseNewer } from '../base/formats.js'
-import { leafHash, MerkleTree, verifyInclusion } from '../crypto/index.js'
-import type { Digest } from '../types/index.js'
+import type { Digest } from '../protocol/types/index.js'
 
 /**
  * Confidential documents (docs/explanation/contracts/privacy.md). A document is a list of named fields, each with its own salt. The

@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
-import { isSameJson } from '../codec/same-json.js'
-import type { Height } from '../types/index.js'
+import { isSameJson } from '../protocol/codec/same-json.js'
+import type { Height } from '../protocol/types/index.js'
 import { confirmedRefusal, type FailedAttempt } from './attempts.js'
 import { gather } from './gather.js'
 import { type Answer, type Question, type Requests, readJson } from './requests.js'

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../types/index.js'
+import type { TimeMs } from '../protocol/types/index.js'
 
 /** The clocks and timers of a client. */
 export interface ClientClock {

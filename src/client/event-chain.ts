@@ -1,4 +1,4 @@
-import type { Digest } from '../types/index.js'
+import type { Digest } from '../protocol/types/index.js'
 import type { EtalonClient } from './client.js'
 import { unproven } from './state-answer.js'
 import type { VerifiedReceipt } from './verified-receipt.js'

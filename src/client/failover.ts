@@ -1,5 +1,5 @@
-import { refuseFormat2 } from '../codec/format-2.js'
-import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
+import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
+import { refuseFormat2 } from '../protocol/codec/format-2.js'
 import { errorOf } from './attempts.js'
 import { Channel, type WebSocketLike } from './channel.js'
 import type { LightClient } from './light-client.js'

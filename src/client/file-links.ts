@@ -1,7 +1,7 @@
+import type { CryptoSuite } from '../base/crypto/index.js'
 import { withoutMark } from '../base/file-text.js'
-import { readViewLink, type ViewLinkDocument } from '../codec/view-links.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import type { ViewLink } from '../types/index.js'
+import { readViewLink, type ViewLinkDocument } from '../protocol/codec/view-links.js'
+import type { ViewLink } from '../protocol/types/index.js'
 
 /** The members of a receipt, a state file and a line of an export that contain links. */
 interface WithLinks {

@@ -1,9 +1,9 @@
 import { toHex, utf8 } from '../base/bytes.js'
+import { type CryptoSuite, leafHash, MerkleTree } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
-import { type CryptoSuite, leafHash, MerkleTree } from '../crypto/index.js'
-import { isBareRecord } from '../domain/pki/any-record.js'
-import type { BareRecord } from '../domain/pki/signed-record.js'
-import type { Digest } from '../types/index.js'
+import { isBareRecord } from '../metrology/rules/pki/any-record.js'
+import type { BareRecord } from '../metrology/rules/pki/signed-record.js'
+import type { Digest } from '../protocol/types/index.js'
 
 /** The tree of a fleet batch, which `pki.anchorRecords` anchors: records of any instruments under one root. */
 

@@ -1,8 +1,8 @@
 import { toBase64 } from '../base/bytes.js'
+import { type CryptoSuite, verifyInclusion } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
-import { type CryptoSuite, verifyInclusion } from '../crypto/index.js'
-import { operatesSince } from '../domain/pki/legal-life.js'
-import type { BareRecord } from '../domain/pki/signed-record.js'
+import { operatesSince } from '../metrology/rules/pki/legal-life.js'
+import type { BareRecord } from '../metrology/rules/pki/signed-record.js'
 import {
   type BatchRecordVerdict,
   batchOfReceipt,

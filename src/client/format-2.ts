@@ -1,8 +1,8 @@
-import { isSignedBy, type Members } from '../chain/index.js'
-import { type Format2Statement, format2Statement, NO_REGENCY } from '../codec/format-2.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import type { ReplicaSignature, View } from '../types/index.js'
-import { quorumOf } from '../types/quorum.js'
+import type { CryptoSuite } from '../base/crypto/index.js'
+import { isSignedBy, type Members } from '../protocol/chain/index.js'
+import { type Format2Statement, format2Statement, NO_REGENCY } from '../protocol/codec/format-2.js'
+import type { ReplicaSignature, View } from '../protocol/types/index.js'
+import { quorumOf } from '../protocol/types/quorum.js'
 
 /** A certificate of the format-2 release. ACCEPTs decided a value, and PERSISTs made its block final. */
 export interface Format2Certificate extends Format2Statement {

@@ -1,6 +1,11 @@
 import { toHex, utf8 } from '../base/bytes.js'
-import type { CryptoSuite } from '../crypto/suite.js'
-import { commitStatement, declarationStatement, type FuelReading, readingStatement } from '../domain/fuel/statements.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
+import {
+  commitStatement,
+  declarationStatement,
+  type FuelReading,
+  readingStatement,
+} from '../metrology/rules/fuel/statements.js'
 import type { ClientSigner } from './keys.js'
 
 export { declarationStatement, type FuelReading }

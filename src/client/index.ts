@@ -4,26 +4,13 @@
  * @module
  */
 
+export type { EcdsaScheme } from '../base/crypto/ecdsa.js'
+export { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
+export type { PaillierSecret } from '../base/crypto/paillier.js'
 export { EtalonError } from '../base/errors.js'
-export type { RecoveryLink } from '../chain/recovery.js'
-export { parseGenesis } from '../codec/genesis.js'
-export type { ProvenBlockDocument } from '../codec/proven-block.js'
-export { formatProvenReceipt, type ProvenReceipt, type ReceiptFile } from '../codec/proven-receipt.js'
-export { formatReceiptCode, parseReceiptCode } from '../codec/receipt-code.js'
-export type {
-  CertificateDocument,
-  FinalityDocument,
-  ProvenRecordDocument,
-  RecoveryDocument,
-  RecoverySignatureDocument,
-  ViewLinkDocument,
-} from '../codec/view-links.js'
-export type { EcdsaScheme } from '../crypto/ecdsa.js'
-export { type CryptoSuite, nobleSuite } from '../crypto/index.js'
-export type { PaillierSecret } from '../crypto/paillier.js'
-export type { BatchLegalVerdict } from '../domain/pki/batch-verdict.js'
-export type { LegalVerdict } from '../domain/pki/record-verdict.js'
-export type { BareRecord, RecordFormat, RecordInput } from '../domain/pki/signed-record.js'
+export type { BatchLegalVerdict } from '../metrology/rules/pki/batch-verdict.js'
+export type { LegalVerdict } from '../metrology/rules/pki/record-verdict.js'
+export type { BareRecord, RecordFormat, RecordInput } from '../metrology/rules/pki/signed-record.js'
 export {
   type BatchStatement,
   batchStatement,
@@ -33,9 +20,22 @@ export {
   recordStatement,
   rotationStatement,
   timedRecordStatement,
-} from '../domain/pki/statements.js'
-export { contributionStatement } from '../domain/privacy/statements.js'
-export type { StateProof } from '../ports.js'
+} from '../metrology/rules/pki/statements.js'
+export { contributionStatement } from '../metrology/rules/privacy/statements.js'
+export type { RecoveryLink } from '../protocol/chain/recovery.js'
+export { parseGenesis } from '../protocol/codec/genesis.js'
+export type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
+export { formatProvenReceipt, type ProvenReceipt, type ReceiptFile } from '../protocol/codec/proven-receipt.js'
+export { formatReceiptCode, parseReceiptCode } from '../protocol/codec/receipt-code.js'
+export type {
+  CertificateDocument,
+  FinalityDocument,
+  ProvenRecordDocument,
+  RecoveryDocument,
+  RecoverySignatureDocument,
+  ViewLinkDocument,
+} from '../protocol/codec/view-links.js'
+export type { StateProof } from '../protocol/ports.js'
 export type {
   BlockHeader,
   ContractEvent,
@@ -61,7 +61,7 @@ export type {
   View,
   ViewId,
   ViewLink,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 export {
   type AnchoringReceipt,
   type CurrentVerdict,

@@ -1,4 +1,4 @@
-import type { BatchLegalVerdict } from '../domain/pki/batch-verdict.js'
+import type { BatchLegalVerdict } from '../metrology/rules/pki/batch-verdict.js'
 
 /** The reason for a verdict on a key. The Python client and the SQL of the how-to use the same words. */
 export const KEY_REASONS = {

@@ -1,9 +1,9 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { fromHex, toHex } from '../base/bytes.js'
+import { newerText, refuseNewer } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
-import { newerText, refuseNewer } from '../base/formats.js'
-import type { KeyType } from '../types/index.js'
+import type { KeyType } from '../protocol/types/index.js'
 
 /** Signs for one member of an organization. An implementation may call a device or a key store. */
 export interface ClientSigner {

@@ -1,6 +1,8 @@
 import { fromHex, toHex } from '../base/bytes.js'
+import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../base/crypto/index.js'
+import { verifyStateProof } from '../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../base/errors.js'
-import { newerText } from '../base/formats.js'
+import { newerText } from '../base/file-formats.js'
 import {
   chainProblem,
   finalityProblem,
@@ -13,15 +15,13 @@ import {
   type RecoveryLink,
   signatureProblem,
   statementProblem,
-} from '../chain/index.js'
-import { viewHash } from '../codec/block.js'
-import { isFormat2 } from '../codec/format-2.js'
-import { genesisView, networkIdOf } from '../codec/genesis.js'
-import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../codec/proven-receipt.js'
-import { viewLinkDocument } from '../codec/view-links.js'
-import { type CryptoSuite, leafHash, nobleSuite, verifyInclusion } from '../crypto/index.js'
-import { verifyStateProof } from '../crypto/sparse-merkle.js'
-import type { StateProof } from '../ports.js'
+} from '../protocol/chain/index.js'
+import { viewHash } from '../protocol/codec/block.js'
+import { isFormat2 } from '../protocol/codec/format-2.js'
+import { genesisView, networkIdOf } from '../protocol/codec/genesis.js'
+import { type ProvenReceipt, parseProvenReceipt, type ReceiptFile } from '../protocol/codec/proven-receipt.js'
+import { viewLinkDocument } from '../protocol/codec/view-links.js'
+import type { StateProof } from '../protocol/ports.js'
 import type {
   Digest,
   Finality,
@@ -34,7 +34,7 @@ import type {
   View,
   ViewId,
   ViewLink,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 import { linksIn } from './file-links.js'
 import { format2CertificateProblem } from './format-2.js'
 

@@ -1,9 +1,9 @@
+import { type CryptoSuite, nobleSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
+import { newerText } from '../base/file-formats.js'
 import { withoutMark } from '../base/file-text.js'
-import { newerText } from '../base/formats.js'
 import { integer, list, oneOf, record, type Shape, text } from '../base/shape.js'
-import { type CryptoSuite, nobleSuite } from '../crypto/index.js'
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import type { EtalonClient } from './client.js'
 import {
   type ChainEnd,

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../types/index.js'
+import type { TimeMs } from '../protocol/types/index.js'
 import { type ClientClock, type Environment, fetchText, machineClock } from './environment.js'
 import { gather } from './gather.js'
 

@@ -8,8 +8,8 @@ import {
   paillierOpen,
   proveModulus,
   toDigits,
-} from '../crypto/paillier.js'
-import type { CryptoSuite } from '../crypto/suite.js'
+} from '../base/crypto/paillier.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
 
 /**
  * Computations of meters and key owners for the contract `privacy` (docs/explanation/contracts/privacy.md): everything that is

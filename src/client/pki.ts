@@ -1,7 +1,9 @@
 import { toHex, utf8 } from '../base/bytes.js'
+import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
-import { type CryptoSuite, leafHash, MerkleTree, verifyInclusion } from '../crypto/index.js'
-import { readAnyRecord } from '../domain/pki/any-record.js'
+import { isProblem } from '../metrology/formats/frozen/problem.js'
+import type { KeyCurve } from '../metrology/formats/frozen/public-key.js'
+import { readAnyRecord } from '../metrology/rules/pki/any-record.js'
 import {
   defaultKey,
   type InstrumentRecord,
@@ -10,13 +12,11 @@ import {
   type KeyUsage,
   keyOf,
   statusAt,
-} from '../domain/pki/key-status.js'
-import { isVerificationOver, verifiedUntilMs } from '../domain/pki/legal-life.js'
-import type { BareRecord } from '../domain/pki/signed-record.js'
-import { type BatchStatement, type LeafRecord, leafStatement } from '../domain/pki/statements.js'
-import { isProblem } from '../formats/frozen/problem.js'
-import type { KeyCurve } from '../formats/frozen/public-key.js'
-import type { Height, TimeMs } from '../types/index.js'
+} from '../metrology/rules/pki/key-status.js'
+import { isVerificationOver, verifiedUntilMs } from '../metrology/rules/pki/legal-life.js'
+import type { BareRecord } from '../metrology/rules/pki/signed-record.js'
+import { type BatchStatement, type LeafRecord, leafStatement } from '../metrology/rules/pki/statements.js'
+import type { Height, TimeMs } from '../protocol/types/index.js'
 import type { ProvenState } from './state-file.js'
 
 /** Computations and checks of the contract `pki` that clients do themselves, without trust in a replica. */

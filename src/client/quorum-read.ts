@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
 import { quorumOf } from '../consensus/quorum.js'
-import type { ReplicaId, View } from '../types/index.js'
+import type { ReplicaId, View } from '../protocol/types/index.js'
 import type { StateAnswer, VerifiedState } from './state-answer.js'
 
 /** The newest answer of a quorum. */

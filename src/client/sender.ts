@@ -1,5 +1,5 @@
 import { EtalonError } from '../base/errors.js'
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import type { Channel, Submitted } from './channel.js'
 import { machineClock, pause } from './environment.js'
 import { inTurn } from './failover.js'

@@ -1,8 +1,8 @@
-import { ZONES } from '../domain/pki/findings/times.js'
-import type { BareRecord } from '../domain/pki/signed-record.js'
-import { isProblem } from '../formats/frozen/problem.js'
-import type { ClockState } from '../formats/frozen/reading.js'
-import type { TimeMs } from '../types/index.js'
+import { isProblem } from '../metrology/formats/frozen/problem.js'
+import type { ClockState } from '../metrology/formats/frozen/reading.js'
+import { ZONES } from '../metrology/rules/pki/findings/times.js'
+import type { BareRecord } from '../metrology/rules/pki/signed-record.js'
+import type { TimeMs } from '../protocol/types/index.js'
 import { readCorrectedRecord } from './corrected-record.js'
 
 /** The time of measurement that an instrument signed. Of a record with several readings, it is that of the last one. */

@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
-import type { ProvenBlockDocument } from '../codec/proven-block.js'
-import type { Digest } from '../types/index.js'
+import type { ProvenBlockDocument } from '../protocol/codec/proven-block.js'
+import type { Digest } from '../protocol/types/index.js'
 import { searchExpired, timeOf } from './absence.js'
 import { busyMs, confirmedRefusal, type FailedAttempt, mayHaveArrived, wasAnswered } from './attempts.js'
 import type { Blocks } from './blocks.js'

@@ -1,7 +1,7 @@
 import { fromBase64, fromUtf8 } from '../base/bytes.js'
 import { parseExactJson } from '../base/exact-json.js'
-import { type CodecContext, decodeTransaction, isRefused } from '../codec/transaction.js'
-import type { Authentication, Digest, TimeMs } from '../types/index.js'
+import { type CodecContext, decodeTransaction, isRefused } from '../protocol/codec/transaction.js'
+import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
 import { unproven } from './state-answer.js'
 
 /** A transaction as its client submitted it. */

@@ -1,10 +1,10 @@
 import { toHex, utf8 } from '../base/bytes.js'
+import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { NodeBuffer } from '../base/node-buffer.js'
-import { transactionId, transactionStatement } from '../codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../codec/transaction.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import type { Authentication, Digest, TimeMs } from '../types/index.js'
+import { transactionId, transactionStatement } from '../protocol/codec/statements.js'
+import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
+import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
 import type { ClientSigner } from './keys.js'
 
 /** Identity of the client: a member with its own key, or a client that its organization's replica vouches for. */

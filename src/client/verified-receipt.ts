@@ -1,6 +1,6 @@
 import { fromUtf8 } from '../base/bytes.js'
-import { formatProvenReceipt, type ProvenReceipt, withCertificate } from '../codec/proven-receipt.js'
-import type { Digest, Height } from '../types/index.js'
+import { formatProvenReceipt, type ProvenReceipt, withCertificate } from '../protocol/codec/proven-receipt.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 
 /** A receipt that was verified against the genesis document. */
 export type VerifiedReceipt<R = unknown> = ReceiptFacts &

@@ -1,4 +1,4 @@
-import type { Abstention, Height, LostBounds, Regency } from '../types/index.js'
+import type { Abstention, Height, LostBounds, Regency } from '../protocol/types/index.js'
 import type { Effect, Input } from './interface.js'
 import { baseOf, type CoreState } from './state/index.js'
 

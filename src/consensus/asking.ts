@@ -1,4 +1,4 @@
-import type { Accept, FinalityCertificate, StopData } from '../types/index.js'
+import type { Accept, FinalityCertificate, StopData } from '../protocol/types/index.js'
 import { currentAbstention } from './abstention.js'
 import type { Effect, Input } from './interface.js'
 import { type CoreState, others } from './state/index.js'

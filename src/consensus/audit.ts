@@ -1,5 +1,5 @@
 import { assert } from '../base/assert.js'
-import type { StopData, WalRecord } from '../types/index.js'
+import type { StopData, WalRecord } from '../protocol/types/index.js'
 import { acceptTop, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { stopDataProblem } from './regency-choice.js'

@@ -1,4 +1,4 @@
-import { LIMITS, type Value } from '../types/index.js'
+import { LIMITS, type Value } from '../protocol/types/index.js'
 import type { CoreState, Instance } from './state/index.js'
 
 /**

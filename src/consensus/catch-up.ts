@@ -1,4 +1,4 @@
-import { LIMITS } from '../types/index.js'
+import { LIMITS } from '../protocol/types/index.js'
 import { onAnswer } from './abstention.js'
 import { resendAfterMs } from './clocks.js'
 import { beginDuties } from './duty.js'

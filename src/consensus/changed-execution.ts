@@ -1,4 +1,4 @@
-import type { Digest, Height } from '../types/index.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import type { ChangedExecution, Effect } from './interface.js'
 import type { CoreState, Instance } from './state/index.js'
 

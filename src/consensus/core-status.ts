@@ -1,5 +1,5 @@
 import type { Writable } from '../base/writable.js'
-import type { Abstention, Height, Regency, ReplicaId } from '../types/index.js'
+import type { Abstention, Height, Regency, ReplicaId } from '../protocol/types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { changedExecution } from './changed-execution.js'
 import { type HeaderConflict, headerConflict } from './header-conflict.js'

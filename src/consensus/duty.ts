@@ -1,5 +1,5 @@
-import { isBehind } from '../chain/index.js'
-import type { HeldLane } from '../types/index.js'
+import { isBehind } from '../protocol/chain/index.js'
+import type { HeldLane } from '../protocol/types/index.js'
 import type { ExecutedHeight } from './interface.js'
 import { headOf } from './lanes.js'
 import { punctualMs } from './punctual.js'

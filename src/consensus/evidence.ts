@@ -1,4 +1,4 @@
-import type { Message, Regency, ReplicaId, Signed } from '../types/index.js'
+import type { Message, Regency, ReplicaId, Signed } from '../protocol/types/index.js'
 import type { Effect, Input } from './interface.js'
 import { type CoreState, leader } from './state/index.js'
 

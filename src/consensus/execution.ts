@@ -1,4 +1,4 @@
-import type { Accept, Digest, WalRecord } from '../types/index.js'
+import type { Accept, Digest, WalRecord } from '../protocol/types/index.js'
 import { mayVote } from './abstention.js'
 import { headerBelow, isHeldBack } from './changed-execution.js'
 import { acceptTop, isHeld } from './instances.js'

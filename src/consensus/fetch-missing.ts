@@ -1,5 +1,5 @@
-import type { Digest, ReplicaId } from '../types/index.js'
-import { LIMITS } from '../types/index.js'
+import type { Digest, ReplicaId } from '../protocol/types/index.js'
+import { LIMITS } from '../protocol/types/index.js'
 import { isRefusedValue } from './bounds.js'
 import { eligibleDigest } from './instances.js'
 import type { Effect } from './interface.js'

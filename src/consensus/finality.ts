@@ -1,4 +1,4 @@
-import type { FinalityCertificate, Height } from '../types/index.js'
+import type { FinalityCertificate, Height } from '../protocol/types/index.js'
 import { countServed } from './duty.js'
 import { inReach, instanceAt, isNamed } from './instances.js'
 import type { Effect, ExecutedHeight, Input } from './interface.js'

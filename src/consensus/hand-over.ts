@@ -1,5 +1,5 @@
-import { isBehind } from '../chain/index.js'
-import type { LanePlace, ReplicaId } from '../types/index.js'
+import { isBehind } from '../protocol/chain/index.js'
+import type { LanePlace, ReplicaId } from '../protocol/types/index.js'
 import { isNamed } from './instances.js'
 import type { Effect } from './interface.js'
 import { headOf } from './lanes.js'

@@ -1,4 +1,4 @@
-import type { Digest, Height, ReplicaId } from '../types/index.js'
+import type { Digest, Height, ReplicaId } from '../protocol/types/index.js'
 import { changedExecution } from './changed-execution.js'
 import { instanceAt } from './instances.js'
 import type { CoreState } from './state/index.js'

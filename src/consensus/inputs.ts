@@ -11,7 +11,7 @@ import type {
   Sync,
   Value,
   Write,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 import { mayPromise } from './abstention.js'
 import { noteOwn, noteOwnIn, noteTwin, onTold } from './asking.js'
 import { markOversized } from './bounds.js'

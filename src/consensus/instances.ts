@@ -1,4 +1,4 @@
-import type { Digest, Height, Value } from '../types/index.js'
+import type { Digest, Height, Value } from '../protocol/types/index.js'
 import { isRefusedValue } from './bounds.js'
 import type { CoreState, Instance } from './state/index.js'
 

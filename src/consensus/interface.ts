@@ -21,9 +21,9 @@ import type {
   Verified,
   View,
   WalRecord,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 
-export type { PeerStatus, WalRecord } from '../types/index.js'
+export type { PeerStatus, WalRecord } from '../protocol/types/index.js'
 
 /** `tick` is periodic. `propose` ends the wait for a fuller proposal, and `fetch` the wait for late batches. */
 export type Timer = 'tick' | 'propose' | 'fetch'

@@ -1,5 +1,5 @@
-import { NO_PLACE, takeInOrder } from '../chain/index.js'
-import type { LanePlace, ReplicaId, Value } from '../types/index.js'
+import { NO_PLACE, takeInOrder } from '../protocol/chain/index.js'
+import type { LanePlace, ReplicaId, Value } from '../protocol/types/index.js'
 import { eligibleDigest } from './instances.js'
 import type { CoreState } from './state/index.js'
 

@@ -1,4 +1,4 @@
-import type { Accept, Certificate, Height, Propose, ReplicaId, Signed, Vote, Write } from '../types/index.js'
+import type { Accept, Certificate, Height, Propose, ReplicaId, Signed, Vote, Write } from '../protocol/types/index.js'
 import { noteOwnIn } from './asking.js'
 import { markOversized } from './bounds.js'
 import { fetchBlocks } from './catch-up.js'

@@ -1,4 +1,4 @@
-import type { Message } from '../types/index.js'
+import type { Message } from '../protocol/types/index.js'
 import { abstainsUntil, abstentionOf, concludeAnswers, mayPromise, mayVote, requestedRegency } from './abstention.js'
 import { askOthers } from './asking.js'
 import { fetchBlocks } from './catch-up.js'

@@ -1,4 +1,4 @@
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, instanceAt } from './instances.js'
 import { punctualMs } from './punctual.js'

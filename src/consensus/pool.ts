@@ -1,5 +1,5 @@
-import { continues, isBehind, NO_PLACE } from '../chain/index.js'
-import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../types/index.js'
+import { continues, isBehind, NO_PLACE } from '../protocol/chain/index.js'
+import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../protocol/types/index.js'
 
 /** A batch as the core knows it. The runtime holds its bytes. */
 export interface PooledBatch extends LanePlace {

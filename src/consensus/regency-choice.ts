@@ -8,7 +8,7 @@ import type {
   PreparedCertificate,
   Regency,
   StopData,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 
 /**
  * The choice of a regency change (rules R4 to R7), as pure functions. Every replica computes the same result from the

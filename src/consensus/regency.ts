@@ -1,4 +1,4 @@
-import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../types/index.js'
+import type { Regency, ReplicaId, Signed, Stop, StopReason } from '../protocol/types/index.js'
 import { abstentionOf, mayPromise } from './abstention.js'
 import { causeToStop, doHeadersDiffer, resendAfterMs } from './clocks.js'
 import type { Effect, Input } from './interface.js'

@@ -1,5 +1,5 @@
-import { isBehind } from '../chain/index.js'
-import type { Batch, Digest, FinalityCertificate, Message, Signed, Value } from '../types/index.js'
+import { isBehind } from '../protocol/chain/index.js'
+import type { Batch, Digest, FinalityCertificate, Message, Signed, Value } from '../protocol/types/index.js'
 import { abstainsUntil, abstentionOf } from './abstention.js'
 import { askOthers, isUnknownIn } from './asking.js'
 import { audit, auditCompaction } from './audit.js'

@@ -1,4 +1,4 @@
-import type { Height, Regency, WalRecord } from '../types/index.js'
+import type { Height, Regency, WalRecord } from '../protocol/types/index.js'
 import { abstentionOf } from './abstention.js'
 import { acceptRecord } from './execution.js'
 import type { CoreOptions, Restored } from './interface.js'

@@ -1,5 +1,5 @@
-import { isBehind } from '../chain/index.js'
-import type { Digest, ReplicaId } from '../types/index.js'
+import { isBehind } from '../protocol/chain/index.js'
+import type { Digest, ReplicaId } from '../protocol/types/index.js'
 import type { PooledBatch } from './pool.js'
 import { punctualMs } from './punctual.js'
 import { type CoreState, leads } from './state/index.js'

@@ -1,4 +1,4 @@
-import type { Certificate, Lock, PreparedCertificate, Signed, StopData, Sync } from '../types/index.js'
+import type { Certificate, Lock, PreparedCertificate, Signed, StopData, Sync } from '../protocol/types/index.js'
 import { mayPromise } from './abstention.js'
 import { isHeld } from './instances.js'
 import type { Effect } from './interface.js'

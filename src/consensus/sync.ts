@@ -1,4 +1,4 @@
-import type { Signed, Sync } from '../types/index.js'
+import type { Signed, Sync } from '../protocol/types/index.js'
 import { noteCertificate } from './finality.js'
 import type { Effect } from './interface.js'
 import { leaderOf } from './quorum.js'

@@ -10,7 +10,7 @@ import type {
   ViewId,
   Vote,
   Write,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 
 /** Maximum number of regencies per replica, instance and kind whose votes are kept. Newer ones displace older ones. */
 const REGENCIES_KEPT_MAX = 4

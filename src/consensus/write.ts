@@ -1,4 +1,4 @@
-import type { Value } from '../types/index.js'
+import type { Value } from '../protocol/types/index.js'
 import { mayVote } from './abstention.js'
 import { isRefusedValue, isWithinBounds } from './bounds.js'
 import { eligibleDigest, isBound, isHeld, windowTop } from './instances.js'

@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../crypto/suite.js'
-import type { Digest, Genesis } from '../types/index.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
+import type { Digest, Genesis } from '../protocol/types/index.js'
 import { CODE_HASHES } from './code-hashes.js'
 import type { Contract } from './engine/contract.js'
 import type { Runtime, RuntimeOptions } from './engine/interface.js'

@@ -1,4 +1,4 @@
-import type { ContractVersion } from '../types/index.js'
+import type { ContractVersion } from '../protocol/types/index.js'
 
 /**
  * Identities of the contract versions of release 0.1.0, by `<name>@<version>`. Receipts and votes name them, so they never change. Each is the

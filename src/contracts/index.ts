@@ -3,8 +3,10 @@
  * complete contract.
  * @module
  */
-export type { CryptoSuite } from '../crypto/suite.js'
-export type { ArchiveRecord, ClosingRecord } from '../domain/pki/archive.js'
+export type { CryptoSuite } from '../base/crypto/suite.js'
+export type { KeyCurve } from '../metrology/formats/frozen/public-key.js'
+export type { QuantityText } from '../metrology/formats/frozen/quantity.js'
+export type { ArchiveRecord, ClosingRecord } from '../metrology/rules/pki/archive.js'
 export type {
   HistoryEntry,
   InstrumentKey,
@@ -13,13 +15,10 @@ export type {
   KeyStatus,
   KeyUsage,
   PkiEvent,
-} from '../domain/pki/key-status.js'
-export type { RegisterValue } from '../domain/pki/session-quality.js'
-export type { CryptographicVerdict } from '../domain/pki/signed-record.js'
-export type { KeyCurve } from '../formats/frozen/public-key.js'
-export type { QuantityText } from '../formats/frozen/quantity.js'
-export type { StateChange, StateReader, TaskJob } from '../ports.js'
-export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
+} from '../metrology/rules/pki/key-status.js'
+export type { RegisterValue } from '../metrology/rules/pki/session-quality.js'
+export type { CryptographicVerdict } from '../metrology/rules/pki/signed-record.js'
+export type { StateChange, StateReader, TaskJob } from '../protocol/ports.js'
 export type {
   Authentication,
   ContractVersion,
@@ -33,7 +32,8 @@ export type {
   Role,
   TimeMs,
   Transaction,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
+export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from './built-in.js'
 export * from './deprecated.js'
 export { Hash, Limit, Name, Time } from './engine/argument-types.js'

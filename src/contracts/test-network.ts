@@ -1,12 +1,26 @@
 import { assert } from '../base/assert.js'
 import { fromUtf8, toHex, utf8 } from '../base/bytes.js'
+import { nobleSuite } from '../base/crypto/noble.js'
 import { EtalonError } from '../base/errors.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../codec/genesis.js'
-import { decodeTransaction, encodeTransaction, encodeTransactionBody, isRefused } from '../codec/transaction.js'
-import { nobleSuite } from '../crypto/noble.js'
-import { DEVELOPMENT_ORGANIZATIONS } from '../domain/development-organizations.js'
-import type { StateChange } from '../ports.js'
-import type { Authentication, Genesis, Height, Member, Receipt, Role, TimeMs, Transaction } from '../types/index.js'
+import { DEVELOPMENT_ORGANIZATIONS } from '../metrology/rules/development-organizations.js'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../protocol/codec/genesis.js'
+import {
+  decodeTransaction,
+  encodeTransaction,
+  encodeTransactionBody,
+  isRefused,
+} from '../protocol/codec/transaction.js'
+import type { StateChange } from '../protocol/ports.js'
+import type {
+  Authentication,
+  Genesis,
+  Height,
+  Member,
+  Receipt,
+  Role,
+  TimeMs,
+  Transaction,
+} from '../protocol/types/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime, foundingVersions } from './built-in.js'
 import type { RefusalInfo } from './engine/callers.js'
 import { compareUtf8, faultText } from './engine/canonical.js'

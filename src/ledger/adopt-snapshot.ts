@@ -1,4 +1,6 @@
 import { toHex } from '../base/bytes.js'
+import { stateKeyHash } from '../base/crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
 import {
   decodeChunk,
   decodeManifest,
@@ -6,10 +8,8 @@ import {
   encodeManifest,
   type SnapshotManifest,
   type WholeBlock,
-} from '../codec/snapshot.js'
-import { stateKeyHash } from '../crypto/sparse-merkle.js'
-import type { CryptoSuite } from '../crypto/suite.js'
-import type { Height } from '../types/index.js'
+} from '../protocol/codec/snapshot.js'
+import type { Height } from '../protocol/types/index.js'
 import { BlockStore, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { Database } from './database.js'

@@ -1,8 +1,8 @@
 import { toHex } from '../base/bytes.js'
+import { MerkleTree } from '../base/crypto/merkle.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
 import { EtalonError } from '../base/errors.js'
-import { isCertificateOf } from '../chain/index.js'
-import { MerkleTree } from '../crypto/merkle.js'
-import type { CryptoSuite } from '../crypto/suite.js'
+import { isCertificateOf } from '../protocol/chain/index.js'
 import {
   type BlockRecord,
   type Digest,
@@ -10,7 +10,7 @@ import {
   type Height,
   LIMITS,
   type SealedHeader,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 import { type BlockStore, missing, transactionsOf } from './block-store.js'
 import type { RecoveredHeights } from './recoveries.js'
 

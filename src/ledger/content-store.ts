@@ -1,4 +1,4 @@
-import type { Height, SealedHeader } from '../types/index.js'
+import type { Height, SealedHeader } from '../protocol/types/index.js'
 import type { Database } from './database.js'
 import { heightKey, heightRange } from './keyspaces.js'
 import { malformed, readRow, sealWritten } from './rows.js'

@@ -1,5 +1,5 @@
-import type { TransactionLocation } from '../ports.js'
-import type { Digest, Height } from '../types/index.js'
+import type { TransactionLocation } from '../protocol/ports.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 
 /**
  * A page of the transaction index is a sequence of entries in any order. An entry has the transaction id (32 bytes), the

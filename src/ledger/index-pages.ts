@@ -1,5 +1,5 @@
 import { EtalonError } from '../base/errors.js'
-import type { Digest, Height } from '../types/index.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import { type BlockStore, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { RowReader } from './database.js'

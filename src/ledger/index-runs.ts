@@ -1,4 +1,4 @@
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import { PAGE_BITS_MAX } from './index-page.js'
 import { type PageKey, readHeight, writeHeight } from './keyspaces.js'
 

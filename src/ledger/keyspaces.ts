@@ -1,5 +1,5 @@
 import { toHex } from '../base/bytes.js'
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 
 /**
  * All key spaces of the ledger: one prefix byte, followed by the key named here. Heights are u64 big-endian, so that

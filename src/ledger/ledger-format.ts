@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { EtalonError } from '../base/errors.js'
-import { newerRelease } from '../base/formats.js'
-import { oldProtocol } from '../codec/format-2.js'
-import type { Digest } from '../types/index.js'
+import { newerRelease } from '../base/file-formats.js'
+import { oldProtocol } from '../protocol/codec/format-2.js'
+import type { Digest } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { Database, WriteBatch } from './database.js'
@@ -12,7 +12,7 @@ import { openCopy } from './linked-copy.js'
 import { readRow } from './rows.js'
 import { CONTENTS_FOLDER, reading } from './storage.js'
 
-/** src/format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
+/** src/apps/ledger-format-2/ reads format 2. No release wrote the formats 1, 3 and 4. */
 export const LEDGER_FORMAT = 5
 /** Format 5 with a journal of pages. A ledger has it only while the journal has rows, so never after an orderly stop. */
 const JOURNAL_FORMAT = 6

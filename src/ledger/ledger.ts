@@ -1,8 +1,8 @@
 import { assert } from '../base/assert.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
 import { EtalonError } from '../base/errors.js'
-import { isCertificateOf } from '../chain/index.js'
-import type { SnapshotManifest, WholeBlock } from '../codec/snapshot.js'
-import type { CryptoSuite } from '../crypto/suite.js'
+import { isCertificateOf } from '../protocol/chain/index.js'
+import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
 import type {
   Ledger,
   NewBlock,
@@ -11,7 +11,7 @@ import type {
   StateChange,
   StateProof,
   TransactionLocation,
-} from '../ports.js'
+} from '../protocol/ports.js'
 import type {
   BlockRecord,
   Digest,
@@ -20,7 +20,7 @@ import type {
   Height,
   SealedHeader,
   ViewLink,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 import { adoptSnapshot } from './adopt-snapshot.js'
 import { BlockStore, missing, type Oldest, transactionsOf } from './block-store.js'
 import { checkRun } from './check-run.js'

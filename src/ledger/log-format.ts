@@ -1,7 +1,7 @@
 import { crc32 } from 'node:zlib'
 import { assert } from '../base/assert.js'
 import { EtalonError } from '../base/errors.js'
-import { newerRelease } from '../base/formats.js'
+import { newerRelease } from '../base/file-formats.js'
 
 /**
  * The file format of the write-ahead log. Header: magic (8), u32 version, u32 salt, u32 CRC-32 of these 16 bytes. Then

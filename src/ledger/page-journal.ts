@@ -1,4 +1,4 @@
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import { putRow } from './block-store.js'
 import type { RowReader, WriteBatch } from './database.js'
 import { heightKey, treeKey } from './keyspaces.js'

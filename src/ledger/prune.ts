@@ -1,4 +1,4 @@
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import type { BlockStore, Oldest } from './block-store.js'
 import type { Database } from './database.js'
 import { DELETED_AT_ONCE, SYNCED } from './storage.js'

@@ -1,4 +1,4 @@
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 
 /** A bounded number of the newest values by height. */
 export class Recent<V> {

@@ -1,7 +1,7 @@
 import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
-import type { StagedState, StateChange } from '../ports.js'
-import type { Digest } from '../types/index.js'
+import type { StagedState, StateChange } from '../protocol/ports.js'
+import type { Digest } from '../protocol/types/index.js'
 import type { StatePage } from './state-page.js'
 
 export interface MovedKey {

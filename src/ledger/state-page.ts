@@ -1,5 +1,5 @@
-import { EMPTY_HASH, stateLeafHash, stateNodeHash } from '../crypto/sparse-merkle.js'
-import type { CryptoSuite } from '../crypto/suite.js'
+import { EMPTY_HASH, stateLeafHash, stateNodeHash } from '../base/crypto/sparse-merkle.js'
+import type { CryptoSuite } from '../base/crypto/suite.js'
 
 type Sha256 = CryptoSuite['sha256']
 

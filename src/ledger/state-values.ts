@@ -1,5 +1,5 @@
 import { utf8 } from '../base/bytes.js'
-import type { StateChange } from '../ports.js'
+import type { StateChange } from '../protocol/ports.js'
 import { putRow } from './block-store.js'
 import { Cache } from './cache.js'
 import type { RowReader, WriteBatch } from './database.js'

@@ -1,6 +1,6 @@
 import { EtalonError } from '../base/errors.js'
-import type { NewBlock, TransactionLocation } from '../ports.js'
-import type { Digest, Height } from '../types/index.js'
+import type { NewBlock, TransactionLocation } from '../protocol/ports.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import { missing, putRow, transactionsOf } from './block-store.js'
 import { corrupt } from './corrupt.js'
 import type { WriteBatch } from './database.js'

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto'
 import { assert } from '../base/assert.js'
 import { EtalonError } from '../base/errors.js'
-import type { Logger, WriteAheadLog } from '../ports.js'
+import type { Logger, WriteAheadLog } from '../protocol/ports.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem } from './log-file-system.js'
 import { assertRecord, decodeLog, encodeGroup, encodeLogHeader } from './log-format.js'
 import { LogReserve } from './log-reserve.js'

@@ -1,5 +1,5 @@
-import type { WholeBlock } from '../codec/snapshot.js'
-import type { NewBlock } from '../ports.js'
+import type { WholeBlock } from '../protocol/codec/snapshot.js'
+import type { NewBlock } from '../protocol/ports.js'
 import {
   type Digest,
   type Finality,
@@ -7,7 +7,7 @@ import {
   type Height,
   LIMITS,
   type SealedHeader,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
 import { type BlockStore, missing, type Oldest } from './block-store.js'
 import { Recent } from './recent.js'
 

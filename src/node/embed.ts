@@ -1,9 +1,9 @@
 import type { Contract } from '../contracts/engine/contract.js'
-import type { Digest, Genesis } from '../types/index.js'
-import type { NodeConfig } from './config.js'
+import type { Digest, Genesis } from '../protocol/types/index.js'
+import type { NodeConfig } from './config/config.js'
 import { startNode } from './create-node.js'
-import { genesisHashOf as hashOf } from './genesis-block.js'
 import type { Node, NodeOptions } from './interface.js'
+import { genesisHashOf as hashOf } from './storage/genesis-block.js'
 
 /**
  * Starts a replica inside this program. Resolves when it listens for peers and its API answers.

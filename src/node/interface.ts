@@ -1,9 +1,9 @@
+import type { CryptoSuite } from '../base/crypto/suite.js'
 import type { Contract } from '../contracts/engine/contract.js'
 import type { Runtime } from '../contracts/engine/interface.js'
-import type { CryptoSuite } from '../crypto/suite.js'
-import type { Ledger, Logger, Transport } from '../ports.js'
+import type { Ledger, Logger, Transport } from '../protocol/ports.js'
+import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
-import type { Digest, Genesis, ReplicaId } from '../types/index.js'
 
 /** A replica that runs inside this program. */
 export interface Node {

@@ -1,9 +1,9 @@
 import { setTimeout } from 'node:timers/promises'
 import { isDiskFull } from '../base/disk-full.js'
 import { FREE_BYTES_MIN, ROOM_CHECK_MS } from '../replica/index.js'
-import type { NodeConfig } from './config.js'
+import type { NodeConfig } from './config/config.js'
 import { type NodeParts, startNode, type TunedOptions } from './create-node.js'
-import { diskOf } from './disk.js'
+import { diskOf } from './machine/disk.js'
 
 export interface LastingNodeOptions extends TunedOptions {
   /** Called when the replica halts and only an operator can help. */

@@ -1,4 +1,4 @@
-import type { Clock } from '../ports.js'
+import type { Clock } from '../protocol/ports.js'
 import type { TransportLimits } from './limits.js'
 
 /**

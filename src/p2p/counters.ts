@@ -1,4 +1,4 @@
-import type { TrafficClass } from '../ports.js'
+import type { TrafficClass } from '../protocol/ports.js'
 import { TRAFFIC_CLASSES } from './limits.js'
 
 /** Counters kept per traffic class, as `<name>.<class>`. Bytes count frames without their length prefix. */

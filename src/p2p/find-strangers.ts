@@ -1,6 +1,6 @@
 import { multiaddr } from '@multiformats/multiaddr'
-import type { Logger } from '../ports.js'
-import type { ReplicaId, ReplicaInfo } from '../types/index.js'
+import type { Logger } from '../protocol/ports.js'
+import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { TransportCounters } from './counters.js'
 import type { TransportKey } from './keys.js'
 import { createHost, type Security } from './libp2p-host.js'

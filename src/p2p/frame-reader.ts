@@ -1,5 +1,5 @@
-import type { FrameHandler, TrafficClass } from '../ports.js'
-import type { ReplicaId } from '../types/index.js'
+import type { FrameHandler, TrafficClass } from '../protocol/ports.js'
+import type { ReplicaId } from '../protocol/types/index.js'
 import type { CounterName, TransportCounters } from './counters.js'
 import { FRAME_HEADER_BYTES, FrameDecoder } from './framing.js'
 import { TURN_FRAMES_MAX } from './limits.js'

@@ -1,5 +1,5 @@
 import { multiaddr } from '@multiformats/multiaddr'
-import type { Logger } from '../ports.js'
+import type { Logger } from '../protocol/ports.js'
 import { TransportCounters } from './counters.js'
 import { generateTransportKey, peerIdOf, type TransportKey } from './keys.js'
 import { createHost, type Security } from './libp2p-host.js'

@@ -1,4 +1,4 @@
-import type { TrafficClass } from '../ports.js'
+import type { TrafficClass } from '../protocol/ports.js'
 
 const KIB = 1024
 const MIB = 1024 * KIB

@@ -1,5 +1,5 @@
 import type { Connection } from '@libp2p/interface'
-import type { Clock } from '../ports.js'
+import type { Clock } from '../protocol/ports.js'
 import type { TransportLimits } from './limits.js'
 
 /**

@@ -1,5 +1,5 @@
-import type { FrameHandler } from '../ports.js'
-import type { ReplicaId } from '../types/index.js'
+import type { FrameHandler } from '../protocol/ports.js'
+import type { ReplicaId } from '../protocol/types/index.js'
 import type { PerClass } from './limits.js'
 
 /**

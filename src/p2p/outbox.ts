@@ -1,4 +1,4 @@
-import type { TrafficClass } from '../ports.js'
+import type { TrafficClass } from '../protocol/ports.js'
 import type { CounterName, TransportCounters } from './counters.js'
 import { FRAME_HEADER_BYTES, writeFrameHeader } from './framing.js'
 import { OUTBOX_FRAME_OVERHEAD_BYTES, WRITE_BYTES_MAX } from './limits.js'

@@ -1,4 +1,4 @@
-import type { TrafficClass } from '../ports.js'
+import type { TrafficClass } from '../protocol/ports.js'
 import type { TransportCounters } from './counters.js'
 import { type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits, TURN_BYTES_MAX } from './limits.js'
 import { Outbox } from './outbox.js'

@@ -1,6 +1,6 @@
 import type { Connection, Stream } from '@libp2p/interface'
-import type { Clock, Logger } from '../ports.js'
-import type { ReplicaInfo } from '../types/index.js'
+import type { Clock, Logger } from '../protocol/ports.js'
+import type { ReplicaInfo } from '../protocol/types/index.js'
 import { backoffMs, Wait } from './backoff.js'
 import type { TransportCounters } from './counters.js'
 import { cutConnection } from './libp2p-host.js'

@@ -1,6 +1,6 @@
 import { lookup } from 'node:dns/promises'
 import { isIP, isIPv6, SocketAddress } from 'node:net'
-import type { Clock } from '../ports.js'
+import type { Clock } from '../protocol/ports.js'
 import type { TransportLimits } from './limits.js'
 
 /** Returns the IP addresses of a DNS name. Rejects if there are none. */

@@ -1,4 +1,4 @@
-import type { ReplicaId, ReplicaInfo } from '../types/index.js'
+import type { ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 
 /** The admitted peers: the current view without this replica. */
 export class PeerSet {

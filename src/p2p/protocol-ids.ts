@@ -1,6 +1,6 @@
 import { toHex, utf8 } from '../base/bytes.js'
-import { nativeSuite } from '../crypto/native.js'
-import type { TrafficClass } from '../ports.js'
+import { nativeSuite } from '../base/crypto/native.js'
+import type { TrafficClass } from '../protocol/ports.js'
 import { perClass } from './limits.js'
 
 /** Incremented when frames or their framing change in a way that older replicas cannot read. */

@@ -1,7 +1,7 @@
-import { networkIdOf } from '../codec/genesis.js'
-import type { CodecContext } from '../codec/transaction.js'
+import type { CryptoSuite } from '../base/crypto/index.js'
 import type { Runtime } from '../contracts/index.js'
-import type { CryptoSuite } from '../crypto/index.js'
+import { networkIdOf } from '../protocol/codec/genesis.js'
+import type { CodecContext } from '../protocol/codec/transaction.js'
 import type {
   Clock,
   Counters,
@@ -13,8 +13,8 @@ import type {
   TaskWorkers,
   Transport,
   WriteAheadLog,
-} from '../ports.js'
-import type { Genesis, ReplicaId, ReplicaInfo } from '../types/index.js'
+} from '../protocol/ports.js'
+import type { Genesis, ReplicaId, ReplicaInfo } from '../protocol/types/index.js'
 import { ViewSchedule } from './ordering/view-schedule.js'
 
 /** Adapters that a replica needs. The composition root creates them. */

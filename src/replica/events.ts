@@ -1,7 +1,7 @@
-import type { RecoveryLink } from '../chain/index.js'
-import type { SnapshotManifest } from '../codec/snapshot.js'
 import type { Effect, Input } from '../consensus/index.js'
-import type { Batch, FinalityCertificate, Height, Verified } from '../types/index.js'
+import type { RecoveryLink } from '../protocol/chain/index.js'
+import type { SnapshotManifest } from '../protocol/codec/snapshot.js'
+import type { Batch, FinalityCertificate, Height, Verified } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { StagedBlock } from './execution/staged-block.js'
 

@@ -1,5 +1,5 @@
 import type { CoreStatus } from '../consensus/core-status.js'
-import type { Evidence, Height, ProposalBounds, ReplicaId, TimeMs, ViewId } from '../types/index.js'
+import type { Evidence, Height, ProposalBounds, ReplicaId, TimeMs, ViewId } from '../protocol/types/index.js'
 import type { FinalBlock } from './execution/final-block.js'
 import type { ScrubStatus } from './options.js'
 import type { HealthState } from './status/health.js'

@@ -1,5 +1,5 @@
 import type { CoreTimings } from '../consensus/index.js'
-import type { Digest } from '../types/index.js'
+import type { Digest } from '../protocol/types/index.js'
 import type { ReplicaEvent } from './events.js'
 
 export interface ReplicaOptions {

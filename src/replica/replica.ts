@@ -1,5 +1,5 @@
 import { isDiskFull } from '../base/disk-full.js'
-import type { Batch, Evidence, FinalityCertificate, Height, ReplicaId, Verified } from '../types/index.js'
+import type { Batch, Evidence, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'

@@ -1,7 +1,7 @@
 import { memoize } from '../base/memoize.js'
-import { encodeFrame, type Frame } from '../codec/frame.js'
-import type { Counters, TrafficClass, Transport } from '../ports.js'
-import type { ReplicaId } from '../types/index.js'
+import { encodeFrame, type Frame } from '../protocol/codec/frame.js'
+import type { Counters, TrafficClass, Transport } from '../protocol/ports.js'
+import type { ReplicaId } from '../protocol/types/index.js'
 
 interface Modules {
   readonly counters: Counters

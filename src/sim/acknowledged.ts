@@ -1,4 +1,4 @@
-import type { Digest, Height } from '../types/index.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import type { SimMs } from './scheduler.js'
 
 /** The final receipt that a client was given. */

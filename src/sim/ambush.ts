@@ -1,4 +1,4 @@
-import type { Height, Regency, Signed } from '../types/index.js'
+import type { Height, Regency, Signed } from '../protocol/types/index.js'
 import type { Fault } from './fault.js'
 import type { SimNetwork } from './network.js'
 import type { Scheduler } from './scheduler.js'

@@ -1,9 +1,9 @@
 import type { FastifyInstance } from 'fastify'
-import type { RouteModules } from '../api/modules.js'
-import { ProblemError, reportedProblem } from '../api/problems.js'
-import { readRoutes } from '../api/reads.js'
-import { transactionRoutes } from '../api/transactions.js'
 import type { Runtime } from '../contracts/index.js'
+import type { RouteModules } from '../node/api/modules.js'
+import { ProblemError, reportedProblem } from '../node/api/problems.js'
+import { readRoutes } from '../node/api/reads.js'
+import { transactionRoutes } from '../node/api/transactions.js'
 import type { Running } from './machine.js'
 
 export interface SimRequest {

@@ -1,6 +1,6 @@
 import { governanceKeys, type ViewRecord } from '../contracts/index.js'
-import type { StateReader } from '../ports.js'
-import type { Batch, Height, Transaction } from '../types/index.js'
+import type { StateReader } from '../protocol/ports.js'
+import type { Batch, Height, Transaction } from '../protocol/types/index.js'
 
 /** Checks blocks against the proposal bounds in the state of their height (rule N1). */
 export class ProposalBoundsCheck {

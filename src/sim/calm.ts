@@ -1,6 +1,6 @@
 import { quorumOf } from '../consensus/index.js'
 import { DEFAULT_TIMINGS } from '../consensus/interface.js'
-import type { Height } from '../types/index.js'
+import type { Height } from '../protocol/types/index.js'
 import type { Agreement } from './checkers.js'
 import type { Machine } from './machine.js'
 import type { LinkQuality } from './network.js'

@@ -1,14 +1,13 @@
 import { equalBytes, toHex } from '../base/bytes.js'
-import { verifyCertificate } from '../chain/index.js'
-import { decodeBlockBody, decodeReceipt, decodeValue } from '../codec/block.js'
-import { networkIdOf } from '../codec/genesis.js'
-import { type CertifiedVote, headerHash, type Statement, statementBytes } from '../codec/statements.js'
-import { type CarriedBatch, decodeBatch, isRefused } from '../codec/transaction.js'
+import { type CryptoSuite, leafHash, MerkleTree } from '../base/crypto/index.js'
 import { UNWRITTEN_MAX } from '../consensus/execution.js'
 import { quorumOf } from '../consensus/index.js'
-import { type CryptoSuite, leafHash, MerkleTree } from '../crypto/index.js'
-import type { Ledger } from '../ports.js'
-import { type ReplicaStatus, ViewSchedule } from '../replica/index.js'
+import { verifyCertificate } from '../protocol/chain/index.js'
+import { decodeBlockBody, decodeReceipt, decodeValue } from '../protocol/codec/block.js'
+import { networkIdOf } from '../protocol/codec/genesis.js'
+import { type CertifiedVote, headerHash, type Statement, statementBytes } from '../protocol/codec/statements.js'
+import { type CarriedBatch, decodeBatch, isRefused } from '../protocol/codec/transaction.js'
+import type { Ledger } from '../protocol/ports.js'
 import {
   type Accept,
   type BlockRecord,
@@ -22,7 +21,8 @@ import {
   type Signed,
   type Transaction,
   type ViewId,
-} from '../types/index.js'
+} from '../protocol/types/index.js'
+import { type ReplicaStatus, ViewSchedule } from '../replica/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { ProposalBoundsCheck } from './bounds-check.js'
 

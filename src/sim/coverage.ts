@@ -1,4 +1,4 @@
-import type { Signed } from '../types/index.js'
+import type { Signed } from '../protocol/types/index.js'
 import type { Machine } from './machine.js'
 import type { Address } from './network.js'
 

@@ -1,9 +1,9 @@
 import { createECDH } from 'node:crypto'
 import { fromHex, toHex, utf8 } from '../base/bytes.js'
-import { hashParts } from '../crypto/hash-parts.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import { nativeSuite } from '../crypto/native.js'
-import type { Signer } from '../ports.js'
+import { hashParts } from '../base/crypto/hash-parts.js'
+import type { CryptoSuite } from '../base/crypto/index.js'
+import { nativeSuite } from '../base/crypto/native.js'
+import type { Signer } from '../protocol/ports.js'
 
 const { sha256 } = nativeSuite
 

@@ -1,8 +1,8 @@
-import { decodeEnvelope } from '../codec/consensus.js'
-import { decodeFrame, type Frame } from '../codec/frame.js'
-import { decodeWire, wire } from '../codec/wire.js'
-import { nativeSuite } from '../crypto/native.js'
-import type { Certificate, Message } from '../types/index.js'
+import { nativeSuite } from '../base/crypto/native.js'
+import { decodeEnvelope } from '../protocol/codec/consensus.js'
+import { decodeFrame, type Frame } from '../protocol/codec/frame.js'
+import { decodeWire, wire } from '../protocol/codec/wire.js'
+import type { Certificate, Message } from '../protocol/types/index.js'
 
 const { sha256 } = nativeSuite
 const CODEC = { networkId: new Uint8Array(32), sha256 }

@@ -1,7 +1,7 @@
 import { Random } from '../base/random.js'
+import type { Digest, Finality, Height, Signed } from '../protocol/types/index.js'
 import { DEFAULT_LANE, type FinalBlock } from '../replica/index.js'
 import { WAITING_MAX } from '../replica/intake/admission.js'
-import type { Digest, Finality, Height, Signed } from '../types/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { Coalition } from './adversary/coalition.js'
 import { corrupt } from './adversary/corrupt.js'

@@ -1,4 +1,4 @@
-import type { KeyRing, Signer } from '../ports.js'
+import type { KeyRing, Signer } from '../protocol/ports.js'
 import type { SimCrypto, SimKey } from './crypto.js'
 
 /** The consensus keys of a machine, one per view. They outlive its processes, like a key file. */

@@ -1,5 +1,5 @@
-import type { Ledger } from '../ports.js'
-import type { BlockRecord, Height } from '../types/index.js'
+import type { Ledger } from '../protocol/ports.js'
+import type { BlockRecord, Height } from '../protocol/types/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import { type Agreement, acknowledgedProblem, type ChainCheck, type Problem } from './checkers.js'
 import type { ViolationKind } from './violation.js'

@@ -1,4 +1,4 @@
-import type { Digest, Height } from '../types/index.js'
+import type { Digest, Height } from '../protocol/types/index.js'
 import type { Agreement } from './checkers.js'
 import type { LeftBehind } from './fault.js'
 import type { Machine } from './machine.js'

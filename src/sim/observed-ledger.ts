@@ -1,6 +1,6 @@
-import type { SnapshotManifest, WholeBlock } from '../codec/snapshot.js'
-import type { Ledger, NewBlock, StagedState, StateChange } from '../ports.js'
-import type { Digest, Height, ViewLink } from '../types/index.js'
+import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js'
+import type { Ledger, NewBlock, StagedState, StateChange } from '../protocol/ports.js'
+import type { Digest, Height, ViewLink } from '../protocol/types/index.js'
 
 /** A ledger that reports every block that became durable. */
 export class ObservedLedger implements Ledger {

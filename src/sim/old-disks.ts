@@ -1,5 +1,5 @@
 import { quorumOf } from '../consensus/index.js'
-import type { Signed } from '../types/index.js'
+import type { Signed } from '../protocol/types/index.js'
 import { type Backup, isByzantine, type Machine, type OldDisk } from './machine.js'
 
 /**

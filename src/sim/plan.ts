@@ -1,6 +1,6 @@
 import { Random } from '../base/random.js'
 import { quorumOf } from '../consensus/index.js'
-import type { NetworkParameters, ReplicaId } from '../types/index.js'
+import type { NetworkParameters, ReplicaId } from '../protocol/types/index.js'
 import { DRAWN_STRATEGIES, type Strategy } from './adversary/strategies.js'
 import { type Fault, LASTING, type Round } from './fault.js'
 import { type Address, GOOD_LINK, type LinkQuality } from './network.js'

@@ -1,4 +1,4 @@
-import type { Clock } from '../ports.js'
+import type { Clock } from '../protocol/ports.js'
 import type { Scheduler, SimMs } from './scheduler.js'
 
 /** Simulated time 0 on every correct clock. */

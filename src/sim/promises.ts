@@ -1,6 +1,6 @@
 import { toHex } from '../base/bytes.js'
-import type { Sha256 } from '../codec/statements.js'
-import type { Accept, Digest, Height, Regency, Signed, Stop, StopData, Sync, ViewId } from '../types/index.js'
+import type { Sha256 } from '../protocol/codec/statements.js'
+import type { Accept, Digest, Height, Regency, Signed, Stop, StopData, Sync, ViewId } from '../protocol/types/index.js'
 import type { Problem } from './checkers.js'
 import type { Address } from './network.js'
 

@@ -1,6 +1,6 @@
 import type { Random } from '../base/random.js'
-import { decodeReceipt } from '../codec/block.js'
 import { governanceKeys, type ProposalRecord } from '../contracts/index.js'
+import { decodeReceipt } from '../protocol/codec/block.js'
 import type { Acknowledged } from './acknowledged.js'
 import { organizationName } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'

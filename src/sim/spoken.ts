@@ -1,7 +1,7 @@
-import { decodeEnvelope } from '../codec/consensus.js'
-import { decodeFrame } from '../codec/frame.js'
-import type { CodecContext } from '../codec/transaction.js'
-import type { Signed } from '../types/index.js'
+import { decodeEnvelope } from '../protocol/codec/consensus.js'
+import { decodeFrame } from '../protocol/codec/frame.js'
+import type { CodecContext } from '../protocol/codec/transaction.js'
+import type { Signed } from '../protocol/types/index.js'
 import type { Address } from './network.js'
 
 export type SpokenListener = (from: Address, signed: Signed) => void

@@ -1,5 +1,5 @@
 import { Random } from '../base/random.js'
-import type { ReplicaId } from '../types/index.js'
+import type { ReplicaId } from '../protocol/types/index.js'
 import { type BatchOptions, failuresOf } from './batch.js'
 import type { Fault } from './fault.js'
 import { type Address, GOOD_LINK } from './network.js'

@@ -1,7 +1,7 @@
+import type { CryptoSuite } from '../base/crypto/index.js'
 import type { Random } from '../base/random.js'
 import { runJob } from '../contracts/engine/task.js'
-import type { CryptoSuite } from '../crypto/index.js'
-import type { TaskWorkers } from '../ports.js'
+import type { TaskWorkers } from '../protocol/ports.js'
 import type { SimProcess } from './process.js'
 
 /** Delays of an answer, ms. Execution does not wait for the longest ones. */

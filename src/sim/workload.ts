@@ -1,6 +1,6 @@
 import type { Random } from '../base/random.js'
+import type { Digest, TimeMs } from '../protocol/types/index.js'
 import type { FinalBlock, Outcome } from '../replica/index.js'
-import type { Digest, TimeMs } from '../types/index.js'
 import type { Acknowledged } from './acknowledged.js'
 import type { Machine } from './machine.js'
 import type { Address } from './network.js'

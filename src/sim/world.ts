@@ -1,9 +1,10 @@
 import { isDiskFull } from '../base/disk-full.js'
 import { EtalonError } from '../base/errors.js'
 import type { Random } from '../base/random.js'
-import { networkIdOf } from '../codec/genesis.js'
 import type { CoreTimings } from '../consensus/index.js'
-import type { NewBlock } from '../ports.js'
+import { networkIdOf } from '../protocol/codec/genesis.js'
+import type { NewBlock } from '../protocol/ports.js'
+import type { Digest, Genesis, Height, NetworkParameters, ReplicaId, Signed } from '../protocol/types/index.js'
 import {
   type FinalBlock,
   type OnOutcome,
@@ -11,7 +12,6 @@ import {
   type SnapshotOptions,
   type Submitter,
 } from '../replica/index.js'
-import type { Digest, Genesis, Height, NetworkParameters, ReplicaId, Signed } from '../types/index.js'
 import { type BootOptions, boot, SIM_FREE_BYTES_MIN } from './boot.js'
 import { SimCrypto } from './crypto.js'
 import { replicaKeyName, simGenesis } from './genesis.js'

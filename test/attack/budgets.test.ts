@@ -1,11 +1,17 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { decodeBlockBody, decodeValue } from '../../src/codec/block.js'
-import { encodeFrame } from '../../src/codec/frame.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { createSigner } from '../../src/node/signer.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import { decodeBlockBody, decodeValue } from '../../src/protocol/codec/block.js'
+import { encodeFrame } from '../../src/protocol/codec/frame.js'
+import {
+  LIMITS,
+  type Message,
+  type PreparedCertificate,
+  type ReplicaId,
+  type StopData,
+} from '../../src/protocol/types/index.js'
 import type { FrameClass, PeerBudgetOptions } from '../../src/replica/index.js'
 import { defaultBudgets } from '../../src/replica/intake/peer-budgets.js'
-import { LIMITS, type Message, type PreparedCertificate, type ReplicaId, type StopData } from '../../src/types/index.js'
 import { ByzantineMember, replicaSigner } from '../support/byzantine.js'
 import { InProcessNetwork, testSeed, until } from '../support/in-process.js'
 

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest'
-import { makeValue } from '../../src/codec/block.js'
-import { encodeEnvelope, encodeMessageBody } from '../../src/codec/consensus.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { CounterMap } from '../../src/node/counters.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { CounterMap } from '../../src/node/monitoring/counters.js'
+import { makeValue } from '../../src/protocol/codec/block.js'
+import { encodeEnvelope, encodeMessageBody } from '../../src/protocol/codec/consensus.js'
+import { type BlockRecord, LIMITS } from '../../src/protocol/types/index.js'
 import { Ingress } from '../../src/replica/intake/ingress.js'
 import { openWhole } from '../../src/replica/transfer/snapshot-window.js'
-import { type BlockRecord, LIMITS } from '../../src/types/index.js'
-import { stopDataOf } from '../protocol/one-replica.js'
+import { stopDataOf } from '../consensus/specification/one-replica.js'
 import { ScriptedAttack } from '../support/scripted.js'
 
 const { sha256 } = nativeSuite

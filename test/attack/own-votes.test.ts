@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { decodeEnvelope } from '../../src/codec/consensus.js'
-import { encodeFrame } from '../../src/codec/frame.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Accept, ReplicaId } from '../../src/types/index.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { decodeEnvelope } from '../../src/protocol/codec/consensus.js'
+import { encodeFrame } from '../../src/protocol/codec/frame.js'
+import type { Accept, ReplicaId } from '../../src/protocol/types/index.js'
 import { ByzantineMember, replicaSigner } from '../support/byzantine.js'
 import { InProcessNetwork, statusOf, until } from '../support/in-process.js'
 

@@ -1,12 +1,12 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { fromBase64, utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { Random } from '../../src/base/random.js'
 import type { EncodedTransaction } from '../../src/client/index.js'
-import { decodeBlockBody, decodeValue, makeValue, sealHeader } from '../../src/codec/block.js'
-import { decodeEnvelope } from '../../src/codec/consensus.js'
-import { encodeFrame } from '../../src/codec/frame.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { createSigner } from '../../src/node/signer.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import { decodeBlockBody, decodeValue, makeValue, sealHeader } from '../../src/protocol/codec/block.js'
+import { decodeEnvelope } from '../../src/protocol/codec/consensus.js'
+import { encodeFrame } from '../../src/protocol/codec/frame.js'
 import {
   type Base,
   type BlockRecord,
@@ -18,7 +18,7 @@ import {
   type ReplicaId,
   type Stop,
   type StopData,
-} from '../../src/types/index.js'
+} from '../../src/protocol/types/index.js'
 import { ByzantineMember, replicaSigner } from '../support/byzantine.js'
 import { InProcessNetwork, PATIENT, statusOf, testSeed, testSigner, until } from '../support/in-process.js'
 import { plain } from '../support/plain.js'

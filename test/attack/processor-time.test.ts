@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { systemClock } from '../../src/node/system-clock.js'
+import { systemClock } from '../../src/node/machine/system-clock.js'
 import { readHead } from '../../src/replica/execution/lane-heads.js'
 import { Chain } from '../../src/replica/execution/staged-chain.js'
 import { Ingress } from '../../src/replica/intake/ingress.js'

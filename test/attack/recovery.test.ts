@@ -1,14 +1,14 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { fromHex, toHex } from '../../src/base/bytes.js'
-import type { RecoveryLink } from '../../src/chain/index.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
 import { LightClient } from '../../src/client/index.js'
-import { makeValue, sealHeader } from '../../src/codec/block.js'
-import { decodeViewLinks, encodeViewLinks } from '../../src/codec/view-links.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
-import { administratorsOf } from '../../src/node/administrators.js'
-import { createSigner } from '../../src/node/signer.js'
-import type { FinalityCertificate, RecoverySignature, SealedHeader } from '../../src/types/index.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import { administratorsOf } from '../../src/node/storage/administrators.js'
+import type { RecoveryLink } from '../../src/protocol/chain/index.js'
+import { makeValue, sealHeader } from '../../src/protocol/codec/block.js'
+import { decodeViewLinks, encodeViewLinks } from '../../src/protocol/codec/view-links.js'
+import type { FinalityCertificate, RecoverySignature, SealedHeader } from '../../src/protocol/types/index.js'
 import { InProcessNetwork, testSeed, until } from '../support/in-process.js'
 import { signedRecovery, testRecovery } from '../support/recovery.js'
 
@@ -237,7 +237,7 @@ async function signedBy(organization: number, seed: string): Promise<RecoverySig
   if (any === undefined) throw new Error(`${name} has no admin`)
   const publicKey = publicKeyOf(seed)
   const { value = new Uint8Array(), proof } = ledger().prove(`identity/keys/${publicKey}`)
-  const { recoveryBytes, recoveryDigest } = await import('../../src/codec/recovery.js')
+  const { recoveryBytes, recoveryDigest } = await import('../../src/protocol/codec/recovery.js')
   const signature = createSigner(testSeed(seed)).sign(recoveryBytes(recoveryDigest(sha256, networkId, good)))
   expect(fromHex(publicKey, 32)).toBeDefined()
   return {

@@ -1,12 +1,16 @@
 import { p256 } from '@noble/curves/nist.js'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { concatBytes, fromHex, toHex, utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { Random } from '../../src/base/random.js'
 import { type Channel, type ClientSigner, EtalonClient, type Identity, p256Signer } from '../../src/client/index.js'
-import { transactionId, transactionStatement } from '../../src/codec/statements.js'
-import { encodeTransaction, encodeTransactionBody, type TransactionFields } from '../../src/codec/transaction.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { LIMITS } from '../../src/types/index.js'
+import { transactionId, transactionStatement } from '../../src/protocol/codec/statements.js'
+import {
+  encodeTransaction,
+  encodeTransactionBody,
+  type TransactionFields,
+} from '../../src/protocol/codec/transaction.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
 import { expectProblem, post } from '../support/http.js'
 import { InProcessNetwork, TEST_CLIENT, TEST_TOKEN, testSeed, testSigner } from '../support/in-process.js'
 

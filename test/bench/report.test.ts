@@ -3,7 +3,7 @@ import type { ClusterBenchResult } from '../../bench/cluster.js'
 import { change, figuresOf, spreadOf } from '../../bench/report/figures.js'
 import type { Series } from '../../bench/report/series.js'
 import { comparison, numberText } from '../../bench/report/table.js'
-import { drawPlot } from '../../src/benchmark/plot.js'
+import { drawPlot } from '../../src/apps/benchmark/plot.js'
 
 const RESULT = {
   cpuMicrosPerTxReplica: 100,

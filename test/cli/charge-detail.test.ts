@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { verifyEvidence } from '../../src/verify/index.js'
+import { verifyEvidence } from '../../src/apps/verify/index.js'
+import { HOUR_MS, meterKey, ocmfRecord, ocmfTime, START_MS } from '../apps/verify/series/meter.js'
 import { testKey } from '../contracts/pki-support.js'
 import { alfenRecord, mennekesXml, pcdfRecord } from '../support/meter-records.js'
-import { HOUR_MS, meterKey, ocmfRecord, ocmfTime, START_MS } from '../verify/series/meter.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 /** A bill, or a charge detail record of OCPI, against the signed records in a file. */

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { CONFIG_FIELDS } from '../../src/node/config.js'
+import { CONFIG_FIELDS } from '../../src/node/config/config.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs'
 import { expect, it } from 'vitest'
-import { CONFIG_FIELDS } from '../../src/node/config.js'
+import { CONFIG_FIELDS } from '../../src/node/config/config.js'
 
 it('docs/reference/configuration.md has every field of the config, and no other', () => {
   const page = readFileSync('docs/reference/configuration.md', 'utf8')

@@ -1,6 +1,6 @@
 import { cpSync, readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config.js'
+import { readConfig } from '../../src/node/config/config.js'
 import { type NodeParts, startNode } from '../../src/node/create-node.js'
 import { silent } from '../support/in-process.js'
 import { RealNode } from '../support/real-node.js'

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import type { Row, SilentMember } from '../../src/apps/operations/replica-states.js'
 import { explain } from '../../src/cli/explanation.js'
+import type { View } from '../../src/protocol/types/index.js'
 import { networkView } from '../../src/replica/status/network-view.js'
-import type { Row, SilentMember } from '../../src/tasks/replica-states.js'
-import type { View } from '../../src/types/index.js'
 import { stateOf } from './states.js'
 
 const lost: SilentMember = { replica: 1, organization: 'notified', why: 'lost', until: 56 }

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
-import { DEFAULT_PARAMETERS, parseGenesis } from '../../src/codec/genesis.js'
-import { readConfig } from '../../src/node/config.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { DEFAULT_PARAMETERS, parseGenesis } from '../../src/protocol/codec/genesis.js'
 import { inProcess, lastJson, type Outcome, temporaryFolder } from './support.js'
 
 const at = temporaryFolder()

@@ -1,5 +1,11 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { LedgerAudit } from '../../src/apps/verify/ledger-audit.js'
 import { toHex } from '../../src/base/bytes.js'
+import { MerkleTree } from '../../src/base/crypto/merkle.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import { genesisBlock } from '../../src/node/storage/genesis-block.js'
 import {
   decodeBlockBody,
   decodeReceipt,
@@ -7,17 +13,11 @@ import {
   encodeReceipt,
   makeValue,
   sealHeader,
-} from '../../src/codec/block.js'
-import { networkIdOf } from '../../src/codec/genesis.js'
-import { batchDigest, statementBytes } from '../../src/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/codec/transaction.js'
-import { BUILT_IN_CONTRACTS, createRuntime } from '../../src/contracts/index.js'
-import { MerkleTree } from '../../src/crypto/merkle.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { genesisBlock } from '../../src/node/genesis-block.js'
-import { createSigner } from '../../src/node/signer.js'
-import type { BlockHeader, BlockRecord, Genesis, Receipt } from '../../src/types/index.js'
-import { LedgerAudit } from '../../src/verify/ledger-audit.js'
+} from '../../src/protocol/codec/block.js'
+import { networkIdOf } from '../../src/protocol/codec/genesis.js'
+import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.js'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
+import type { BlockHeader, BlockRecord, Genesis, Receipt } from '../../src/protocol/types/index.js'
 import { InProcessNetwork, testGenesis, testSeed, until } from '../support/in-process.js'
 
 interface Block {

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config.js'
-import { openConfiguredLedger } from '../../src/node/configured-ledger.js'
-import { prune } from '../../src/tasks/stopped-ledger.js'
+import { prune } from '../../src/apps/operations/stopped-ledger.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { openConfiguredLedger } from '../../src/node/storage/configured-ledger.js'
 import { RealNode } from '../support/real-node.js'
 import { inProcess, lastJson } from './support.js'
 

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, afterEach, beforeAll, expect, it, vi } from 'vitest'
-import { tokenHash } from '../../src/node/network-files.js'
+import { tokenHash } from '../../src/node/config/network-files.js'
 import { RealNode } from '../support/real-node.js'
 import { inProcess, temporaryFolder } from './support.js'
 

@@ -1,9 +1,9 @@
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { parse } from 'csv-parse/sync'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { type Meter, makeMeter, proposal } from '../../src/apps/demo/meter.js'
 import { toHex } from '../../src/base/bytes.js'
 import { foundingVersions } from '../../src/contracts/index.js'
-import { type Meter, makeMeter, proposal } from '../../src/demo/meter.js'
 import { InProcessNetwork, PATIENT, TEST_CLIENT, TEST_TOKEN, testSeed, until } from '../support/in-process.js'
 import { inProcess, lastJson, temporaryFolder } from './support.js'
 

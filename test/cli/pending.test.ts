@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
+import { pendingTransaction, submitOnce } from '../../src/cli/pending-transactions.js'
 import {
   type EncodedTransaction,
   type EtalonClient,
   OutcomeUnknownError,
   type VerifiedReceipt,
 } from '../../src/client/index.js'
-import { pendingTransaction, submitOnce } from '../../src/tasks/pending.js'
 import { temporaryFolder } from './support.js'
 
 vi.mock('node:fs', async (original) => {

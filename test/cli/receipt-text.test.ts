@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { summarize } from '../../src/apps/verify/receipt-summary.js'
 import { receiptText } from '../../src/cli/receipt-text.js'
 import type { ProvenReceipt } from '../../src/client/index.js'
-import type { ReplicaInfo } from '../../src/types/index.js'
-import { summarize } from '../../src/verify/receipt-summary.js'
+import type { ReplicaInfo } from '../../src/protocol/types/index.js'
 import { genesisOf } from '../contracts/support.js'
 
 const replica = (id: number, organization: string): ReplicaInfo => ({

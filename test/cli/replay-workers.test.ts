@@ -1,7 +1,7 @@
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { makeMeter, proposal } from '../../src/demo/meter.js'
+import { makeMeter, proposal } from '../../src/apps/demo/meter.js'
 import { Nodes } from '../support/processes.js'
 import { lastJson, spawned } from './support.js'
 

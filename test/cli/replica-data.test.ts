@@ -2,9 +2,9 @@ import { cpSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } f
 import { join } from 'node:path'
 import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
-import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 // The compiled program. `npm test` compiles before it tests.
-import { filesIn } from '../../dist/src/tasks/backup/files.js'
+import { filesIn } from '../../dist/src/apps/operations/backup/files.js'
+import { LocalCluster } from '../../dist/src/node/local-cluster.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from './support.js'
 
 /** Returns a text that changes whenever a process opens a ledger, because LevelDB then starts new files. */

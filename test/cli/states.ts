@@ -1,4 +1,4 @@
-import type { ReplicaState, Row } from '../../src/tasks/replica-states.js'
+import type { ReplicaState, Row } from '../../src/apps/operations/replica-states.js'
 
 const ORGANIZATIONS = ['nmi', 'notified', 'maker', 'utility']
 

@@ -1,7 +1,7 @@
 import { createServer, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { afterEach, expect, it } from 'vitest'
-import type { ReplicaState } from '../../src/tasks/replica-states.js'
+import type { ReplicaState } from '../../src/apps/operations/replica-states.js'
 import { stateOf } from './states.js'
 import { inProcess } from './support.js'
 

@@ -1,7 +1,10 @@
 import { createHash } from 'node:crypto'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { type Meter, makeMeter, proposal, signText } from '../../src/apps/demo/meter.js'
+import { verifyEvidence } from '../../src/apps/verify/index.js'
 import { toHex } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   anchoredRootStateKey,
   batchOf,
@@ -17,9 +20,6 @@ import {
   timedRecordStatement,
 } from '../../src/client/index.js'
 import { foundingVersions } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { type Meter, makeMeter, proposal, signText } from '../../src/demo/meter.js'
-import { verifyEvidence } from '../../src/verify/index.js'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 import { InProcessNetwork, PATIENT } from '../support/in-process.js'
 

@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { fromHex, toHex, utf8 } from '../../src/base/bytes.js'
+import { nobleSuite } from '../../src/base/crypto/noble.js'
 import {
   commitArguments,
   commitReading,
@@ -8,8 +9,7 @@ import {
   measuredVolume,
   revealArguments,
 } from '../../src/client/index.js'
-import { nobleSuite } from '../../src/crypto/noble.js'
-import { commitStatement, readingStatement } from '../../src/domain/fuel/statements.js'
+import { commitStatement, readingStatement } from '../../src/metrology/rules/fuel/statements.js'
 
 const READING = { vehicle: 'v', dispenser: 'd', sequence: 3, volumeMicrolitre: 7, samples: 31, stationary: true }
 

@@ -1,18 +1,24 @@
 import { describe, expect, it } from 'vitest'
 import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
+import { leafHash } from '../../src/base/crypto/index.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { ed25519Signer } from '../../src/client/keys.js'
 import { LightClient } from '../../src/client/light-client.js'
 import { readStateAnswer } from '../../src/client/state-answer.js'
-import { encodeReceipt, sealHeader } from '../../src/codec/block.js'
-import { networkIdOf } from '../../src/codec/genesis.js'
-import { formatProvenReceipt, type ProvenReceipt } from '../../src/codec/proven-receipt.js'
-import { statementBytes } from '../../src/codec/statements.js'
-import { finalityDocument } from '../../src/codec/view-links.js'
-import { leafHash } from '../../src/crypto/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { BlockHeader, Finality, FinalityCertificate, Receipt, SealedHeader } from '../../src/types/index.js'
-import { LIMITS } from '../../src/types/index.js'
-import { GENESIS } from '../codec/samples.js'
+import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.js'
+import { networkIdOf } from '../../src/protocol/codec/genesis.js'
+import { formatProvenReceipt, type ProvenReceipt } from '../../src/protocol/codec/proven-receipt.js'
+import { statementBytes } from '../../src/protocol/codec/statements.js'
+import { finalityDocument } from '../../src/protocol/codec/view-links.js'
+import type {
+  BlockHeader,
+  Finality,
+  FinalityCertificate,
+  Receipt,
+  SealedHeader,
+} from '../../src/protocol/types/index.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
+import { GENESIS } from '../protocol/codec/samples.js'
 
 const { sha256 } = nativeSuite
 const SIGNERS = [0, 1, 2, 3].map((id) => ed25519Signer(sha256(utf8(`replica ${id}`))))

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { BlockReader } from '../../src/apps/operations/block-reader.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { machineClock } from '../../src/client/environment.js'
 import { type ClientOptions, EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { BlockReader } from '../../src/tasks/block-reader.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { InProcessNetwork, until } from '../support/in-process.js'
 

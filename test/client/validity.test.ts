@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient } from '../../src/client/index.js'
-import { networkIdOf } from '../../src/codec/genesis.js'
-import { decodeTransaction, isRefused } from '../../src/codec/transaction.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { networkIdOf } from '../../src/protocol/codec/genesis.js'
+import { decodeTransaction, isRefused } from '../../src/protocol/codec/transaction.js'
 import { testGenesis, testSigner } from '../support/in-process.js'
 
 /** Validity of a call without an explicit one, ms. */

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, OutcomeUnknownError } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { BLOCKS, blockAt, GENESIS, LINKS, recorded } from '../support/recorded.js'
 
 /** Replicas give answers that are genuine, but not those to the question. */

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest'
-import { LIMITS } from '../../src/types/index.js'
-import { markVerified } from '../../src/types/verified.js'
-import { all, finality, OneReplica } from '../protocol/one-replica.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
+import { markVerified } from '../../src/protocol/types/verified.js'
 import { digestOf } from './cluster.js'
+import { all, finality, OneReplica } from './specification/one-replica.js'
 
 /** A replica that is behind by more than the window requests blocks, one answer after another. */
 

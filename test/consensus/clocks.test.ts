@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { OneReplica, sent } from '../protocol/one-replica.js'
 import { Cluster } from './cluster.js'
+import { OneReplica, sent } from './specification/one-replica.js'
 
 /** L4: the clocks that judge a leader. Replica 2 of four. Replica 1 leads regency 1. */
 

@@ -1,7 +1,6 @@
 import { toHex } from '../../src/base/bytes.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
 import { Random } from '../../src/base/random.js'
-import { continues, NO_PLACE } from '../../src/chain/index.js'
-import { decodeValue, makeValue } from '../../src/codec/block.js'
 import {
   type CoreOptions,
   DEFAULT_TIMINGS,
@@ -12,8 +11,8 @@ import {
   type Restored,
   type WalRecord,
 } from '../../src/consensus/index.js'
-import { nobleSuite } from '../../src/crypto/index.js'
-import { NewestVotes } from '../../src/replica/ordering/newest-votes.js'
+import { continues, NO_PLACE } from '../../src/protocol/chain/index.js'
+import { decodeValue, makeValue } from '../../src/protocol/codec/block.js'
 import type {
   Accept,
   Batch,
@@ -29,8 +28,9 @@ import type {
   StopData,
   Value,
   View,
-} from '../../src/types/index.js'
-import { markVerified } from '../../src/types/verified.js'
+} from '../../src/protocol/types/index.js'
+import { markVerified } from '../../src/protocol/types/verified.js'
+import { NewestVotes } from '../../src/replica/ordering/newest-votes.js'
 
 const { sha256 } = nobleSuite
 

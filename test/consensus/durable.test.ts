@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { all, OneReplica, placeOf, sent } from '../protocol/one-replica.js'
 import { headerOf, testBatch } from './cluster.js'
+import { all, OneReplica, placeOf, sent } from './specification/one-replica.js'
 
 /** What a replica stores, and what it may send after the next start. Replica 2 of four. Replica 1 leads regency 1. */
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { makeValue } from '../../src/codec/block.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { nobleSuite } from '../../src/crypto/index.js'
-import type { Digest, Message, Propose, Value } from '../../src/types/index.js'
+import { makeValue } from '../../src/protocol/codec/block.js'
+import type { Digest, Message, Propose, Value } from '../../src/protocol/types/index.js'
 import { Cluster } from './cluster.js'
 
 const { sha256 } = nobleSuite

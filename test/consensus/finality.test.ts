@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { UNWRITTEN_MAX } from '../../src/consensus/execution.js'
-import { OneReplica } from '../protocol/one-replica.js'
 import { Cluster } from './cluster.js'
+import { OneReplica } from './specification/one-replica.js'
 
 const where = (cluster: Cluster): string => cluster.nodes.map((node) => JSON.stringify(node.core.status())).join('\n')
 

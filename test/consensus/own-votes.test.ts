@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import type { CoreOptions, Effect } from '../../src/consensus/index.js'
-import type { Accept, ReplicaId, StopData } from '../../src/types/index.js'
-import { markVerified } from '../../src/types/verified.js'
-import { all, finality, OneReplica, placeOf, sent, stopDataOf } from '../protocol/one-replica.js'
+import type { Accept, ReplicaId, StopData } from '../../src/protocol/types/index.js'
+import { markVerified } from '../../src/protocol/types/verified.js'
 import { Cluster, digestOf, signedBy } from './cluster.js'
+import { all, finality, OneReplica, placeOf, sent, stopDataOf } from './specification/one-replica.js'
 
 /** T1 and T5: messages that this replica signed and its log lacks. Replica 2 of four, window 4, quorum 3. */
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
-import { certificateProblem } from '../../src/chain/certificates.js'
 import { chooseForRegency, isProven, neededProofs, stopDataProblem } from '../../src/consensus/regency-choice.js'
-import type { Certificate, StopData } from '../../src/types/index.js'
-import { baseAt, finality, lock, prepared, proofsOf, stopDataOf } from '../protocol/one-replica.js'
+import { certificateProblem } from '../../src/protocol/chain/certificates.js'
+import type { Certificate, StopData } from '../../src/protocol/types/index.js'
 import { digestOf, testView } from './cluster.js'
+import { baseAt, finality, lock, prepared, proofsOf, stopDataOf } from './specification/one-replica.js'
 
 const REGENCY = 5
 const rules = { window: 4, firstHeight: 1 }
@@ -125,7 +125,7 @@ describe('the choice of a regency change', () => {
   })
 })
 
-/** See also test/protocol/pitfalls.test.ts. */
+/** See also test/consensus/specification/pitfalls.test.ts. */
 describe('R4: the form of a STOPDATA', () => {
   it('passes', () => {
     expect(problem({ base: baseAt(2), locks: [lock(3, 4), lock(6, 1)] })).toBeUndefined()

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import type { MessageKind } from '../../src/types/index.js'
-import { all, lock, OneReplica, sent } from '../protocol/one-replica.js'
+import type { MessageKind } from '../../src/protocol/types/index.js'
 import { Cluster } from './cluster.js'
+import { all, lock, OneReplica, sent } from './specification/one-replica.js'
 
 /** L6: lost messages are sent again, and votes for final heights are answered with the certificate. */
 

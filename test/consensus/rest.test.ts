@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import { all, OneReplica } from '../protocol/one-replica.js'
+import { all, OneReplica } from './specification/one-replica.js'
 
 const { statusMs } = DEFAULT_TIMINGS
 

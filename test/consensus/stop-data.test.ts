@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import type { Lock, StopData } from '../../src/types/index.js'
+import type { Lock, StopData } from '../../src/protocol/types/index.js'
+import { digestOf, headerOf, testBatch } from './cluster.js'
 import {
   all,
   baseAt,
@@ -11,8 +12,7 @@ import {
   proofsOf,
   sent,
   stopDataOf,
-} from '../protocol/one-replica.js'
-import { digestOf, headerOf, testBatch } from './cluster.js'
+} from './specification/one-replica.js'
 
 /** STOPDATA and SYNC. Replica 2 of four leads regency 2. Replica 3 leads regency 3. */
 

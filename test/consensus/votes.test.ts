@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { VoteTable } from '../../src/consensus/votes.js'
-import type { Write } from '../../src/types/index.js'
+import type { Write } from '../../src/protocol/types/index.js'
 import { signedBy } from './cluster.js'
 
 const digest = 'ab'.repeat(32)

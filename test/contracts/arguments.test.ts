@@ -6,7 +6,7 @@ import { utf8 } from '../../src/base/bytes.js'
 import { ARGS_DEPTH_MAX, parseArguments } from '../../src/contracts/engine/arguments.js'
 import { assertBounded, explain, shown } from '../../src/contracts/engine/schema.js'
 import { object, type Schema, Type } from '../../src/contracts/engine/type.js'
-import { LIMITS } from '../../src/types/index.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
 
 const problemOf = (text: string | Uint8Array): string => {
   const parsed = parseArguments(typeof text === 'string' ? utf8(text) : text)

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -7,7 +8,6 @@ import {
   object,
   Type,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { Chain, ed25519Key, genesisOf, readyArguments, transaction, VIEW } from './support.js'
 
 /**

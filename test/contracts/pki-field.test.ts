@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { InstrumentRecord } from '../../src/domain/pki/key-status.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { MeterChain, ocmfOf, testKey } from './pki-support.js'
 
 /** Instruments in the field: their keys were made long ago, and they sign nothing but their own records. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import { HISTORY_MAX, REVOCATIONS_RESERVE_MAX } from '../../src/contracts/pki/instrument.js'
-import { statusAt } from '../../src/domain/pki/key-status.js'
+import { statusAt } from '../../src/metrology/rules/pki/key-status.js'
 import { edl40Sml, LOCAL_2026 } from '../support/meter-records.js'
 import { LifeChain } from './pki-life-chain.js'
 import { key, START_MS, stationRecord } from './pki-station.js'

@@ -1,6 +1,6 @@
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { InstrumentRecord } from '../../src/domain/pki/key-status.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { START_MS, StationChain } from './pki-station.js'
 import { testKey } from './pki-support.js'
 import type { Result } from './support.js'

@@ -4,8 +4,8 @@ import { STATE_VALUE_LENGTH_MAX } from '../../src/contracts/engine/block-state.j
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import { KEYS_MAX, REASON_LENGTH_MAX, SEAL_LENGTH_MAX, SEALS_MAX } from '../../src/contracts/pki/arguments.js'
 import { HISTORY_MAX } from '../../src/contracts/pki/instrument.js'
-import { type InstrumentRecord, KEY_USAGES } from '../../src/domain/pki/key-status.js'
-import { KEY_CURVES } from '../../src/formats/frozen/public-key.js'
+import { KEY_CURVES } from '../../src/metrology/formats/frozen/public-key.js'
+import { type InstrumentRecord, KEY_USAGES } from '../../src/metrology/rules/pki/key-status.js'
 import { didKeyOf } from '../support/encodings.js'
 import { MeterChain, newKey, testKey } from './pki-support.js'
 

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { viewOf } from '../../src/contracts/engine/block-state.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
 import { type MeasuringKey, measuringKey, SIGNATURE_COST } from '../../src/contracts/pki/measuring-key.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { checkText } from '../../src/domain/pki/signed-record.js'
+import { checkText } from '../../src/metrology/rules/pki/signed-record.js'
 import { MeterChain, testKey } from './pki-support.js'
 
 /** Functions of pki for other contracts (docs/explanation/contracts/pki.md). */

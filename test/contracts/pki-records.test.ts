@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { recordStatement, timedRecordStatement } from '../../src/domain/pki/statements.js'
+import { recordStatement, timedRecordStatement } from '../../src/metrology/rules/pki/statements.js'
 import { cases } from '../support/search.js'
 import { jwsOf, MeterChain, ocmfOf, testKey } from './pki-support.js'
 

@@ -1,6 +1,6 @@
 import { utf8 } from '../../src/base/bytes.js'
 import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
-import type { InstrumentRecord } from '../../src/domain/pki/key-status.js'
+import type { InstrumentRecord } from '../../src/metrology/rules/pki/key-status.js'
 import { LIFE_CASES } from './pki-life-chain.js'
 import { StationChain } from './pki-station.js'
 import { type MeterChain, newKey, testKey } from './pki-support.js'

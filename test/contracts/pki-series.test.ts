@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, canonicalBytes, codeHashOf } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { MeterChain, testKey } from './pki-support.js'
 import { genesisOf } from './support.js'
 

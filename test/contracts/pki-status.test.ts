@@ -7,7 +7,7 @@ import {
   type KeyStatus,
   standingOf,
   statusAt,
-} from '../../src/domain/pki/key-status.js'
+} from '../../src/metrology/rules/pki/key-status.js'
 import { cases } from '../support/search.js'
 import { MeterChain, testKey } from './pki-support.js'
 

@@ -1,18 +1,18 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
 import { concatBytes, toBase64, toHex, utf8 } from '../../src/base/bytes.js'
+import type { EcdsaCurve } from '../../src/base/crypto/curve-names.js'
+import { CURVES } from '../../src/base/crypto/curves.js'
 import { Random } from '../../src/base/random.js'
-import type { EcdsaCurve } from '../../src/crypto/curve-names.js'
-import { CURVES } from '../../src/crypto/curves.js'
-import { ownScheme } from '../../src/domain/pki/signed-record.js'
+import type { KeyCurve } from '../../src/metrology/formats/frozen/public-key.js'
+import { ownScheme } from '../../src/metrology/rules/pki/signed-record.js'
 import {
   type BatchStatement,
   batchStatement,
   possessionStatement,
   recordStatement,
   rotationStatement,
-} from '../../src/domain/pki/statements.js'
-import type { KeyCurve } from '../../src/formats/frozen/public-key.js'
+} from '../../src/metrology/rules/pki/statements.js'
 import { toBase64Url } from '../support/encodings.js'
 import { Chain, type Result } from './support.js'
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { toBase64, utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { nobleSuite } from '../../src/base/crypto/noble.js'
 import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { nobleSuite } from '../../src/crypto/noble.js'
-import { checkText } from '../../src/domain/pki/signed-record.js'
-import { parsePublicKey } from '../../src/formats/frozen/public-key.js'
+import { parsePublicKey } from '../../src/metrology/formats/frozen/public-key.js'
+import { checkText } from '../../src/metrology/rules/pki/signed-record.js'
 import { Chain, genesisOf, hashOf, p256Key } from './support.js'
 
 interface Vector {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { fromDigits, toDigits } from '../../src/crypto/paillier.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { fromDigits, toDigits } from '../../src/base/crypto/paillier.js'
 import { OTHER_PUBLIC, Privacy, PUBLIC } from './privacy-support.js'
 import { Chain, hashOf } from './support.js'
 

@@ -26,8 +26,8 @@ const FORBIDDEN: readonly (readonly [string, RegExp])[] = [
 
 /** Modules that may be imported besides those of this folder. */
 const ALLOWED_IMPORT =
-  /^(typebox(\/\w+)?|@scure\/base|(\.\.?\/)+(base|types|crypto|codec|formats)\/[\w/.-]+|(\.\.\/)+ports\.js|(\.\.?\/)+[\w/-]+\.js)$/
-const ROOMS_ABOVE = /\/(consensus|ledger|p2p|replica|node|sim|client|api|cli)\//
+  /^(typebox(\/\w+)?|@scure\/base|(\.\.?\/)+(base|protocol|metrology)\/[\w/.-]+|(\.\.?\/)+[\w/-]+\.js)$/
+const ROOMS_ABOVE = /\/(consensus|ledger|p2p|replica|node|sim|client|apps|cli)\//
 
 /** Blanks comments. Keeps their length, so that positions stay the same. */
 function codeOf(source: string): string {
@@ -52,8 +52,8 @@ function filesOf(folder: string): string[] {
   })
 }
 
-describe('src/contracts and src/formats are pure', () => {
-  const files = [...filesOf('src/contracts'), ...filesOf('src/formats'), ...filesOf('src/sealed')]
+describe('src/contracts and src/metrology/formats are pure', () => {
+  const files = [...filesOf('src/contracts'), ...filesOf('src/metrology/formats'), ...filesOf('src/sealed')]
 
   it('reads every file', () => {
     expect(files.length).toBeGreaterThan(20)

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { AssertionFailed } from '../../src/base/assert.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { CODE_HASHES } from '../../src/contracts/code-hashes.js'
 import { canonicalBytes } from '../../src/contracts/engine/canonical.js'
 import {
@@ -13,7 +14,6 @@ import {
   object,
   Type,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { Chain, genesisOf } from './support.js'
 
 const NOTHING = object({})

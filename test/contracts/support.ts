@@ -1,10 +1,9 @@
 import { ed25519 } from '@noble/curves/ed25519.js'
 import { p256 } from '@noble/curves/nist.js'
 import { toBase64, toHex, utf8 } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { p256Point } from '../../src/base/crypto/p256.js'
 import { Random } from '../../src/base/random.js'
-import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/codec/genesis.js'
-import { keyStatement } from '../../src/codec/key-statement.js'
-import { readyStatement } from '../../src/codec/ready-statement.js'
 import {
   type Answer,
   BUILT_IN_CONTRACTS,
@@ -13,11 +12,12 @@ import {
   type Fault,
   type QueryReader,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { p256Point } from '../../src/crypto/p256.js'
-import { possessionStatement, recordStatement } from '../../src/domain/pki/statements.js'
-import type { StateChange } from '../../src/ports.js'
-import type { Authentication, Genesis, Member, Receipt, Role, Transaction } from '../../src/types/index.js'
+import { possessionStatement, recordStatement } from '../../src/metrology/rules/pki/statements.js'
+import { DEFAULT_PARAMETERS, networkIdOf } from '../../src/protocol/codec/genesis.js'
+import { keyStatement } from '../../src/protocol/codec/key-statement.js'
+import { readyStatement } from '../../src/protocol/codec/ready-statement.js'
+import type { StateChange } from '../../src/protocol/ports.js'
+import type { Authentication, Genesis, Member, Receipt, Role, Transaction } from '../../src/protocol/types/index.js'
 import { remembered } from '../support/remembered.js'
 import { capture } from './capture.js'
 

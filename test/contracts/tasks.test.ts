@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { runJob } from '../../src/contracts/engine/task.js'
 import { type Ahead, BUILT_IN_CONTRACTS, defineMethod, object, type Task, Type } from '../../src/contracts/index.js'
 import { tasksOf } from '../../src/contracts/tasks.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { Chain, transaction } from './support.js'
 
 /** Executes one call with and without the first stage. The handler returns the output for the input 1. */

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   type Contract,
   codeHashOf,
@@ -9,7 +10,6 @@ import {
   TestNetwork,
   Type,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 
 const Key = Type.String({ maxLength: 8 })
 const plain = { summary: 'A probe.', roles: 'any', events: [], refusals: [] } as const

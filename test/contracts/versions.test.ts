@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { parseGenesis } from '../../src/codec/genesis.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   BUILT_IN_CONTRACTS,
   type Contract,
@@ -10,8 +10,8 @@ import {
   object,
   Type,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Genesis } from '../../src/types/index.js'
+import { parseGenesis } from '../../src/protocol/codec/genesis.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 import { Chain, genesisOf, transaction, VIEW } from './support.js'
 
 const Digit = Type.Integer({ minimum: 0, maximum: 9 })

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { DemoWorld } from '../../dist/src/demo/world.js'
+import { DemoWorld } from '../../dist/src/apps/demo/world.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { eventually, Processes } from '../support/processes.js'
 

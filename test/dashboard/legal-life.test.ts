@@ -1,6 +1,6 @@
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { makeMeter, proposal } from '../../src/demo/meter.js'
+import { makeMeter, proposal } from '../../src/apps/demo/meter.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { Nodes } from '../support/processes.js'
 

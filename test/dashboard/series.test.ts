@@ -3,10 +3,10 @@ import { pathToFileURL } from 'node:url'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { SERIES_LENGTH_MAX } from '../../src/client/series/file.js'
+import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../apps/verify/series/operator.js'
 import { firstDays, household, ofDriver, withForgery, withGap } from '../cli/bill-support.js'
 import { inProcess, temporaryFolder } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
-import { DAY_MS, GENESIS, START_MS, seriesText, stateFile } from '../verify/series/operator.js'
 
 /** A customer checks a bill on a phone. */
 

@@ -5,7 +5,10 @@ import { pathToFileURL } from 'node:url'
 import { parse } from 'csv-parse/sync'
 import type { Browser, Locator, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { makeMeter, proposal, signText } from '../../dist/src/apps/demo/meter.js'
+import { adminIdentity } from '../../dist/src/apps/demo/world.js'
 import { toBase64 } from '../../dist/src/base/bytes.js'
+import { nativeSuite } from '../../dist/src/base/crypto/native.js'
 import { verificationPage } from '../../dist/src/cli/verification-page.js'
 import {
   batchOf,
@@ -17,15 +20,12 @@ import {
   recordStatement,
   timedRecordStatement,
 } from '../../dist/src/client/index.js'
-import { nativeSuite } from '../../dist/src/crypto/native.js'
-import { makeMeter, proposal, signText } from '../../dist/src/demo/meter.js'
-import { adminIdentity } from '../../dist/src/demo/world.js'
-import type { BareRecord } from '../../dist/src/domain/pki/signed-record.js'
-import { batchStatement } from '../../dist/src/domain/pki/statements.js'
+import type { BareRecord } from '../../dist/src/metrology/rules/pki/signed-record.js'
+import { batchStatement } from '../../dist/src/metrology/rules/pki/statements.js'
+import { recoveryFiles } from '../apps/verify/proofs/make-recovery.js'
 import { inProcess } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { Processes } from '../support/processes.js'
-import { recoveryFiles } from '../verify/proofs/make-recovery.js'
 
 /** What readers of a receipt see in the browser, with a server and without one. */
 

@@ -3,7 +3,7 @@ import { weightRegistry } from '../../examples/own-contract/contract.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { EtalonClient } from '../../src/client/index.js'
 import { BUILT_IN_CONTRACTS, TestNetwork } from '../../src/contracts/index.js'
-import { genesisHashOf } from '../../src/node/genesis-block.js'
+import { genesisHashOf } from '../../src/node/storage/genesis-block.js'
 import { until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
 

@@ -1,12 +1,12 @@
-import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
-import { encodeReceipt } from '../../src/codec/block.js'
-import { networkIdOf } from '../../src/codec/genesis.js'
-import { decodeTransaction } from '../../src/codec/transaction.js'
+import { moduleIn } from '../../scripts/releases.mjs'
+import { MerkleTree } from '../../src/base/crypto/merkle.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from '../../src/contracts/index.js'
-import { MerkleTree } from '../../src/crypto/merkle.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { StateTree } from '../../src/ledger/state-tree.js'
+import { encodeReceipt } from '../../src/protocol/codec/block.js'
+import { networkIdOf } from '../../src/protocol/codec/genesis.js'
+import { decodeTransaction } from '../../src/protocol/codec/transaction.js'
 
 /** The code that turns the bytes of transactions into receipts and roots. */
 export const THIS_BUILD = {
@@ -28,18 +28,18 @@ export const codeHashes = (build: Build): string =>
   build.BUILT_IN_CONTRACTS.map((it) => `${it.name}@${it.version} ${build.codeHashOf(it, build.suite)}\n`).join('')
 
 const MODULES = [
-  'codec/block',
-  'codec/genesis',
-  'codec/transaction',
+  'protocol/codec/block',
+  'protocol/codec/genesis',
+  'protocol/codec/transaction',
   'contracts/index',
-  'crypto/merkle',
-  'crypto/native',
+  'base/crypto/merkle',
+  'base/crypto/native',
   'ledger/state-tree',
 ]
 
 /** Loads the same code from the folder of a built release. */
 export async function loadBuild(folder: string): Promise<Build> {
-  const urls = MODULES.map((name) => pathToFileURL(join(folder, 'dist/src', `${name}.js`)).href)
+  const urls = MODULES.map((name) => pathToFileURL(moduleIn(folder, `${name}.js`)).href)
   const found = Object.assign({}, ...(await Promise.all(urls.map((url) => import(/* @vite-ignore */ url)))))
   const build = { ...found, suite: found.nativeSuite }
   const missing = Object.keys(THIS_BUILD).filter((name) => build[name] === undefined)

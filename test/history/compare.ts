@@ -1,4 +1,4 @@
-import type { Genesis } from '../../src/types/index.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Driver } from './driver.js'

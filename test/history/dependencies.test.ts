@@ -14,7 +14,7 @@ const manifestOf = (folder: string): Manifest => JSON.parse(readFileSync(join(fo
 
 /** Dependencies of pinned packages that cannot affect a result, with the reason. */
 const HARMLESS: Readonly<Record<string, string>> = {
-  'protobufjs > long': 'src/codec/protobuf.ts turns it off',
+  'protobufjs > long': 'src/protocol/codec/protobuf.ts turns it off',
   'sodium-native > bare-assert': 'checks the types of arguments',
   'sodium-native > require-addon': 'finds the binary, which sodium-native contains',
   'sodium-native > which-runtime': 'names the platform',
@@ -37,7 +37,7 @@ async function packagesOf(input: string[]): Promise<string[]> {
 }
 
 describe('packages that contracts, crypto suites and the codec use', async () => {
-  const sources = ['src/contracts', 'src/crypto', 'src/codec'].flatMap((folder) =>
+  const sources = ['src/contracts', 'src/base/crypto', 'src/protocol/codec'].flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
       .filter((file) => /(?<!\.d)\.ts$/.test(file))
       .map((file) => join(folder, file)),

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util'
-import { decodeWire, wire } from '../../src/codec/wire.js'
+import { decodeWire, wire } from '../../src/protocol/codec/wire.js'
 import { type Binary, fromBinary, type Outcome, type Step } from './steps.js'
 
 const SHOWN_LENGTH_MAX = 600

@@ -1,5 +1,5 @@
-import { encodeTransaction, encodeTransactionBody } from '../../src/codec/transaction.js'
-import type { Authentication, Genesis, KeyType } from '../../src/types/index.js'
+import { encodeTransaction, encodeTransactionBody } from '../../src/protocol/codec/transaction.js'
+import type { Authentication, Genesis, KeyType } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Machine } from './machine.js'
 import { type Entry, type Executed, type Outcome, type StartStep, type Step, toBinary } from './steps.js'

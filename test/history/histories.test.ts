@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest'
+import { nobleSuite } from '../../src/base/crypto/noble.js'
 import { RELEASE } from '../../src/base/release.js'
-import { nobleSuite } from '../../src/crypto/noble.js'
-import { KEY_CURVES } from '../../src/formats/frozen/public-key.js'
+import { KEY_CURVES } from '../../src/metrology/formats/frozen/public-key.js'
 import { shortOrLong } from '../support/search.js'
 import { THIS_BUILD } from './build.js'
 import { fileOf, type History, historyNames, readHistory } from './files.js'
@@ -143,7 +143,7 @@ it.each(
     ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
 )('has the same outcomes with worker threads: %s', async (name) => {
-  const { WorkerPool } = await import('../../dist/src/node/worker-pool.js')
+  const { WorkerPool } = await import('../../dist/src/node/workers/worker-pool.js')
   const pool = new WorkerPool(2)
   onTestFinished(() => pool.close())
   const outputs: (string | undefined)[] = []

@@ -1,6 +1,6 @@
 import type { QueryReader } from '../../src/contracts/index.js'
-import type { StateChange, TaskWorkers } from '../../src/ports.js'
-import type { Receipt, Transaction } from '../../src/types/index.js'
+import type { StateChange, TaskWorkers } from '../../src/protocol/ports.js'
+import type { Receipt, Transaction } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { PROBE_CONTRACTS } from './probe.js'
 import type { Step } from './steps.js'

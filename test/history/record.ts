@@ -1,5 +1,5 @@
 import { existsSync } from 'node:fs'
-import type { Genesis } from '../../src/types/index.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 import type { Build } from './build.js'
 import { Driver } from './driver.js'
 import { fileOf, writeHistory } from './files.js'

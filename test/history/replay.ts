@@ -1,4 +1,4 @@
-import type { TaskWorkers } from '../../src/ports.js'
+import type { TaskWorkers } from '../../src/protocol/ports.js'
 import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Machine } from './machine.js'

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest'
 import { AssertionFailed } from '../../src/base/assert.js'
 import { utf8 } from '../../src/base/bytes.js'
-import { chainProblem } from '../../src/chain/index.js'
-import { verifyStateProof } from '../../src/crypto/sparse-merkle.js'
+import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.js'
 import { type Database, verifyLedger } from '../../src/ledger/index.js'
-import type { Ledger, NewBlock } from '../../src/ports.js'
+import { chainProblem } from '../../src/protocol/chain/index.js'
+import type { Ledger, NewBlock } from '../../src/protocol/ports.js'
 import {
   appendBlocks,
   certificateOf,

@@ -1,7 +1,6 @@
 import { cp, readdir, readFile, rm, truncate, writeFile } from 'node:fs/promises'
 import { expect, test } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
-import { sealHeader } from '../../src/codec/block.js'
 import { type Database, openLedger, verifyLedger } from '../../src/ledger/index.js'
 import {
   describeKey,
@@ -14,6 +13,7 @@ import {
 } from '../../src/ledger/keyspaces.js'
 import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
 import { openRow, sealRow } from '../../src/ledger/rows.js'
+import { sealHeader } from '../../src/protocol/codec/block.js'
 import {
   appendBlocks,
   digestOf,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { fromHex, utf8 } from '../../src/base/bytes.js'
+import { verifyStateProof } from '../../src/base/crypto/sparse-merkle.js'
 import { Random } from '../../src/base/random.js'
-import { verifyStateProof } from '../../src/crypto/sparse-merkle.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
 import { heightKey, metaKey, spaceRange } from '../../src/ledger/keyspaces.js'
 import { readRow } from '../../src/ledger/rows.js'
-import type { StateChange } from '../../src/ports.js'
+import type { StateChange } from '../../src/protocol/ports.js'
 import { shortOrLong } from '../support/search.js'
 import { fetch, memoryDatabase, nextBlock, nextRun, openWith, sha256, suite, watched } from './support.js'
 

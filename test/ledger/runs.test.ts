@@ -1,10 +1,10 @@
 import { copyFile, cp, readdir, stat, truncate } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { encodeWholeBlock } from '../../src/codec/snapshot.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
 import { describeKey, heightKey, metaKey } from '../../src/ledger/keyspaces.js'
-import type { NewBlock } from '../../src/ports.js'
-import { LIMITS } from '../../src/types/index.js'
+import { encodeWholeBlock } from '../../src/protocol/codec/snapshot.js'
+import type { NewBlock } from '../../src/protocol/ports.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
 import {
   type AskedWrite,
   appendBlocks,

@@ -1,6 +1,8 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
+import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
+import { heightKey, metaKey, spaceRange, stateKey, treeKey } from '../../src/ledger/keyspaces.js'
 import {
   type ChunkRoot,
   decodeChunk,
@@ -8,10 +10,8 @@ import {
   encodeChunk,
   encodeManifest,
   type StateChunk,
-} from '../../src/codec/snapshot.js'
-import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
-import { heightKey, metaKey, spaceRange, stateKey, treeKey } from '../../src/ledger/keyspaces.js'
-import { LIMITS } from '../../src/types/index.js'
+} from '../../src/protocol/codec/snapshot.js'
+import { LIMITS } from '../../src/protocol/types/index.js'
 import { cases } from '../support/search.js'
 import {
   appendBlocks,

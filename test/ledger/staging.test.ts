@@ -7,7 +7,7 @@ import { utf8 } from '../../src/base/bytes.js'
 import { type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
 import { StagedTree } from '../../src/ledger/staged-tree.js'
 import { stateRootOf } from '../../src/ledger/state-tree.js'
-import type { NewBlock, StagedState, StateChange } from '../../src/ports.js'
+import type { NewBlock, StagedState, StateChange } from '../../src/protocol/ports.js'
 import { cases } from '../support/search.js'
 import {
   appendBlocks,

@@ -1,9 +1,9 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
-import { bitAt, EMPTY_HASH, stateKeyHash, verifyStateProof } from '../../src/crypto/sparse-merkle.js'
+import { bitAt, EMPTY_HASH, stateKeyHash, verifyStateProof } from '../../src/base/crypto/sparse-merkle.js'
 import { StateTree, stateRootOf } from '../../src/ledger/state-tree.js'
-import type { StateChange } from '../../src/ports.js'
+import type { StateChange } from '../../src/protocol/ports.js'
 import { cases } from '../support/search.js'
 import { sha256 } from './support.js'
 

@@ -5,14 +5,19 @@ import { Level } from 'level'
 import { MemoryLevel } from 'memory-level'
 import { expect } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
-import { encodeReceipt, sealHeader } from '../../src/codec/block.js'
-import { type ChunkRoot, encodeWholeBlock, type SnapshotManifest, type StateChunk } from '../../src/codec/snapshot.js'
-import { MerkleTree } from '../../src/crypto/merkle.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { MerkleTree } from '../../src/base/crypto/merkle.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { type Database, type LedgerOptions, type LevelLedger, openLedger } from '../../src/ledger/index.js'
 import { stateRootOf } from '../../src/ledger/state-tree.js'
-import type { Ledger, NewBlock, StateChange } from '../../src/ports.js'
-import type { BlockHeader, Digest, FinalityCertificate, Height, SealedHeader } from '../../src/types/index.js'
+import { encodeReceipt, sealHeader } from '../../src/protocol/codec/block.js'
+import {
+  type ChunkRoot,
+  encodeWholeBlock,
+  type SnapshotManifest,
+  type StateChunk,
+} from '../../src/protocol/codec/snapshot.js'
+import type { Ledger, NewBlock, StateChange } from '../../src/protocol/ports.js'
+import type { BlockHeader, Digest, FinalityCertificate, Height, SealedHeader } from '../../src/protocol/types/index.js'
 
 export const suite = nativeSuite
 export const { sha256 } = nativeSuite

@@ -6,8 +6,8 @@ import { decodeRuns, dueMerge, encodeRuns, type IndexRun, withMerged } from '../
 import { heightKey, metaKey, readIndexKey, spaceRange } from '../../src/ledger/keyspaces.js'
 import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
 import { openRow } from '../../src/ledger/rows.js'
-import type { TransactionLocation } from '../../src/ports.js'
-import type { Digest } from '../../src/types/index.js'
+import type { TransactionLocation } from '../../src/protocol/ports.js'
+import type { Digest } from '../../src/protocol/types/index.js'
 import { cases } from '../support/search.js'
 import { appendBlocks, digestOf, memoryDatabase, nextRun, openWith, suite, watched } from './support.js'
 

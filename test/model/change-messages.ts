@@ -1,6 +1,6 @@
-import type { Certificate, Signed, StopData, Sync } from '../../src/types/index.js'
+import type { Certificate, Signed, StopData, Sync } from '../../src/protocol/types/index.js'
 import { signedBy } from '../consensus/cluster.js'
-import { stopDataOf as emptyStopData } from '../protocol/one-replica.js'
+import { stopDataOf as emptyStopData } from '../consensus/specification/one-replica.js'
 import type { Comparison } from './compare.js'
 import { isPrepared } from './knowledge.js'
 import { digestAt, finalityOf, preparedAt } from './real-replica.js'

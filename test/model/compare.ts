@@ -1,6 +1,6 @@
 /** Repeats in the model what a real core did. The model must allow each of its votes, with the same content. */
 import type { Effect } from '../../src/consensus/index.js'
-import type { Message, StopData, Sync } from '../../src/types/index.js'
+import type { Message, StopData, Sync } from '../../src/protocol/types/index.js'
 import { type Action, act, apply } from './actions.js'
 import { syncRegency } from './disk.js'
 import { certIn, chainIn, digestAt, type RealReplica, valueIn } from './real-replica.js'

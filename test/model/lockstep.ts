@@ -5,10 +5,10 @@
  */
 import type { Effect, Input } from '../../src/consensus/index.js'
 import { isProven } from '../../src/consensus/regency-choice.js'
-import type { Certificate, Message, Sync } from '../../src/types/index.js'
-import { markVerified } from '../../src/types/verified.js'
+import type { Certificate, Message, Sync } from '../../src/protocol/types/index.js'
+import { markVerified } from '../../src/protocol/types/verified.js'
 import { signedBy } from '../consensus/cluster.js'
-import { statusOf } from '../protocol/one-replica.js'
+import { statusOf } from '../consensus/specification/one-replica.js'
 import { type Action, act, apply } from './actions.js'
 import { ChangeMessages } from './change-messages.js'
 import { agree, Comparison } from './compare.js'

@@ -1,7 +1,7 @@
 /** A real core in the terms of the model: two values per height, and headers that spell their chain. */
 import { type Effect, type ExecutedHeight, type Input, ReplicaCore, type WalRecord } from '../../src/consensus/index.js'
-import type { FinalityCertificate, Message, PreparedCertificate, Value } from '../../src/types/index.js'
-import { markVerified } from '../../src/types/verified.js'
+import type { FinalityCertificate, Message, PreparedCertificate, Value } from '../../src/protocol/types/index.js'
+import { markVerified } from '../../src/protocol/types/verified.js'
 import { signedBy, testOptions } from '../consensus/cluster.js'
 import { certChain, certHeight, certOf, certRegency, digit, type Model, upTo, withDigit } from './state.js'
 

@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { beforeAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config.js'
-import { createDevelopmentNetwork } from '../../src/node/network-files.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
 import { temporaryFolder } from '../cli/support.js'
 
 const at = temporaryFolder()

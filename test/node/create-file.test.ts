@@ -1,7 +1,7 @@
 import fs, { existsSync, readFileSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { afterEach, describe, expect, it, vi } from 'vitest'
-import { createFile } from '../../src/node/create-file.js'
+import { createFile } from '../../src/node/files/create-file.js'
 import { temporaryFolder } from '../cli/support.js'
 
 const at = temporaryFolder()

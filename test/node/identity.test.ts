@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { type NodeConfigFile, readConfig } from '../../src/node/config.js'
+import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
 import { startNode } from '../../src/node/create-node.js'
 import { silent } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'

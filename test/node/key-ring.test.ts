@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { toHex } from '../../src/base/bytes.js'
-import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
-import { FileKeyRing } from '../../src/node/key-ring.js'
-import { generateReplicaKeys, readReplicaKeys, writeReplicaKeys } from '../../src/node/keystore.js'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
+import { FileKeyRing } from '../../src/node/keys/key-ring.js'
+import { generateReplicaKeys, readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
 
 /** Keys created for a recovery (rule T3). The key file marks those that have never been in a view. */
 

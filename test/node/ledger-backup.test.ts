@@ -5,8 +5,8 @@ import { expect, it, onTestFinished, vi } from 'vitest'
 import { heightKey } from '../../src/ledger/keyspaces.js'
 import { copyLiveLedger } from '../../src/ledger/live-copy.js'
 import { TAIL_BLOCKS } from '../../src/ledger/open-ledger.js'
-import { readConfig } from '../../src/node/config.js'
-import { backUpLedger } from '../../src/node/ledger-backup.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { backUpLedger } from '../../src/node/storage/ledger-backup.js'
 import { RealNode } from '../support/real-node.js'
 
 it('copies again if the oldest block was pruned between the two databases, and refuses a ledger that lacks it', async () => {

@@ -1,10 +1,10 @@
 import { chmodSync, readFileSync, rmSync } from 'node:fs'
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { type NodeConfig, readConfig } from '../../src/node/config.js'
-import { verifyWorkersDefault } from '../../src/node/config-defaults.js'
-import { deploymentFindings } from '../../src/node/deployment-checkup.js'
-import { isPrivate } from '../../src/node/keystore.js'
-import { memoryLimitBytes } from '../../src/node/memory.js'
+import { deploymentFindings } from '../../src/node/checkup/deployment-checkup.js'
+import { type NodeConfig, readConfig } from '../../src/node/config/config.js'
+import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
+import { isPrivate } from '../../src/node/keys/keystore.js'
+import { memoryLimitBytes } from '../../src/node/machine/memory.js'
 import { RealNode } from '../support/real-node.js'
 
 const MIB = 1024 * 1024

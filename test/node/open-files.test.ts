@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { divideOpenFiles, OPEN_FILES_MIN } from '../../src/node/open-files.js'
+import { divideOpenFiles, OPEN_FILES_MIN } from '../../src/node/machine/open-files.js'
 
 it('divides the descriptors of a process, and leaves some for peers and the log', () => {
   for (const limit of [OPEN_FILES_MIN, 1_024, 4_096, 65_536, 1_048_576]) {

@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { Level } from 'level'
 import { describe, expect, it } from 'vitest'
 import { readManifest } from '../../src/ledger/level-manifest.js'
-import { beginRun } from '../../src/node/run-note.js'
+import { beginRun } from '../../src/node/startup/run-note.js'
 import { temporaryFolder } from '../cli/support.js'
 import { silent } from '../support/in-process.js'
 

@@ -1,8 +1,8 @@
 import { chmodSync, cpSync, mkdirSync, rmSync, statSync } from 'node:fs'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config.js'
-import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keystore.js'
-import { areVotesLost, countStart } from '../../src/node/starts.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { readReplicaKeys, writeReplicaKeys } from '../../src/node/keys/keystore.js'
+import { areVotesLost, countStart } from '../../src/node/startup/starts.js'
 import { RealNode } from '../support/real-node.js'
 
 /** Votes that are missing from the data folder are noticed without the help of other replicas. */

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest'
-import type { NodeConfig } from '../../src/node/config.js'
-import { createTracing } from '../../src/node/tracing.js'
+import type { NodeConfig } from '../../src/node/config/config.js'
+import { createTracing } from '../../src/node/monitoring/tracing.js'
 
 it('reports that the SDK or the API is missing', async () => {
   const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() }

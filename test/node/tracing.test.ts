@@ -6,7 +6,7 @@ import {
   SimpleSpanProcessor,
 } from '@opentelemetry/sdk-trace-base'
 import { afterAll, beforeAll, expect, it } from 'vitest'
-import type { Logger } from '../../src/ports.js'
+import type { Logger } from '../../src/protocol/ports.js'
 import { silent, until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
 

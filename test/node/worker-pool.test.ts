@@ -1,10 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest'
-import { WorkerPool } from '../../dist/src/node/worker-pool.js'
+import { WorkerPool } from '../../dist/src/node/workers/worker-pool.js'
 import { utf8 } from '../../src/base/bytes.js'
-import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
-import { verifyWorkersDefault } from '../../src/node/config-defaults.js'
-import { createSigner } from '../../src/node/signer.js'
-import type { SignatureJob } from '../../src/ports.js'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
+import { verifyWorkersDefault } from '../../src/node/config/config-defaults.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import type { SignatureJob } from '../../src/protocol/ports.js'
 
 const SEED = new Uint8Array(32).fill(7)
 

@@ -1,8 +1,8 @@
 import { chmodSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { afterAll, expect, it } from 'vitest'
-import { readConfig } from '../../src/node/config.js'
-import { readReplicaKeys } from '../../src/node/keystore.js'
+import { readConfig } from '../../src/node/config/config.js'
+import { readReplicaKeys } from '../../src/node/keys/keystore.js'
 import { inProcess } from '../cli/support.js'
 import { RealNode } from '../support/real-node.js'
 

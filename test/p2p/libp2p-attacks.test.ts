@@ -13,7 +13,7 @@ import { generateTransportKey, peerIdOf } from '../../src/p2p/keys.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { Muxer, muxer } from '../../src/p2p/muxer/muxer.js'
 import { protocolIds } from '../../src/p2p/protocol-ids.js'
-import type { ReplicaInfo } from '../../src/types/index.js'
+import type { ReplicaInfo } from '../../src/protocol/types/index.js'
 import { frameOf, mesh, NETWORK_ID, sendAll, type TestNode, until } from './harness.js'
 import { Libp2pFabric } from './libp2p-fabric.js'
 

@@ -2,7 +2,7 @@ import { generateTransportKey, peerIdOf, type TransportKey } from '../../src/p2p
 import type { Security } from '../../src/p2p/libp2p-host.js'
 import { createLibp2pTransport } from '../../src/p2p/libp2p-transport.js'
 import type { TransportLimits } from '../../src/p2p/limits.js'
-import type { ReplicaId } from '../../src/types/index.js'
+import type { ReplicaId } from '../../src/protocol/types/index.js'
 import { type Fabric, NETWORK_ID, type NodeOptions, silentLogger, TestNode } from './harness.js'
 
 interface Identity {

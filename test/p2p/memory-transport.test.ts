@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import type { ReplicaId } from '../../src/types/index.js'
+import type { ReplicaId } from '../../src/protocol/types/index.js'
 import { createMemoryNetwork } from '../support/memory-transport.js'
 import { transportCompliance } from './compliance.js'
 import { type Fabric, frameOf, mesh, NETWORK_ID, type NodeOptions, sendAll, TestNode, until } from './harness.js'

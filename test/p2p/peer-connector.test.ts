@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { systemClock } from '../../src/node/system-clock.js'
+import { systemClock } from '../../src/node/machine/system-clock.js'
 import { TransportCounters } from '../../src/p2p/counters.js'
 import { DEFAULT_LIMITS } from '../../src/p2p/limits.js'
 import { PeerConnector } from '../../src/p2p/peer-connector.js'

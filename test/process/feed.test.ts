@@ -8,14 +8,14 @@ import { hasPgBouncer, PgBouncer } from '../../bench/feed/pgbouncer.js'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
 import { startFeed } from '../../bench/feed/process.js'
 import { ETALON, end, etalon } from '../../bench/gateway/processes.js'
+import { type Chain, Feed } from '../../src/apps/export/feed/feed.js'
+import { TABLE_NAMES, TABLES } from '../../src/apps/export/tables/schema.js'
 import { EtalonError } from '../../src/base/errors.js'
-import type { ProvenBlockDocument } from '../../src/codec/proven-block.js'
 import { freePorts } from '../../src/node/local-cluster.js'
-import { type Chain, Feed } from '../../src/tables/postgres/feed.js'
-import { TABLE_NAMES, TABLES } from '../../src/tables/schema.js'
+import type { ProvenBlockDocument } from '../../src/protocol/codec/proven-block.js'
+import { ODD_TEXT, openExport, populate, questions } from '../apps/export/support.js'
 import { temporaryFolder } from '../cli/support.js'
 import { eventually, Processes } from '../support/processes.js'
-import { ODD_TEXT, openExport, populate, questions } from '../tables/support.js'
 
 if (!hasPostgres) console.warn('PostgreSQL is not installed, so the tests of the feed are skipped')
 

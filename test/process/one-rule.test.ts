@@ -5,6 +5,7 @@ import { parse } from 'csv-parse/sync'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { hasPostgres, Postgres } from '../../bench/feed/postgres.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import {
   type FleetEntry,
   fleetBatchOf,
@@ -12,12 +13,11 @@ import {
   fleetRecordFile,
   instrumentStateKey,
 } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { BareRecord } from '../../src/domain/pki/signed-record.js'
+import type { BareRecord } from '../../src/metrology/rules/pki/signed-record.js'
+import { type Database, openExport, questions } from '../apps/export/support.js'
 import { inProcess, lastJson, spawned, temporaryFolder } from '../cli/support.js'
 import { isInstalled, launchBrowser } from '../support/browser.js'
 import { eventually, Processes } from '../support/processes.js'
-import { type Database, openExport, questions } from '../tables/support.js'
 
 /** Every program that lists readings gives the same verdicts and times for one history, and says what it leaves out. */
 

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import ts from 'typescript'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { createDevelopmentNetwork } from '../../src/node/network-files.js'
+import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
 import { inProcess, lastJson, type Outcome, spawned, temporaryFolder } from '../cli/support.js'
 import { Processes } from '../support/processes.js'
 

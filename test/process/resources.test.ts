@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, parseGenesis, readMemberKey } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { LimitedReplica } from '../support/limited-replica.js'
 import { eventually } from '../support/processes.js'
 

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
 import { afterAll, beforeAll, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { encodeCall } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { Processes } from '../support/processes.js'
 
 let network: Processes

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
-import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/codec/transaction.js'
+import { decodeBatch, encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
 import { BatchStore } from '../../src/replica/intake/batch-store.js'
-import { CONTEXT, encodedTransaction } from '../codec/samples.js'
+import { CONTEXT, encodedTransaction } from '../protocol/codec/samples.js'
 
 it('N1a: a lane keeps 16 full batches in decoded form, and decodes further ones on demand', () => {
   const store = new BatchStore(CONTEXT)

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
-import { sealHeader } from '../../src/codec/block.js'
-import { COMPARED_ITEMS_MAX } from '../../src/codec/compared-block.js'
-import type { StateChange } from '../../src/ports.js'
+import { sealHeader } from '../../src/protocol/codec/block.js'
+import { COMPARED_ITEMS_MAX } from '../../src/protocol/codec/compared-block.js'
+import type { StateChange } from '../../src/protocol/ports.js'
+import type { BlockHeader } from '../../src/protocol/types/index.js'
 import { differenceOf, type ExecutedBlock, summaryOf } from '../../src/replica/execution/block-difference.js'
-import type { BlockHeader } from '../../src/types/index.js'
-import { RECORD, sha256 } from '../codec/samples.js'
+import { RECORD, sha256 } from '../protocol/codec/samples.js'
 
 /** Comparison of two executions of one block (rule N8). */
 

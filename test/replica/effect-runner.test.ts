@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { encodeLogRecord } from '../../src/codec/wal.js'
 import { openWriteAheadLog } from '../../src/ledger/index.js'
+import { encodeLogRecord } from '../../src/protocol/codec/wal.js'
 import type { ReplicaContext } from '../../src/replica/context.js'
 import { BatchStore } from '../../src/replica/intake/batch-store.js'
 import { EffectRunner, type EffectRunnerModules, WAL_BYTES_MAX } from '../../src/replica/ordering/effect-runner.js'

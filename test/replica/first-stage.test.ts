@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest'
+import type { Transaction } from '../../src/protocol/types/index.js'
 import { FirstStage } from '../../src/replica/execution/first-stage.js'
-import type { Transaction } from '../../src/types/index.js'
 
 it('N4: waits for slow workers for 250 ms in a whole block, and again in the next one', async () => {
   vi.useFakeTimers()

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import type { Batch, LanePlace, Transaction } from '../../src/protocol/types/index.js'
 import type { ReplicaContext } from '../../src/replica/context.js'
 import { LANES } from '../../src/replica/execution/lane-heads.js'
 import { Lane, type LaneModules } from '../../src/replica/intake/lane.js'
-import type { Batch, LanePlace, Transaction } from '../../src/types/index.js'
 
 const { sha256 } = nativeSuite
 const OPTIONS = { gatherMs: 20, gatheredMax: 100, batchesInFlightMax: 4 }

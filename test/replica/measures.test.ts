@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import type { Clock } from '../../src/ports.js'
+import type { Clock } from '../../src/protocol/ports.js'
 import { Measures } from '../../src/replica/ordering/measures.js'
 
 it('tells others only the round trips to peers that answered lately', () => {

@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
-import type { Status } from '../../src/codec/frame.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import type { Status } from '../../src/protocol/codec/frame.js'
 import { contextOf } from '../../src/replica/index.js'
 import { Readiness, type ReadinessModules } from '../../src/replica/maintenance/readiness.js'
 import { PeerStatuses } from '../../src/replica/status/peer-statuses.js'
-import { RECORD } from '../codec/samples.js'
+import { RECORD } from '../protocol/codec/samples.js'
 import { testGenesis } from '../support/in-process.js'
 
 it('V4: a replica states that it has caught up unless f + 1 members are ahead', () => {

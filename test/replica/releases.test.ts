@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { RELEASE } from '../../src/base/release.js'
-import { decodeFrame, encodeFrame, type Status } from '../../src/codec/frame.js'
-import type { Release } from '../../src/codec/release.js'
 import { BUILT_IN_CONTRACTS, type Contract, codeHashOf, nextVersion } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { decodeFrame, encodeFrame, type Status } from '../../src/protocol/codec/frame.js'
+import type { Release } from '../../src/protocol/codec/release.js'
+import type { SealedHeader } from '../../src/protocol/types/index.js'
 import { releasesOf } from '../../src/replica/status/releases.js'
-import type { SealedHeader } from '../../src/types/index.js'
 import { Chain, genesisOf, VIEW } from '../contracts/support.js'
 
 const NEXT = nextVersion(BUILT_IN_CONTRACTS.findLast(({ name }) => name === 'logbook') as Contract, {

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest'
-import { REPLICA_CLIENT } from '../../src/types/index.js'
+import { REPLICA_CLIENT } from '../../src/protocol/types/index.js'
 import { ByzantineMember } from '../support/byzantine.js'
 import { InProcessNetwork, testSigner, until } from '../support/in-process.js'
 

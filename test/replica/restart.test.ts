@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../src/codec/wal.js'
 import { openWriteAheadLog } from '../../src/ledger/index.js'
+import { decodeLogRecord, encodeLogRecord, type LogRecord } from '../../src/protocol/codec/wal.js'
 import { InProcessNetwork, PATIENT, testReplica, until } from '../support/in-process.js'
 
 /** Which replicas may vote after a restart (rules D3 and D4). */

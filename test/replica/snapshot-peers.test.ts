@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Ledger } from '../../src/ports.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import type { Ledger } from '../../src/protocol/ports.js'
 import { contextOf } from '../../src/replica/index.js'
 import { SnapshotPeers } from '../../src/replica/transfer/snapshot-peers.js'
 import { statusOf, testGenesis } from '../support/in-process.js'

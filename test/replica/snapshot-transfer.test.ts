@@ -1,19 +1,25 @@
 import fc from 'fast-check'
 import { describe, expect, it, vi } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
-import { encodeBlockBody, makeValue, sealHeader } from '../../src/codec/block.js'
-import { decodeFrame, type SnapshotReply, type SnapshotRequest, type Status } from '../../src/codec/frame.js'
-import { decodeWholeBlock, encodeWholeBlock } from '../../src/codec/snapshot.js'
-import { MerkleTree } from '../../src/crypto/merkle.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { MerkleTree } from '../../src/base/crypto/merkle.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { type Database, type LevelLedger, verifyLedger } from '../../src/ledger/index.js'
-import type { StateChange, Transport } from '../../src/ports.js'
+import { encodeBlockBody, makeValue, sealHeader } from '../../src/protocol/codec/block.js'
+import { decodeFrame, type SnapshotReply, type SnapshotRequest, type Status } from '../../src/protocol/codec/frame.js'
+import { decodeWholeBlock, encodeWholeBlock } from '../../src/protocol/codec/snapshot.js'
+import type { StateChange, Transport } from '../../src/protocol/ports.js'
+import {
+  type FinalityCertificate,
+  type Height,
+  LIMITS,
+  type ReplicaId,
+  type Verified,
+} from '../../src/protocol/types/index.js'
 import type { NewBase } from '../../src/replica/events.js'
 import { contextOf, type ReplicaContext } from '../../src/replica/index.js'
 import type { Ingress } from '../../src/replica/intake/ingress.js'
 import { SnapshotServer } from '../../src/replica/transfer/snapshot-server.js'
 import { SnapshotTransfer } from '../../src/replica/transfer/snapshot-transfer.js'
-import { type FinalityCertificate, type Height, LIMITS, type ReplicaId, type Verified } from '../../src/types/index.js'
 import { certificateOf, memoryDatabase, openWith, sha256 } from '../ledger/support.js'
 import { silent, statusOf, testGenesis } from '../support/in-process.js'
 import { cases } from '../support/search.js'

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { CounterMap } from '../../src/node/counters.js'
+import { CounterMap } from '../../src/node/monitoring/counters.js'
 import { TwinWatch } from '../../src/replica/ordering/twin-watch.js'
 import { silent, until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'

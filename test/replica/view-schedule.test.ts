@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest'
 import { utf8 } from '../../src/base/bytes.js'
-import { sealHeader } from '../../src/codec/block.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { governanceKeys, type ViewRecord } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { sealHeader } from '../../src/protocol/codec/block.js'
+import { genesisBounds } from '../../src/protocol/types/proposal-bounds.js'
 import { ViewSchedule } from '../../src/replica/ordering/view-schedule.js'
-import { genesisBounds } from '../../src/types/proposal-bounds.js'
-import { NETWORK_ID, RECORD } from '../codec/samples.js'
 import { certificateOf } from '../ledger/support.js'
+import { NETWORK_ID, RECORD } from '../protocol/codec/samples.js'
 import { testGenesis, testReplica } from '../support/in-process.js'
 
 const genesis = testGenesis(4, {}, 6)

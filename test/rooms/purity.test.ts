@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
 /** Pure rooms compute the same result from the same input. test/contracts/purity.test.ts is stricter for code that all replicas execute. */
-const ROOMS = ['consensus', 'chain', 'domain', 'types', 'base']
+const ROOMS = ['consensus', 'protocol/chain', 'metrology/rules', 'protocol/types', 'base']
 /**
  * The first patches the runtime for libp2p and is imported by entry points only. The second speeds up hexadecimal. The
  * third formats times, and reads no clock.
@@ -32,7 +32,7 @@ const violations = (source: string): string[] =>
 const files = ROOMS.flatMap((room) =>
   readdirSync(join('src', room), { recursive: true, encoding: 'utf8' })
     .map((file) => `${room}/${file}`)
-    .filter((file) => file.endsWith('.ts') && !EXCEPTIONS.includes(file)),
+    .filter((file) => file.endsWith('.ts') && !file.startsWith('base/crypto/') && !EXCEPTIONS.includes(file)),
 )
 
 describe('pure rooms', () => {

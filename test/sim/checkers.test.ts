@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import type { Ledger } from '../../src/ports.js'
+import type { Ledger } from '../../src/protocol/ports.js'
+import type { BlockRecord } from '../../src/protocol/types/index.js'
 import type { ReplicaStatus } from '../../src/replica/index.js'
 import type { Acknowledged } from '../../src/sim/acknowledged.js'
 import {
@@ -15,7 +16,6 @@ import {
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { Workload } from '../../src/sim/workload.js'
 import { World } from '../../src/sim/world.js'
-import type { BlockRecord } from '../../src/types/index.js'
 
 it('agreement: detects two blocks at one height', () => {
   const agreement = new Agreement()

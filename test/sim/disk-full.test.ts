@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { decodeLogRecord } from '../../src/codec/wal.js'
 import { decodeLog } from '../../src/ledger/log-format.js'
+import { decodeLogRecord } from '../../src/protocol/codec/wal.js'
 import type { Fault } from '../../src/sim/fault.js'
 import { History } from '../../src/sim/history.js'
 import { GOOD_LINK } from '../../src/sim/network.js'

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest'
 import { toHex, utf8 } from '../../src/base/bytes.js'
-import { makeValue } from '../../src/codec/block.js'
-import { nativeSuite } from '../../src/crypto/native.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { makeValue } from '../../src/protocol/codec/block.js'
+import type { Lock, Message, Signed, StopData } from '../../src/protocol/types/index.js'
 import { Promises, viewProblem } from '../../src/sim/promises.js'
-import type { Lock, Message, Signed, StopData } from '../../src/types/index.js'
 
 const { sha256 } = nativeSuite
 const WINDOW = 4

@@ -2,6 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { RELEASES } from '../../scripts/releases.mjs'
 import { toHex } from '../../src/base/bytes.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
 import {
   formatProvenReceipt,
   LightClient,
@@ -11,10 +12,9 @@ import {
   readMemberKey,
   readStateFile,
 } from '../../src/client/index.js'
-import { nobleSuite } from '../../src/crypto/index.js'
-import { readStoredConfig } from '../../src/node/config.js'
-import { genesisHashOf } from '../../src/node/genesis-block.js'
-import { readReplicaKeys } from '../../src/node/keystore.js'
+import { readStoredConfig } from '../../src/node/config/config.js'
+import { readReplicaKeys } from '../../src/node/keys/keystore.js'
+import { genesisHashOf } from '../../src/node/storage/genesis-block.js'
 import { describeFolder, etalon, fixtureCopies, jsonOf, ORGANIZATIONS, textOf } from './support.js'
 
 const copy = fixtureCopies()

@@ -1,10 +1,10 @@
 import { cpSync, existsSync, rmSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { EtalonClient, LightClient, parseGenesis, verifyDisclosure } from '../../src/client/index.js'
-import { DEFAULT_PARAMETERS } from '../../src/codec/genesis.js'
-import { readStoredConfig } from '../../src/node/config.js'
+import { readStoredConfig } from '../../src/node/config/config.js'
 import { createNode } from '../../src/node/embed.js'
-import { createLogger } from '../../src/node/logger.js'
+import { createLogger } from '../../src/node/monitoring/logger.js'
+import { DEFAULT_PARAMETERS } from '../../src/protocol/codec/genesis.js'
 import { changeJson, describeFolder, etalon, fixtureCopies, forgeRow, jsonOf, type Place, textOf } from './support.js'
 
 const copy = fixtureCopies()

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { RELEASES } from '../../scripts/releases.mjs'
-import { canonicalText } from '../../src/codec/genesis.js'
+import { canonicalText } from '../../src/protocol/codec/genesis.js'
 import { inProcess } from '../cli/support.js'
 import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
 

@@ -5,7 +5,9 @@ import type { AddressInfo } from 'node:net'
 import { join } from 'node:path'
 import { crc32 } from 'node:zlib'
 import { afterAll, afterEach, describe, expect, it, vi } from 'vitest'
-import { FILE_FORMATS, newerFormat } from '../../src/base/formats.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import { FILE_FORMATS, newerFormat } from '../../src/base/file-formats.js'
+import { pendingTransaction } from '../../src/cli/pending-transactions.js'
 import {
   LightClient,
   openEnvelope,
@@ -15,8 +17,6 @@ import {
   readMemberKey,
   readStateFile,
 } from '../../src/client/index.js'
-import { nobleSuite } from '../../src/crypto/index.js'
-import { pendingTransaction } from '../../src/tasks/pending.js'
 import { changeJson, etalon, fixtureCopies, forgeRow, textOf } from './support.js'
 
 const copy = fixtureCopies()

@@ -1,7 +1,7 @@
 import { closeSync, openSync } from 'node:fs'
 import { expect, vi } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, readMemberKey } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
 import { NodeCluster } from '../support/node-cluster.js'
 import { eventually } from '../support/processes.js'
 import { type Place, textOf } from './support.js'

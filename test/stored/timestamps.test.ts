@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { hasFaketime, LocalAuthority } from '../../bench/timestamp/authority.js'
 import { releasesSince } from '../../scripts/releases.mjs'
-import { parseGenesis } from '../../src/codec/genesis.js'
-import { Stamps } from '../timestamp/stamps.js'
+import { parseGenesis } from '../../src/protocol/codec/genesis.js'
+import { Stamps } from '../apps/timestamp/stamps.js'
 import { etalon, fixtureCopies, jsonOf, type Place, sha256Of, textOf } from './support.js'
 
 /** No test renews these stamps, because that would ask the authority of the recording for its revocation lists. */

@@ -1,11 +1,11 @@
-import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/codec/consensus.js'
-import { decodeFrame, encodeFrame, type FetchReply, type Frame } from '../../src/codec/frame.js'
-import { batchDigest, statementBytes } from '../../src/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/codec/transaction.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import type { Signer, TrafficClass, Transport } from '../../src/ports.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/protocol/codec/consensus.js'
+import { decodeFrame, encodeFrame, type FetchReply, type Frame } from '../../src/protocol/codec/frame.js'
+import { batchDigest, statementBytes } from '../../src/protocol/codec/statements.js'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
+import type { Signer, TrafficClass, Transport } from '../../src/protocol/ports.js'
+import type { Certificate, Digest, LanePlace, Message, ReplicaId, Signed } from '../../src/protocol/types/index.js'
 import { contextOf } from '../../src/replica/index.js'
-import type { Certificate, Digest, LanePlace, Message, ReplicaId, Signed } from '../../src/types/index.js'
 import { type InProcessNetwork, testSigner } from './in-process.js'
 
 const { sha256 } = nativeSuite

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import { type ClientSigner, LightClient } from '../../src/client/index.js'
-import { formatSignedRead, readStatement } from '../../src/codec/signed-read.js'
-import type { Genesis } from '../../src/types/index.js'
+import { formatSignedRead, readStatement } from '../../src/protocol/codec/signed-read.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 
 /** One message of GET /v1/events. */
 export interface BlockEvent {

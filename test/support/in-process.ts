@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { MemoryLevel } from 'memory-level'
-import { type Api, type ApiOptions, createApi } from '../../src/api/index.js'
 import { fromHex, toHex } from '../../src/base/bytes.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { ed25519PublicKey } from '../../src/base/crypto/native-keys.js'
 import {
   type ClientSigner,
   type EncodedTransaction,
@@ -12,10 +13,6 @@ import {
   encodeCall,
   type Identity,
 } from '../../src/client/index.js'
-import { decodeReceipt } from '../../src/codec/block.js'
-import type { Status } from '../../src/codec/frame.js'
-import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/codec/genesis.js'
-import { decodeLogRecord } from '../../src/codec/wal.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../../src/consensus/index.js'
 import {
   BUILT_IN_CONTRACTS,
@@ -24,15 +21,19 @@ import {
   type ProposalRecord,
   type Runtime,
 } from '../../src/contracts/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { ed25519PublicKey } from '../../src/crypto/native-keys.js'
 import { type Database, openLedger, openWriteAheadLog } from '../../src/ledger/index.js'
-import { CounterMap } from '../../src/node/counters.js'
-import { genesisBlock } from '../../src/node/genesis-block.js'
-import { inlineVerifier } from '../../src/node/inline-verifier.js'
-import { createSigner } from '../../src/node/signer.js'
-import { systemClock } from '../../src/node/system-clock.js'
-import type { KeyRing, Ledger, Logger, Signer, WriteAheadLog } from '../../src/ports.js'
+import { type Api, type ApiOptions, createApi } from '../../src/node/api/index.js'
+import { createSigner } from '../../src/node/keys/signer.js'
+import { systemClock } from '../../src/node/machine/system-clock.js'
+import { CounterMap } from '../../src/node/monitoring/counters.js'
+import { genesisBlock } from '../../src/node/storage/genesis-block.js'
+import { inlineVerifier } from '../../src/node/workers/inline-verifier.js'
+import { decodeReceipt } from '../../src/protocol/codec/block.js'
+import type { Status } from '../../src/protocol/codec/frame.js'
+import { DEFAULT_PARAMETERS, networkIdOf, validityMs } from '../../src/protocol/codec/genesis.js'
+import { decodeLogRecord } from '../../src/protocol/codec/wal.js'
+import type { KeyRing, Ledger, Logger, Signer, WriteAheadLog } from '../../src/protocol/ports.js'
+import { type Genesis, ROLES } from '../../src/protocol/types/index.js'
 import {
   contextOf,
   DEFAULT_LANE,
@@ -42,7 +43,6 @@ import {
   Replica,
   type SnapshotOptions,
 } from '../../src/replica/index.js'
-import { type Genesis, ROLES } from '../../src/types/index.js'
 import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
 import { remembered } from './remembered.js'
 

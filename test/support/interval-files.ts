@@ -1,5 +1,5 @@
+import type { IntervalOptions } from '../../src/apps/readers/intervals/options.js'
 import { Random } from '../../src/base/random.js'
-import type { IntervalOptions } from '../../src/readers/intervals/options.js'
 import { LANGUAGES } from './interval-languages.js'
 
 /** Writes known intervals in a random layout, with and without damage. */

@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
-import { createDevelopmentNetwork, type DevelopmentNetwork } from '../../src/node/network-files.js'
+import { createDevelopmentNetwork, type DevelopmentNetwork } from '../../src/node/config/network-files.js'
 
 const BUILT = resolve('dist/bundle/cli/main.js')
 

@@ -4,8 +4,8 @@ import { FrameReader } from '../../src/p2p/frame-reader.js'
 import { DEFAULT_LIMITS, type PerClass, perClass, TRAFFIC_CLASSES, type TransportLimits } from '../../src/p2p/limits.js'
 import { OutgoingLink } from '../../src/p2p/outgoing-link.js'
 import { PeerSet } from '../../src/p2p/peer-set.js'
-import type { FrameHandler, TrafficClass, Transport } from '../../src/ports.js'
-import type { ReplicaId, ReplicaInfo } from '../../src/types/index.js'
+import type { FrameHandler, TrafficClass, Transport } from '../../src/protocol/ports.js'
+import type { ReplicaId, ReplicaInfo } from '../../src/protocol/types/index.js'
 import { MemoryPipe } from './memory-pipe.js'
 
 export interface MemoryTransportOptions {

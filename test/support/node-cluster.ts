@@ -1,10 +1,10 @@
 import { writeSync } from 'node:fs'
 import { join } from 'node:path'
-import { readConfig } from '../../src/node/config.js'
+import { readConfig } from '../../src/node/config/config.js'
 import { type NodeParts, startNode } from '../../src/node/create-node.js'
 import { type ClusterOptions, type ClusterReplica, LocalCluster } from '../../src/node/local-cluster.js'
-import type { Logger } from '../../src/ports.js'
-import type { Genesis } from '../../src/types/index.js'
+import type { Logger } from '../../src/protocol/ports.js'
+import type { Genesis } from '../../src/protocol/types/index.js'
 
 /**
  * The network of a `LocalCluster`, with the same files, disks and sockets, whose nodes run in this process. A node starts

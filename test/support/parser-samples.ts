@@ -1,20 +1,20 @@
 import { toBase64, utf8 } from '../../src/base/bytes.js'
-import { readContainer } from '../../src/formats/containers/container.js'
-import { parseKeyText } from '../../src/formats/containers/key-text.js'
-import { fromBase58, toBase58 } from '../../src/formats/frozen/base58.js'
-import { fromBase64Url } from '../../src/formats/frozen/base64url.js'
-import { fromBase32, fromBinaryText } from '../../src/formats/frozen/binary-text.js'
-import { parseOcmfTime } from '../../src/formats/frozen/civil-time.js'
-import { parseDecimal } from '../../src/formats/frozen/decimal.js'
-import { parseJsonText } from '../../src/formats/frozen/json-text.js'
-import { parseJws } from '../../src/formats/frozen/jws.js'
-import { parseObis } from '../../src/formats/frozen/obis.js'
-import { parseQuantity } from '../../src/formats/frozen/quantity.js'
-import { parseIsoTime, parseShortTime } from '../../src/formats/frozen/record-time.js'
-import { readMeterRecord } from '../../src/formats/frozen/records/formats.js'
-import type { MeterFormatName } from '../../src/formats/frozen/records/record.js'
-import { parseUnit } from '../../src/formats/frozen/units.js'
-import { parseXmlText } from '../../src/formats/frozen/xml-text.js'
+import { readContainer } from '../../src/metrology/formats/containers/container.js'
+import { parseKeyText } from '../../src/metrology/formats/containers/key-text.js'
+import { fromBase58, toBase58 } from '../../src/metrology/formats/frozen/base58.js'
+import { fromBase64Url } from '../../src/metrology/formats/frozen/base64url.js'
+import { fromBase32, fromBinaryText } from '../../src/metrology/formats/frozen/binary-text.js'
+import { parseOcmfTime } from '../../src/metrology/formats/frozen/civil-time.js'
+import { parseDecimal } from '../../src/metrology/formats/frozen/decimal.js'
+import { parseJsonText } from '../../src/metrology/formats/frozen/json-text.js'
+import { parseJws } from '../../src/metrology/formats/frozen/jws.js'
+import { parseObis } from '../../src/metrology/formats/frozen/obis.js'
+import { parseQuantity } from '../../src/metrology/formats/frozen/quantity.js'
+import { parseIsoTime, parseShortTime } from '../../src/metrology/formats/frozen/record-time.js'
+import { readMeterRecord } from '../../src/metrology/formats/frozen/records/formats.js'
+import type { MeterFormatName } from '../../src/metrology/formats/frozen/records/record.js'
+import { parseUnit } from '../../src/metrology/formats/frozen/units.js'
+import { parseXmlText } from '../../src/metrology/formats/frozen/xml-text.js'
 import { jwsOf, ocmfOf, testKey } from '../contracts/pki-support.js'
 import { chargeItValue, spkiOf } from './field-files.js'
 import {
@@ -28,7 +28,7 @@ import {
   signedMeterValue,
 } from './meter-records.js'
 
-/** A parser of src/formats with valid inputs. It rejects an input with a problem or with `undefined`. */
+/** A parser of src/metrology/formats with valid inputs. It rejects an input with a problem or with `undefined`. */
 export interface Parser {
   readonly parse: (text: string) => object | undefined
   readonly samples: readonly [string, ...string[]]

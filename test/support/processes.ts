@@ -3,9 +3,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 // The compiled program as it is installed. `npm test` compiles it before it runs the tests.
 import { type ClusterOptions, LocalCluster } from '../../dist/src/node/local-cluster.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, type Identity } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { createSigner } from '../../src/node/signer.js'
+import { createSigner } from '../../src/node/keys/signer.js'
 import { NodeCluster } from './node-cluster.js'
 
 const LOG_TAIL_LENGTH = 4_000

@@ -1,13 +1,13 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, parseGenesis } from '../../src/client/index.js'
-import { nativeSuite } from '../../src/crypto/native.js'
-import { type NodeConfigFile, readConfig } from '../../src/node/config.js'
+import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
+import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
 import { type NodeParts, startNode } from '../../src/node/create-node.js'
+import { createSigner } from '../../src/node/keys/signer.js'
 import { freePorts } from '../../src/node/local-cluster.js'
-import { createDevelopmentNetwork } from '../../src/node/network-files.js'
-import { createSigner } from '../../src/node/signer.js'
 import { silent } from './in-process.js'
 
 /** The files of a network with one replica, and its node in this process, with a real disk and real sockets. */

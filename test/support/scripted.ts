@@ -1,19 +1,24 @@
 import { expect } from 'vitest'
 import { Random } from '../../src/base/random.js'
-import { batchStatement } from '../../src/chain/index.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../src/codec/consensus.js'
-import { decodeFrame, encodeFrame, type Frame, type Status } from '../../src/codec/frame.js'
-import { batchDigest } from '../../src/codec/statements.js'
-import { encodeBatch, encodeBatchBody } from '../../src/codec/transaction.js'
 import { DEFAULT_TIMINGS } from '../../src/consensus/index.js'
-import type { Transport } from '../../src/ports.js'
+import { batchStatement } from '../../src/protocol/chain/index.js'
+import {
+  decodeEnvelope,
+  encodeEnvelope,
+  encodeMessageBody,
+  messageStatement,
+} from '../../src/protocol/codec/consensus.js'
+import { decodeFrame, encodeFrame, type Frame, type Status } from '../../src/protocol/codec/frame.js'
+import { batchDigest } from '../../src/protocol/codec/statements.js'
+import { encodeBatch, encodeBatchBody } from '../../src/protocol/codec/transaction.js'
+import type { Transport } from '../../src/protocol/ports.js'
+import type { Message, ReplicaId } from '../../src/protocol/types/index.js'
 import { replicaKeyName } from '../../src/sim/genesis.js'
 import { GOOD_LINK } from '../../src/sim/network.js'
 import { EPOCH_MS, SimProcess } from '../../src/sim/process.js'
 import { TransactionMaker } from '../../src/sim/transactions.js'
 import { World } from '../../src/sim/world.js'
-import type { Message, ReplicaId } from '../../src/types/index.js'
-import { statusOf } from '../protocol/one-replica.js'
+import { statusOf } from '../consensus/specification/one-replica.js'
 
 /**
  * Three production replicas in simulated time, and a Byzantine fourth one that sends only what the test tells it to.

@@ -1,7 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { TlsFiles } from '../../src/api/tls-certificate.js'
+import type { TlsFiles } from '../../src/node/api/tls-certificate.js'
 import { certificate } from './x509.js'
 
 const DAY_MS = 86_400_000

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { governanceKeys } from '../../../src/contracts/index.js'
 import { openCopy } from '../../../src/ledger/linked-copy.js'
 import { PageJournal } from '../../../src/ledger/page-journal.js'
-import { readReplicaKeys } from '../../../src/node/keystore.js'
+import { readReplicaKeys } from '../../../src/node/keys/keystore.js'
 import { FIRST_LEADER, PARAMETERS, SPARE, VICTIM, WITNESS } from './network.js'
 import type { Scene } from './scene.js'
 

@@ -1,17 +1,17 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { encodeCall } from '../../../src/client/transaction.js'
-import { type NodeConfig, readConfig } from '../../../src/node/config.js'
-import { type NodeParts, startNode } from '../../../src/node/create-node.js'
+import { type NodeConfig, readConfig } from '../../../src/node/config/config.js'
 import {
   createDevelopmentNetwork,
   type DevelopmentReplica,
   type MemberKeyFile,
-} from '../../../src/node/network-files.js'
-import { createSigner } from '../../../src/node/signer.js'
-import type { Transport } from '../../../src/ports.js'
+} from '../../../src/node/config/network-files.js'
+import { type NodeParts, startNode } from '../../../src/node/create-node.js'
+import { createSigner } from '../../../src/node/keys/signer.js'
+import type { Transport } from '../../../src/protocol/ports.js'
+import type { Digest, Height, Signed } from '../../../src/protocol/types/index.js'
 import type { ReplicaContext } from '../../../src/replica/index.js'
 import { Spoken } from '../../../src/sim/spoken.js'
-import type { Digest, Height, Signed } from '../../../src/types/index.js'
 
 export const REPLICAS = 4
 /** It runs only while another one is away. */

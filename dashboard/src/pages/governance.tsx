@@ -9,8 +9,8 @@ import {
   type ViewRecord,
 } from '../../../src/contracts/governance/records.js'
 import type { OrganizationRecord } from '../../../src/contracts/identity/records.js'
-import type { Genesis } from '../../../src/types/genesis.js'
-import { quorumOf } from '../../../src/types/quorum.js'
+import type { Genesis } from '../../../src/protocol/types/genesis.js'
+import { quorumOf } from '../../../src/protocol/types/quorum.js'
 import { useAddress } from '../address.js'
 import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'

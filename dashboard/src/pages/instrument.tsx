@@ -1,7 +1,12 @@
 import { useState } from 'preact/hooks'
 import { entitlementOf, instrumentStateKey } from '../../../src/client/pki.js'
-import { type HistoryEntry, type InstrumentRecord, NOW_KNOWN, standingOf } from '../../../src/domain/pki/key-status.js'
-import { lastMove } from '../../../src/domain/pki/legal-life.js'
+import {
+  type HistoryEntry,
+  type InstrumentRecord,
+  NOW_KNOWN,
+  standingOf,
+} from '../../../src/metrology/rules/pki/key-status.js'
+import { lastMove } from '../../../src/metrology/rules/pki/legal-life.js'
 import { formatTime } from '../format.js'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'

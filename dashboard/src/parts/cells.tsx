@@ -1,5 +1,5 @@
-import type { QuantityText } from '../../../src/formats/frozen/quantity.js'
-import { parseUnit } from '../../../src/formats/frozen/units.js'
+import type { QuantityText } from '../../../src/metrology/formats/frozen/quantity.js'
+import { parseUnit } from '../../../src/metrology/formats/frozen/units.js'
 import { type CsvFields, isoTime } from '../csv.js'
 import { formatNumber, formatTime } from '../format.js'
 import { t } from '../texts.js'

@@ -1,4 +1,4 @@
-import { RECORD_FINDINGS, type RecordFinding } from '../../../src/domain/pki/findings/findings.js'
+import { RECORD_FINDINGS, type RecordFinding } from '../../../src/metrology/rules/pki/findings/findings.js'
 import { currentLanguage } from '../texts.js'
 
 /** The English sentences are those of the command line. */

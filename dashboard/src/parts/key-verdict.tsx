@@ -1,6 +1,6 @@
 import { keyReason } from '../../../src/client/key-reason.js'
-import type { BatchLegalVerdict } from '../../../src/domain/pki/batch-verdict.js'
-import type { LegalVerdict } from '../../../src/domain/pki/record-verdict.js'
+import type { BatchLegalVerdict } from '../../../src/metrology/rules/pki/batch-verdict.js'
+import type { LegalVerdict } from '../../../src/metrology/rules/pki/record-verdict.js'
 import { formatTime } from '../format.js'
 import { t } from '../texts.js'
 import { Mark } from './mark.js'

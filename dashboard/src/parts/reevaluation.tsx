@@ -1,5 +1,6 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { nobleSuite } from '../../../src/base/crypto/index.js'
 import {
   evaluate,
   type Finding,
@@ -9,8 +10,7 @@ import {
 } from '../../../src/contracts/measuring/evaluation.js'
 import { measuringKeys, type SoftwareRecord } from '../../../src/contracts/measuring/records.js'
 import type { InputsOf } from '../../../src/contracts/measuring/schemas.js'
-import { nobleSuite } from '../../../src/crypto/index.js'
-import { quantityText } from '../../../src/formats/quantity-text.js'
+import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { setFilters } from '../address.js'
 import { verifyingClient } from '../proofs.js'
 import { t } from '../texts.js'

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact'
 import { useMemo } from 'preact/hooks'
 import { toHex, utf8 } from '../../../src/base/bytes.js'
-import { nobleSuite } from '../../../src/crypto/noble.js'
+import { nobleSuite } from '../../../src/base/crypto/noble.js'
 import { t } from '../texts.js'
 import { AddressCode } from './codes.js'
 

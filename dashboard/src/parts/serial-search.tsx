@@ -1,5 +1,5 @@
 import { runsPki22 } from '../../../src/client/archive-list.js'
-import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/domain/pki/key-status.js'
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../src/metrology/rules/pki/key-status.js'
 import { useData } from '../live.js'
 import { get, query, type Status } from '../replica.js'
 import { t } from '../texts.js'

@@ -1,4 +1,4 @@
-import { type InstrumentRecord, type KeyStatus, statusAt } from '../../../src/domain/pki/key-status.js'
+import { type InstrumentRecord, type KeyStatus, statusAt } from '../../../src/metrology/rules/pki/key-status.js'
 import { formatTime } from '../format.js'
 import { t } from '../texts.js'
 

@@ -1,5 +1,5 @@
-import { type NodeConfig, readStoredConfig } from '../../node/config.js'
-import { withDefaults } from '../../node/config-defaults.js'
+import { type NodeConfig, readStoredConfig } from '../../node/config/config.js'
+import { withDefaults } from '../../node/config/config-defaults.js'
 import { command, group } from '../command.js'
 import { defaultConfig } from '../network.js'
 import { printResult } from '../output.js'

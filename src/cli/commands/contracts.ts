@@ -1,3 +1,5 @@
+import type { ReplicaState } from '../../apps/operations/replica-states.js'
+import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { askFirst, askReplica } from '../../client/ask.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from '../../contracts/engine/describe.js'
@@ -9,11 +11,9 @@ import {
   type MethodDescription,
   type QueryDescription,
 } from '../../contracts/index.js'
-import { nativeSuite } from '../../crypto/native.js'
-import { readConfig } from '../../node/config.js'
-import { loadContracts } from '../../node/contract-modules.js'
-import type { ReplicaState } from '../../tasks/replica-states.js'
-import type { ContractVersion } from '../../types/index.js'
+import { readConfig } from '../../node/config/config.js'
+import { loadContracts } from '../../node/config/contract-modules.js'
+import type { ContractVersion } from '../../protocol/types/index.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
 import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'

@@ -1,4 +1,4 @@
-import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../tasks/diff.js'
+import { type Difference, differenceAt, type Field, findFork, type Pair } from '../../apps/operations/diff.js'
 import { command } from '../command.js'
 import { urlsOf } from '../network.js'
 import { failUnless, printResult, usage } from '../output.js'

@@ -1,6 +1,6 @@
+import { BlockReader } from '../../apps/operations/block-reader.js'
 import type { EtalonError } from '../../base/errors.js'
-import type { ProvenBlockDocument } from '../../codec/proven-block.js'
-import { BlockReader } from '../../tasks/block-reader.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
 import { reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
 import { printJson, printResult, say, wholeNumber } from '../output.js'

@@ -1,11 +1,11 @@
+import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../apps/export/file.js'
+import type { FileFormat } from '../../apps/export/tables/manifest.js'
+import { BlockReader } from '../../apps/operations/block-reader.js'
+import { verifyExport } from '../../apps/verify/block-export.js'
 import { EtalonError } from '../../base/errors.js'
-import { refuseFormat2 } from '../../codec/format-2.js'
-import type { FileFormat } from '../../tables/manifest.js'
-import { BlockReader } from '../../tasks/block-reader.js'
-import { type BlockSource, linesOf, writeExport, writeUnproven } from '../../tasks/export/file.js'
-import { refuseExisting } from '../../tasks/new-file.js'
-import type { Genesis, Height } from '../../types/index.js'
-import { verifyExport } from '../../verify/block-export.js'
+import { refuseExisting } from '../../node/files/new-file.js'
+import { refuseFormat2 } from '../../protocol/codec/format-2.js'
+import type { Genesis, Height } from '../../protocol/types/index.js'
 import { lightOf } from '../check.js'
 import { checking, type OptionsOf, reading } from '../command.js'
 import { genesisOf, urlsOf } from '../network.js'
@@ -70,7 +70,7 @@ export const exportBlocks = declared
     if (url !== undefined) throw usage('both a replica and a data folder are given', 'Use only one of them.')
     // An export from a network needs no LevelDB.
     const { dataFolderOf } = await import('../data-folder.js')
-    const { withStoredBlocks } = await import('../../tasks/export/stored-blocks.js')
+    const { withStoredBlocks } = await import('../../apps/export/stored-blocks.js')
     const folder = await dataFolderOf(options)
     await withStoredBlocks(folder, say, (source) => write(source, folder.genesis))
   })

@@ -1,7 +1,10 @@
 import { randomBytes } from 'node:crypto'
+import { publicPart, publicPartOfReplica } from '../../apps/operations/founding/public-part.js'
 import { toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
-import { encryptSecret, isEncrypted } from '../../node/encrypted-secret.js'
+import { generateMemberKey, tokenHash } from '../../node/config/network-files.js'
+import { refuseExisting, writeNewJson } from '../../node/files/new-file.js'
+import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.js'
 import {
   generateReplicaKeys,
   parseSecret,
@@ -10,11 +13,8 @@ import {
   writeReplicaKeys,
   writeSecretFile,
   writeSecretText,
-} from '../../node/keystore.js'
-import { generateMemberKey, tokenHash } from '../../node/network-files.js'
-import { readPassphrase } from '../../node/passphrase.js'
-import { publicPart, publicPartOfReplica } from '../../tasks/founding/public-part.js'
-import { refuseExisting, writeNewJson } from '../../tasks/new-file.js'
+} from '../../node/keys/keystore.js'
+import { readPassphrase } from '../../node/keys/passphrase.js'
 import { command, group, reading } from '../command.js'
 import { checkName } from '../names.js'
 import { printResult, say } from '../output.js'

@@ -1,5 +1,5 @@
-import { readConfig } from '../../node/config.js'
-import { prune, requireLedger, withLedger } from '../../tasks/stopped-ledger.js'
+import { prune, requireLedger, withLedger } from '../../apps/operations/stopped-ledger.js'
+import { readConfig } from '../../node/config/config.js'
 import { command } from '../command.js'
 import { printResult, readInteger, say } from '../output.js'
 

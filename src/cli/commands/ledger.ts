@@ -1,8 +1,8 @@
-import { isFormat2 } from '../../codec/format-2.js'
-import { refuseUnreadable } from '../../node/run-note.js'
-import { auditLedger, progress, type Report } from '../../tasks/audit-ledger.js'
-import type { LogWitness } from '../../tasks/ledger-log.js'
-import type { DataFolder } from '../../tasks/stopped-ledger.js'
+import { auditLedger, progress, type Report } from '../../apps/operations/audit-ledger.js'
+import type { LogWitness } from '../../apps/operations/ledger-log.js'
+import type { DataFolder } from '../../apps/operations/stopped-ledger.js'
+import { refuseUnreadable } from '../../node/startup/run-note.js'
+import { isFormat2 } from '../../protocol/codec/format-2.js'
 import { checking, collect, group, MODULE } from '../command.js'
 import { type DataOptions, dataFolderOf } from '../data-folder.js'
 import { failUnless, printResult, say } from '../output.js'
@@ -50,7 +50,11 @@ async function verifyFormat2(
   more: More,
 ): Promise<void> {
   say(`checking ${ledger}`)
-  const report = await (await import('../../format-2/index.js')).verifyLedger(ledger, genesis, progress(say))
+  const report = await (await import('../../apps/ledger-format-2/index.js')).verifyLedger(
+    ledger,
+    genesis,
+    progress(say),
+  )
   if (replay === true)
     say('no transaction is executed again, because this release lacks the contracts of release 138621a')
   const { blocks, finalized, problems } = report

@@ -1,5 +1,5 @@
-import { readConfig } from '../../node/config.js'
-import { restoreReplica } from '../../tasks/backup/replica.js'
+import { restoreReplica } from '../../apps/operations/backup/replica.js'
+import { readConfig } from '../../node/config/config.js'
 import { command } from '../command.js'
 import { printResult, say } from '../output.js'
 import { card } from '../table.js'

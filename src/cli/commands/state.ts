@@ -1,5 +1,5 @@
 import type { EtalonClient } from '../../client/index.js'
-import { writeNewFile } from '../../tasks/new-file.js'
+import { writeNewFile } from '../../node/files/new-file.js'
 import { reading } from '../command.js'
 import { printResult, say, usage } from '../output.js'
 import { readerOf } from '../submit-call.js'

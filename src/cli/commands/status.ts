@@ -1,6 +1,4 @@
 import { setTimeout } from 'node:timers/promises'
-import { FIRST_RELEASE } from '../../base/release.js'
-import { timeText } from '../../base/time-text.js'
 import {
   areHealthy,
   healthOf,
@@ -12,8 +10,10 @@ import {
   statusOf,
   twinsIn,
   unansweredMember,
-} from '../../tasks/replica-states.js'
-import { MISSING_REMEDY, missingWarnings } from '../../tasks/versions.js'
+} from '../../apps/operations/replica-states.js'
+import { MISSING_REMEDY, missingWarnings } from '../../apps/operations/versions.js'
+import { FIRST_RELEASE } from '../../base/release.js'
+import { timeText } from '../../base/time-text.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'

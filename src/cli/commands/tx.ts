@@ -1,9 +1,9 @@
 import { timeText } from '../../base/time-text.js'
-import { refuseExisting } from '../../tasks/new-file.js'
-import { forget, outcomeOf, pendingTransaction } from '../../tasks/pending.js'
+import { refuseExisting } from '../../node/files/new-file.js'
 import { readArguments } from '../arguments.js'
 import { group, reading, submitting } from '../command.js'
 import { CheckFailed, printResult, readDuration, say, usage } from '../output.js'
+import { forget, outcomeOf, pendingTransaction } from '../pending-transactions.js'
 import { printReceipt, readerOf, submitCall } from '../submit-call.js'
 import { contentReader } from '../submitter.js'
 

@@ -1,4 +1,4 @@
-import { statusOf } from '../../tasks/replica-states.js'
+import { statusOf } from '../../apps/operations/replica-states.js'
 import { contacting } from '../command.js'
 import { explain } from '../explanation.js'
 import { endpointsOf } from '../network.js'

@@ -4,9 +4,9 @@
  * @module
  */
 
+export { nobleSuite } from '../../base/crypto/index.js'
 export { EtalonError } from '../../base/errors.js'
-export { parseGenesis } from '../../codec/genesis.js'
-export { nobleSuite } from '../../crypto/index.js'
+export { parseGenesis } from '../../protocol/codec/genesis.js'
 export { EtalonClient } from '../client.js'
 export { endOfChain, eventsOfChain } from '../event-chain.js'
 export { ed25519Signer, p256Signer, readMemberKey } from '../keys.js'

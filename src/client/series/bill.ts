@@ -5,7 +5,7 @@ import {
   parseDecimal,
   roundDecimal,
   subtractDecimals,
-} from '../../formats/frozen/decimal.js'
+} from '../../metrology/formats/frozen/decimal.js'
 import { hasGapsIn, type SeriesEnergy } from './energy.js'
 import type { SeriesFinding } from './findings.js'
 import { exactDecimal, exactText, sumOf } from './values.js'

@@ -1,10 +1,10 @@
 import { concatBytes, fromHex, utf8 } from '../../base/bytes.js'
-import { hashParts } from '../../crypto/hash-parts.js'
-import type { CryptoSuite } from '../../crypto/index.js'
-import { u64 } from '../../domain/pki/archive.js'
-import { judgedTime } from '../../domain/pki/record-verdict.js'
-import type { SignedRecord } from '../../domain/pki/signed-record.js'
-import type { Digest, TimeMs } from '../../types/index.js'
+import { hashParts } from '../../base/crypto/hash-parts.js'
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { u64 } from '../../metrology/rules/pki/archive.js'
+import { judgedTime } from '../../metrology/rules/pki/record-verdict.js'
+import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
 /** The chain of an instrument's records, as gateways build it and verifiers follow it (docs/reference/proofs.md#series). */
 

@@ -1,7 +1,7 @@
 import { equalBytes } from '../../base/bytes.js'
-import { leavesOpen } from '../../domain/pki/findings/transaction.js'
-import type { SignedRecord } from '../../domain/pki/signed-record.js'
-import type { TimeMs } from '../../types/index.js'
+import { leavesOpen } from '../../metrology/rules/pki/findings/transaction.js'
+import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { Period, SeriesFinding } from './findings.js'
 import type { Shown } from './proof.js'
 

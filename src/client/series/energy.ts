@@ -1,5 +1,5 @@
-import { compareDecimals, type Decimal, decimalOf } from '../../formats/frozen/decimal.js'
-import type { TimeMs } from '../../types/index.js'
+import { compareDecimals, type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { Counted, Stream } from './counters.js'
 import { makesInvalid, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import { type Bounds, boundsOfIncrease, increase } from './increase.js'

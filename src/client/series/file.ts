@@ -1,10 +1,10 @@
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
+import { newerFormat, refuseNewer } from '../../base/file-formats.js'
 import { withoutMark } from '../../base/file-text.js'
-import { newerFormat, refuseNewer } from '../../base/formats.js'
 import { integer, list, optional, record, type Shape, text } from '../../base/shape.js'
-import type { BareRecord } from '../../domain/pki/signed-record.js'
-import type { Digest, TimeMs } from '../../types/index.js'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { Digest, TimeMs } from '../../protocol/types/index.js'
 import { entryProblem } from '../fleet-batch.js'
 
 /** The form of a series: one file with the records of an instrument in a period, and the proof that none is left out. */

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../types/index.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 
 /** What a verifier can find in a series. */
 

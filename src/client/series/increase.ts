@@ -1,5 +1,5 @@
-import { type Decimal, decimalOf } from '../../formats/frozen/decimal.js'
-import type { TimeMs } from '../../types/index.js'
+import { type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import { HOUR_MS, type Period, type SeriesFindingCode } from './findings.js'
 import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 

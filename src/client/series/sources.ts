@@ -1,5 +1,5 @@
-import { compareDecimals, type Decimal, subtractDecimals } from '../../formats/frozen/decimal.js'
-import type { TimeMs } from '../../types/index.js'
+import { compareDecimals, type Decimal, subtractDecimals } from '../../metrology/formats/frozen/decimal.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import { type Counted, enclosing, follows, type Stream } from './counters.js'
 import type { Period, SeriesFindingCode } from './findings.js'
 import { type EnergyValue, energyValuesOf } from './values.js'

@@ -1,5 +1,5 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
-import type { CryptoSuite } from '../../crypto/index.js'
 import type { LightClient } from '../light-client.js'
 import { type BillVerdict, compareBill, parseBilled, total, unlessImportIsLost } from './bill.js'
 import { parseSeries } from './file.js'

@@ -1,5 +1,5 @@
-import { compareDecimals, type Decimal } from '../../formats/frozen/decimal.js'
-import type { TimeMs } from '../../types/index.js'
+import { compareDecimals, type Decimal } from '../../metrology/formats/frozen/decimal.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { Bounds } from './increase.js'
 import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 import { exactText, sumOf } from './values.js'

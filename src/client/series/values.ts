@@ -1,13 +1,19 @@
 import { fromUtf8 } from '../../base/bytes.js'
-import { isBegin, isEnd } from '../../domain/pki/findings/transaction.js'
-import type { BareRecord, SignedRecord } from '../../domain/pki/signed-record.js'
-import { addDecimals, type Decimal, decimalOf, formatDecimal, parseDecimal } from '../../formats/frozen/decimal.js'
-import { isJsonNumber, isJsonObject, parseJsonText } from '../../formats/frozen/json-text.js'
-import { parseJws } from '../../formats/frozen/jws.js'
-import { formatObis, isAccumulating, parseObis } from '../../formats/frozen/obis.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import { type Reading, reportsError } from '../../formats/frozen/reading.js'
-import type { TimeMs } from '../../types/index.js'
+import {
+  addDecimals,
+  type Decimal,
+  decimalOf,
+  formatDecimal,
+  parseDecimal,
+} from '../../metrology/formats/frozen/decimal.js'
+import { isJsonNumber, isJsonObject, parseJsonText } from '../../metrology/formats/frozen/json-text.js'
+import { parseJws } from '../../metrology/formats/frozen/jws.js'
+import { formatObis, isAccumulating, parseObis } from '../../metrology/formats/frozen/obis.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { type Reading, reportsError } from '../../metrology/formats/frozen/reading.js'
+import { isBegin, isEnd } from '../../metrology/rules/pki/findings/transaction.js'
+import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import { readCorrectedRecord } from '../corrected-record.js'
 
 /** The values of energy in a signed record. */

@@ -1,10 +1,10 @@
 import { toHex } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
-import type { CryptoSuite } from '../../crypto/index.js'
-import { type CryptographicVerdict, checkRecord } from '../../domain/pki/signed-record.js'
-import { formatObis, parseObis } from '../../formats/frozen/obis.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import type { Height, TimeMs } from '../../types/index.js'
+import { formatObis, parseObis } from '../../metrology/formats/frozen/obis.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { type CryptographicVerdict, checkRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { LightClient } from '../light-client.js'
 import {
   type Billed,

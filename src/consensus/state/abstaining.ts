@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { Digest, Height, LostBounds, Regency, ReplicaId } from '../../types/index.js'
+import type { Digest, Height, LostBounds, Regency, ReplicaId } from '../../protocol/types/index.js'
 import type { OwnAccept } from './instance.js'
 
 /** Heights and regencies that a member reported to a replica which locates its earlier votes (rules D3 and T2). */

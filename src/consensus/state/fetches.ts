@@ -1,4 +1,4 @@
-import type { Digest, Height, ReplicaId } from '../../types/index.js'
+import type { Digest, Height, ReplicaId } from '../../protocol/types/index.js'
 
 /** A request for blocks. */
 export interface BlockFetch {

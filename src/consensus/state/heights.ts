@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../types/index.js'
+import type { FinalityCertificate, Height, LanePlace, ReplicaId } from '../../protocol/types/index.js'
 import type { CoreOptions, ExecutedHeight, Restored } from '../interface.js'
 
 /** Number of windows for which the time of finality is remembered. */

@@ -1,4 +1,4 @@
-import type { ReplicaId } from '../../types/index.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
 import type { CoreOptions } from '../interface.js'
 import type { BatchPool } from '../pool.js'
 import { leaderOf, type Quorum } from '../quorum.js'

@@ -8,7 +8,7 @@ import type {
   Regency,
   Value,
   Write,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 import type { ExecutedHeight } from '../interface.js'
 import type { Quorum } from '../quorum.js'
 import { VoteTable } from '../votes.js'

@@ -1,4 +1,4 @@
-import type { Height } from '../../types/index.js'
+import type { Height } from '../../protocol/types/index.js'
 import { type Instance, OpenInstance } from './instance.js'
 
 /**

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
-import { LIMITS, type PeerStatus, type ReplicaId } from '../../types/index.js'
+import { LIMITS, type PeerStatus, type ReplicaId } from '../../protocol/types/index.js'
 import type { CoreOptions } from '../interface.js'
 import { quorumOf } from '../quorum.js'
 

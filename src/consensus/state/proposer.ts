@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { Height, ReplicaId } from '../../types/index.js'
+import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
 /**
  * What this replica needs to propose when it leads.

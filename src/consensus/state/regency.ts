@@ -1,5 +1,15 @@
 import { assert } from '../../base/assert.js'
-import type { Digest, Height, Regency, ReplicaId, Signed, Stop, StopData, Sync, WalRecord } from '../../types/index.js'
+import type {
+  Digest,
+  Height,
+  Regency,
+  ReplicaId,
+  Signed,
+  Stop,
+  StopData,
+  Sync,
+  WalRecord,
+} from '../../protocol/types/index.js'
 import type { Quorum } from '../quorum.js'
 
 /** `syncing`: the regency is installed, and its SYNC is missing. */

@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { Regency, ReplicaId, Signed, Stop } from '../../types/index.js'
+import type { Regency, ReplicaId, Signed, Stop } from '../../protocol/types/index.js'
 import type { RequestCause } from '../interface.js'
 
 export interface RegencyRequest {

@@ -1,4 +1,4 @@
-import type { ReplicaId } from '../../types/index.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
 
 /** Excess of fetched batches over others at which a lane loses its standing. */
 const STRIKES_MAX = 3

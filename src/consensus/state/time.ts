@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../types/index.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { Now } from '../interface.js'
 
 /** Maximum step of the patience clock, ms. Slow ticks and long transactions (rule N4a) slow it down, but never stop it. */

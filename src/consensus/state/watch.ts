@@ -1,5 +1,5 @@
 import { assert } from '../../base/assert.js'
-import type { Height, ReplicaId } from '../../types/index.js'
+import type { Height, ReplicaId } from '../../protocol/types/index.js'
 
 /** Largest factor by which timeouts and pace are relaxed. */
 const SCALE_MAX = 64

@@ -1,4 +1,4 @@
-import { LIMITS } from '../../types/index.js'
+import { LIMITS } from '../../protocol/types/index.js'
 import { Type } from './type.js'
 
 /** Argument types that several contracts use. */

@@ -1,7 +1,7 @@
 import { fromUtf8 } from '../../base/bytes.js'
 import { isExactNumber } from '../../base/exact-json.js'
 import { INHERITED_NAMES } from '../../base/inherited-names.js'
-import { LIMITS } from '../../types/index.js'
+import { LIMITS } from '../../protocol/types/index.js'
 import { numberProblem } from './canonical.js'
 import { shown } from './schema.js'
 

@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest, Height, NetworkParameters, TimeMs } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest, Height, NetworkParameters, TimeMs } from '../../protocol/types/index.js'
 import { type BlockState, parseValue, TransactionState } from './block-state.js'
 import { encodeCanonical } from './canonical.js'
 import type {

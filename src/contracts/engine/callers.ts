@@ -1,4 +1,4 @@
-import { type KeyType, LIMITS, type Transaction } from '../../types/index.js'
+import { type KeyType, LIMITS, type Transaction } from '../../protocol/types/index.js'
 import type { Caller, StateView } from './contract.js'
 import type { RuntimeRefusalCode } from './describe.js'
 import { shown } from './schema.js'

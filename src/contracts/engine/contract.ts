@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest, Genesis, Height, Member, NetworkParameters, Role, TimeMs } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest, Genesis, Height, Member, NetworkParameters, Role, TimeMs } from '../../protocol/types/index.js'
 import type { Schema } from './type.js'
 
 /**

@@ -1,4 +1,4 @@
-import type { Member, Role } from '../../types/index.js'
+import type { Member, Role } from '../../protocol/types/index.js'
 import type { Contract, Method, Query, RefusalEntry, Refusals } from './contract.js'
 import { plainSchema } from './schema.js'
 

@@ -1,6 +1,14 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { StateChange, StateReader } from '../../ports.js'
-import type { ContractVersion, Digest, Genesis, Height, Receipt, TimeMs, Transaction } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
+import type {
+  ContractVersion,
+  Digest,
+  Genesis,
+  Height,
+  Receipt,
+  TimeMs,
+  Transaction,
+} from '../../protocol/types/index.js'
 import type { RefusalInfo } from './callers.js'
 import type { Contract, Json, RefusalEntry } from './contract.js'
 import type { ContractDescription, RefusalMeaning } from './describe.js'

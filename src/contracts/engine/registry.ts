@@ -1,7 +1,7 @@
 import { Compile } from 'typebox/compile'
 import { assert } from '../../base/assert.js'
 import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../crypto/suite.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
 import {
   CONTRACT_NAME,
   CONTRACT_VERSION,
@@ -9,7 +9,7 @@ import {
   type ContractVersion,
   type Digest,
   VERSION_LENGTH_MAX,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 import { encodeCanonical } from './canonical.js'
 import type { Contract, Json, Method, Query, RefusalEntry, Refusals } from './contract.js'
 import { RUNTIME_REFUSALS } from './describe.js'

@@ -1,6 +1,6 @@
 import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest } from '../../protocol/types/index.js'
 import { parseValue } from './block-state.js'
 import { encodeCanonical } from './canonical.js'
 import type { Contract, Json, Method, Producer } from './contract.js'

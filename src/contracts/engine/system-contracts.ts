@@ -1,4 +1,4 @@
-import type { KeyType, Member, Role } from '../../types/index.js'
+import type { KeyType, Member, Role } from '../../protocol/types/index.js'
 import { parseValue } from './block-state.js'
 import type { Json, StateView } from './contract.js'
 import type { Table } from './table.js'

@@ -1,6 +1,6 @@
 import { toHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest } from '../../protocol/types/index.js'
 
 /** `TextEncoder.encode` takes ten times as long as writing into existing memory, and a block has many short texts. */
 const encoder = new TextEncoder()

@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { Genesis, Height, Transaction } from '../../types/index.js'
+import type { Genesis, Height, Transaction } from '../../protocol/types/index.js'
 import type { Registered, Registry } from './registry.js'
 import { type GovernanceTables, type ReadText, stateOf } from './system-contracts.js'
 

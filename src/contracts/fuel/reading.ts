@@ -1,4 +1,4 @@
-import type { FuelReading } from '../../domain/fuel/statements.js'
+import type { FuelReading } from '../../metrology/rules/fuel/statements.js'
 import type { Moment, MutableStateView, StateView } from '../engine/contract.js'
 import {
   type DispenserRecord,

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../types/index.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { Moment, Producer } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 

@@ -1,7 +1,7 @@
 import { fromHex, utf8 } from '../../base/bytes.js'
-import type { CryptoSuite } from '../../crypto/suite.js'
-import { commitStatement, declarationStatement } from '../../domain/fuel/statements.js'
-import { type CryptographicVerdict, checkText } from '../../domain/pki/signed-record.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { commitStatement, declarationStatement } from '../../metrology/rules/fuel/statements.js'
+import { type CryptographicVerdict, checkText } from '../../metrology/rules/pki/signed-record.js'
 import type { SigningKey } from '../pki/tasks.js'
 
 /** The work of the contract that depends only on the arguments and a key. */

@@ -1,9 +1,9 @@
 // Made by scripts/codegen.mjs from the schemas and handlers of the contracts.
 
-import type { ArchiveRecord } from '../../domain/pki/archive.js'
-import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../domain/pki/key-status.js'
-import type { CryptographicVerdict } from '../../domain/pki/signed-record.js'
-import type { Digest } from '../../types/view.js'
+import type { ArchiveRecord } from '../../metrology/rules/pki/archive.js'
+import type { HistoryEntry, InstrumentRecord, KeyStatus } from '../../metrology/rules/pki/key-status.js'
+import type { CryptographicVerdict } from '../../metrology/rules/pki/signed-record.js'
+import type { Digest } from '../../protocol/types/view.js'
 import type { AuditEntry } from '../engine/audit.js'
 import type { Json, Moment, Producer } from '../engine/contract.js'
 import type { Counting } from '../fuel/reading.js'

@@ -1,5 +1,5 @@
-import { LIMITS, ROLES, SHOWN_NAME } from '../../types/index.js'
-import { PROPOSAL_BOUND_RANGES } from '../../types/proposal-bounds.js'
+import { LIMITS, ROLES, SHOWN_NAME } from '../../protocol/types/index.js'
+import { PROPOSAL_BOUND_RANGES } from '../../protocol/types/proposal-bounds.js'
 import { Hash, HeightArgument, Name, PublicKey } from '../engine/argument-types.js'
 import { object, type Schema, Type } from '../engine/type.js'
 

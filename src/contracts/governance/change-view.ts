@@ -1,4 +1,4 @@
-import { LIMITS, type ProposalBounds } from '../../types/index.js'
+import { LIMITS, type ProposalBounds } from '../../protocol/types/index.js'
 import type { Change, ReplicaRecord, ViewRecord } from './records.js'
 
 /** Applies changes to the replicas of a view, or describes why the result is not a valid view. */

@@ -1,5 +1,5 @@
 import { utf8 } from '../../base/bytes.js'
-import type { ProposalBounds } from '../../types/index.js'
+import type { ProposalBounds } from '../../protocol/types/index.js'
 import { parseArguments } from '../engine/arguments.js'
 import { announce } from '../engine/audit.js'
 import type { Json, MethodContext } from '../engine/contract.js'

@@ -1,4 +1,4 @@
-import { quorumOf } from '../../types/quorum.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
 import { announce } from '../engine/audit.js'
 import type { MethodContext } from '../engine/contract.js'
 import { withNextKeys } from './change-view.js'

@@ -1,6 +1,6 @@
 import { EtalonError } from '../../base/errors.js'
-import type { Genesis } from '../../types/index.js'
-import { genesisBounds } from '../../types/proposal-bounds.js'
+import type { Genesis } from '../../protocol/types/index.js'
+import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
 import { STATE_VALUE_LENGTH_MAX } from '../engine/block-state.js'
 import { encodeCanonical } from '../engine/canonical.js'
 import { asJson, candidateList, type RegisterRecord, register, usedKeys, viewRecord, views } from './records.js'

@@ -1,4 +1,11 @@
-import type { KeyType, ProposalBounds, ReplicaId, ReplicaInfo, Role, ScheduledView } from '../../types/index.js'
+import type {
+  KeyType,
+  ProposalBounds,
+  ReplicaId,
+  ReplicaInfo,
+  Role,
+  ScheduledView,
+} from '../../protocol/types/index.js'
 import type { Json } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 

@@ -1,5 +1,5 @@
-import type { StateReader } from '../../ports.js'
-import type { ContractVersion, Height, TimeMs } from '../../types/index.js'
+import type { StateReader } from '../../protocol/ports.js'
+import type { ContractVersion, Height, TimeMs } from '../../protocol/types/index.js'
 import { readText } from '../engine/block-state.js'
 import { stateOf } from '../engine/system-contracts.js'
 import { contractVersions, proposals, register } from './records.js'

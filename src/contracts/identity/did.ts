@@ -1,5 +1,5 @@
-import { multikeyOf } from '../../formats/frozen/public-key.js'
-import { LIMITS } from '../../types/index.js'
+import { multikeyOf } from '../../metrology/formats/frozen/public-key.js'
+import { LIMITS } from '../../protocol/types/index.js'
 import { Limit, Name, PAGE_MAX } from '../engine/argument-types.js'
 import { defineQuery, type Json } from '../engine/contract.js'
 import { object, Type } from '../engine/type.js'

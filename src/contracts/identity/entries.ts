@@ -1,4 +1,4 @@
-import type { GenesisOrganization, Member } from '../../types/index.js'
+import type { GenesisOrganization, Member } from '../../protocol/types/index.js'
 import type { Json, Moment } from '../engine/contract.js'
 import {
   type KeyRecord,

@@ -1,6 +1,6 @@
 import { Value } from 'typebox/value'
 import { EtalonError } from '../../base/errors.js'
-import { type Genesis, type GenesisOrganization, ROLES } from '../../types/index.js'
+import { type Genesis, type GenesisOrganization, ROLES } from '../../protocol/types/index.js'
 import { Name } from '../engine/argument-types.js'
 import { type Entry, organizationEntries } from './entries.js'
 import { keyProblem } from './keys.js'

@@ -1,7 +1,7 @@
 import { fromHex } from '../../base/bytes.js'
-import { passesGate } from '../../crypto/ed25519-gate.js'
-import { p256Point } from '../../crypto/p256.js'
-import type { KeyType } from '../../types/index.js'
+import { passesGate } from '../../base/crypto/ed25519-gate.js'
+import { p256Point } from '../../base/crypto/p256.js'
+import type { KeyType } from '../../protocol/types/index.js'
 
 /** Describes why a public key cannot be enrolled. Returns `undefined` if it is valid. */
 export function keyProblem(keyType: KeyType, publicKey: string): string | undefined {

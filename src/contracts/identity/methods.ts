@@ -1,4 +1,4 @@
-import type { KeyType } from '../../types/index.js'
+import type { KeyType } from '../../protocol/types/index.js'
 import { Name, PublicKey } from '../engine/argument-types.js'
 import { announce } from '../engine/audit.js'
 import { defineMethod, type MethodContext } from '../engine/contract.js'

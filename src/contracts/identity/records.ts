@@ -1,4 +1,4 @@
-import type { KeyType, Member, Role } from '../../types/index.js'
+import type { KeyType, Member, Role } from '../../protocol/types/index.js'
 import { table } from '../engine/table.js'
 
 /** State of the contract. The runtime reads it to identify callers. */

@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
-import type { Digest, Height } from '../../types/index.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
 import { encodeCanonical } from '../engine/canonical.js'
 import type { Json } from '../engine/contract.js'
 import { hashText } from '../engine/text.js'

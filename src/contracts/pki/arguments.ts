@@ -1,6 +1,6 @@
-import { KEY_USAGES } from '../../domain/pki/key-status.js'
-import { PEM_LENGTH_MAX } from '../../formats/frozen/public-key.js'
-import { RECORD_LENGTH_MAX } from '../../formats/frozen/records/record.js'
+import { PEM_LENGTH_MAX } from '../../metrology/formats/frozen/public-key.js'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
+import { KEY_USAGES } from '../../metrology/rules/pki/key-status.js'
 import { Time } from '../engine/argument-types.js'
 import { object, Type } from '../engine/type.js'
 

@@ -1,4 +1,6 @@
 import { fromHex } from '../../base/bytes.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { type CurveKey, publicKeyOf } from '../../metrology/formats/frozen/public-key.js'
 import {
   defaultKey,
   type HistoryEntry,
@@ -12,10 +14,8 @@ import {
   type PkiEvent,
   standingOf,
   statusAt,
-} from '../../domain/pki/key-status.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import { type CurveKey, publicKeyOf } from '../../formats/frozen/public-key.js'
-import type { TimeMs } from '../../types/index.js'
+} from '../../metrology/rules/pki/key-status.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { MethodContext, TaskContext } from '../engine/contract.js'
 import { KEYS_MAX } from './arguments.js'
 import { instruments, keyOwners } from './records.js'

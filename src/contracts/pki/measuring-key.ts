@@ -1,5 +1,11 @@
-import { defaultKey, type InstrumentKey, type KeyStatus, keyOf, statusAt } from '../../domain/pki/key-status.js'
-import type { TimeMs } from '../../types/index.js'
+import {
+  defaultKey,
+  type InstrumentKey,
+  type KeyStatus,
+  keyOf,
+  statusAt,
+} from '../../metrology/rules/pki/key-status.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { StateView } from '../engine/contract.js'
 import { instruments } from './records.js'
 

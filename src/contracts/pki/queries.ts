@@ -1,3 +1,5 @@
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { parsePublicKey } from '../../metrology/formats/frozen/public-key.js'
 import {
   defaultKey,
   type InstrumentKey,
@@ -5,12 +7,10 @@ import {
   NOW_KNOWN,
   standingOf,
   statusAt as statusOf,
-} from '../../domain/pki/key-status.js'
-import { findingsOf } from '../../domain/pki/record-quality.js'
-import { judgeRecord } from '../../domain/pki/record-verdict.js'
-import type { RecordInput } from '../../domain/pki/signed-record.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import { parsePublicKey } from '../../formats/frozen/public-key.js'
+} from '../../metrology/rules/pki/key-status.js'
+import { findingsOf } from '../../metrology/rules/pki/record-quality.js'
+import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
+import type { RecordInput } from '../../metrology/rules/pki/signed-record.js'
 import { HeightArgument, Limit, Time } from '../engine/argument-types.js'
 import { defineQuery, type QueryContext } from '../engine/contract.js'
 import { object, Type } from '../engine/type.js'

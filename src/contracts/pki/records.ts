@@ -1,7 +1,7 @@
-import type { InstrumentRecord } from '../../domain/pki/key-status.js'
-import type { RegisterValue } from '../../domain/pki/session-quality.js'
-import type { KeyCurve } from '../../formats/frozen/public-key.js'
-import type { Digest, TimeMs } from '../../types/index.js'
+import type { KeyCurve } from '../../metrology/formats/frozen/public-key.js'
+import type { InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
+import type { RegisterValue } from '../../metrology/rules/pki/session-quality.js'
+import type { Digest, TimeMs } from '../../protocol/types/index.js'
 import type { Moment } from '../engine/contract.js'
 import { table } from '../engine/table.js'
 

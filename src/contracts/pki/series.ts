@@ -1,4 +1,4 @@
-import type { Digest } from '../../types/index.js'
+import type { Digest } from '../../protocol/types/index.js'
 import type { MethodContext, StateView } from '../engine/contract.js'
 import { type CountersRecord, lastCounters, recordChains } from './records.js'
 

@@ -1,6 +1,8 @@
-import type { CryptoSuite } from '../../crypto/suite.js'
-import { readAnyRecord, readIsoTimedRecord } from '../../domain/pki/any-record.js'
-import type { InstrumentKey, KeyPossession } from '../../domain/pki/key-status.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
+import { type CurveKey, type KeyCurve, parsePublicKey } from '../../metrology/formats/frozen/public-key.js'
+import { readAnyRecord, readIsoTimedRecord } from '../../metrology/rules/pki/any-record.js'
+import type { InstrumentKey, KeyPossession } from '../../metrology/rules/pki/key-status.js'
 import {
   type BareRecord,
   type CryptographicVerdict,
@@ -10,11 +12,9 @@ import {
   type RecordReader,
   readRecord,
   type SignedRecord,
-} from '../../domain/pki/signed-record.js'
-import { possessionStatement } from '../../domain/pki/statements.js'
-import { isProblem, type Problem } from '../../formats/frozen/problem.js'
-import { type CurveKey, type KeyCurve, parsePublicKey } from '../../formats/frozen/public-key.js'
-import type { Digest } from '../../types/index.js'
+} from '../../metrology/rules/pki/signed-record.js'
+import { possessionStatement } from '../../metrology/rules/pki/statements.js'
+import type { Digest } from '../../protocol/types/index.js'
 import { hashText } from '../engine/text.js'
 
 /** The work of the contract that depends only on the arguments and a key. */

@@ -1,6 +1,6 @@
-import type { SignedRecord } from '../../domain/pki/signed-record.js'
-import { isProblem } from '../../formats/frozen/problem.js'
-import type { Reading } from '../../formats/frozen/reading.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import type { Reading } from '../../metrology/formats/frozen/reading.js'
+import type { SignedRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { Json } from '../engine/contract.js'
 
 /** Common output of verdicts and readings for the method and the query. */

@@ -1,4 +1,4 @@
-import type { Height } from '../../types/index.js'
+import type { Height } from '../../protocol/types/index.js'
 import type { Moment } from '../engine/contract.js'
 import { cell, table } from '../engine/table.js'
 

@@ -1,8 +1,8 @@
 import { toHex } from '../../base/bytes.js'
-import { decodeHeader } from '../../codec/block.js'
-import { type ChangeHash, COMPARED_ITEMS_MAX, type ComparedBlock } from '../../codec/compared-block.js'
-import type { StateChange } from '../../ports.js'
-import type { BlockHeader, Digest, SealedHeader } from '../../types/index.js'
+import { decodeHeader } from '../../protocol/codec/block.js'
+import { type ChangeHash, COMPARED_ITEMS_MAX, type ComparedBlock } from '../../protocol/codec/compared-block.js'
+import type { StateChange } from '../../protocol/ports.js'
+import type { BlockHeader, Digest, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 type Sha256 = ReplicaContext['sha256']

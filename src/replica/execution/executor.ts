@@ -1,9 +1,9 @@
 import { toHex } from '../../base/bytes.js'
+import { MerkleTree } from '../../base/crypto/index.js'
 import { EtalonError } from '../../base/errors.js'
-import { selectTransactions, takeInOrder, transactionTree } from '../../chain/index.js'
-import { decodeReceipt, encodeBlockBody, encodeReceipt, sealHeader } from '../../codec/block.js'
-import { MerkleTree } from '../../crypto/index.js'
-import type { StagedState, StateReader, TransactionLocation } from '../../ports.js'
+import { selectTransactions, takeInOrder, transactionTree } from '../../protocol/chain/index.js'
+import { decodeReceipt, encodeBlockBody, encodeReceipt, sealHeader } from '../../protocol/codec/block.js'
+import type { StagedState, StateReader, TransactionLocation } from '../../protocol/ports.js'
 import type {
   Batch,
   BlockHeader,
@@ -14,7 +14,7 @@ import type {
   SealedHeader,
   Transaction,
   Value,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Measures } from '../ordering/measures.js'
 import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'

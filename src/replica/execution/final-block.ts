@@ -1,7 +1,7 @@
-import { decodeReceipt } from '../../codec/block.js'
-import { type CryptoSuite, MerkleTree } from '../../crypto/index.js'
-import type { Ledger } from '../../ports.js'
-import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import { type CryptoSuite, MerkleTree } from '../../base/crypto/index.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Digest, Finality, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 
 /** A block with a proof of finality, and all that receipts and their proofs need. */
 export interface FinalBlock {

@@ -1,6 +1,6 @@
 import type { Runtime, TransactionAhead } from '../../contracts/index.js'
-import type { Clock, Counters, StateReader, TaskWorkers } from '../../ports.js'
-import type { Height, Transaction } from '../../types/index.js'
+import type { Clock, Counters, StateReader, TaskWorkers } from '../../protocol/ports.js'
+import type { Height, Transaction } from '../../protocol/types/index.js'
 
 /** Transactions that go to a worker together. Execution of a block begins when its first ones are back. */
 const CHUNK_TRANSACTIONS = 32

@@ -1,6 +1,6 @@
-import type { Frame } from '../../codec/frame.js'
 import type { HeaderConflict } from '../../consensus/index.js'
-import type { Digest, ReplicaId } from '../../types/index.js'
+import type { Frame } from '../../protocol/codec/frame.js'
+import type { Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { trySendFrame } from '../send-frame.js'
 import { conflictError, problemText } from '../status/problem-text.js'

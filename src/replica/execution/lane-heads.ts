@@ -1,7 +1,7 @@
 import { fromUtf8, utf8 } from '../../base/bytes.js'
-import { NO_PLACE } from '../../chain/index.js'
-import type { StateChange, StateReader } from '../../ports.js'
-import type { HeldLane, LanePlace, ReplicaId, View } from '../../types/index.js'
+import { NO_PLACE } from '../../protocol/chain/index.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
+import type { HeldLane, LanePlace, ReplicaId, View } from '../../protocol/types/index.js'
 
 /**
  * Lane heads in the state (rule L1): the place of the last executed batch of each lane. Their keys begin with a name

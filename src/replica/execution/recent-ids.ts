@@ -1,4 +1,4 @@
-import type { Digest, TimeMs } from '../../types/index.js'
+import type { Digest, TimeMs } from '../../protocol/types/index.js'
 
 /** Initial size of the table, in slots of 8 bytes. It doubles when it fills. */
 const SLOTS_MIN = 1 << 12

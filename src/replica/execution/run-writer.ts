@@ -1,5 +1,5 @@
-import type { NewBlock } from '../../ports.js'
-import type { FinalityCertificate, Height } from '../../types/index.js'
+import type { NewBlock } from '../../protocol/ports.js'
+import type { FinalityCertificate, Height } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { Measures } from '../ordering/measures.js'

@@ -1,7 +1,7 @@
-import type { Skipped } from '../../chain/index.js'
-import type { MerkleTree } from '../../crypto/index.js'
-import type { StagedState, StateChange } from '../../ports.js'
-import type { Digest, HeldLane, SealedHeader, Value } from '../../types/index.js'
+import type { MerkleTree } from '../../base/crypto/index.js'
+import type { Skipped } from '../../protocol/chain/index.js'
+import type { StagedState, StateChange } from '../../protocol/ports.js'
+import type { Digest, HeldLane, SealedHeader, Value } from '../../protocol/types/index.js'
 
 /** A block that was executed here, on the staged blocks below it, and is not written yet. */
 export interface StagedBlock {

@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
-import type { StateChange, TransactionLocation } from '../../ports.js'
-import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import type { StateChange, TransactionLocation } from '../../protocol/ports.js'
+import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { renewed } from '../renewed.js'
 import type { ExecutedBlock } from './block-difference.js'

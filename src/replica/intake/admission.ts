@@ -1,5 +1,5 @@
-import type { Clock } from '../../ports.js'
-import type { Digest } from '../../types/index.js'
+import type { Clock } from '../../protocol/ports.js'
+import type { Digest } from '../../protocol/types/index.js'
 
 /**
  * Transactions whose outcome clients await at one replica.

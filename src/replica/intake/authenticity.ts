@@ -1,7 +1,7 @@
-import { verifyCertificate } from '../../chain/index.js'
-import { signedStatement } from '../../codec/consensus.js'
-import { statementBytes } from '../../codec/statements.js'
-import type { Certificate, ReplicaId, Signed, VoteKind } from '../../types/index.js'
+import { verifyCertificate } from '../../protocol/chain/index.js'
+import { signedStatement } from '../../protocol/codec/consensus.js'
+import { statementBytes } from '../../protocol/codec/statements.js'
+import type { Certificate, ReplicaId, Signed, VoteKind } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { ViewInForce } from '../ordering/view-schedule.js'
 

@@ -1,4 +1,4 @@
-import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../types/index.js'
+import type { Batch, Digest, ReplicaId, Verified, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Report } from '../events.js'
 import type { FrameClass } from '../options.js'

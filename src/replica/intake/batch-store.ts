@@ -1,6 +1,6 @@
 import { assert } from '../../base/assert.js'
-import { type CodecContext, decodeBatch } from '../../codec/transaction.js'
-import type { Batch, Digest, ReplicaId, Transaction } from '../../types/index.js'
+import { type CodecContext, decodeBatch } from '../../protocol/codec/transaction.js'
+import type { Batch, Digest, ReplicaId, Transaction } from '../../protocol/types/index.js'
 import { renewed } from '../renewed.js'
 
 /**

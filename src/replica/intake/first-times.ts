@@ -1,4 +1,4 @@
-import { type Height, LIMITS } from '../../types/index.js'
+import { type Height, LIMITS } from '../../protocol/types/index.js'
 
 /** Remembered parts of snapshots: all chunks of one, and as many blocks. */
 const PARTS_MAX = 2 * LIMITS.snapshotChunksMax

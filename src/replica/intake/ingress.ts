@@ -1,7 +1,7 @@
-import { batchStatement, clientSignature, foreignVouching } from '../../chain/index.js'
-import { type CarriedMessage, decodeEnvelope } from '../../codec/consensus.js'
-import { type CarriedBatch, decodeBatch, isRefused } from '../../codec/transaction.js'
-import type { SignatureJob } from '../../ports.js'
+import { batchStatement, clientSignature, foreignVouching } from '../../protocol/chain/index.js'
+import { type CarriedMessage, decodeEnvelope } from '../../protocol/codec/consensus.js'
+import { type CarriedBatch, decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
+import type { SignatureJob } from '../../protocol/ports.js'
 import type {
   Accept,
   Batch,
@@ -15,8 +15,8 @@ import type {
   StopData,
   Transaction,
   Verified,
-} from '../../types/index.js'
-import { markVerified } from '../../types/verified.js'
+} from '../../protocol/types/index.js'
+import { markVerified } from '../../protocol/types/verified.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { Authenticity } from './authenticity.js'
 import type { Rejection } from './rejections.js'

@@ -1,6 +1,6 @@
 import { memoize } from '../../base/memoize.js'
-import type { Clock, Transport } from '../../ports.js'
-import type { ReplicaId } from '../../types/index.js'
+import type { Clock, Transport } from '../../protocol/ports.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { FrameClass, PeerBudgetOptions, Spending } from '../options.js'
 

@@ -1,7 +1,7 @@
 import { memoize } from '../../base/memoize.js'
 import { TokenBucket } from '../../base/token-bucket.js'
-import type { Clock } from '../../ports.js'
-import type { Batch, Digest, ReplicaId } from '../../types/index.js'
+import type { Clock } from '../../protocol/ports.js'
+import type { Batch, Digest, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaModules } from '../context.js'
 import type { FrameClass } from '../options.js'
 

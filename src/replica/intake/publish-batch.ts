@@ -1,4 +1,4 @@
-import type { Batch } from '../../types/index.js'
+import type { Batch } from '../../protocol/types/index.js'
 import { sendFrame } from '../send-frame.js'
 import type { ReplicaParts } from '../wiring.js'
 

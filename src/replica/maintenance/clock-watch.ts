@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { sortNumbers } from '../../base/sort-numbers.js'
-import type { Clock, Counters, Logger } from '../../ports.js'
-import type { ReplicaId, TimeMs } from '../../types/index.js'
+import type { Clock, Counters, Logger } from '../../protocol/ports.js'
+import type { ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
 /**
  * Difference between the local clock and those of most peers.

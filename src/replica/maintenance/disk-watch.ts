@@ -1,5 +1,5 @@
 import { EtalonError } from '../../base/errors.js'
-import type { Counters, Disk, Logger } from '../../ports.js'
+import type { Counters, Disk, Logger } from '../../protocol/ports.js'
 
 /**
  * Least free disk space, unless `diskFreeBytesMin` sets another.

@@ -1,8 +1,8 @@
 import { utf8 } from '../../base/bytes.js'
-import { validityMs } from '../../codec/genesis.js'
-import { taggedHash } from '../../codec/statements.js'
-import { encodeTransaction, encodeTransactionBody } from '../../codec/transaction.js'
-import { REPLICA_CLIENT, type TimeMs } from '../../types/index.js'
+import { validityMs } from '../../protocol/codec/genesis.js'
+import { taggedHash } from '../../protocol/codec/statements.js'
+import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/transaction.js'
+import { REPLICA_CLIENT, type TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 const VALIDITY_MS = 30_000

@@ -1,5 +1,5 @@
-import type { Ledger } from '../../ports.js'
-import type { ReplicaInfo } from '../../types/index.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { ReplicaInfo } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import { expulsionOf } from '../expulsion.js'
 

@@ -1,5 +1,3 @@
-import { decodeValue, makeValue } from '../../codec/block.js'
-import { encodeLogRecord } from '../../codec/wal.js'
 import {
   type CoreOptions,
   type Effect,
@@ -9,8 +7,10 @@ import {
   type Restored,
   type WalRecord,
 } from '../../consensus/index.js'
-import type { Signer } from '../../ports.js'
-import type { Batch, Height, ViewId } from '../../types/index.js'
+import { decodeValue, makeValue } from '../../protocol/codec/block.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
+import type { Signer } from '../../protocol/ports.js'
+import type { Batch, Height, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { readHeads } from '../execution/lane-heads.js'
 import type { ReplicaOptions } from '../options.js'

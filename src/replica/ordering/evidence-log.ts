@@ -1,5 +1,5 @@
-import type { Counters, Logger } from '../../ports.js'
-import type { Evidence } from '../../types/index.js'
+import type { Counters, Logger } from '../../protocol/ports.js'
+import type { Evidence } from '../../protocol/types/index.js'
 
 /**
  * Evidence that a replica keeps.

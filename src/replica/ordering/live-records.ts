@@ -1,5 +1,5 @@
-import { encodeLogRecord } from '../../codec/wal.js'
 import type { ReplicaCore } from '../../consensus/index.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { BatchStore } from '../intake/batch-store.js'
 
 /** Returns the records that a compacted log starts with (rule D5): the batches of accepted heights, then the votes. */

@@ -1,5 +1,5 @@
-import { encodeEnvelope, encodeMessageBody } from '../../codec/consensus.js'
-import type { Accept, ReplicaId, Signed, StopData, ViewId } from '../../types/index.js'
+import { encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
+import type { Accept, ReplicaId, Signed, StopData, ViewId } from '../../protocol/types/index.js'
 
 interface Newest {
   accept?: Signed<Accept>

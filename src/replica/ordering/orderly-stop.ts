@@ -1,5 +1,5 @@
-import { encodeLogRecord } from '../../codec/wal.js'
 import { quorumOf } from '../../consensus/index.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 
 /** Longest time that a resigning leader waits for the next regency, ms. */

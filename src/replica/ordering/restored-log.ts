@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
-import { decodeBatch, isRefused } from '../../codec/transaction.js'
-import { decodeLogRecord } from '../../codec/wal.js'
-import type { Batch, Height, Transaction, ViewId, WalRecord } from '../../types/index.js'
+import { decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
+import { decodeLogRecord } from '../../protocol/codec/wal.js'
+import type { Batch, Height, Transaction, ViewId, WalRecord } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import { neededHeight, reachedHeight } from './rolled-back.js'
 

@@ -1,4 +1,4 @@
-import type { Height, Regency, WalRecord } from '../../types/index.js'
+import type { Height, Regency, WalRecord } from '../../protocol/types/index.js'
 
 /** Returns the highest instance with an ACCEPT of this replica in the log, or 0. */
 export function highestAccept(records: Iterable<WalRecord>): Height {

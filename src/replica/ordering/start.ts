@@ -1,4 +1,4 @@
-import { encodeLogRecord } from '../../codec/wal.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 import { admittedPeers } from './admitted-peers.js'
 import type { RestoredLog } from './restored-log.js'

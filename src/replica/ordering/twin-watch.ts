@@ -1,6 +1,6 @@
-import type { Status, Twin } from '../../codec/frame.js'
-import type { Counters, Logger } from '../../ports.js'
-import type { ReplicaId } from '../../types/index.js'
+import type { Status, Twin } from '../../protocol/codec/frame.js'
+import type { Counters, Logger } from '../../protocol/ports.js'
+import type { ReplicaId } from '../../protocol/types/index.js'
 
 /** Number of returns to an earlier process number that prove two processes. Late frames alone cause fewer returns. */
 const RETURNS = 3

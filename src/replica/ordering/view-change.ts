@@ -1,5 +1,5 @@
-import { encodeLogRecord } from '../../codec/wal.js'
 import type { WalRecord } from '../../consensus/index.js'
+import { encodeLogRecord } from '../../protocol/codec/wal.js'
 import type { ReplicaParts } from '../wiring.js'
 import { admittedPeers } from './admitted-peers.js'
 

@@ -1,23 +1,23 @@
 import { fromUtf8, toHex } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
 import {
+  type CandidatesRecord,
+  governanceKeys,
+  scheduledView,
+  type ViewRecord,
+} from '../../contracts/governance/records.js'
+import {
   isRecovery,
   linkProblem,
   type Members,
   membersOf,
   type RecoveryChecks,
   type RecoveryLink,
-} from '../../chain/index.js'
-import { viewHash } from '../../codec/block.js'
-import { genesisView } from '../../codec/genesis.js'
-import type { Sha256 } from '../../codec/statements.js'
-import {
-  type CandidatesRecord,
-  governanceKeys,
-  scheduledView,
-  type ViewRecord,
-} from '../../contracts/governance/records.js'
-import type { StateChange, StateReader } from '../../ports.js'
+} from '../../protocol/chain/index.js'
+import { viewHash } from '../../protocol/codec/block.js'
+import { genesisView } from '../../protocol/codec/genesis.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type {
   Digest,
   Genesis,
@@ -27,8 +27,8 @@ import type {
   ScheduledView,
   ViewId,
   ViewLink,
-} from '../../types/index.js'
-import { genesisBounds } from '../../types/proposal-bounds.js'
+} from '../../protocol/types/index.js'
+import { genesisBounds } from '../../protocol/types/proposal-bounds.js'
 
 /** A view with the data that replicas derive from it. */
 export interface ViewInForce extends ScheduledView {

@@ -5,10 +5,10 @@ import {
   type RecoveryChecks,
   type RecoveryLink,
   recoveryProblem,
-} from '../../chain/index.js'
-import { encodeFrame } from '../../codec/frame.js'
-import { decodeViewLinks, encodeViewLinks } from '../../codec/view-links.js'
-import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../types/index.js'
+} from '../../protocol/chain/index.js'
+import { encodeFrame } from '../../protocol/codec/frame.js'
+import { decodeViewLinks, encodeViewLinks } from '../../protocol/codec/view-links.js'
+import type { PeerStatus, ReplicaId, TimeMs, ViewId } from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Rebase, Report } from '../events.js'
 import type { Ingress } from '../intake/ingress.js'

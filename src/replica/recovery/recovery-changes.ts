@@ -1,5 +1,4 @@
 import { fromUtf8 } from '../../base/bytes.js'
-import type { RecoveryLink } from '../../chain/index.js'
 import {
   governanceKeys,
   type RegisterRecord,
@@ -8,8 +7,9 @@ import {
   type ViewRecord,
 } from '../../contracts/governance/records.js'
 import { canonicalBytes, type Json } from '../../contracts/index.js'
-import type { StateChange, StateReader } from '../../ports.js'
-import type { ProposalBounds } from '../../types/index.js'
+import type { RecoveryLink } from '../../protocol/chain/index.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
+import type { ProposalBounds } from '../../protocol/types/index.js'
 
 /** The state record of a view that began by a recovery, with the content of the statement. */
 export type RecoveredViewRecord = ViewRecord & {

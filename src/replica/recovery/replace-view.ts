@@ -1,4 +1,4 @@
-import type { RecoveryLink } from '../../chain/index.js'
+import type { RecoveryLink } from '../../protocol/chain/index.js'
 import { startOver } from '../ordering/view-change.js'
 import { leftBehindError } from '../ordering/view-schedule.js'
 import type { ReplicaParts } from '../wiring.js'

@@ -1,5 +1,5 @@
 import type { Effect } from '../../consensus/index.js'
-import type { Counters, Logger } from '../../ports.js'
+import type { Counters, Logger } from '../../protocol/ports.js'
 
 /** What an operator must do if two processes use one key (rule T5). */
 export const TWIN_REMEDY =

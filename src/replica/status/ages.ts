@@ -1,5 +1,5 @@
-import type { Ledger } from '../../ports.js'
-import type { Height, TimeMs } from '../../types/index.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 /** Number of blocks whose time is remembered: one for the key, and one for the view. */

@@ -1,4 +1,4 @@
-import type { Ledger, Logger } from '../../ports.js'
+import type { Ledger, Logger } from '../../protocol/ports.js'
 import type { ReplicaContext } from '../context.js'
 import type { Chain } from '../execution/staged-chain.js'
 import { expulsionOf } from '../expulsion.js'

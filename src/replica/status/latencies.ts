@@ -1,4 +1,4 @@
-import type { Clock } from '../../ports.js'
+import type { Clock } from '../../protocol/ports.js'
 
 /** Number of latest receipts that count. */
 const SAMPLES_MAX = 1_024

@@ -1,6 +1,6 @@
 import type { RequestCause } from '../../consensus/index.js'
-import type { Clock } from '../../ports.js'
-import type { Regency, ReplicaId, TimeMs } from '../../types/index.js'
+import type { Clock } from '../../protocol/ports.js'
+import type { Regency, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 
 /** Number of changes that are remembered. */
 const CHANGES_MAX = 16

@@ -1,5 +1,5 @@
 import { type ChangedExecution, type HeaderConflict, quorumOf } from '../../consensus/index.js'
-import type { Abstention, Height, ReplicaId, TimeMs, View } from '../../types/index.js'
+import type { Abstention, Height, ReplicaId, TimeMs, View } from '../../protocol/types/index.js'
 import { type BlockDifference, differenceText } from '../execution/block-difference.js'
 import { SHADOWED } from '../ordering/twin-watch.js'
 import { TWIN_REMEDY } from './abstention-report.js'

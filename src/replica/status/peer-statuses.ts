@@ -1,5 +1,5 @@
-import type { Status } from '../../codec/frame.js'
-import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../types/index.js'
+import type { Status } from '../../protocol/codec/frame.js'
+import { type Height, LIMITS, type ReplicaId, type TimeMs } from '../../protocol/types/index.js'
 
 /** Time for which a status counts, ms. Without a newer one, the peer counts as away. */
 export const STATUS_MS_MAX = 5_000

@@ -1,5 +1,5 @@
-import type { RoundTrip } from '../../codec/frame.js'
-import type { Height, Regency, ReplicaId } from '../../types/index.js'
+import type { RoundTrip } from '../../protocol/codec/frame.js'
+import type { Height, Regency, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaParts } from '../wiring.js'
 import { releaseIn } from './releases.js'
 

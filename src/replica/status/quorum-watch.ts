@@ -1,5 +1,5 @@
-import type { Clock, Logger } from '../../ports.js'
-import type { TimeMs } from '../../types/index.js'
+import type { Clock, Logger } from '../../protocol/ports.js'
+import type { TimeMs } from '../../protocol/types/index.js'
 import type { NetworkView } from './network-view.js'
 
 /** Time after the start in which a replica may not have heard from all others, ms. */

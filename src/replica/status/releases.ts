@@ -1,10 +1,10 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
-import type { Release } from '../../codec/release.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { type WantedVersion, wantedVersions } from '../../contracts/governance/wanted-versions.js'
 import type { Runtime } from '../../contracts/index.js'
-import type { Ledger } from '../../ports.js'
-import type { ContractVersion, ReplicaId, ReplicaInfo } from '../../types/index.js'
+import type { Release } from '../../protocol/codec/release.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { ContractVersion, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
 import type { HeardStatus } from './peer-statuses.js'
 
 /** A member that lacks a version, or has not said that it has it. */

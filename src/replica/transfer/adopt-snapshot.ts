@@ -1,5 +1,5 @@
-import type { SnapshotManifest } from '../../codec/snapshot.js'
-import type { Height } from '../../types/index.js'
+import type { SnapshotManifest } from '../../protocol/codec/snapshot.js'
+import type { Height } from '../../protocol/types/index.js'
 import type { FinalBlock } from '../execution/final-block.js'
 import { startOver } from '../ordering/view-change.js'
 import type { ReplicaParts } from '../wiring.js'

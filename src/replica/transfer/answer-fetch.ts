@@ -1,8 +1,8 @@
-import { omitBatches } from '../../chain/index.js'
-import type { FetchReply, FetchRequest } from '../../codec/frame.js'
-import type { Sha256 } from '../../codec/statements.js'
 import type { ReplicaCore } from '../../consensus/index.js'
-import { type BlockRecord, LIMITS } from '../../types/index.js'
+import { omitBatches } from '../../protocol/chain/index.js'
+import type { FetchReply, FetchRequest } from '../../protocol/codec/frame.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import { type BlockRecord, LIMITS } from '../../protocol/types/index.js'
 import type { Chain } from '../execution/staged-chain.js'
 import type { BatchStore } from '../intake/batch-store.js'
 

@@ -1,14 +1,14 @@
 import { compareBytes } from '../../base/bytes.js'
+import { leafHash } from '../../base/crypto/index.js'
 import {
   decodeBlockPart,
   decodeWholeBlock,
   encodeBlockPart,
   encodeWholeBlock,
   type WholeBlock,
-} from '../../codec/snapshot.js'
-import type { Sha256 } from '../../codec/statements.js'
-import { leafHash } from '../../crypto/index.js'
-import type { BlockRecord, Digest, Height } from '../../types/index.js'
+} from '../../protocol/codec/snapshot.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
+import type { BlockRecord, Digest, Height } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import { openHead, openWhole } from './snapshot-window.js'

@@ -1,5 +1,12 @@
-import { isCertificateOf, OMITTED, openBody, openPartialBody } from '../../chain/index.js'
-import type { Batch, BlockRecord, Digest, FinalityCertificate, SealedHeader, Value } from '../../types/index.js'
+import { isCertificateOf, OMITTED, openBody, openPartialBody } from '../../protocol/chain/index.js'
+import type {
+  Batch,
+  BlockRecord,
+  Digest,
+  FinalityCertificate,
+  SealedHeader,
+  Value,
+} from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 

@@ -1,5 +1,5 @@
-import { chainProblem } from '../../chain/index.js'
-import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../types/index.js'
+import { chainProblem } from '../../protocol/chain/index.js'
+import type { BlockRecord, Digest, FinalityCertificate, Height, SealedHeader } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 import type { Ingress } from '../intake/ingress.js'
 import type { CarriedBlock, CarriedSegment } from './block-transfer.js'

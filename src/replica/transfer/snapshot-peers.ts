@@ -1,7 +1,7 @@
-import type { Status } from '../../codec/frame.js'
 import { quorumOf } from '../../consensus/index.js'
-import type { Ledger } from '../../ports.js'
-import type { Height, ReplicaId, TimeMs } from '../../types/index.js'
+import type { Status } from '../../protocol/codec/frame.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Height, ReplicaId, TimeMs } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 /** Number of blocks behind which a replica without full history takes a snapshot. */

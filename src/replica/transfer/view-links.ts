@@ -1,6 +1,6 @@
-import { decodeViewLinks } from '../../codec/view-links.js'
-import type { Ledger } from '../../ports.js'
-import type { ViewId, ViewLink } from '../../types/index.js'
+import { decodeViewLinks } from '../../protocol/codec/view-links.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { ViewId, ViewLink } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
 
 /** Returns the links from the view with the id `after` to another view, as far as they are final here. */

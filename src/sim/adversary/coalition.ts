@@ -1,9 +1,19 @@
-import { makeValue } from '../../codec/block.js'
-import { decodeEnvelope } from '../../codec/consensus.js'
-import { decodeFrame, type Frame } from '../../codec/frame.js'
 import { neededProofs } from '../../consensus/regency-choice.js'
-import type { Accept, Message, Propose, Regency, ReplicaId, Signed, StopData, Sync, TimeMs } from '../../types/index.js'
-import { quorumOf } from '../../types/quorum.js'
+import { makeValue } from '../../protocol/codec/block.js'
+import { decodeEnvelope } from '../../protocol/codec/consensus.js'
+import { decodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import type {
+  Accept,
+  Message,
+  Propose,
+  Regency,
+  ReplicaId,
+  Signed,
+  StopData,
+  Sync,
+  TimeMs,
+} from '../../protocol/types/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
 import type { Actor, Tools } from './actor.js'
 
 /** Above the start counter of any machine, so that the STOPs of the coalition are the ones that count (rule R2). */

@@ -1,5 +1,5 @@
 import { Random } from '../../base/random.js'
-import { networkIdOf } from '../../codec/genesis.js'
+import { networkIdOf } from '../../protocol/codec/genesis.js'
 import { replicaKeyName } from '../genesis.js'
 import type { Machine } from '../machine.js'
 import type { Address } from '../network.js'

@@ -1,8 +1,8 @@
 import { concatBytes } from '../../base/bytes.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
-import { encodeFrame, type Frame } from '../../codec/frame.js'
-import { encodeWire, wire } from '../../codec/wire.js'
-import { LIMITS, type Message, type ReplicaId, type Signed } from '../../types/index.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
+import { encodeFrame, type Frame } from '../../protocol/codec/frame.js'
+import { encodeWire, wire } from '../../protocol/codec/wire.js'
+import { LIMITS, type Message, type ReplicaId, type Signed } from '../../protocol/types/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 

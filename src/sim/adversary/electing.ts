@@ -1,6 +1,6 @@
-import { makeValue } from '../../codec/block.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../codec/consensus.js'
-import type { Frame } from '../../codec/frame.js'
+import { makeValue } from '../../protocol/codec/block.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
+import type { Frame } from '../../protocol/codec/frame.js'
 import {
   type Certificate,
   LIMITS,
@@ -12,7 +12,7 @@ import {
   type Sync,
   type TimeMs,
   type Value,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 import type { MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 

@@ -1,7 +1,7 @@
-import { makeValue } from '../../codec/block.js'
-import { decodeEnvelope } from '../../codec/consensus.js'
-import type { Frame } from '../../codec/frame.js'
-import { decodeBatch, isRefused } from '../../codec/transaction.js'
+import { makeValue } from '../../protocol/codec/block.js'
+import { decodeEnvelope } from '../../protocol/codec/consensus.js'
+import type { Frame } from '../../protocol/codec/frame.js'
+import { decodeBatch, isRefused } from '../../protocol/codec/transaction.js'
 import {
   type Batch,
   type Digest,
@@ -10,7 +10,7 @@ import {
   type ReplicaId,
   type Signed,
   type Value,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 import type { Actor, MakeActor, Tools } from './actor.js'
 
 /** Number of remembered batches. */

@@ -1,6 +1,6 @@
 import type { Random } from '../../base/random.js'
-import { makeValue } from '../../codec/block.js'
-import type { Sha256 } from '../../codec/statements.js'
+import { makeValue } from '../../protocol/codec/block.js'
+import type { Sha256 } from '../../protocol/codec/statements.js'
 import type {
   Base,
   Certificate,
@@ -13,7 +13,7 @@ import type {
   Stop,
   StopReason,
   Value,
-} from '../../types/index.js'
+} from '../../protocol/types/index.js'
 
 /** A modified message with the certificates beside it. */
 export interface Mutation {

@@ -1,6 +1,6 @@
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../codec/consensus.js'
-import { encodeFrame } from '../../codec/frame.js'
-import type { MessageKind, Signed } from '../../types/index.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody } from '../../protocol/codec/consensus.js'
+import { encodeFrame } from '../../protocol/codec/frame.js'
+import type { MessageKind, Signed } from '../../protocol/types/index.js'
 import type { MakeActor, Tools } from './actor.js'
 import { BODY_FIELDS, ENVELOPE_FIELDS, type EnvelopeField, Mutator } from './mutate.js'
 

@@ -1,7 +1,7 @@
-import { makeValue } from '../../codec/block.js'
-import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../codec/consensus.js'
-import { encodeFrame } from '../../codec/frame.js'
-import type { Message, ScheduledView, TimeMs } from '../../types/index.js'
+import { makeValue } from '../../protocol/codec/block.js'
+import { decodeEnvelope, encodeEnvelope, encodeMessageBody, messageStatement } from '../../protocol/codec/consensus.js'
+import { encodeFrame } from '../../protocol/codec/frame.js'
+import type { Message, ScheduledView, TimeMs } from '../../protocol/types/index.js'
 import type { MakeActor, Tools } from './actor.js'
 import { randomDigest } from './mutate.js'
 

@@ -89,7 +89,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'certificatesFromWire',
     find: '$_.length > $_',
     replace: 'false',
-    test: 'codec/limits.test.ts',
+    test: 'protocol/codec/limits.test.ts',
   },
   {
     name: 'sync-exceeds-envelope',
@@ -98,7 +98,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'LIMITS',
     find: '768 * 1024',
     replace: '512 * 1024',
-    test: 'codec/limits.test.ts',
+    test: 'protocol/codec/limits.test.ts',
   },
   {
     name: 'timers-by-the-wall',
@@ -291,7 +291,7 @@ export const TESTED: readonly Mutant[] = [
     in: 'linkProblem',
     find: '$_.header.view === $_',
     replace: 'true',
-    test: 'chain/view-links.test.ts',
+    test: 'protocol/chain/view-links.test.ts',
   },
   {
     name: 'held-vector-empty',

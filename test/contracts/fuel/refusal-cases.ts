@@ -1,6 +1,6 @@
 import { utf8 } from '../../../src/base/bytes.js'
 import { ENROLLERS_MAX, REGION_DISPENSERS_MAX } from '../../../src/contracts/fuel/records.js'
-import { commitStatement } from '../../../src/domain/fuel/statements.js'
+import { commitStatement } from '../../../src/metrology/rules/fuel/statements.js'
 import { ed25519Key, hashOf } from '../support.js'
 import { DAY_MS, Forecourt, LITRE, SETTINGS, signWith, TANK } from './support.js'
 

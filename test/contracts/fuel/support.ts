@@ -2,8 +2,12 @@ import { ed25519 } from '@noble/curves/ed25519.js'
 import { toHex, utf8 } from '../../../src/base/bytes.js'
 import { Random } from '../../../src/base/random.js'
 import { settings } from '../../../src/contracts/fuel/settings.js'
-import { commitStatement, declarationStatement, readingStatement } from '../../../src/domain/fuel/statements.js'
-import type { Role } from '../../../src/types/index.js'
+import {
+  commitStatement,
+  declarationStatement,
+  readingStatement,
+} from '../../../src/metrology/rules/fuel/statements.js'
+import type { Role } from '../../../src/protocol/types/index.js'
 import { Chain, ed25519Key, genesisOf, hashOf, type InstrumentKey, keyOf, p256Key, type Result } from '../support.js'
 
 const ROLES: Readonly<Record<string, readonly Role[]>> = {

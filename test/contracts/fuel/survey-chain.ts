@@ -1,5 +1,5 @@
 import { BUILT_IN_CONTRACTS, foundingVersions, type JudgedStation } from '../../../src/contracts/index.js'
-import type { Role } from '../../../src/types/index.js'
+import type { Role } from '../../../src/protocol/types/index.js'
 import { Chain, genesisOf, hashOf, keyOf, type Result, VIEW } from '../support.js'
 
 export const FLEETS = ['bus', 'cab', 'post', 'taxi', 'van'] as const

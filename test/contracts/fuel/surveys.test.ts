@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
 import { Random } from '../../../src/base/random.js'
 import { settings as released } from '../../../src/contracts/fuel/settings.js'
 import { fuel11 } from '../../../src/contracts/fuel/v1-1/contract.js'
@@ -6,7 +7,6 @@ import { evidenceOf, rankAt } from '../../../src/contracts/fuel/v1-1/judge.js'
 import { digestAfter } from '../../../src/contracts/fuel/v1-1/report.js'
 import { SURVEY_RULES } from '../../../src/contracts/fuel/v1-1/settings.js'
 import { codeHashOf, type ReportedResult, type StationEvidence } from '../../../src/contracts/index.js'
-import { nativeSuite } from '../../../src/crypto/native.js'
 import { hashOf } from '../support.js'
 import { at, FLEETS, result, SurveyChain } from './survey-chain.js'
 

@@ -1,6 +1,6 @@
 import type * as records from '../../../src/contracts/fuel/records.js'
-import * as statements from '../../../src/domain/fuel/statements.js'
-import { defaultKey, type InstrumentRecord } from '../../../src/domain/pki/key-status.js'
+import * as statements from '../../../src/metrology/rules/fuel/statements.js'
+import { defaultKey, type InstrumentRecord } from '../../../src/metrology/rules/pki/key-status.js'
 import type { Call, Driver } from '../driver.js'
 import { call, DAY_MS, hexSignature, keyAt, settingsOf, signerOf } from './network.js'
 import { someInstrument } from './pki.js'

@@ -1,4 +1,4 @@
-import { CURVES } from '../../../src/crypto/curves.js'
+import { CURVES } from '../../../src/base/crypto/curves.js'
 import type { TestKey } from '../../contracts/pki-support.js'
 import { didKeyOf } from '../../support/encodings.js'
 

@@ -1,5 +1,5 @@
-import type { KeyCurve } from '../../../src/formats/frozen/public-key.js'
-import type { Genesis, Role } from '../../../src/types/index.js'
+import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.js'
+import type { Genesis, Role } from '../../../src/protocol/types/index.js'
 import { type TestKey, testKey } from '../../contracts/pki-support.js'
 import { remembered } from '../../support/remembered.js'
 import type { Call, Driver } from '../driver.js'

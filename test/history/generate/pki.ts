@@ -1,8 +1,13 @@
 import type { ApprovalRecord, CountersRecord } from '../../../src/contracts/pki/records.js'
-import { type ArchiveRecord, NO_DIGEST } from '../../../src/domain/pki/archive.js'
-import { defaultKey, type InstrumentRecord, KEY_USAGES, standingOf } from '../../../src/domain/pki/key-status.js'
-import { batchStatement, possessionStatement, rotationStatement } from '../../../src/domain/pki/statements.js'
-import { KEY_CURVES } from '../../../src/formats/frozen/public-key.js'
+import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
+import { type ArchiveRecord, NO_DIGEST } from '../../../src/metrology/rules/pki/archive.js'
+import {
+  defaultKey,
+  type InstrumentRecord,
+  KEY_USAGES,
+  standingOf,
+} from '../../../src/metrology/rules/pki/key-status.js'
+import { batchStatement, possessionStatement, rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
 import { keyTexts } from './key-texts.js'
 import { mutatedText } from './mutate.js'
 import { signerOf } from './network.js'

@@ -1,4 +1,4 @@
-import { PREFIXES, UNITS } from '../../../src/formats/frozen/unit-table.js'
+import { PREFIXES, UNITS } from '../../../src/metrology/formats/frozen/unit-table.js'
 import { mutatedText } from './mutate.js'
 import type { World } from './world.js'
 

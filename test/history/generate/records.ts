@@ -1,4 +1,4 @@
-import { recordStatement, timedRecordStatement } from '../../../src/domain/pki/statements.js'
+import { recordStatement, timedRecordStatement } from '../../../src/metrology/rules/pki/statements.js'
 import type { TestKey } from '../../contracts/pki-support.js'
 import { mutatedText } from './mutate.js'
 import { DECIMALS, OBIS_CODES, quantity } from './quantities.js'

@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto'
 import { Random } from '../../../src/base/random.js'
-import type { KeyCurve } from '../../../src/formats/frozen/public-key.js'
+import type { KeyCurve } from '../../../src/metrology/formats/frozen/public-key.js'
 import type { TestKey } from '../../contracts/pki-support.js'
 import type { Call, Driver } from '../driver.js'
 import { keyAt, ORGANIZATIONS } from './network.js'

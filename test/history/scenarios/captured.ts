@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Genesis } from '../../../src/types/index.js'
+import type { Genesis } from '../../../src/protocol/types/index.js'
 import type { CapturedChain, CapturedStep } from '../../contracts/capture.js'
 import type { Driver } from '../driver.js'
 

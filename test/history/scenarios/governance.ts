@@ -1,5 +1,5 @@
-import { admissionStatement } from '../../../src/codec/key-statement.js'
-import { readyStatement } from '../../../src/codec/ready-statement.js'
+import { admissionStatement } from '../../../src/protocol/codec/key-statement.js'
+import { readyStatement } from '../../../src/protocol/codec/ready-statement.js'
 import type { Call, Driver } from '../driver.js'
 import { provesAdmissions } from '../generate/governance.js'
 import { call, DAY_MS, enact, hexSignature, keyAt, memberSignature, proposal, VOTERS } from '../generate/network.js'

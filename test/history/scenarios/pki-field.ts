@@ -1,5 +1,9 @@
 import { base32 } from '@scure/base'
-import { recordStatement, rotationStatement, timedRecordStatement } from '../../../src/domain/pki/statements.js'
+import {
+  recordStatement,
+  rotationStatement,
+  timedRecordStatement,
+} from '../../../src/metrology/rules/pki/statements.js'
 import { newKey } from '../../contracts/pki-support.js'
 import {
   alfenRecord,

@@ -1,4 +1,8 @@
-import { recordStatement, rotationStatement, timedRecordStatement } from '../../../src/domain/pki/statements.js'
+import {
+  recordStatement,
+  rotationStatement,
+  timedRecordStatement,
+} from '../../../src/metrology/rules/pki/statements.js'
 import { newKey } from '../../contracts/pki-support.js'
 import { edl40Sml, LOCAL_2026 } from '../../support/meter-records.js'
 import type { Call, Driver } from '../driver.js'

@@ -1,4 +1,4 @@
-import { rotationStatement } from '../../../src/domain/pki/statements.js'
+import { rotationStatement } from '../../../src/metrology/rules/pki/statements.js'
 import { newKey, type TestKey } from '../../contracts/pki-support.js'
 import type { Call, Driver } from '../driver.js'
 import { call, enact, keyAt, settingsChange } from '../generate/network.js'

@@ -1,5 +1,5 @@
-import { batchStatement, recordStatement, timedRecordStatement } from '../../../src/domain/pki/statements.js'
-import { KEY_CURVES } from '../../../src/formats/frozen/public-key.js'
+import { KEY_CURVES } from '../../../src/metrology/formats/frozen/public-key.js'
+import { batchStatement, recordStatement, timedRecordStatement } from '../../../src/metrology/rules/pki/statements.js'
 import type { Call, Driver } from '../driver.js'
 import { contractOf } from '../generate/generate.js'
 import { keyTexts, pemOf } from '../generate/key-texts.js'

@@ -1,6 +1,6 @@
 import { generatePrimeSync, getDiffieHellman } from 'node:crypto'
-import { fromDigits, proveModulus, toDigits } from '../../../src/crypto/paillier.js'
-import { contributionStatement } from '../../../src/domain/privacy/statements.js'
+import { fromDigits, proveModulus, toDigits } from '../../../src/base/crypto/paillier.js'
+import { contributionStatement } from '../../../src/metrology/rules/privacy/statements.js'
 import type { Call, Driver } from '../driver.js'
 import { call, enact, keyAt, settingsChange } from '../generate/network.js'
 import { paillierKey } from '../generate/privacy.js'

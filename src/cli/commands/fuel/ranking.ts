@@ -1,16 +1,16 @@
-import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import type { QueryResult } from '../../../client/typed.js'
-import type { JudgedStation } from '../../../contracts/index.js'
-import { percent, readingsText } from '../../../verify/fuel/dispenser-report.js'
-import { oddsText } from '../../../verify/fuel/report.js'
+import { percent, readingsText } from '../../../apps/verify/fuel/dispenser-report.js'
+import { oddsText } from '../../../apps/verify/fuel/report.js'
 import {
   accuserText,
   coverageText,
   deviationText,
   earlierText,
   listingText,
-} from '../../../verify/fuel/station-report.js'
+} from '../../../apps/verify/fuel/station-report.js'
+import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
+import type { QueryResult } from '../../../client/typed.js'
+import type { JudgedStation } from '../../../contracts/index.js'
 import { type OptionsOf, reading } from '../../command.js'
 import { urlsOf } from '../../network.js'
 import { printResult, readInteger, say, usage } from '../../output.js'

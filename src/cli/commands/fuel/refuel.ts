@@ -1,3 +1,9 @@
+import { signDer } from '../../../apps/readers/instrument-key.js'
+import { readTableText } from '../../../apps/readers/table/records.js'
+import { badLevels } from '../../../apps/readers/tank/json-levels.js'
+import { inTank, readLevels } from '../../../apps/readers/tank/levels.js'
+import { ageWarnings, countingWarnings } from '../../../apps/readers/tank/warnings.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
 import {
   commitArguments,
@@ -7,14 +13,8 @@ import {
   type RefuelOpening,
   revealArguments,
 } from '../../../client/index.js'
-import { nativeSuite } from '../../../crypto/native.js'
-import { readSecretFile, writeSecretFile } from '../../../node/keystore.js'
-import { signDer } from '../../../readers/instrument-key.js'
-import { readTableText } from '../../../readers/table/records.js'
-import { badLevels } from '../../../readers/tank/json-levels.js'
-import { inTank, readLevels } from '../../../readers/tank/levels.js'
-import { ageWarnings, countingWarnings } from '../../../readers/tank/warnings.js'
-import { refuseExisting } from '../../../tasks/new-file.js'
+import { refuseExisting } from '../../../node/files/new-file.js'
+import { readSecretFile, writeSecretFile } from '../../../node/keys/keystore.js'
 import { submitting } from '../../command.js'
 import { readInteger, say } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'

@@ -1,15 +1,15 @@
-import { atMostEvery } from '../../../tasks/progress.js'
-import { type Computed, prepareReport, repeatReport, submitReport } from '../../../tasks/surveys/report.js'
+import { atMostEvery } from '../../../apps/progress.js'
+import { type Computed, prepareReport, repeatReport, submitReport } from '../../../apps/surveys/report.js'
 import {
   defaultPathOf,
   keepReport,
   type ReportFile,
   readReportFile,
   surveyIdOf,
-} from '../../../tasks/surveys/report-file.js'
-import { filesJson, placeText, resultJson } from '../../../tasks/surveys/summary.js'
-import { counted } from '../../../verify/fuel/report.js'
-import { deviationText, listingText } from '../../../verify/fuel/station-report.js'
+} from '../../../apps/surveys/report-file.js'
+import { filesJson, placeText, resultJson } from '../../../apps/surveys/summary.js'
+import { counted } from '../../../apps/verify/fuel/report.js'
+import { deviationText, listingText } from '../../../apps/verify/fuel/station-report.js'
 import { reading, submittingAs } from '../../command.js'
 import { CheckFailed, failUnless, printResult, say } from '../../output.js'
 import { readerOf, submittingClient } from '../../submit-call.js'

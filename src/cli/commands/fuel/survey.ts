@@ -1,7 +1,6 @@
-import { readStatement, STATEMENT_COLUMNS, type StatementOptions } from '../../../readers/fuel/statement.js'
-import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
-import { surveyPage } from '../../../tasks/surveys/page.js'
-import { type PeriodOptions, periodOf } from '../../../tasks/surveys/period.js'
+import { readStatement, STATEMENT_COLUMNS, type StatementOptions } from '../../../apps/readers/fuel/statement.js'
+import { surveyPage } from '../../../apps/surveys/page.js'
+import { type PeriodOptions, periodOf } from '../../../apps/surveys/period.js'
 import {
   fileRows,
   filesJson,
@@ -11,8 +10,9 @@ import {
   resultRows,
   sensitivityOf,
   summaryRows,
-} from '../../../tasks/surveys/summary.js'
-import { CALCULATION, surveyRefuels } from '../../../tasks/surveys/survey.js'
+} from '../../../apps/surveys/summary.js'
+import { CALCULATION, surveyRefuels } from '../../../apps/surveys/survey.js'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { addingOptions, collect, command } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say } from '../../output.js'
 import { card, columns, wrap } from '../../table.js'

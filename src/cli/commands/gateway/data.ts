@@ -1,5 +1,5 @@
-import { isDatabase } from '../../../gateway/store/open-store.js'
-import type { Address } from '../../../gateway/store/postgres/database.js'
+import { isDatabase } from '../../../apps/gateway/store/open-store.js'
+import type { Address } from '../../../apps/gateway/store/postgres/database.js'
 import { checkDatabase } from '../../database-options.js'
 import { usage } from '../../output.js'
 

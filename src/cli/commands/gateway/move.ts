@@ -1,5 +1,5 @@
-import { isDatabase } from '../../../gateway/store/open-store.js'
-import { atMostEvery } from '../../../tasks/progress.js'
+import { isDatabase } from '../../../apps/gateway/store/open-store.js'
+import { atMostEvery } from '../../../apps/progress.js'
 import { command } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { addressOf, SCHEMA_OPTION } from './data.js'
@@ -20,7 +20,7 @@ export const move = command('move')
       const remedy = 'For the other direction, use `etalon gateway backup` and `etalon gateway restore`.'
       throw usage('--data must be a folder, and --to the URL of a database', remedy)
     }
-    const { moveToDatabase } = await import('../../../gateway/store/postgres/copy.js')
+    const { moveToDatabase } = await import('../../../apps/gateway/store/postgres/copy.js')
     const report = atMostEvery(REPORT_MS, say)
     const moved = await moveToDatabase(data, address, (rows) => report(`copied ${rows} rows`))
     printResult(json, moved, `moved the archive with ${moved.closings} closings in ${moved.rows} rows`)

@@ -1,3 +1,5 @@
+import { hashOfFile, readTextFile } from '../../../apps/readers/whole-file.js'
+import { verifyLogExport } from '../../../apps/verify/log-export.js'
 import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -8,11 +10,9 @@ import {
   type LogFilter,
   listLog,
 } from '../../../client/index.js'
-import type { QuantityText } from '../../../formats/frozen/quantity.js'
-import { quantityText } from '../../../formats/quantity-text.js'
-import { hashOfFile, readTextFile } from '../../../readers/whole-file.js'
-import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
-import { verifyLogExport } from '../../../verify/log-export.js'
+import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'
+import { quantityText } from '../../../metrology/formats/quantity-text.js'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
 import { readArguments } from '../../arguments.js'
 import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'

@@ -1,7 +1,7 @@
 import { fileURLToPath } from 'node:url'
+import { hashOf } from '../../../apps/measuring/results.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
 import { SEALS } from '../../../sealed/seals.js'
-import { hashOf } from '../../../tasks/measuring.js'
 import { command } from '../../command.js'
 import { failUnless, printResult } from '../../output.js'
 import { packageFile } from '../../package-file.js'

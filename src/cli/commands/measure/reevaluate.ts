@@ -1,4 +1,4 @@
-import { evaluateAgain, measuredOf } from '../../../tasks/measuring.js'
+import { evaluateAgain, measuredOf } from '../../../apps/measuring/results.js'
 import { lightOf } from '../../check.js'
 import { reading } from '../../command.js'
 import { failUnless, printResult, say } from '../../output.js'

@@ -1,8 +1,8 @@
+import type { EventMethod, LifeMethod } from '../../../apps/meters/lists/action.js'
+import { expandedDate } from '../../../apps/readers/lists/times.js'
 import { timeText } from '../../../base/time-text.js'
-import { KEY_USAGES } from '../../../domain/pki/key-status.js'
-import { KEY_CURVES } from '../../../formats/frozen/public-key.js'
-import { expandedDate } from '../../../readers/lists/times.js'
-import type { EventMethod, LifeMethod } from '../../../tasks/lists/action.js'
+import { KEY_CURVES } from '../../../metrology/formats/frozen/public-key.js'
+import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
 import { collect, submitting, submittingAs } from '../../command.js'
 import { say, usage } from '../../output.js'
 import { readTime } from '../../times.js'
@@ -58,7 +58,7 @@ export const importList = withListOptions(
   if (isEndorsing) return await submitEvents('endorse', path, options)
   const [{ submitList }, { register }] = await Promise.all([
     import('./submit-list.js'),
-    import('../../../tasks/lists/register.js'),
+    import('../../../apps/meters/lists/register.js'),
   ])
   const validUntil = isoTime('--valid-until', options.validUntil)
   const defaults = { type, operator, approval, curve, format, usage: options.usage?.join(), 'valid-until': validUntil }
@@ -72,8 +72,8 @@ async function submitEvents(method: EventMethod | LifeMethod, path: string, opti
   const { reason, attest, curve, to } = options
   const [{ submitList }, { KEY_ACTIONS }, { LIFE_ACTIONS }] = await Promise.all([
     import('./submit-list.js'),
-    import('../../../tasks/lists/events.js'),
-    import('../../../tasks/lists/legal-life.js'),
+    import('../../../apps/meters/lists/events.js'),
+    import('../../../apps/meters/lists/legal-life.js'),
   ])
   const [number, since] = [keyNumber(options.number)?.toString(), isoTime('--since', options.since)]
   const [until, at] = [isoTime('--until', options.until), isoTime('--at', options.at)]

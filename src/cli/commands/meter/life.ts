@@ -1,10 +1,15 @@
+import { fieldRecords } from '../../../apps/meters/field-records.js'
+import { readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
+import { hashOfFile } from '../../../apps/readers/whole-file.js'
 import { defined } from '../../../base/defined.js'
-import { KEY_USAGES } from '../../../domain/pki/key-status.js'
-import { possessionStatement, rotationStatement } from '../../../domain/pki/statements.js'
-import { type CurveKey, KEY_CURVES, type KeyCurve, type PublicKey } from '../../../formats/frozen/public-key.js'
-import { readInstrumentPublicKey, readInstrumentSigner } from '../../../readers/instrument-key.js'
-import { hashOfFile } from '../../../readers/whole-file.js'
-import { fieldRecords } from '../../../tasks/field-records.js'
+import {
+  type CurveKey,
+  KEY_CURVES,
+  type KeyCurve,
+  type PublicKey,
+} from '../../../metrology/formats/frozen/public-key.js'
+import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
+import { possessionStatement, rotationStatement } from '../../../metrology/rules/pki/statements.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { recordText } from '../../record-file.js'

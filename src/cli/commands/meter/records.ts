@@ -1,21 +1,21 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
+import { fieldRecords } from '../../../apps/meters/field-records.js'
+import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
+import { readTextFile } from '../../../apps/readers/whole-file.js'
+import { formatOf, isContainer } from '../../../apps/verify/records.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
-import { RECORD_FORMATS } from '../../../domain/pki/any-record.js'
+import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
+import { CLOCK_STATES, type ClockState } from '../../../metrology/formats/frozen/reading.js'
+import { namesUser } from '../../../metrology/formats/user.js'
+import { RECORD_FORMATS } from '../../../metrology/rules/pki/any-record.js'
 import {
   type BareRecord,
   CONTRACT_FORMATS,
   type RecordFormat,
   type RecordInput,
-} from '../../../domain/pki/signed-record.js'
-import { recordStatement, timedRecordStatement } from '../../../domain/pki/statements.js'
-import { KEY_CURVES, type KeyCurve } from '../../../formats/frozen/public-key.js'
-import { CLOCK_STATES, type ClockState } from '../../../formats/frozen/reading.js'
-import { namesUser } from '../../../formats/user.js'
-import { readInstrumentSigner } from '../../../readers/instrument-key.js'
-import { readTextFile } from '../../../readers/whole-file.js'
-import { fieldRecords } from '../../../tasks/field-records.js'
-import { formatOf, isContainer } from '../../../verify/records.js'
+} from '../../../metrology/rules/pki/signed-record.js'
+import { recordStatement, timedRecordStatement } from '../../../metrology/rules/pki/statements.js'
 import { addingOptions, command, reading, submitting } from '../../command.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { READABLE_MESSAGE } from '../../receipt-text.js'

@@ -1,5 +1,5 @@
-import { droppedFields } from '../../../readers/table/dropped.js'
-import { Tally } from '../../../tasks/lists/tally.js'
+import { Tally } from '../../../apps/meters/lists/tally.js'
+import { droppedFields } from '../../../apps/readers/table/dropped.js'
 import { errorDocument } from '../../output.js'
 import { card } from '../../table.js'
 

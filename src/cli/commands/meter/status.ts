@@ -1,4 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
+import { readTextFile } from '../../../apps/readers/whole-file.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
 import {
   type Entitlement,
@@ -7,12 +9,10 @@ import {
   LightClient,
   readStateFile,
 } from '../../../client/index.js'
-import { nativeSuite } from '../../../crypto/native.js'
-import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
-import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../domain/pki/legal-life.js'
-import { genesisHashOption } from '../../../node/genesis-block.js'
-import { readTextFile } from '../../../readers/whole-file.js'
-import { refuseExisting, writeNewFile } from '../../../tasks/new-file.js'
+import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
+import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { genesisHashOption } from '../../../node/storage/genesis-block.js'
 import { checking, type OptionsOf, reading } from '../../command.js'
 import { genesisOf } from '../../network.js'
 import { CheckFailed, failUnless, printResult, say, wholeNumber } from '../../output.js'

@@ -1,5 +1,5 @@
-import { readMemberPart } from '../../../tasks/founding/public-part.js'
-import type { Member } from '../../../types/index.js'
+import { readMemberPart } from '../../../apps/operations/founding/public-part.js'
+import type { Member } from '../../../protocol/types/index.js'
 import { type SubmitOptions, submitting } from '../../command.js'
 import { usage } from '../../output.js'
 import { submitCall } from '../../submit-call.js'

@@ -1,11 +1,11 @@
-import { refuseExisting, writeNewJson } from '../../../tasks/new-file.js'
 import {
   checkStatement,
   combineCopies,
   openStatement,
   signedLink,
   signStatement,
-} from '../../../tasks/recovery/statement.js'
+} from '../../../apps/operations/recovery/statement.js'
+import { refuseExisting, writeNewJson } from '../../../node/files/new-file.js'
 import { checking } from '../../command.js'
 import { genesisOf } from '../../network.js'
 import { failUnless, say } from '../../output.js'

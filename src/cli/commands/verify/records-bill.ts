@@ -1,6 +1,6 @@
-import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../verify/bill/records-bill.js'
-import { billText } from '../../../verify/bill/sentence.js'
-import { ENGLISH } from '../../../verify/bill/wording.js'
+import type { ChargeDetailVerdict, RecordsBill, StatedTime } from '../../../apps/verify/bill/records-bill.js'
+import { billText } from '../../../apps/verify/bill/sentence.js'
+import { ENGLISH } from '../../../apps/verify/bill/wording.js'
 import { card } from '../../table.js'
 
 /** The comparison of a bill with a file of signed records, in words. */

@@ -1,4 +1,4 @@
-import { readingStatement } from '../../../domain/fuel/statements.js'
+import { readingStatement } from '../../../metrology/rules/fuel/statements.js'
 import { Hash } from '../../engine/argument-types.js'
 import { defineMethod, type MutableStateView } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../../types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
 import { logRatioMilli, scoreOf } from '../statistics/evidence.js'
 import { divide, expNegativePpm, lnRatioPpm } from '../statistics/integers.js'
 import { monthNumber, monthStartMs } from './months.js'

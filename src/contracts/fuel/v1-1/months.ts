@@ -1,4 +1,4 @@
-import { daysOf } from '../../../formats/frozen/civil-time.js'
+import { daysOf } from '../../../metrology/formats/frozen/civil-time.js'
 
 /** The period of a survey consists of whole months, which are written as `2026-03`. */
 

@@ -1,4 +1,4 @@
-import type { TimeMs } from '../../../types/index.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
 import { Hash, Limit, Name, PAGE_MAX, Time } from '../../engine/argument-types.js'
 import { OUTPUT_LENGTH_MAX } from '../../engine/call.js'
 import { encodeCanonical } from '../../engine/canonical.js'

@@ -1,4 +1,4 @@
-import type { Digest, TimeMs } from '../../../types/index.js'
+import type { Digest, TimeMs } from '../../../protocol/types/index.js'
 import type { Moment } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'
 

@@ -1,5 +1,5 @@
-import type { CryptoSuite } from '../../../crypto/suite.js'
-import type { Digest } from '../../../types/index.js'
+import type { CryptoSuite } from '../../../base/crypto/suite.js'
+import type { Digest } from '../../../protocol/types/index.js'
 import { Hash } from '../../engine/argument-types.js'
 import { encodeCanonical } from '../../engine/canonical.js'
 import { defineMethod } from '../../engine/contract.js'

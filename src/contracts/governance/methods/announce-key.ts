@@ -1,6 +1,6 @@
 import { fromHex, utf8 } from '../../../base/bytes.js'
-import { keyStatement } from '../../../codec/key-statement.js'
-import { REPLICA_CLIENT } from '../../../types/transaction.js'
+import { keyStatement } from '../../../protocol/codec/key-statement.js'
+import { REPLICA_CLIENT } from '../../../protocol/types/transaction.js'
 import { Hash } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod } from '../../engine/contract.js'

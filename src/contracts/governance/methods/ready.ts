@@ -1,5 +1,5 @@
 import { fromHex, utf8 } from '../../../base/bytes.js'
-import { readyStatement } from '../../../codec/ready-statement.js'
+import { readyStatement } from '../../../protocol/codec/ready-statement.js'
 import { Hash, HeightArgument, Time } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod } from '../../engine/contract.js'

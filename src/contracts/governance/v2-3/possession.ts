@@ -1,5 +1,5 @@
 import { fromHex, utf8 } from '../../../base/bytes.js'
-import { admissionStatement } from '../../../codec/key-statement.js'
+import { admissionStatement } from '../../../protocol/codec/key-statement.js'
 import type { MethodContext } from '../../engine/contract.js'
 import { memberKeys, members, organizations } from '../../identity/records.js'
 import type { Change } from '../records.js'

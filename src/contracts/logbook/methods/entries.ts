@@ -1,6 +1,10 @@
-import { DECIMAL_LENGTH_MAX } from '../../../formats/frozen/decimal.js'
-import { DISTRIBUTION_LENGTH_MAX, parseQuantity, type QuantityText } from '../../../formats/frozen/quantity.js'
-import { UNIT_LENGTH_MAX } from '../../../formats/frozen/units.js'
+import { DECIMAL_LENGTH_MAX } from '../../../metrology/formats/frozen/decimal.js'
+import {
+  DISTRIBUTION_LENGTH_MAX,
+  parseQuantity,
+  type QuantityText,
+} from '../../../metrology/formats/frozen/quantity.js'
+import { UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.js'
 import { Hash } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'

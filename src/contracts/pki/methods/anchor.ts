@@ -1,17 +1,17 @@
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import type { CounterStream } from '../../../metrology/formats/frozen/records/record.js'
 import {
   defaultKey,
   type InstrumentKey,
   type InstrumentRecord,
   keyOf,
   statusAt,
-} from '../../../domain/pki/key-status.js'
-import { findingsOf, timesAfter } from '../../../domain/pki/record-quality.js'
-import { judgedTime } from '../../../domain/pki/record-verdict.js'
-import { NOTHING_BEFORE, sessionAfter } from '../../../domain/pki/session-quality.js'
-import { checkText } from '../../../domain/pki/signed-record.js'
-import { batchStatement } from '../../../domain/pki/statements.js'
-import { isProblem } from '../../../formats/frozen/problem.js'
-import type { CounterStream } from '../../../formats/frozen/records/record.js'
+} from '../../../metrology/rules/pki/key-status.js'
+import { findingsOf, timesAfter } from '../../../metrology/rules/pki/record-quality.js'
+import { judgedTime } from '../../../metrology/rules/pki/record-verdict.js'
+import { NOTHING_BEFORE, sessionAfter } from '../../../metrology/rules/pki/session-quality.js'
+import { checkText } from '../../../metrology/rules/pki/signed-record.js'
+import { batchStatement } from '../../../metrology/rules/pki/statements.js'
 import { Hash, Time } from '../../engine/argument-types.js'
 import { type Ahead, defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

@@ -1,4 +1,4 @@
-import { invalidSinceMs, isOver, isSuspended, standingOf } from '../../../domain/pki/key-status.js'
+import { invalidSinceMs, isOver, isSuspended, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { Time } from '../../engine/argument-types.js'
 import { defineMethod } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

@@ -6,7 +6,7 @@ import {
   type KeyUsage,
   standingOf,
   statusAt,
-} from '../../../domain/pki/key-status.js'
+} from '../../../metrology/rules/pki/key-status.js'
 import { Name, Time } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

@@ -1,5 +1,5 @@
-import { isSealBroken } from '../../../domain/pki/key-status.js'
-import type { Role } from '../../../types/index.js'
+import { isSealBroken } from '../../../metrology/rules/pki/key-status.js'
+import type { Role } from '../../../protocol/types/index.js'
 import { Time } from '../../engine/argument-types.js'
 import { defineMethod } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

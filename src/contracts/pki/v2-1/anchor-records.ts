@@ -1,4 +1,4 @@
-import type { Digest } from '../../../types/index.js'
+import type { Digest } from '../../../protocol/types/index.js'
 import { Hash, Name } from '../../engine/argument-types.js'
 import { defineMethod, defineQuery, type Moment, type Refusals } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'

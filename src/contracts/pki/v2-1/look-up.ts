@@ -1,4 +1,4 @@
-import type { InstrumentRecord } from '../../../domain/pki/key-status.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { PAGE_MAX } from '../../engine/argument-types.js'
 import { encodeCanonical } from '../../engine/canonical.js'
 import { defineQuery } from '../../engine/contract.js'

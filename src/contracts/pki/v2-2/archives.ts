@@ -1,4 +1,9 @@
-import { type ArchiveRecord, type ClosingRecord, closingDigest, NO_DIGEST } from '../../../domain/pki/archive.js'
+import {
+  type ArchiveRecord,
+  type ClosingRecord,
+  closingDigest,
+  NO_DIGEST,
+} from '../../../metrology/rules/pki/archive.js'
 import { Hash, Name, PAGE_MAX } from '../../engine/argument-types.js'
 import { defineMethod, defineQuery, type Refusals } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'

@@ -1,5 +1,5 @@
-import type { HistoryEntry, InstrumentRecord } from '../../../domain/pki/key-status.js'
-import { endorsementBy, hasPeriod } from '../../../domain/pki/legal-life.js'
+import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { endorsementBy, hasPeriod } from '../../../metrology/rules/pki/legal-life.js'
 import { Time } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

@@ -1,5 +1,5 @@
-import { readIsoTimedRecord } from '../../../domain/pki/any-record.js'
-import { withVerification } from '../../../domain/pki/findings/verification.js'
+import { readIsoTimedRecord } from '../../../metrology/rules/pki/any-record.js'
+import { withVerification } from '../../../metrology/rules/pki/findings/verification.js'
 import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
 import { anchorBatchIn } from '../methods/anchor.js'
 import type { PkiRefusal } from '../refusals.js'

@@ -1,6 +1,6 @@
-import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../domain/pki/key-status.js'
-import { verifiedUntilMs } from '../../../domain/pki/legal-life.js'
-import type { TimeMs } from '../../../types/index.js'
+import { defaultKey, type InstrumentRecord, type KeyUsage, keyOf } from '../../../metrology/rules/pki/key-status.js'
+import { verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
 import type { Json, Method } from '../../engine/contract.js'
 import { instruments } from '../records.js'
 

@@ -1,4 +1,4 @@
-import type { HistoryEntry, InstrumentRecord } from '../../../domain/pki/key-status.js'
+import type { HistoryEntry, InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import { encodeCanonical } from '../../engine/canonical.js'
 import type { MethodContext, Refusals } from '../../engine/contract.js'
 import { store } from '../instrument.js'

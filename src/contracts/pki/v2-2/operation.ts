@@ -1,5 +1,5 @@
-import { type InstrumentRecord, isOver, statusAt } from '../../../domain/pki/key-status.js'
-import { exchangeProblem, isExchanged } from '../../../domain/pki/legal-life.js'
+import { type InstrumentRecord, isOver, statusAt } from '../../../metrology/rules/pki/key-status.js'
+import { exchangeProblem, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
 import { Name, Time } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'

@@ -1,4 +1,4 @@
-import { defaultKey, type InstrumentRecord, standingOf } from '../../../domain/pki/key-status.js'
+import { defaultKey, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { Limit } from '../../engine/argument-types.js'
 import { defineQuery, type Json, type Method, type MethodContext } from '../../engine/contract.js'
 import { table } from '../../engine/table.js'

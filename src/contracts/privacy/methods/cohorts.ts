@@ -1,5 +1,11 @@
-import { CIPHERTEXT_DIGITS, ciphertextProblem, fromDigits, toDigits, verifyOpening } from '../../../crypto/paillier.js'
-import { parseUnit, UNIT_LENGTH_MAX } from '../../../formats/frozen/units.js'
+import {
+  CIPHERTEXT_DIGITS,
+  ciphertextProblem,
+  fromDigits,
+  toDigits,
+  verifyOpening,
+} from '../../../base/crypto/paillier.js'
+import { parseUnit, UNIT_LENGTH_MAX } from '../../../metrology/formats/frozen/units.js'
 import { Name } from '../../engine/argument-types.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'

@@ -5,7 +5,7 @@ import {
   MODULUS_ROOTS,
   modulusProblem,
   verifyModulus,
-} from '../../../crypto/paillier.js'
+} from '../../../base/crypto/paillier.js'
 import { Name } from '../../engine/argument-types.js'
 import { defineMethod } from '../../engine/contract.js'
 import { hashText } from '../../engine/text.js'

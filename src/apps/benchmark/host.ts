@@ -1,0 +1,162 @@
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process'
+import { createInterface } from 'node:readline'
+import type { Readable, Writable } from 'node:stream'
+import { fileURLToPath } from 'node:url'
+import { PROGRAM } from '../../base/compiled-file.js'
+import { EtalonError } from '../../base/errors.js'
+import { Agent } from './agent.js'
+
+/**
+ * The link between the command and an agent: lines of JSON on the agent's standard streams, which ssh carries to another
+ * machine. An agent cleans up and ends when the link does, however that happens.
+ */
+
+/** A machine of a benchmark. */
+export interface Place {
+  /** What ssh calls it. Absent for this machine. */
+  readonly destination?: string
+  /** The IP address at which the others reach it, if that differs from the one that ssh uses. */
+  readonly address?: string
+}
+
+export interface SshOptions {
+  /** The program, with its options. */
+  readonly ssh: readonly string[]
+  /** The command that runs etalon on the other machines. */
+  readonly remoteEtalon: string
+}
+
+interface Request {
+  readonly id: number
+  readonly method: keyof Agent
+  readonly argument: unknown
+}
+
+interface Reply {
+  readonly id: number
+  readonly result?: unknown
+  readonly error?: { readonly code?: string; readonly message: string }
+}
+
+const HEARTBEAT_MS = 1_000
+/**
+ * Silence after which `etalon bench run` and its agents take their connection for lost.
+ * @limit seconds: `cluster/host-failed`, and the agent stops its replicas.
+ */
+const SILENT_SECONDS_MAX = 30
+const ERROR_TAIL_CHARACTERS = 1_000
+/** Time that an agent gets to clean up, ms. */
+const CLOSE_MS = 15_000
+
+/** Passes on the messages of the other side, and sends it heartbeats. Resolves when it has ended or fallen silent. */
+function listen<Message>(input: Readable, output: Writable, onMessage: (message: Message) => void): Promise<void> {
+  // Beats are counted, so that a busy process does not blame the other side.
+  let silentBeats = 0
+  return new Promise((resolve) => {
+    const timer = setInterval(() => {
+      silentBeats += 1
+      if (silentBeats * HEARTBEAT_MS > SILENT_SECONDS_MAX * 1_000) end()
+      else output.write('\n')
+    }, HEARTBEAT_MS)
+    const end = (): void => {
+      clearInterval(timer)
+      resolve()
+    }
+    output.on('error', end)
+    const lines = createInterface({ input }).on('close', end)
+    lines.on('line', (line) => {
+      silentBeats = 0
+      // A login shell may print a greeting.
+      if (line.startsWith('{"id":')) onMessage(JSON.parse(line) as Message)
+    })
+  })
+}
+
+/** Serves as an agent until the link ends or a signal arrives, and then cleans up. */
+export async function serveAgent(): Promise<void> {
+  const agent = new Agent()
+  const answer = async ({ id, method, argument }: Request): Promise<void> => {
+    let reply: Reply
+    try {
+      reply = { id, result: await agent[method](argument as never) }
+    } catch (error) {
+      const { code, message } = error as EtalonError
+      reply = { id, error: { ...(error instanceof EtalonError && { code }), message } }
+    }
+    process.stdout.write(`${JSON.stringify(reply)}\n`)
+  }
+  // The program's own listener would exit at a broken pipe before the replicas are stopped.
+  process.stdout.removeAllListeners('error')
+  const signalled = new Promise((resolve) => {
+    for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, resolve)
+  })
+  await Promise.race([signalled, listen<Request>(process.stdin, process.stdout, (request) => void answer(request))])
+  await agent.stop()
+}
+
+/** An agent, as the command sees it. */
+export class Host {
+  readonly name: string
+  readonly #child: ChildProcessWithoutNullStreams
+  readonly #waiting = new Map<number, (reply: Reply) => void>()
+  readonly #exited: Promise<unknown>
+  #requests = 0
+  #lastWords = ''
+  /** Rejects when the link has ended. */
+  readonly lost: Promise<never>
+
+  constructor({ destination }: Place, { ssh, remoteEtalon }: SshOptions) {
+    this.name = destination ?? 'this machine'
+    const [program, ...args] =
+      destination === undefined
+        ? [process.execPath, fileURLToPath(PROGRAM), 'bench', 'agent']
+        : [...ssh, '-T', '-o', 'BatchMode=yes', '--', destination, `${remoteEtalon} bench agent`]
+    // In a process group of its own, so that Ctrl-C reaches only the command, which then closes the link.
+    const child = spawn(program as string, args, { detached: true })
+    this.#child = child
+    const keep = (text: unknown): void => {
+      this.#lastWords = `${this.#lastWords}${text}`.slice(-ERROR_TAIL_CHARACTERS)
+    }
+    child.on('error', keep).stderr.on('data', keep)
+    this.#exited = new Promise((resolve) => child.once('close', resolve))
+    this.lost = listen<Reply>(child.stdout, child.stdin, (reply) => this.#waiting.get(reply.id)?.(reply)).then(
+      async () => {
+        await this.close()
+        throw new EtalonError(
+          'cluster/host-failed',
+          `${this.name}: ${this.#lastWords.trim() || 'the connection was lost'}`,
+        )
+      },
+    )
+    this.lost.catch(() => undefined)
+  }
+
+  /** Calls a method of the agent. @throws EtalonError what the method throws, or `cluster/host-failed` */
+  async call<Method extends keyof Agent>(
+    method: Method,
+    ...[argument]: Parameters<Agent[Method]>
+  ): Promise<Awaited<ReturnType<Agent[Method]>>> {
+    this.#requests += 1
+    const id = this.#requests
+    const replied = new Promise<Reply>((resolve) => this.#waiting.set(id, resolve))
+    this.#child.stdin.write(`${JSON.stringify({ id, method, argument })}\n`)
+    const { result, error } = await Promise.race([replied, this.lost])
+    if (error === undefined) return result as never
+    throw new EtalonError(
+      (error.code ?? 'cluster/host-failed') as 'cluster/host-failed',
+      `${this.name}: ${error.message}`,
+    )
+  }
+
+  /** Ends the link. Resolves when the agent has cleaned up, or cannot be reached. */
+  async close(): Promise<void> {
+    this.#child.stdin.end()
+    const timer = setTimeout(() => {
+      this.#child.kill('SIGKILL')
+      this.#child.stdout.destroy()
+      this.#child.stderr.destroy()
+    }, CLOSE_MS)
+    await this.#exited
+    clearTimeout(timer)
+  }
+}

@@ -1,0 +1,235 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { EtalonError } from '../../base/errors.js'
+import type { Channel, EncodedTransaction, EtalonClient, Submitted } from '../../client/index.js'
+import { type LoadResult, Measurement } from './measurement.js'
+
+/** A transaction, and the position of the replica that it goes to. */
+export interface Next {
+  readonly home: number
+  /** Any other replica takes a signed transaction too. A vouched one must wait for its own. */
+  readonly isSigned: boolean
+  readonly transaction: EncodedTransaction
+}
+
+/** Transactions that must be final before the load, in any order. */
+export interface Step {
+  /** A step with a name is measured. */
+  readonly name?: string
+  readonly count: number
+  at(index: number): Next
+}
+
+/** What the clients of a benchmark send. */
+export interface Workload {
+  readonly preparation?: readonly Step[]
+  next(client: number): Next | Promise<Next>
+  /** A transaction was refused for good, or its connection closed. In the second case, the load sends it again. */
+  failed?(client: number, submitted: Submitted): void
+  /** The load is over. */
+  end?(): void
+}
+
+/** Clients of a warm-up and of an open loop. One client alone would need half an hour until V8 has compiled the replica. */
+export const USUAL_CLIENTS = 100
+/**
+ * Unanswered transactions of one load generator.
+ * @limit transactions: Further ones wait in the generator, and that time counts as latency.
+ */
+const PENDING_MAX = 200_000
+/** How long the load waits for the last answers, ms. */
+const DRAIN_MS = 5_000
+const RECONNECT_MS = 200
+/** An open loop that is behind reads answers after so many transactions. */
+const SENT_AT_ONCE = 256
+/** Pending transactions of the preparation. A replica accepts so many at any speed. */
+const PREPARED_AT_ONCE = 1_000
+
+interface Pending {
+  readonly client: number
+  readonly dueMs: number
+  readonly isOfClosedLoop: boolean
+}
+
+/**
+ * The load generator. In a closed loop, each client sends its next transaction when it has verified a receipt. In an open
+ * loop, transactions are due at even intervals whatever the replicas do, so a stall shows in the latency of all of them.
+ */
+export class Load {
+  readonly #replicas: readonly EtalonClient[]
+  readonly #workload: Workload
+  readonly #channels = new Map<number, Channel>()
+  readonly #pending = new Set<Pending>()
+  /** Clients of the closed loop with a higher number stop after their transaction. */
+  #clients = 0
+  #open: { readonly stepMs: number; dueMs: number; client: number } | undefined
+  #measurement: Measurement | undefined
+  #endMs = Number.POSITIVE_INFINITY
+  #isClosed = false
+  /** All transactions that were answered so far. */
+  answered = 0
+
+  private constructor(replicas: readonly EtalonClient[], workload: Workload) {
+    this.#replicas = replicas
+    this.#workload = workload
+  }
+
+  /** @param replicas a client for each replica that takes load @throws EtalonError `client/unreachable` */
+  static async connect(replicas: readonly EtalonClient[], workload: Workload): Promise<Load> {
+    const load = new Load(replicas, workload)
+    await Promise.all(replicas.map((_, replica) => load.#connect(replica)))
+    return load
+  }
+
+  /** @throws EtalonError `cluster/load-failed` */
+  async prepare({ count, at }: Step): Promise<void> {
+    let index = 0
+    const inTurn = async (): Promise<void> => {
+      while (index < count) await this.#complete(at(index++))
+    }
+    await Promise.all(Array.from({ length: PREPARED_AT_ONCE }, inTurn))
+  }
+
+  /** Begins a closed loop, or changes the number of its clients. */
+  setClients(clients: number): void {
+    const before = this.#clients
+    this.#clients = clients
+    for (let client = before; client < clients; client++) void this.#send(client, performance.now(), true)
+  }
+
+  /** Replaces the closed loop by an open one. @param rate transactions per second */
+  setRate(rate: number): void {
+    this.#clients = 0
+    this.#open = { stepMs: 1_000 / rate, dueMs: performance.now(), client: 0 }
+    this.#sendDue()
+  }
+
+  /** Begins the measured time. */
+  begin(): void {
+    this.#measurement = new Measurement()
+  }
+
+  /** Ends the measured time and the load, waits for the last answers, and disconnects. */
+  async end(): Promise<LoadResult> {
+    const measurement = this.#measurement ?? new Measurement()
+    measurement.end()
+    this.#endMs = performance.now()
+    this.#clients = 0
+    const open = this.#open
+    const isBehind = (): boolean => open !== undefined && open.dueMs < this.#endMs
+    while ((this.#pending.size > 0 || isBehind()) && performance.now() < this.#endMs + DRAIN_MS) await pause(10)
+    for (const { dueMs } of this.#pending) measurement.count('unanswered', dueMs)
+    for (; open !== undefined && isBehind(); open.dueMs += open.stepMs) {
+      measurement.sent(open.dueMs)
+      measurement.count('unanswered', open.dueMs)
+    }
+    this.close()
+    return measurement.result
+  }
+
+  close(): void {
+    this.#isClosed = true
+    this.#workload.end?.()
+    for (const channel of this.#channels.values()) channel.close()
+  }
+
+  async #connect(replica: number): Promise<void> {
+    const channel = await (this.#replicas[replica] as EtalonClient).channel()
+    if (this.#isClosed) return channel.close()
+    this.#channels.set(replica, channel)
+    void channel.closed.then(() => {
+      this.#channels.delete(replica)
+      this.#reconnect(replica)
+    })
+  }
+
+  #reconnect(replica: number): void {
+    this.#later(RECONNECT_MS, () => void this.#connect(replica).catch(() => this.#reconnect(replica)))
+  }
+
+  #later(delayMs: number, task: () => void): void {
+    setTimeout(() => {
+      if (!this.#isClosed) task()
+    }, delayMs)
+  }
+
+  async #complete({ home, transaction }: Next): Promise<void> {
+    for (;;) {
+      const submitted = (await this.#channels.get(home)?.submit(transaction)) ?? { kind: 'lost' }
+      if (isDone(submitted)) return
+      if (!isBusy(submitted)) throw new EtalonError('cluster/load-failed', failureOf(submitted))
+      await pause(retryMsOf(submitted))
+    }
+  }
+
+  #sendDue(): void {
+    const open = this.#open
+    if (open === undefined || open.dueMs >= this.#endMs) return
+    const untilMs = Math.min(performance.now(), this.#endMs)
+    for (let sent = 0; sent < SENT_AT_ONCE && open.dueMs <= untilMs && this.#pending.size < PENDING_MAX; sent++) {
+      open.client = this.#connectedAfter(open.client)
+      void this.#send(open.client, open.dueMs, false)
+      open.dueMs += open.stepMs
+    }
+    this.#later(Math.max(1, open.dueMs - performance.now()), () => this.#sendDue())
+  }
+
+  /** The clients of a dead replica leave their share of an open loop to the others. */
+  #connectedAfter(client: number): number {
+    for (let step = 1; step <= this.#replicas.length; step++) {
+      const next = (client + step) % USUAL_CLIENTS
+      if (this.#channels.has(next % this.#replicas.length)) return next
+    }
+    return client
+  }
+
+  async #send(client: number, dueMs: number, isOfClosedLoop: boolean): Promise<void> {
+    const pending = { client, dueMs, isOfClosedLoop }
+    this.#pending.add(pending)
+    const next = await this.#workload.next(client)
+    this.#measurement?.sent(dueMs)
+    this.#submit(pending, next, 0)
+  }
+
+  #submit(pending: Pending, next: Next, tries: number): void {
+    const channel = this.#channels.get((next.home + (next.isSigned ? tries : 0)) % this.#replicas.length)
+    const tryAgain = (): void => this.#later(RECONNECT_MS, () => this.#submit(pending, next, tries + 1))
+    if (channel === undefined) {
+      if (next.isSigned && this.#channels.size > 0) this.#submit(pending, next, tries + 1)
+      else tryAgain()
+      return
+    }
+    const sentMs = performance.now()
+    channel.submitThen(next.transaction, (submitted) => {
+      if (this.#isClosed) return
+      if (!isDone(submitted) && !isBusy(submitted)) this.#workload.failed?.(pending.client, submitted)
+      if (submitted.kind === 'lost') tryAgain()
+      else if (isBusy(submitted) && pending.isOfClosedLoop) {
+        // An open loop must not try again, because that would raise its rate.
+        this.#measurement?.count('retries', performance.now())
+        this.#later(retryMsOf(submitted), () => this.#submit(pending, next, 0))
+      } else this.#settle(pending, submitted, sentMs)
+    })
+  }
+
+  #settle(pending: Pending, submitted: Submitted, sentMs: number): void {
+    const { client, dueMs, isOfClosedLoop } = pending
+    this.#pending.delete(pending)
+    this.answered += 1
+    if (isDone(submitted)) this.#measurement?.done(dueMs, sentMs)
+    else this.#measurement?.count('refused', dueMs)
+    if (isOfClosedLoop && client < this.#clients) void this.#send(client, performance.now(), true)
+  }
+}
+
+const isDone = (it: Submitted): boolean => it.kind === 'final' && it.proven.receipt.status === 'done'
+
+/** Returns when a busy replica wants to get a transaction again, or 0. */
+const retryMsOf = (it: Submitted): number => (it.kind === 'refused' ? it.retryAfterMs : 0)
+
+const isBusy = (it: Submitted): boolean => retryMsOf(it) > 0
+
+function failureOf(submitted: Submitted): string {
+  if (submitted.kind === 'lost') return 'a replica closed the connection'
+  const { code, detail } = submitted.kind === 'final' ? submitted.proven.receipt : submitted
+  return `${code}: ${detail}`
+}

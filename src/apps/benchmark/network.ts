@@ -1,0 +1,105 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { BUILT_IN_CONTRACTS } from '../../contracts/index.js'
+import type { NodeConfigFile } from '../../node/config/config.js'
+import { createDevelopmentNetwork, developmentOrganization } from '../../node/config/network-files.js'
+import { LIMITS, type NetworkParameters } from '../../protocol/types/index.js'
+import { multiaddrOf, type ReplicasOrder } from './agent.js'
+import type { Host } from './host.js'
+import { USUAL_CLIENTS } from './load.js'
+import type { Settings } from './results.js'
+import { FLEET_MAKER, membersOf } from './workloads.js'
+
+/** The agent that runs the replicas of a machine, and the address of that machine. */
+export interface Site {
+  readonly host: Host
+  readonly address: string
+}
+
+export interface RunningReplica {
+  readonly id: number
+  readonly host: Host
+  readonly organization: string
+  readonly url: string
+  readonly token: string
+}
+
+export interface Network {
+  readonly genesis: string
+  readonly replicas: readonly RunningReplica[]
+}
+
+/** The manufacturer of the meters is among the first four organizations. */
+const ORGANIZATIONS_MIN = 4
+
+/** Founds a throwaway network, and starts its replicas on the machines in turn. The dead ones are the last. */
+export async function startNetwork(settings: Settings, sites: readonly Site[]): Promise<Network> {
+  const placed = []
+  for (let id = 0; id < settings.replicas; id++) {
+    const site = sites[id % sites.length] as Site
+    const [p2p = 0, api = 0] = await site.host.call('ports', 2)
+    placed.push({ id, ...site, p2p, api })
+  }
+  const { genesis, files } = await found(settings, placed)
+  const peers = placed.map(({ address, p2p }) => ({ address, port: p2p }))
+  const living = placed.slice(0, settings.replicas - settings.dead).map(({ id, host, address, p2p, api }) => {
+    const { config: usual, keys, organization, token } = files[id] as (typeof files)[number]
+    const listen = [multiaddrOf({ address, port: p2p })]
+    const config: NodeConfigFile = { ...usual, listen, api: { host: address, port: api }, logLevel: 'warn' }
+    const url = `http://${address.includes(':') ? `[${address}]` : address}:${api}`
+    return { id, host, organization, url, token, order: { config, keys } }
+  })
+  const orderFor = (host: Host): ReplicasOrder => {
+    const replicas = living.filter((it) => it.host === host).map(({ order }) => order)
+    return { genesis, replicas, peers, delayMs: settings.delayMs }
+  }
+  await Promise.all(sites.map(({ host }) => host.call('startReplicas', orderFor(host))))
+  return { genesis, replicas: living }
+}
+
+async function found(settings: Settings, ports: readonly { readonly p2p: number; readonly api: number }[]) {
+  const { replicas, dead, auth, clients } = settings
+  const signing = auth === 'signed' ? Math.max(clients ?? 0, USUAL_CLIENTS) : 0
+  const keys = Array.from(
+    { length: signing },
+    (_, i) => [developmentOrganization(i % (replicas - dead)).id, i] as const,
+  )
+  const folder = mkdtempSync(join(tmpdir(), 'etalon-bench-'))
+  try {
+    const network = await createDevelopmentNetwork({
+      folder,
+      replicas,
+      organizations: ORGANIZATIONS_MIN,
+      ports,
+      members: membersOf([[FLEET_MAKER, 0], ...keys]),
+      parameters: parametersOf(settings),
+      createdMs: Date.now(),
+    })
+    const read = (path: string): string => readFileSync(path, 'utf8')
+    const files = network.replicas.map((it) => ({
+      organization: it.organization,
+      config: JSON.parse(read(it.config)) as NodeConfigFile,
+      keys: read(join(it.folder, 'keys.json')),
+      token: read(it.tokenFile).trim(),
+    }))
+    return { genesis: read(network.genesis), files }
+  } finally {
+    rmSync(folder, { recursive: true })
+  }
+}
+
+/** The bound on a block's transactions cannot be lower than a full batch of a lane, so the bound on its cost does that. */
+function parametersOf({ window, batch, workload }: Settings): Partial<NetworkParameters> {
+  if (batch === null) return { window, endorsements: 0 }
+  const anchorCosts = BUILT_IN_CONTRACTS.filter(({ name }) => name === 'pki').map(
+    ({ methods }) => methods.anchor?.cost ?? 1,
+  )
+  const cost = workload === 'readings' ? Math.max(...anchorCosts) : 1
+  return {
+    window,
+    endorsements: 0,
+    proposalTransactionsMax: Math.max(batch, LIMITS.batchTransactionsMax),
+    proposalCostMax: batch * cost,
+  }
+}

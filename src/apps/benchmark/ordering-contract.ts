@@ -1,0 +1,24 @@
+import { type Contract, defineMethod } from '../../contracts/engine/contract.js'
+import { object, Type } from '../../contracts/engine/type.js'
+import { LIMITS } from '../../protocol/types/index.js'
+
+/** A contract that does nothing, so that a benchmark measures the ordering. Only the networks of benchmarks load it. */
+export default {
+  name: 'ordering',
+  version: '1.0.0',
+  summary: 'Accepts any payload, and does nothing with it.',
+  reads: [],
+  events: {},
+  refusals: {},
+  methods: {
+    order: defineMethod({
+      summary: 'Does nothing.',
+      args: object({ payload: Type.String({ maxLength: LIMITS.argsBytesMax }) }),
+      roles: 'any',
+      events: [],
+      refusals: [],
+      handler: () => null,
+    }),
+  },
+  queries: {},
+} satisfies Contract

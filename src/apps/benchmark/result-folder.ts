@@ -1,0 +1,83 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { isDeepStrictEqual } from 'node:util'
+import { usage } from '../../base/errors.js'
+import { newerText, refuseNewer } from '../../base/file-formats.js'
+import { RELEASE } from '../../base/release.js'
+import { replaceFile } from '../../node/files/replace-file.js'
+import { drawPlot } from './plot.js'
+import type { Run, Settings } from './results.js'
+import type { Placement } from './run.js'
+import { plotsOf } from './sweep-plots.js'
+
+const FORMAT = 'etalon-benchmark-1'
+const READABLE = 0o644
+const OTHER_FOLDER = 'Choose another folder with --out.'
+
+/** What all runs of a folder have in common. */
+type Setup = { readonly etalon: string } & Pick<Placement, 'replicas' | 'load'>
+
+/** The results of a sweep. They are written after each run, so that an interrupted sweep can continue. */
+export class ResultFolder {
+  readonly #path: string
+  readonly #setup: Setup
+  readonly #runs: Run[] = []
+
+  /** @throws EtalonError `cli/usage` if the folder has other results, `release/newer` */
+  constructor(path: string, { replicas, load }: Placement) {
+    this.#path = path
+    this.#setup = { etalon: RELEASE, replicas, load }
+    const file = join(path, 'results.json')
+    if (existsSync(file)) this.#runs.push(...this.#read(file))
+    else if (existsSync(join(path, 'results.csv'))) throw usage(`${path} already has a results.csv`, OTHER_FOLDER)
+    mkdirSync(path, { recursive: true })
+  }
+
+  #read(file: string): readonly Run[] {
+    const text = readFileSync(file, 'utf8')
+    refuseNewer(newerText(text, file))
+    const { format, setup, runs } = parse(text)
+    if (format !== FORMAT || !Array.isArray(runs)) throw usage(`${file} is no result of etalon bench run`, OTHER_FOLDER)
+    if (!isDeepStrictEqual(setup, this.#setup)) {
+      throw usage(`${file} has the results of another version of etalon, or of other hosts or generators`, OTHER_FOLDER)
+    }
+    return runs
+  }
+
+  find(settings: Settings): Run | undefined {
+    return this.#runs.find((run) => isDeepStrictEqual(run.settings, settings))
+  }
+
+  add(run: Run): void {
+    this.#runs.push(run)
+    this.write()
+  }
+
+  /** Writes the files again from all runs. @returns their paths */
+  write(): readonly string[] {
+    const runs = this.#runs
+    if (runs.length === 0) return []
+    const files: readonly (readonly [string, string])[] = [
+      ['results.json', `${JSON.stringify({ format: FORMAT, setup: this.#setup, runs })}\n`],
+      ['results.csv', csvOf(runs)],
+      ...plotsOf(runs).map(([name, plot]) => [name, drawPlot(plot)] as const),
+    ]
+    for (const [name, text] of files) replaceFile(join(this.#path, name), text, READABLE)
+    return files.map(([name]) => join(this.#path, name))
+  }
+}
+
+function parse(text: string): { readonly format?: unknown; readonly setup?: unknown; readonly runs?: unknown } {
+  try {
+    return JSON.parse(text) ?? {}
+  } catch {
+    return {}
+  }
+}
+
+/** Every cell is a number or a word of ours, so none needs quotes. */
+function csvOf(runs: readonly Run[]): string {
+  const rows = runs.map(({ settings, figures }) => ({ ...settings, ...figures }))
+  const lines = [Object.keys(rows[0] ?? {}), ...rows.map((row) => Object.values(row))]
+  return `${lines.map((cells) => cells.join(',')).join('\n')}\n`
+}

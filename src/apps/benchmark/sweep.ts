@@ -1,0 +1,50 @@
+import { quorumOf } from '../../protocol/types/quorum.js'
+import type { ResultFolder } from './result-folder.js'
+import type { Run, Settings } from './results.js'
+import { type Placement, runOnce } from './run.js'
+
+/** The values of each setting. */
+export type Sweep = { readonly [Name in keyof Settings]: readonly Settings[Name][] }
+
+export interface Progress {
+  /** @param leftMs estimated time for this run and all later ones */
+  begins(settings: Settings, number: number, leftMs: number): void
+  ended(run: Run): void
+}
+
+/** Estimated time of a run besides warm-up and measurement, until one has shown it, ms. */
+const OVERHEAD_MS = 5_000
+
+/** Returns every combination. Repetitions come last, so that a slow minute of the machine does not hit all of one. */
+export function combinationsOf(sweep: Sweep): readonly Settings[] {
+  let all: readonly object[] = [{}]
+  for (const [name, values] of Object.entries(sweep)) {
+    all = all.flatMap((settings) => values.map((value) => ({ ...settings, [name]: value })))
+  }
+  return (all as readonly Settings[]).toSorted((a, b) => a.repetition - b.repetition)
+}
+
+/** Returns whether a quorum stays alive. */
+export const canFinish = ({ replicas, dead, killLeaderAtMs }: Settings): boolean =>
+  dead + (killLeaderAtMs === null ? 0 : 1) <= quorumOf(replicas).f
+
+/** Runs the combinations that the folder lacks. @throws what `runOnce` throws */
+export async function runSweep(
+  combinations: readonly Settings[],
+  placement: Placement,
+  folder: ResultFolder,
+  progress: Progress,
+  signal: AbortSignal,
+): Promise<void> {
+  const missing = combinations.filter((settings) => folder.find(settings) === undefined)
+  const beganMs = performance.now()
+  for (const [index, settings] of missing.entries()) {
+    const eachMs =
+      index === 0 ? settings.warmUpMs + settings.forMs + OVERHEAD_MS : (performance.now() - beganMs) / index
+    const left = missing.length - index
+    progress.begins(settings, combinations.length - left + 1, left * eachMs)
+    const run = await runOnce(settings, placement, signal)
+    folder.add(run)
+    progress.ended(run)
+  }
+}

@@ -1,0 +1,61 @@
+import type { EtalonClient } from '../../client/index.js'
+import { DCC_ITEMS_MAX, type DccRecord, type DccStatus, dccStatus, logbookKeys } from '../../contracts/index.js'
+import type { Say } from '../progress.js'
+import type { Certificate } from '../verify/dcc/certificate.js'
+import type { SignatureReport } from '../verify/x509/report.js'
+
+/** Maximum number of characters for the items in a transaction. The other arguments need some space too. */
+const ITEMS_LENGTH_MAX = 40_000
+
+/** Returns the items that fit into a transaction. The hash covers all of them. */
+export function fitting(items: Certificate['items'], say: Say): Certificate['items'] {
+  let length = 0
+  const kept = items.slice(0, DCC_ITEMS_MAX).filter((item) => {
+    length += JSON.stringify(item).length
+    return length <= ITEMS_LENGTH_MAX
+  })
+  if (kept.length < items.length) say(`the record names ${kept.length} of ${items.length} items; the hash covers all`)
+  return kept
+}
+
+/** Returns why a certificate is not valid. With trust anchors, only a trusted signature will do. */
+export function flawOf(status: DccStatus, signature: SignatureReport, needsTrust: boolean): string | undefined {
+  if (status !== 'valid') return status
+  if (signature.state === 'invalid') return 'NOT VALID, because its signature does not match'
+  if (signature.state === 'valid') {
+    return signature.trust.state === 'not-trusted' ? 'NOT VALID, because its signer is not trusted' : undefined
+  }
+  return needsTrust ? 'NOT VALID, because no trusted signature was found' : undefined
+}
+
+interface Found {
+  readonly status: DccStatus
+  readonly record: DccRecord | undefined
+  readonly height: number
+}
+
+/**
+ * Finds the record of a file. Several organizations may have registered the identifier. A replica names them, and each
+ * record is proven, so a false answer can only hide a record.
+ */
+export async function findRecord(
+  client: EtalonClient,
+  { identifier, hash, laboratory }: Certificate,
+  issuer: string | undefined,
+): Promise<Found> {
+  const issuers =
+    issuer === undefined ? (await client.query('logbook', 'dcc', { identifier, hash })).registeredBy : undefined
+  const organizations = issuers?.map(({ organization }) => organization) ?? [issuer ?? '']
+  let other: Found | undefined
+  for (const organization of organizations) {
+    const { value, height } = await client.state(logbookKeys.dcc(organization, identifier))
+    const record = value as DccRecord | undefined
+    const found = { status: dccStatus(record, hash), record, height }
+    if (found.status !== 'altered') return found
+    // Laboratories may use the same identifiers. Only the file of the same laboratory is an altered one.
+    if (record?.laboratory === laboratory || issuer !== undefined) other ??= found
+  }
+  if (other !== undefined) return other
+  const { height } = await client.state(logbookKeys.dcc('nobody', identifier))
+  return { status: 'unknown', record: undefined, height }
+}

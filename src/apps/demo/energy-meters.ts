@@ -1,0 +1,47 @@
+import { anchoredRecords } from '../../client/records.js'
+import { timedRecordStatement } from '../../metrology/rules/pki/statements.js'
+import { enrollMeter, type Meter, signText } from './meter.js'
+import type { Stage } from './stage.js'
+
+/** A meter that counts energy. */
+export interface EnergyMeter extends Meter {
+  /** Whether some of its readings never arrive, which the network reports as a finding. */
+  readonly losesReadings: boolean
+  counter: number
+  wattHours: number
+}
+
+const METERS = 4
+const LOST_EVERY = 10
+
+/**
+ * Enrolls the meters. Each continues after its last anchored reading.
+ * @param series part of their ids, so that users can register `meter-1` themselves
+ */
+export async function energyMeters(stage: Stage, series: string): Promise<readonly EnergyMeter[]> {
+  const meters: EnergyMeter[] = []
+  for (let number = 1; number <= METERS; number++) {
+    const meter = await enrollMeter(stage, `meter-${series}-${number}`)
+    meters.push({ ...meter, losesReadings: number === METERS, ...(await lastReading(stage, meter)) })
+  }
+  return meters
+}
+
+async function lastReading(stage: Stage, { id }: Meter): Promise<Pick<EnergyMeter, 'counter' | 'wattHours'>> {
+  for await (const { receipt } of anchoredRecords(stage.clientOf('maker'), id)) {
+    const { counter, quantity } = receipt.result as { counter: number; quantity: { value: string } }
+    return { counter, wattHours: Number(quantity.value) }
+  }
+  return { counter: 0, wattHours: 0 }
+}
+
+/** Lets a meter count on, and returns the arguments of `pki.anchor`. */
+export function nextReading(meter: EnergyMeter, wattHours: number) {
+  meter.counter += meter.losesReadings && meter.counter % LOST_EVERY === 1 ? 2 : 1
+  meter.wattHours += wattHours
+  const message = JSON.stringify({ obis: '1-0:1.8.0', value: meter.wattHours, unit: '\\watt\\hour' })
+  const { id: instrument, counter } = meter
+  const [timeMs, clock] = [Date.now(), 'synchronized'] as const
+  const signature = signText(meter, timedRecordStatement(instrument, counter, timeMs, clock, message))
+  return { instrument, format: 'etalon-2', counter, timeMs, clock, message, signature } as const
+}

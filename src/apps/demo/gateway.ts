@@ -1,0 +1,33 @@
+import '../../base/polyfill.js'
+import { join } from 'node:path'
+import { destination, pino } from 'pino'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonClient } from '../../client/index.js'
+import { claimPorts, type LocalCluster } from '../../node/local-cluster.js'
+import { type Gateway, startGateway } from '../gateway/gateway.js'
+import { HOUSEHOLD_OPERATOR as organization } from './households.js'
+import { adminIdentity } from './world.js'
+
+/** Beside the default port of `etalon gateway`, which stays free for that of the user. */
+const PORT = 8_099
+
+/** Starts the gateway of `etalon up` in this process. @param hasUsualPort whether to try the port that the docs name */
+export async function startDemoGateway(cluster: LocalCluster, hasUsualPort: boolean): Promise<Gateway> {
+  const urls = cluster.running().map(({ url }) => url)
+  const identity = adminIdentity(cluster, organization)
+  const client = new EtalonClient({ genesis: cluster.genesis, urls, identity, suite: nativeSuite })
+  const http = { host: '127.0.0.1', port: hasUsualPort && (await claimPorts(PORT, 1)) ? PORT : 0, tokens: {} }
+  const settings = {
+    mode: 'batch',
+    batchSize: 10_000,
+    waitMs: 10_000,
+    backlogMax: 100_000,
+    closeEveryMs: 86_400_000,
+  } as const
+  const logger = pino({ base: {} }, destination(join(cluster.folder, 'gateway.log')))
+  return startGateway(
+    { ...settings, data: join(cluster.folder, 'demo-gateway'), http },
+    { client, organization, urls },
+    logger,
+  )
+}

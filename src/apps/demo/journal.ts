@@ -1,0 +1,28 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { replaceFile } from '../../node/files/replace-file.js'
+
+/** The finished steps of the demo with their results, in a file. With it, a later run continues the same demo. */
+export class Journal {
+  readonly #path: string
+  readonly #results: Map<string, unknown>
+
+  constructor(path: string) {
+    this.#path = path
+    this.#results = new Map(existsSync(path) ? JSON.parse(readFileSync(path, 'utf8')) : [])
+  }
+
+  /** Returns whether a step whose name has the prefix is finished. */
+  hasAny(prefix: string): boolean {
+    return [...this.#results.keys()].some((step) => step.startsWith(prefix))
+  }
+
+  /** Runs a step unless it is finished, and returns its result, which must be JSON. */
+  async once<T>(step: string, run: () => T | Promise<T>): Promise<T> {
+    if (this.#results.has(step)) return this.#results.get(step) as T
+    const result = await run()
+    this.#results.set(step, result)
+    // Results include private keys.
+    replaceFile(this.#path, JSON.stringify([...this.#results]))
+    return result
+  }
+}

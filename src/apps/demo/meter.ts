@@ -1,0 +1,40 @@
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject, sign } from 'node:crypto'
+import { possessionStatement } from '../../client/index.js'
+import type { Stage } from './stage.js'
+
+/** A meter with its own key. */
+export interface Meter {
+  readonly id: string
+  readonly privateKey: KeyObject
+  readonly pem: string
+  /** Uncompressed point, hexadecimal. */
+  readonly point: string
+}
+
+export const newKey = (): KeyObject => generateKeyPairSync('ec', { namedCurve: 'P-256' }).privateKey
+
+export function makeMeter(id: string, privateKey = newKey()): Meter {
+  const publicKey = createPublicKey(privateKey)
+  const pem = publicKey.export({ type: 'spki', format: 'pem' }) as string
+  const der = publicKey.export({ type: 'spki', format: 'der' })
+  return { id, privateKey, pem, point: der.subarray(der.length - 65).toString('hex') }
+}
+
+/** Signs a text with the key of a meter. Returns base64. */
+export const signText = (meter: Meter, text: string): string =>
+  sign('sha256', Buffer.from(text), meter.privateKey).toString('base64')
+
+/** Returns the arguments of `pki.propose`. */
+export function proposal(organization: string, meter: Meter) {
+  const possession = signText(meter, possessionStatement(organization, meter.id, meter.point))
+  return { instrument: meter.id, type: 'electricity meter', pem: meter.pem, possession }
+}
+
+/** The manufacturer proposes a meter, and the notified body endorses it. */
+export async function enrollMeter(stage: Stage, id: string): Promise<Meter> {
+  const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
+  const meter = makeMeter(id, createPrivateKey(key))
+  await stage.submit('maker', 'pki', 'propose', proposal('maker', meter))
+  await stage.submit('notified', 'pki', 'endorse', { instrument: id })
+  return meter
+}

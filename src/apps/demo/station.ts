@@ -1,0 +1,70 @@
+import { createPrivateKey, sign } from 'node:crypto'
+import { join } from 'node:path'
+import { replaceFile } from '../../node/files/replace-file.js'
+import { callDemoGateway } from './households.js'
+import { makeMeter, newKey, proposal } from './meter.js'
+import { ocmfRecord, ocmfTime } from './ocmf.js'
+import type { Stage } from './stage.js'
+
+/** A charging station that signs each session in one record of OCMF, as many stations on the German market do. */
+
+export const SESSION_FILE = 'session.json'
+
+const HOUR_MS = 3_600_000
+const DAY_MS = 24 * HOUR_MS
+const DRIVER = '04A2B3C4D5E680'
+
+/** The sessions of the day before the network was founded. The last one is that of the driver whose bill the demo shows. */
+const SESSIONS = [
+  { card: '04117F2A6B3C81', beginHour: 7.2, endHour: 8.9, wattHours: 11_075 },
+  { card: '0455E0129A7D80', beginHour: 11.5, endHour: 14.1, wattHours: 27_610 },
+  { card: DRIVER, beginHour: 17.25, endHour: 19, wattHours: 18_432 },
+] as const
+
+export interface Station {
+  readonly id: string
+  readonly dayMs: number
+}
+
+/** Enrolls the station, and delivers its sessions. The gateway recognizes them if an earlier run has delivered them. */
+export async function chargeAtStation(stage: Stage, series: string, gateway: string): Promise<Station> {
+  const dayMs = await stage.step('day', () => (Math.floor(Date.now() / DAY_MS) - 1) * DAY_MS)
+  const key = await stage.step('key', () => newKey().export({ type: 'pkcs8', format: 'pem' }) as string)
+  const meter = makeMeter(`station-${series}`, createPrivateKey(key))
+  const serial = `1DEM01${series.toUpperCase()}01`
+  await stage.submit('maker', 'pki', 'propose', { ...proposal('maker', meter), type: 'charging station', serial })
+  await stage.submit('notified', 'pki', 'endorse', { instrument: meter.id, attested: 'register', sinceMs: dayMs })
+  let register = 2_850_685
+  const records = SESSIONS.map(({ card, beginHour, endHour, wattHours }, index) => {
+    const reading = (hour: number, TX: string, RV: number): string =>
+      JSON.stringify({
+        TM: ocmfTime(dayMs + Math.round(hour * HOUR_MS)),
+        TX,
+        RV,
+        RI: '1-b:1.8.e',
+        RU: 'Wh',
+        EF: '',
+        ST: 'G',
+      })
+    const readings = [reading(beginHour, 'B', register), reading(endHour, 'E', register + wattHours)]
+    register += wattHours
+    const device = { GI: 'Demo charger', GS: serial, GV: '1.0', PG: `T${117 + index}`, MV: 'demo', MS: serial }
+    const user = { IS: true, IL: 'TRUSTED', IT: 'ISO14443', ID: card, CT: 'EVSEID', CI: 'DE*DEM*E0001*1' }
+    return ocmfRecord({ ...device, ...user }, readings, (payload) => ({
+      SA: 'ECDSA-secp256r1-SHA256',
+      SD: sign('sha256', Buffer.from(payload), meter.privateKey).toString('hex'),
+    }))
+  })
+  await callDemoGateway(`${gateway}/v1/records?wait=false`, { method: 'POST', body: records.join('\n') })
+  return { id: meter.id, dayMs }
+}
+
+/** Saves the series of the driver, which hides the sessions of the others. The archive must be closed. */
+export async function saveSession(gateway: string, { id, dayMs }: Station, folder: string): Promise<void> {
+  const query = `from=${dayMs}&to=${dayMs + DAY_MS}&user=${DRIVER}`
+  replaceFile(
+    join(folder, SESSION_FILE),
+    await callDemoGateway(`${gateway}/v1/instruments/${id}/series?${query}`),
+    0o666,
+  )
+}

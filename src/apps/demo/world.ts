@@ -1,0 +1,186 @@
+import { createHash } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { Random } from '../../base/random.js'
+import { EtalonClient, type Identity, type VerifiedReceipt } from '../../client/index.js'
+import { createSigner } from '../../node/keys/signer.js'
+import type { LocalCluster } from '../../node/local-cluster.js'
+import { type EnergyMeter, energyMeters, nextReading } from './energy-meters.js'
+import { fuelScene } from './fuel.js'
+import { governanceScene } from './governance.js'
+import { deliver, households, saveSeries } from './households.js'
+import { Journal } from './journal.js'
+import { logbookScene } from './logbook.js'
+import { measuringScene } from './measuring.js'
+import { privacyScene } from './privacy.js'
+import type { Scene, Stage, Submit } from './stage.js'
+import { chargeAtStation, saveSession } from './station.js'
+
+const PAUSE_MS = 200
+const SEED = 1
+const JOURNAL_FILE = 'demo.json'
+const SCENES: readonly Scene[] = [fuelScene, measuringScene, logbookScene, privacyScene]
+
+/**
+ * Submits demo transactions. A manufacturer proposes meters, a notified body endorses them, and the organizations take
+ * turns to anchor signed readings. Meanwhile, households send to a gateway, and the scenes show the other
+ * contracts. Every receipt is verified before it
+ * is counted. A later run in the same folder continues where this one stops.
+ */
+export class DemoWorld {
+  readonly #cluster: LocalCluster
+  readonly #say: (problem: string) => void
+  readonly #journal: Journal
+  readonly #scenes: readonly Scene[]
+  readonly #clients = new Map<string, EtalonClient>()
+  #running = true
+  #done: Promise<unknown> = Promise.resolve()
+  /** Transactions that this run executed. */
+  transactions = 0
+  /** Receipt of the newest reading. */
+  lastReceipt: VerifiedReceipt | undefined
+
+  /** @param added scenes that need the layers above this one */
+  constructor(cluster: LocalCluster, say: (problem: string) => void, added: readonly Scene[] = []) {
+    // The first scene grants roles that the others need.
+    this.#scenes = [governanceScene, ...added, ...SCENES]
+    this.#cluster = cluster
+    this.#say = say
+    this.#journal = new Journal(join(cluster.folder, JOURNAL_FILE))
+  }
+
+  /** @param gateway address of the gateway to which households send their readings */
+  start(gateway?: string): void {
+    const tasks = [this.#measure(), ...(gateway === undefined ? [] : [this.#supply(gateway)])]
+    this.#done = Promise.all(tasks.map((task) => task.catch((error) => this.#report(error))))
+  }
+
+  /** Part of the ids of the meters, which differs between networks. */
+  get #series(): string {
+    return createHash('sha256').update(this.#cluster.genesis.network).digest('hex').slice(0, 6)
+  }
+
+  async #supply(gateway: string): Promise<void> {
+    const all = await households(this.#stage('households'), this.#series)
+    await deliver(gateway, all)
+    const station = await chargeAtStation(this.#stage('station'), this.#series, gateway)
+    if (!this.#running) return
+    const { folder } = this.#cluster
+    if (await saveSeries(gateway, all, folder)) await saveSession(gateway, station, folder)
+    else this.#say('there is no series, because the network runs an earlier version of pki; --fresh starts over')
+    while (this.#running) {
+      await deliver(gateway, all)
+      await setTimeout(PAUSE_MS)
+    }
+  }
+
+  async stop(): Promise<void> {
+    this.#running = false
+    await this.#done
+  }
+
+  async #measure(): Promise<void> {
+    const { organizations } = this.#cluster.genesis
+    const stage = this.#stage('meters')
+    const meters = await energyMeters(stage, this.#series)
+    const scenes = this.#playScenes()
+    for (let turn = 0; this.#running; turn++) {
+      const meter = meters[turn % meters.length] as EnergyMeter
+      const relay = this.#clientOf(organizations[turn % organizations.length]?.id as string)
+      try {
+        const reading = nextReading(meter, 1 + stage.random.below(50))
+        this.lastReceipt = this.#counted(await relay.submit('pki', 'anchor', reading))
+      } catch (error) {
+        this.#report(error)
+      }
+      await setTimeout(PAUSE_MS)
+    }
+    await scenes
+  }
+
+  /** Plays the scenes that are not finished. A scene that fails does not stop the others. */
+  async #playScenes(): Promise<void> {
+    for (const { name, mark, play } of this.#scenes) {
+      if (!this.#running) return
+      try {
+        await this.#journal.once(name, async () => {
+          if (this.#journal.hasAny(`${name}/`) || !(await this.#hasEntry(mark))) await play(this.#stage(name))
+        })
+      } catch (error) {
+        this.#report(error)
+      }
+    }
+  }
+
+  async #hasEntry(prefix: string): Promise<boolean> {
+    const [first] = this.#cluster.running()
+    const headers = first === undefined ? {} : { authorization: `Bearer ${this.#cluster.token(first.organization)}` }
+    const response = await fetch(`${first?.url}/v1/entries?limit=1&prefix=${encodeURIComponent(prefix)}`, { headers })
+    return ((await response.json()) as { readonly entries: readonly unknown[] }).entries.length > 0
+  }
+
+  #stage(scene: string): Stage {
+    const submit: Submit = async (organization, contract, method, args) => {
+      const receipt = await this.#clientOf(organization).submit(contract, method, args)
+      this.#counted(receipt)
+      return receipt.result as never
+    }
+    const counts = new Map<string, number>()
+    const step: Stage['step'] = (name, run) => {
+      const count = (counts.get(name) ?? 0) + 1
+      counts.set(name, count)
+      return this.#journal.once(`${scene}/${name}/${count}`, () => {
+        if (!this.#running) throw new Error('the demo has ended')
+        return run(submit)
+      })
+    }
+    return {
+      // Scenes and meters run at the same time. With one source, the verdicts would depend on the speed of the machine.
+      random: new Random(SEED),
+      folder: this.#cluster.folder,
+      clientOf: (organization) => this.#clientOf(organization),
+      step,
+      submit: (organization, contract, method, args) =>
+        step(`${contract}.${method}`, () => submit(organization, contract, method, args)),
+    }
+  }
+
+  /** @throws Error if the transaction was refused */
+  #counted(receipt: VerifiedReceipt): VerifiedReceipt {
+    if (receipt.status === 'refused') throw new Error(`refused with ${receipt.code}: ${receipt.detail}`)
+    this.transactions += 1
+    return receipt
+  }
+
+  #report(error: unknown): void {
+    if (this.#running) this.#say(`demo: ${error instanceof Error ? error.message : String(error)}`)
+  }
+
+  /** Returns the client of an organization, which prefers the organization's own replica. */
+  #clientOf(organization: string): EtalonClient {
+    const known = this.#clients.get(organization)
+    if (known !== undefined) return known
+    const own = this.#cluster.running().filter((replica) => replica.organization === organization)
+    const others = this.#cluster.running().filter((replica) => replica.organization !== organization)
+    const client = new EtalonClient({
+      genesis: this.#cluster.genesis,
+      urls: [...own, ...others].map(({ url }) => url),
+      identity: adminIdentity(this.#cluster, organization),
+      suite: nativeSuite,
+    })
+    this.#clients.set(organization, client)
+    return client
+  }
+}
+
+/** Returns the identity of an organization's administrator, which signs with the native library. */
+export function adminIdentity(cluster: LocalCluster, organization: string): Identity {
+  const { seed, publicKey } = JSON.parse(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as {
+    seed: string
+    publicKey: string
+  }
+  const { sign } = createSigner(Buffer.from(seed, 'hex'))
+  return { organization, signer: { keyType: 'ed25519', publicKey, sign } }
+}

@@ -1,0 +1,191 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { EtalonError } from '../../../base/errors.js'
+import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
+import type { Logger } from '../../../protocol/ports.js'
+import type { Height } from '../../../protocol/types/index.js'
+import type { TableName } from '../tables/schema.js'
+import { type Position, Run } from './copy-text.js'
+import { Database, type Target } from './database.js'
+
+/** Rows of one transaction, as text. A larger block is still committed whole. */
+const RUN_BYTES = 4 * 1024 * 1024
+/** Time between looks for new blocks, and between attempts, ms. */
+const PAUSE_MS = 1_000
+
+/** Errors of replicas that waiting does not cure. */
+const FINAL = /^(feed\/|release\/|api\/unauthorized$|block\/pruned$)/
+
+/** Verified blocks. */
+export interface Chain {
+  newest(): Promise<Pick<ProvenBlockDocument, 'height' | 'time'> | undefined>
+  range(): Promise<{ readonly oldest: Height }>
+  blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
+}
+
+type Side = 'network' | 'database'
+/** A side can name its height and still fail to deliver or take blocks. */
+type Step = 'look' | 'copy'
+
+export interface Progress {
+  /** The last block in the database. */
+  position: Position
+  /** The newest final height that a replica has proven. */
+  finalized: Height
+  /** Since the start. */
+  readonly rows: Partial<Record<TableName, number>>
+  readonly failing: Record<Side, boolean>
+}
+
+/**
+ * Follows a network into PostgreSQL. The database holds all progress, so every failure has the same remedy as a kill:
+ * read the cursor again, and continue there.
+ */
+export class Feed {
+  readonly progress: Progress = {
+    position: { height: 0, hash: null, timeMs: null },
+    finalized: 0,
+    rows: {},
+    failing: { network: false, database: false },
+  }
+  readonly #chain: Chain
+  readonly #target: Target
+  readonly #logger: Logger
+  readonly #failed: Record<Side, Set<Step>> = { network: new Set(), database: new Set() }
+  /** The time decides which block is the newest, because a recovery can lower the height. */
+  #newestMs = 0
+
+  constructor(chain: Chain, target: Target, logger: Logger) {
+    this.#chain = chain
+    this.#target = target
+    this.#logger = logger
+  }
+
+  /**
+   * @param once end when the database has the blocks that were final when it last looked
+   * @throws EtalonError `block/pruned`, `api/unauthorized`, and the codes of `feed/`
+   */
+  async run(once: boolean): Promise<void> {
+    const database = new Database(this.#target)
+    try {
+      for (; ; await sleep(PAUSE_MS)) {
+        try {
+          await this.#look(database)
+          await this.#catchUp(database)
+          if (once) return
+        } catch (error) {
+          if (!(error instanceof Away)) throw error
+        }
+      }
+    } finally {
+      database.close()
+    }
+  }
+
+  /** Asks both sides, even if one is away or there is nothing to copy, so that the lag is true. */
+  async #look(database: Database): Promise<void> {
+    const { progress } = this
+    const [newest] = await both(
+      this.#on('network', 'look', async () => {
+        const block = await this.#chain.newest()
+        if (block === undefined || Date.parse(block.time) < this.#newestMs) return undefined
+        this.#newestMs = Date.parse(block.time)
+        progress.finalized = block.height
+        return block
+      }),
+      this.#on('database', 'look', async () => {
+        const before = progress.position.height
+        progress.position = await database.position()
+        const { height } = progress.position
+        if (height < before)
+          this.#logger.warn({ before, height }, 'the database lost blocks, and the feed copies them again')
+      }),
+    )
+    const { height, timeMs } = progress.position
+    // Time never runs backwards along a chain, so this is not a replica that is behind.
+    if (newest !== undefined && timeMs !== null && newest.height <= height && Date.parse(newest.time) > timeMs)
+      throw new EtalonError('feed/left-behind', `block ${newest.height} is newer than block ${height} in the tables`)
+  }
+
+  /** Reads the next run while the database writes the one before. */
+  async #catchUp(database: Database): Promise<void> {
+    let writing = Promise.resolve()
+    for (let after = this.progress.position; after.height < this.progress.finalized; ) {
+      const [run] = await both(
+        this.#on('network', 'copy', () => this.#read(after)),
+        writing,
+      )
+      writing = this.#write(database, run)
+      after = run.last
+    }
+    await writing
+    // Another feed may have copied what this one could not.
+    this.#succeeded('network', 'copy')
+    this.#succeeded('database', 'copy')
+  }
+
+  async #read(after: Position): Promise<Run> {
+    const run = new Run(after)
+    try {
+      for await (const block of this.#chain.blocks(after.height + 1, this.progress.finalized)) {
+        if (!run.add(block))
+          throw new EtalonError('feed/left-behind', `block ${block.height} does not build on the one in the tables`)
+        if (run.bytes >= RUN_BYTES) break
+      }
+    } catch (error) {
+      if (error instanceof EtalonError && error.code === 'block/pruned') throw await this.#pruned(run.last.height + 1)
+      throw error
+    }
+    return run
+  }
+
+  async #pruned(height: Height): Promise<Error> {
+    const { oldest } = await this.#chain.range()
+    if (oldest <= height) return new Error(`no replica has returned block ${height}`)
+    return new EtalonError(
+      'block/pruned',
+      `the feed needs block ${height}, but the replicas keep only those from ${oldest} on`,
+      {
+        remedy: `Add the address of a replica that keeps all blocks, or begin empty tables with --from ${oldest}.`,
+      },
+    )
+  }
+
+  async #write(database: Database, run: Run): Promise<void> {
+    await this.#on('database', 'copy', () => database.commit(run))
+    const { progress } = this
+    progress.position = run.last
+    for (const [name, { rows }] of run.tables) progress.rows[name] = (progress.rows[name] ?? 0) + rows
+  }
+
+  /** Logs when a side fails and when it is back, but not each attempt between. */
+  async #on<T>(side: Side, step: Step, task: () => Promise<T>): Promise<T> {
+    const { failing } = this.progress
+    try {
+      const result = await task()
+      this.#succeeded(side, step)
+      return result
+    } catch (error) {
+      if (error instanceof EtalonError && FINAL.test(error.code)) throw error
+      const { message, code } = error as NodeJS.ErrnoException
+      if (!failing[side]) this.#logger.warn({ side, problem: message || code }, 'a side is away, and the feed waits')
+      failing[side] = true
+      this.#failed[side].add(step)
+      throw new Away()
+    }
+  }
+
+  #succeeded(side: Side, step: Step): void {
+    if (!this.#failed[side].delete(step) || this.#failed[side].size > 0) return
+    this.progress.failing[side] = false
+    this.#logger.info({ side }, 'a side is back')
+  }
+}
+
+class Away extends Error {}
+
+/** Waits for both. A side that is away does not hide a final error of the other. */
+async function both<A, B>(first: Promise<A>, second: Promise<B>): Promise<[A, B]> {
+  for (const result of await Promise.allSettled([first, second]))
+    if (result.status === 'rejected' && !(result.reason instanceof Away)) throw result.reason
+  return Promise.all([first, second])
+}

@@ -1,0 +1,26 @@
+import type { MetricFamily } from '../../../node/monitoring/metric-families.js'
+import type { Progress } from './feed.js'
+
+const lagOf = ({ finalized, position }: Progress): number => Math.max(0, finalized - position.height)
+
+/** All metrics of a feed. */
+export const FEED_METRICS: readonly MetricFamily<Progress>[] = [
+  { name: 'etalon_feed_height', help: 'Height of the last block in the database.', read: (it) => it.position.height },
+  {
+    name: 'etalon_feed_lag_blocks',
+    help: 'Final blocks that the database lacks, as far as the feed knows.',
+    read: lagOf,
+  },
+  {
+    name: 'etalon_feed_lag_seconds',
+    help: 'Age of the last block in the database while there are newer ones, otherwise 0.',
+    read: (it) => (lagOf(it) === 0 ? 0 : Math.max(0, Date.now() - (it.position.timeMs ?? Date.now())) / 1_000),
+  },
+  { name: 'etalon_feed_rows_total', help: 'Rows committed.', label: 'table', read: ({ rows }) => rows },
+  {
+    name: 'etalon_feed_failing',
+    help: '1 while the feed waits for the network or the database. Without the network, the lag is unknown.',
+    label: 'side',
+    read: ({ failing }) => ({ network: Number(failing.network), database: Number(failing.database) }),
+  },
+]

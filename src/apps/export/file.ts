@@ -1,0 +1,122 @@
+import { type FileHandle, open, rm } from 'node:fs/promises'
+import { createInterface } from 'node:readline'
+import { Readable } from 'node:stream'
+import { encodingOf } from '../../base/file-text.js'
+import type { ViewLinkDocument } from '../../client/index.js'
+import { unreadable } from '../../node/files/bounded-file.js'
+import type { Height, ViewId } from '../../protocol/types/index.js'
+import type { StateLine, UnprovenLine } from '../ledger-format-2/index.js'
+import type { BlockRange } from '../operations/block-reader.js'
+import { atMostEvery, type Say } from '../progress.js'
+import type { BlockLine, LinkLine } from '../verify/block-export.js'
+
+/** Writes and reads the JSON lines of `etalon export`. */
+
+/** Verified blocks, from replicas or from a data folder. */
+export interface BlockSource {
+  range(): Promise<BlockRange>
+  blocks(from: Height, to: Height): AsyncIterable<BlockLine>
+  /** Returns the links from one view to a later one that a returned block belongs to. */
+  links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
+  /** Only a ledger of the format-2 release exports its state, after the block of this height. */
+  readonly stateHeight?: Height
+  state?(): AsyncIterable<StateLine>
+  /** Yields what that ledger holds above its newest final block. */
+  unproven?(finalized: Height): AsyncIterable<UnprovenLine>
+}
+
+const PROGRESS_MS = 5_000
+
+const textOf = (line: BlockLine | LinkLine | StateLine | UnprovenLine): string => `${JSON.stringify(line)}\n`
+
+/** After an error, the file contains only whole blocks. A part of the state proves nothing, so it is removed. */
+export async function writeExport(
+  source: BlockSource,
+  { from, to }: { readonly from: Height; readonly to: Height },
+  out: string,
+  say: Say,
+): Promise<{ readonly transactions: number; readonly stateKeys?: number }> {
+  const file = await open(out, 'ax')
+  let transactions = 0
+  let view = 0
+  let wholeBytes = 0
+  let next = from
+  const report = atMostEvery(PROGRESS_MS, say)
+  try {
+    for await (const block of source.blocks(from, to)) {
+      const { certificate } = block.proof
+      const links = source.links(view, certificate.view).map((link): LinkLine => ({ format: 'etalon-view-1', link }))
+      view = Math.max(view, certificate.view)
+      const lines = Buffer.from([...links, block].map(textOf).join(''))
+      await file.appendFile(lines)
+      wholeBytes += lines.length
+      transactions += block.transactions.length
+      next = block.height + 1
+      report(`  block ${block.height} of ${to}`)
+    }
+    const state = source.stateHeight === to ? source.state?.() : undefined
+    const written = state === undefined ? { transactions } : { transactions, stateKeys: await appendState(file, state) }
+    await file.sync()
+    return written
+  } catch (error) {
+    await file.truncate(wholeBytes)
+    if (next === from) await rm(out)
+    else if (next > to) say(`${out} has the blocks ${from} to ${to}, and no state`)
+    else say(`${out} has the blocks ${from} to ${next - 1}; continue in another file with --from ${next}`)
+    throw error
+  } finally {
+    await file.close()
+  }
+}
+
+/** Returns the number of keys. */
+async function appendState(file: FileHandle, lines: AsyncIterable<StateLine>): Promise<number> {
+  let keys = 0
+  for await (const line of lines) {
+    await file.appendFile(textOf(line))
+    keys += 1
+  }
+  return keys
+}
+
+/** Writes lines that nothing proves. They get their own file, so that every line of an export is proven. */
+export async function writeUnproven(lines: AsyncIterable<UnprovenLine>, out: string): Promise<void> {
+  const file = await open(out, 'ax')
+  try {
+    for await (const line of lines) await file.appendFile(textOf(line))
+    await file.sync()
+  } catch (error) {
+    await rm(out)
+    throw error
+  } finally {
+    await file.close()
+  }
+}
+
+/** @throws EtalonError `cli/unreadable` */
+export async function* linesOf(path: string): AsyncGenerator<string> {
+  let file: FileHandle | undefined
+  try {
+    file = await open(path)
+    if (!(await file.stat()).isFile()) throw new Error('it is not a regular file')
+  } catch (cause) {
+    await file?.close()
+    throw unreadable(path, cause)
+  }
+  const input = Readable.from(decoded(file.createReadStream()))
+  try {
+    yield* createInterface({ input, crlfDelay: Number.POSITIVE_INFINITY })
+  } finally {
+    input.destroy()
+    await file.close()
+  }
+}
+
+async function* decoded(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
+  let decoder: InstanceType<typeof TextDecoder> | undefined
+  for await (const chunk of chunks) {
+    decoder ??= new TextDecoder(encodingOf(chunk))
+    yield decoder.decode(chunk, { stream: true })
+  }
+  yield decoder?.decode() ?? ''
+}

@@ -1,0 +1,64 @@
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import { readingsOfBatches } from '../gateway/readings.js'
+import { openStore } from '../gateway/store/open-store.js'
+import type { Address } from '../gateway/store/postgres/database.js'
+import { copyArchive } from '../operations/backup/gateway.js'
+import { cannotContinue, readManifest } from './tables/manifest.js'
+import { parquetFile } from './tables/parquet.js'
+import { type Row, rowsOfEvent } from './tables/rows.js'
+import { TABLES } from './tables/schema.js'
+
+const FILE_ROWS = 100_000
+
+/** Adds the records of a gateway's batches to the table `readings`. @param work folder for a copy of the archive */
+export async function writeReadings(
+  from: Address | string,
+  work: string,
+  out: string,
+  period: { readonly fromMs: number; readonly toMs: number },
+): Promise<{ rows: number; files: number; folder: string }> {
+  const network = await copyArchive(from, work)
+  checkTables(out, network)
+  const { store, id } = await openStore(work, network)
+  const folder = join(out, 'readings')
+  const prefix = `gateway-${id.replace(/\W/g, '')}-`
+  const written = await writeFiles(folder, prefix, readingsOfBatches(store, work, period)).finally(() => store.close())
+  return { ...written, folder }
+}
+
+function checkTables(out: string, network: string): void {
+  const path = join(out, 'tables.json')
+  if (!existsSync(path)) return
+  const tables = readManifest(path)
+  if (tables.fileFormat !== 'parquet') throw cannotContinue(`${out} holds ${tables.fileFormat}, not parquet`)
+  if (tables.network === network) return
+  throw new EtalonError('export/other-network', `${out} holds network ${tables.network}, not ${network}`)
+}
+
+/** Readers do not see the new files until all are written. */
+async function writeFiles(
+  folder: string,
+  prefix: string,
+  events: AsyncIterable<object>,
+): Promise<{ rows: number; files: number }> {
+  mkdirSync(folder, { recursive: true })
+  const paths: string[] = []
+  let waiting: Row[] = []
+  let rows = 0
+  const write = (): void => {
+    const path = join(folder, `${prefix}${String(paths.length + 1).padStart(6, '0')}.parquet`)
+    writeFileSync(`${path}.unfinished`, parquetFile(TABLES.readings, waiting), { mode: 0o600, flush: true })
+    paths.push(path)
+    rows += waiting.length
+    waiting = []
+  }
+  for await (const event of events) if (waiting.push(...rowsOfEvent('readings', event)) >= FILE_ROWS) write()
+  if (waiting.length > 0 || paths.length === 0) write()
+  for (const path of paths) renameSync(`${path}.unfinished`, path)
+  const current = new Set(paths)
+  for (const name of readdirSync(folder))
+    if (name.startsWith(prefix) && !current.has(join(folder, name))) rmSync(join(folder, name))
+  return { rows, files: paths.length }
+}

@@ -1,0 +1,67 @@
+import { toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { blockProblem } from '../../client/block-document.js'
+import { LightClient } from '../../client/index.js'
+import { corrupt } from '../../ledger/corrupt.js'
+import { openLedgerCopy } from '../../ledger/index.js'
+import { reading } from '../../ledger/storage.js'
+import { isFormat2 } from '../../protocol/codec/format-2.js'
+import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
+import { viewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { Ledger } from '../../protocol/ports.js'
+import { loadFinalBlock, ViewSchedule, viewLinks } from '../../replica/index.js'
+import { lostBlocks, readWitness } from '../operations/ledger-log.js'
+import type { DataFolder } from '../operations/stopped-ledger.js'
+import type { Say } from '../progress.js'
+import type { BlockSource } from './file.js'
+
+const { sha256 } = nativeSuite
+
+/**
+ * Runs a task on the blocks of a stopped replica. Its folder does not change, and no contract is needed.
+ * @throws EtalonError `ledger/locked` while the replica runs, `ledger/corrupt`, `ledger/format`
+ */
+export async function withStoredBlocks<T>(
+  folder: DataFolder,
+  say: Say,
+  task: (source: BlockSource) => Promise<T>,
+): Promise<T> {
+  const { data, ledger: path, genesis } = folder
+  if (isFormat2(genesis)) return await (await import('../ledger-format-2/index.js')).withArchive(path, genesis, task)
+  const light = new LightClient(genesis, nativeSuite)
+  const witness = await readWitness(data, genesis.parameters.window)
+  const ledger = await openLedgerCopy({ path, networkId: toHex(light.networkId), suite: nativeSuite })
+  const run = async (): Promise<T> => {
+    const { height } = ledger.tip().header
+    const lost = lostBlocks(height, witness)
+    if (lost !== undefined) say(lost.detail)
+    else if ((witness.accepted ?? 0) > height)
+      say(`the log has votes above height ${height}; start the replica to complete those blocks`)
+    return await task(sourceOf(ledger, light))
+  }
+  return await reading(run).finally(() => ledger.close())
+}
+
+/** Answers as the API of the replica would, and verifies every block against the genesis. */
+function sourceOf(ledger: Ledger, light: LightClient): BlockSource {
+  const finalized = ledger.tip().header.height
+  const views = new ViewSchedule(sha256, light.genesis)
+  views.load(ledger, finalized + 1, ledger.recoveries())
+  const links = viewLinks({ views, sha256 }, ledger, views.current.view.id)
+  const unlinked = light.follow(links)
+  if (unlinked !== undefined) throw corrupt(`${unlinked}.`)
+  return {
+    range: async () => ({ oldest: ledger.oldest(), finalized }),
+    links: (after, to) => links.slice(after, to).map(viewLinkDocument),
+    async *blocks(from, to) {
+      for (let height = from; height <= to; height++) {
+        const block = loadFinalBlock(ledger, sha256, height)
+        if (block === undefined) throw corrupt(`the block at height ${height} is missing.`)
+        const document = provenBlockDocument(light.networkId, block)
+        const problem = blockProblem(light, sha256, document, height)
+        if (problem !== undefined) throw corrupt(`at height ${height}: ${problem}.`)
+        yield document
+      }
+    },
+  }
+}

@@ -1,0 +1,60 @@
+import { formatDecimal, parseDecimal } from '../../../sealed/formats/decimal.js'
+
+/** The values that Parquet, DuckDB and PostgreSQL all hold without a change. */
+
+export type ColumnType = 'text' | 'integer' | 'decimal' | 'boolean' | 'time' | 'json'
+
+/** A time is in ms since 1970. Decimals and JSON are texts. */
+export type Cell = string | number | boolean | null
+
+/** Digits of a decimal column, and how many of them follow the point. DuckDB has no wider type. */
+export const DECIMAL = { precision: 38, scale: 18 } as const
+
+/** The type of a column in DuckDB and PostgreSQL. JSON is also valid as `jsonb`. */
+export const SQL_TYPES: Readonly<Record<ColumnType, string>> = {
+  text: 'text',
+  integer: 'bigint',
+  decimal: `decimal(${DECIMAL.precision}, ${DECIMAL.scale})`,
+  boolean: 'boolean',
+  time: 'timestamptz',
+  json: 'json',
+}
+
+const FIRST_MS = Date.parse('0001-01-01T00:00:00.000Z')
+const LAST_MS = Date.parse('9999-12-31T23:59:59.999Z')
+
+const isInteger = (value: unknown): value is number => Number.isSafeInteger(value)
+
+/** Converts any JSON value. The result is null if the column cannot hold the value exactly. */
+export const CELL_OF: Readonly<Record<ColumnType, (value: unknown) => Cell>> = {
+  text: (value) => (typeof value === 'string' ? textCell(value) : null),
+  integer: (value) => (isInteger(value) ? value : null),
+  decimal: (value) => (typeof value === 'string' ? decimalCell(value) : null),
+  boolean: (value) => (typeof value === 'boolean' ? value : null),
+  time: (value) => (isInteger(value) && value >= FIRST_MS && value <= LAST_MS ? value : null),
+  json: (value) => (value === undefined || value === null ? null : jsonCell(value)),
+}
+
+/** PostgreSQL cannot hold NUL, so ␀ stands for it. A ␀ or ␛ of the text gets a ␛ in front. */
+const textCell = (text: string): string => text.toWellFormed().replace(/[␀␛]/g, '␛$&').replaceAll('\0', '␀')
+
+/** An escaped backslash is matched too, so that a `u0000` after it is not taken for an escape. */
+const JSON_ESCAPES = /\\\\|\\u0000|\\ud[89a-f][0-9a-f]{2}|[␀␛]/g
+
+/** Returns JSON whose strings and names have the form of `textCell`. */
+function jsonCell(value: unknown): string {
+  return JSON.stringify(value).replace(JSON_ESCAPES, (found) =>
+    found === '\\\\' ? found : textCell(JSON.parse(`"${found}"`) as string),
+  )
+}
+
+/** Returns a number without exponent and without trailing zeros after the point. */
+function decimalCell(text: string): string | null {
+  const decimal = parseDecimal(text)
+  if (decimal === undefined) return null
+  const [whole = '', digits = ''] = formatDecimal(decimal).split('.')
+  const fraction = digits.replace(/0+$/, '')
+  const { precision, scale } = DECIMAL
+  if (fraction.length > scale || whole.replace('-', '').length > precision - scale) return null
+  return fraction === '' ? whole : `${whole}.${fraction}`
+}

@@ -1,0 +1,172 @@
+import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import { replaceFile } from '../../../node/files/replace-file.js'
+import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
+import type { Height } from '../../../protocol/types/index.js'
+import { csvFile } from './csv.js'
+import { lock } from './lock.js'
+import { cannotContinue, emptyManifest, type FileFormat, type Manifest, readManifest } from './manifest.js'
+import { parquetFile } from './parquet.js'
+import { type Row, rowsOf } from './rows.js'
+import { SCHEMA_VERSION, TABLE_NAMES, TABLES, type TableName, tablesAfter } from './schema.js'
+import { duckdbViews } from './views.js'
+
+const MANIFEST = 'tables.json'
+const LOCK = 'export.lock'
+const UNFINISHED = '.unfinished'
+
+/** Estimated size of the rows in memory at which they are written, as one part. */
+const PART_BYTES = 48 * 1024 * 1024
+/** What a cell is estimated to take besides its characters. */
+const CELL_BYTES = 16
+/** Time after which rows are written even if they are few, so that an interrupted run loses little. */
+const PART_MS = 60_000
+
+/** A part is named by the first height that it covers. */
+const HEIGHT_DIGITS = 12
+const PART_NAME = /^\d{12,}\.(parquet|csv)(\.unfinished)?$/
+
+const PREVIOUS_HASH = TABLES.blocks.columns.findIndex(({ name }) => name === 'previous_hash')
+
+export interface FolderOptions {
+  /** The id of the network, in hexadecimal. */
+  readonly network: string
+  readonly fileFormat: FileFormat
+  /** The first block, if the folder has none yet. */
+  readonly from: Height
+}
+
+/**
+ * A folder with one folder of files per table. The files of a part are synced before the manifest names its blocks, so
+ * after a crash the manifest tells which files count.
+ */
+export class TableFolder {
+  readonly #path: string
+  readonly #unlock: () => void
+  #manifest: Manifest
+  #waiting: Readonly<Record<TableName, readonly Row[]>>[] = []
+  #waitingBytes = 0
+  #hash: string
+  #writtenMs = Date.now()
+
+  /** @throws EtalonError `cli/exists`, `export/busy`, `export/other-network`, `export/cannot-continue`, `release/newer` */
+  constructor(path: string, options: FolderOptions) {
+    this.#path = path
+    mkdirSync(path, { recursive: true })
+    const names = readdirSync(path).filter((name) => ![LOCK, MANIFEST + UNFINISHED, 'lost+found'].includes(name))
+    if (names.length > 0 && !names.includes(MANIFEST)) {
+      const remedy = 'Choose a new or empty folder, or one that `etalon export --format` wrote.'
+      throw new EtalonError('cli/exists', `${path} is not empty, and has no ${MANIFEST}`, { remedy })
+    }
+    this.#unlock = lock(join(path, LOCK))
+    try {
+      this.#manifest = continued(path, options) ?? emptyManifest(options.network, options.fileFormat, options.from)
+      this.#hash = this.#manifest.hash
+      this.#commit(withNewTables(path, this.#manifest))
+      for (const name of TABLE_NAMES) this.#tidy(name)
+      writeWhole(join(path, 'duckdb.sql'), duckdbViews(options.fileFormat))
+    } catch (error) {
+      this.#unlock()
+      throw error
+    }
+  }
+
+  /** What is on disk. */
+  get manifest(): Manifest {
+    return this.#manifest
+  }
+
+  /** Takes the next verified block. @throws EtalonError `export/cannot-continue` if it is of another chain */
+  add(block: ProvenBlockDocument): void {
+    const rows = rowsOf(block)
+    if (this.#hash !== '' && rows.blocks[0]?.[PREVIOUS_HASH] !== this.#hash) {
+      throw cannotContinue(`block ${block.height} does not follow the last block in ${this.#path}`)
+    }
+    this.#hash = block.hash
+    this.#waiting.push(rows)
+    for (const name of TABLE_NAMES) for (const row of rows[name]) this.#waitingBytes += bytesOf(row)
+    if (this.#waitingBytes >= PART_BYTES || Date.now() - this.#writtenMs >= PART_MS) this.write()
+  }
+
+  /** Writes the blocks that were added as one part. After an error, only `close` may follow. */
+  write(): void {
+    const blocks = this.#waiting
+    this.#waiting = []
+    this.#waitingBytes = 0
+    if (blocks.length === 0) return
+    const { to, fileFormat } = this.#manifest
+    const tables = { ...this.#manifest.tables }
+    for (const name of TABLE_NAMES) {
+      const rows = blocks.flatMap((block) => block[name])
+      // Readers need one file to learn the columns of an empty table.
+      if (rows.length === 0 && tables[name].files > 0) continue
+      writePart(this.#path, name, to + 1, fileFormat, rows)
+      tables[name] = { rows: tables[name].rows + rows.length, files: tables[name].files + 1 }
+    }
+    this.#commit({ ...this.#manifest, to: to + blocks.length, hash: this.#hash, tables })
+    this.#writtenMs = Date.now()
+  }
+
+  /** Writes the remaining blocks, and lets other processes continue. */
+  close(): void {
+    try {
+      this.write()
+    } finally {
+      this.#unlock()
+    }
+  }
+
+  #commit(manifest: Manifest): void {
+    writeWhole(join(this.#path, MANIFEST), `${JSON.stringify(manifest, undefined, 2)}\n`)
+    this.#manifest = manifest
+  }
+
+  /** Removes what an interrupted run left of a table, and checks that no file is lost. */
+  #tidy(table: TableName): void {
+    const { from, to, tables } = this.#manifest
+    const folder = join(this.#path, table)
+    mkdirSync(folder, { recursive: true })
+    const parts = readdirSync(folder).filter((name) => PART_NAME.test(name))
+    const counts = (name: string): boolean =>
+      !name.endsWith(UNFINISHED) && Number.parseInt(name, 10) >= from && Number.parseInt(name, 10) <= to
+    const { length } = parts.filter(counts)
+    if (length !== tables[table].files)
+      throw cannotContinue(`${folder} has ${length} of its ${tables[table].files} files`)
+    for (const name of parts) if (!counts(name)) rmSync(join(folder, name))
+  }
+}
+
+/** Returns the manifest of an earlier run, if that wrote a block. */
+function continued(folder: string, { network, fileFormat }: FolderOptions): Manifest | undefined {
+  const path = join(folder, MANIFEST)
+  const manifest = existsSync(path) ? readManifest(path) : undefined
+  if (manifest === undefined || manifest.to < manifest.from) return undefined
+  if (manifest.network !== network) {
+    throw new EtalonError('export/other-network', `${folder} holds network ${manifest.network}, not ${network}`)
+  }
+  if (manifest.fileFormat !== fileFormat)
+    throw cannotContinue(`${folder} holds ${manifest.fileFormat}, not ${fileFormat}`)
+  return manifest
+}
+
+/** Gives the folder of an earlier release the tables that it lacks, each with an empty part. A crash only repeats this. */
+function withNewTables(folder: string, manifest: Manifest): Manifest {
+  const tables = { ...manifest.tables }
+  for (const name of tablesAfter(manifest.schemaVersion)) {
+    mkdirSync(join(folder, name), { recursive: true })
+    writePart(folder, name, manifest.from, manifest.fileFormat, [])
+    tables[name] = { rows: 0, files: 1 }
+  }
+  return { ...manifest, schemaVersion: SCHEMA_VERSION, tables }
+}
+
+function writePart(folder: string, table: TableName, from: Height, format: FileFormat, rows: readonly Row[]): void {
+  const path = join(folder, table, `${String(from).padStart(HEIGHT_DIGITS, '0')}.${format}`)
+  writeWhole(path, (format === 'csv' ? csvFile : parquetFile)(TABLES[table], rows))
+}
+
+const bytesOf = (row: Row): number =>
+  row.reduce<number>((sum, cell) => sum + CELL_BYTES + (typeof cell === 'string' ? cell.length : 0), 0)
+
+const writeWhole = (path: string, content: string | Uint8Array): void => replaceFile(path, content, 0o666, UNFINISHED)

@@ -1,0 +1,101 @@
+import { assert } from '../../../base/assert.js'
+import { fromBase64 } from '../../../base/bytes.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { decodeHeader } from '../../../protocol/codec/block.js'
+import type { ProvenBlockDocument } from '../../../protocol/codec/proven-block.js'
+import type { BlockHeader } from '../../../protocol/types/index.js'
+import { CELL_OF, type Cell } from './cells.js'
+import { TABLE_NAMES, TABLES, type Table, type TableName } from './schema.js'
+
+/** Cells in the order of the columns. */
+export type Row = readonly Cell[]
+
+/** What the paths of the schema can name. `rowsOf` changes one such object as it walks through a block. */
+interface Source {
+  readonly hash: string
+  readonly header: BlockHeader
+  transactionIndex?: number
+  transaction?: ProvenBlockDocument['transactions'][number]
+  result?: unknown
+  eventIndex?: number
+  name?: string
+  /** The name of the event without its contract. */
+  shortName?: string
+  data?: unknown
+  itemIndex?: number
+  item?: unknown
+}
+
+/** Returns a function that finds the first of some paths with a value. */
+function finder(paths: readonly string[]): (source: Source) => unknown {
+  const routes = paths.map((path) => path.split('.'))
+  return (source) => {
+    for (const route of routes) {
+      let value: unknown = source
+      for (const step of route) value = (value as Readonly<Record<string, unknown>> | null | undefined)?.[step]
+      if (value !== undefined && value !== null) return value
+    }
+    return undefined
+  }
+}
+
+type Projection = (source: Source, rows: Row[]) => void
+
+function projectionOf({ columns, items, only }: Table): Projection {
+  const readers = columns.map(({ type, from }) => ({ cellOf: CELL_OF[type], find: finder(from) }))
+  const rowOf = (source: Source): Row => readers.map(({ cellOf, find }) => cellOf(find(source)))
+  const findItems = items === undefined ? undefined : finder([items])
+  const findOnly = finder(only === undefined ? [] : [only[0]])
+  return (source, rows) => {
+    if (findOnly(source) !== only?.[1]) return
+    const list = findItems?.(source)
+    if (findItems === undefined) rows.push(rowOf(source))
+    else if (Array.isArray(list))
+      for (const [itemIndex, item] of list.entries()) rows.push(rowOf({ ...source, itemIndex, item }))
+  }
+}
+
+const byTable = <T>(make: (name: TableName) => T): Record<TableName, T> =>
+  Object.fromEntries(TABLE_NAMES.map((name) => [name, make(name)])) as Record<TableName, T>
+
+const PROJECTIONS = byTable((name) => projectionOf(TABLES[name]))
+
+const TABLES_OF_EVENT = new Map<string, readonly TableName[]>()
+for (const name of TABLE_NAMES) {
+  for (const event of TABLES[name].events ?? [])
+    TABLES_OF_EVENT.set(event, [...(TABLES_OF_EVENT.get(event) ?? []), name])
+}
+
+/** Returns the rows that a table would get from an event that is not on the ledger. @param event has members of `Source` */
+export function rowsOfEvent(table: TableName, event: object): readonly Row[] {
+  const rows: Row[] = []
+  PROJECTIONS[table](event as Source, rows)
+  return rows
+}
+
+/**
+ * Returns the rows of a verified block, in the order of their keys. They depend only on its header and receipts, so all
+ * replicas give the same rows. A value of an unexpected type gives null.
+ */
+export function rowsOf(block: ProvenBlockDocument): Readonly<Record<TableName, readonly Row[]>> {
+  const sealed = decodeHeader(nativeSuite.sha256, fromBase64(block.proof.header) ?? new Uint8Array())
+  assert(sealed !== undefined, 'a verified block has a header')
+  const rows = byTable((): Row[] => [])
+  const source: Source = { hash: sealed.hash, header: sealed.header }
+  PROJECTIONS.blocks(source, rows.blocks)
+  for (const [transactionIndex, transaction] of block.transactions.entries()) {
+    source.transactionIndex = transactionIndex
+    source.transaction = transaction
+    source.result = transaction.result
+    PROJECTIONS.transactions(source, rows.transactions)
+    for (const [eventIndex, { name, data }] of transaction.events.entries()) {
+      source.eventIndex = eventIndex
+      source.name = name
+      source.shortName = name.slice(name.indexOf('/') + 1)
+      source.data = data
+      PROJECTIONS.events(source, rows.events)
+      for (const table of TABLES_OF_EVENT.get(name) ?? []) PROJECTIONS[table](source, rows[table])
+    }
+  }
+  return rows
+}

@@ -1,0 +1,52 @@
+import { EtalonError, usage } from '../../base/errors.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import type { Height } from '../../protocol/types/index.js'
+import type { BlockRange } from '../operations/block-reader.js'
+import type { Say } from '../progress.js'
+import type { BlockSource } from './file.js'
+import { TableFolder } from './tables/folder.js'
+import type { FileFormat, Manifest } from './tables/manifest.js'
+
+interface TablesRequest extends BlockRange {
+  readonly out: string
+  readonly format: FileFormat
+  readonly network: string
+  readonly from: Height | undefined
+  readonly to: Height
+}
+
+/** Adds the blocks that the folder lacks. After an error, it holds all blocks that were verified until then. */
+export async function addToTables(
+  source: BlockSource,
+  { out, format, network, from, to, oldest, finalized, doubt }: TablesRequest,
+  say: Say,
+  onProgress: Say,
+): Promise<{ readonly manifest: Manifest; readonly added: number }> {
+  const folder = new TableFolder(out, { network, fileFormat: format, from: from ?? Math.min(oldest, to) })
+  const before = folder.manifest
+  const next = before.to + 1
+  try {
+    if (from !== undefined && from !== before.from) {
+      throw usage(`${out} begins at block ${before.from}, not ${from}`, 'Omit --from, or choose a new folder.')
+    }
+    if (doubt !== undefined && from === undefined && next === before.from) throw doubt
+    if (next < oldest && next <= to) {
+      const message = `the export needs block ${next}, but the blocks below ${oldest} are pruned`
+      const remedy = 'Read a replica or a data folder that keeps all blocks, or export the rest to a new folder.'
+      throw doubt ?? new EtalonError('block/pruned', message, { remedy })
+    }
+    if (from === undefined && before.from > 1) {
+      const cause = before.from <= oldest ? ', which are pruned' : ''
+      say(`the tables lack the blocks below ${before.from}${cause}, and so the instruments and keys of that time`)
+    }
+    if (before.to > finalized) say(`${out} is ahead of this ledger, which ends at block ${finalized}`)
+    for await (const block of source.blocks(next, to)) {
+      // Only ledgers of format 2 yield other lines.
+      folder.add(block as ProvenBlockDocument)
+      onProgress(`  block ${block.height} of ${to}`)
+    }
+  } finally {
+    folder.close()
+  }
+  return { manifest: folder.manifest, added: folder.manifest.to - before.to }
+}

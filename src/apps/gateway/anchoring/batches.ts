@@ -1,0 +1,148 @@
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EtalonError } from '../../../base/errors.js'
+import {
+  anchoredRootStateKey,
+  type FleetBatch,
+  fleetBatchOf,
+  fleetLeaf,
+  type VerifiedReceipt,
+} from '../../../client/index.js'
+import { GROUP_SIZE } from '../inbox.js'
+import type { Network } from '../network.js'
+import { type Accepted, type Batch, KEYS, numbersIn, pagesOf } from '../store/rows.js'
+import { type Change, need, type Store } from '../store/store.js'
+import { type AnchoringEvents, anchoredBy } from './anchored.js'
+
+const HASH_BYTES = 32
+const PAGES_AT_ONCE = 32
+
+/** Queues records for batches. They are stored in pages, and a batch consists of whole pages. */
+export function addPages(
+  change: Change,
+  records: readonly Accepted[],
+  batchSize: number,
+  hashes: readonly Uint8Array[] = records.map((it) => fleetLeaf(nativeSuite.sha256, it)),
+): void {
+  const pageSize = Math.min(batchSize, 2 * GROUP_SIZE)
+  for (let at = 0; at < records.length; at += pageSize) {
+    const entries = records.slice(at, at + pageSize)
+    const page = change.counts.pages.next++
+    const leaves = Buffer.concat(hashes.slice(at, at + pageSize)).toString('base64')
+    change.put(KEYS.page(page), entries)
+    change.put(KEYS.leaves(page), { count: entries.length, writtenMs: Date.now(), leaves })
+    for (const [index, { id }] of entries.entries()) change.put(KEYS.record(id), [page, index])
+  }
+  change.counts.paged += records.length
+}
+
+/** The tree of a batch. */
+export interface PagedTree extends FleetBatch {
+  /** Position in the tree of the first record of each page. */
+  readonly starts: ReadonlyMap<number, number>
+}
+
+export async function treeOf(store: Store, span: Pick<Batch, 'firstPage' | 'lastPage'>): Promise<PagedTree> {
+  const leaves: Uint8Array[] = []
+  const starts = new Map<number, number>()
+  for (const page of await store.needAll(pagesOf(span).map(KEYS.leaves))) {
+    starts.set(span.firstPage + starts.size, leaves.length)
+    const bytes = Buffer.from(page.leaves, 'base64')
+    for (let at = 0; at < bytes.length; at += HASH_BYTES) leaves.push(bytes.subarray(at, at + HASH_BYTES))
+  }
+  return { ...fleetBatchOf(nativeSuite.sha256, leaves), starts }
+}
+
+export interface BatchOptions {
+  /** Most records in a batch. */
+  readonly batchSize: number
+  /** Time for which a batch that is not full waits for more records, ms. */
+  readonly waitMs: number
+}
+
+/**
+ * Anchors pages with `pki.anchorRecords`, one batch at a time. The content of a batch is stored before it is sent and
+ * never changes. The contract accepts a root once, so after any failure the gateway simply submits it again.
+ */
+export class Batches {
+  readonly #options: BatchOptions
+  readonly #store: Store
+  readonly #network: Network
+  readonly #events: AnchoringEvents
+
+  constructor(options: BatchOptions, store: Store, network: Network, events: AnchoringEvents) {
+    this.#options = options
+    this.#store = store
+    this.#network = network
+    this.#events = events
+  }
+
+  /**
+   * Anchors the next batch, if one is due.
+   * @param hurriedPages the pages below this one do not wait for others
+   * @returns whether there was one
+   */
+  async anchor(hurriedPages: number): Promise<boolean> {
+    if (this.#store.counts.paged === 0) return false
+    const begun = await this.#store.get(KEYS.sealed)
+    const batch = begun ?? (await this.#seal(hurriedPages))
+    if (batch === undefined) return false
+    const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
+    await this.#store.update((change) => {
+      const { counts } = change
+      change.delete(KEYS.sealed)
+      change.put(KEYS.batch(batch.lastPage), { ...batch, ...anchoredBy(receipt) })
+      change.put(KEYS.done(counts.done.next++), { doneMs: Date.now(), batch })
+      counts.pages.first = batch.lastPage + 1
+      counts.paged -= batch.count
+    })
+    this.#events.anchored(batch.count)
+    return true
+  }
+
+  /** Anchors the root of a batch again, after a recovery has left it behind. */
+  async anchorAgain({ firstPage, lastPage, count, root }: Batch): Promise<void> {
+    const batch = { firstPage, lastPage, count, root, organization: this.#network.organization }
+    const anchored = anchoredBy(await this.#submit(batch))
+    await this.#store.update((change) => change.put(KEYS.batch(lastPage), { ...batch, ...anchored }))
+    this.#events.anchored(count)
+  }
+
+  async #seal(hurriedPages: number): Promise<Batch | undefined> {
+    const store = this.#store
+    const { batchSize, waitMs } = this.#options
+    const { paged, pages } = store.counts
+    const { writtenMs } = await store.read((rows) => need(rows, KEYS.leaves(pages.first)))
+    if (paged < batchSize && pages.first >= hurriedPages && Math.abs(Date.now() - writtenMs) < waitMs) return undefined
+    let lastPage = pages.first - 1
+    for (let count = 0; count < batchSize && lastPage + 1 < pages.next; ) {
+      const numbers = numbersIn({ first: lastPage + 1, next: Math.min(lastPage + 1 + PAGES_AT_ONCE, pages.next) })
+      for (const page of await store.needAll(numbers.map(KEYS.leaves))) {
+        if (count === 0 || count + page.count <= batchSize) lastPage += 1
+        count += page.count
+      }
+    }
+    const span = { firstPage: pages.first, lastPage }
+    const batch = { ...span, ...(await treeOf(store, span)).statement, organization: this.#network.organization }
+    await store.update((change) => change.put(KEYS.sealed, batch))
+    return batch
+  }
+
+  async #submit(batch: Batch): Promise<VerifiedReceipt> {
+    const { client, organization } = this.#network
+    const receipt = await client.submit('pki', 'anchorRecords', { root: batch.root, count: batch.count })
+    if (receipt.status === 'done') return receipt
+    const isKnown = receipt.code === 'pki/already-anchored'
+    const first = isKnown ? await this.#receiptOf({ ...batch, organization }, receipt.height) : undefined
+    if (first === undefined) throw EtalonError.reported(receipt.code, receipt.detail)
+    return first
+  }
+
+  /** Returns the receipt of the transaction that anchored a batch, if a replica knows one. */
+  async #receiptOf({ organization, root }: Batch, minHeight = 0): Promise<VerifiedReceipt | undefined> {
+    const { client } = this.#network
+    const { value } = await client.state(anchoredRootStateKey(organization, root), { minHeight })
+    if (value === undefined) return undefined
+    const { transaction, height } = value as { readonly transaction: string; readonly height: number }
+    return await client.receipt(transaction, { minHeight: height })
+  }
+}

@@ -1,0 +1,149 @@
+import { toHex } from '../../../base/bytes.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
+import { EtalonError } from '../../../base/errors.js'
+import { fleetLeaf } from '../../../client/index.js'
+import { entryHash, hashBytes, nextLink } from '../../../client/series/chain.js'
+import { type ArchiveStore, type Closing, type Cut, type Erased, isKept, type Kept, type Run } from './archive-store.js'
+import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.js'
+
+/**
+ * Builds a closing: extends the chains by the records of a cut, and builds the tree over all chains. It holds one share of the
+ * instruments in memory at a time. Nothing counts before the commit, and a second attempt writes the same rows.
+ */
+
+const { sha256 } = nativeSuite
+/** A proof hashes one bucket, so a bucket has at most about this many chains. */
+const BUCKET_CHAINS = 64
+/** Records or chains that a share should have. */
+const SHARE_SIZE = 16_384
+/** A store may need a file for each share. */
+const SHARE_BITS_MAX = 10
+/** Entries in a run, and about the entries between two writes. The inputs get their turn after each write. */
+const RUN_ENTRIES = 1_024
+const BUCKETS_AT_ONCE = 32
+const BRANCHES_AT_ONCE = 1_024
+
+const bitsFor = (count: number, each: number): number => Math.max(0, Math.ceil(Math.log2(count / each)))
+
+export const leafOf = (entry: Kept | Erased): Uint8Array =>
+  isKept(entry) ? fleetLeaf(sha256, entry) : hashBytes(entry.leaf)
+
+/** Returns the link after some entries. */
+export const extended = (link: Uint8Array | undefined, entries: Run['entries']): Uint8Array =>
+  entries.reduce((before, it) => nextLink(sha256, before, entryHash(sha256, it.timeMs, leafOf(it))), link ?? EMPTY_HASH)
+
+/** The chains of one share, by their key hashes as text. */
+type Chains = Map<string, Chain>
+
+const nameOf = (keyHash: Uint8Array): string => Buffer.from(keyHash).toString('latin1')
+
+/** Builds and commits the closing of the open cut. Rejects when the signal aborts. */
+export async function buildClosing(store: ArchiveStore, cut: Cut, signal: AbortSignal): Promise<Closing> {
+  const { closed, before } = await store.books()
+  const sequence = closed + 1
+  const closing = sequence - before
+  const previous = closing === 1 ? undefined : await store.closing(closed)
+  const bits = Math.max(previous?.bits ?? 0, bitsFor(cut.instruments, BUCKET_CHAINS))
+  const size = Math.max(cut.records, cut.instruments)
+  const shareBits = Math.min(bits, SHARE_BITS_MAX, bitsFor(size, SHARE_SIZE))
+  const hashes: Uint8Array[] = []
+  const counts = { records: 0, chains: 0 }
+  let share = 0
+  for await (const lists of store.recordsOfCut(shareBits)) {
+    const chains = await chainsOf(store, previous, share++, shareBits)
+    const parts = new Map<string, number>()
+    for (const records of lists) {
+      counts.records += records.length
+      for (const runs of runsOf(records, sequence, parts, chains)) {
+        await store.saveRuns(runs)
+        signal.throwIfAborted()
+      }
+    }
+    counts.chains += chains.size
+    const buckets = Array.from({ length: 2 ** (bits - shareBits) }, (): Chain[] => [])
+    for (const chain of chains.values()) buckets[prefixOf(chain[0], bits) % buckets.length]?.push(chain)
+    for (let at = 0; at < buckets.length; at += BUCKETS_AT_ONCE) {
+      const built = buckets.slice(at, at + BUCKETS_AT_ONCE).map((it) => buildBucket(closing, bits, it))
+      await store.saveBuckets(
+        sequence,
+        'chains',
+        hashes.length,
+        built.map(([row]) => row),
+      )
+      hashes.push(...built.map(([, hash]) => hash))
+      signal.throwIfAborted()
+    }
+  }
+  const top = buildTop(hashes)
+  for (let first = 0; first < hashes.length; first += BRANCHES_AT_ONCE) {
+    const length = Math.min(BRANCHES_AT_ONCE, hashes.length - first)
+    await store.saveBuckets(
+      sequence,
+      'branch',
+      first,
+      Array.from({ length }, (_, i) => top.branch(first + i)),
+    )
+  }
+  const built = { sequence, closing, root: toHex(top.root), bits, ...counts, anchoredMs: cut.anchoredMs }
+  await store.commit(built)
+  return built
+}
+
+/** Reads the chains of a share from the closing before. */
+async function chainsOf(
+  store: ArchiveStore,
+  previous: Closing | undefined,
+  share: number,
+  shareBits: number,
+): Promise<Chains> {
+  const chains: Chains = new Map()
+  if (previous === undefined) return chains
+  const buckets = 2 ** (previous.bits - shareBits)
+  for (let prefix = Math.floor(share * buckets); prefix < (share + 1) * buckets; prefix++) {
+    const bucket = await store.bucket(previous.sequence, prefix)
+    if (bucket === undefined) {
+      throw new EtalonError('gateway/store-failed', `the store lacks a part of the tree of closing ${previous.closing}`)
+    }
+    for (const chain of chainsIn(bucket.chains)) {
+      if (prefixOf(chain[0], shareBits) === share) chains.set(nameOf(chain[0]), chain)
+    }
+  }
+  return chains
+}
+
+/** Extends the chains, and yields the new runs in groups. @param parts number of runs that each instrument has so far */
+function* runsOf(
+  records: readonly Kept[],
+  sequence: number,
+  parts: Map<string, number>,
+  chains: Chains,
+): Generator<readonly Run[]> {
+  const byInstrument = new Map<string, Kept[]>()
+  for (const it of records) {
+    const own = byInstrument.get(it.instrument)
+    if (own === undefined) byInstrument.set(it.instrument, [it])
+    else own.push(it)
+  }
+  let runs: Run[] = []
+  let size = 0
+  for (const [instrument, own] of byInstrument) {
+    // The order of arrival would tell a reader more than the records do.
+    own.sort((a, b) => a.timeMs - b.timeMs || (a.counter ?? 0) - (b.counter ?? 0))
+    const keyHash = keyHashOf(instrument)
+    const name = nameOf(keyHash)
+    chains.set(name, [keyHash, extended(chains.get(name)?.[1], own)])
+    for (let at = 0; at < own.length; at += RUN_ENTRIES) {
+      const part = parts.get(instrument) ?? 0
+      const entries = own.slice(at, at + RUN_ENTRIES)
+      parts.set(instrument, part + 1)
+      runs.push({ instrument, sequence, part, entries })
+      size += entries.length
+      if (size < RUN_ENTRIES) continue
+      yield runs
+      runs = []
+      size = 0
+    }
+  }
+  if (runs.length > 0) yield runs
+}

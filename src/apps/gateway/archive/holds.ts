@@ -1,0 +1,89 @@
+import { EtalonError } from '../../../base/errors.js'
+import { type ArchiveStore, covers, isKept, type Kept, overlaps, type Selection } from './archive-store.js'
+import { select } from './select.js'
+import { planSeries } from './series.js'
+
+/** What a hold protects: the records of its period, and those around it that its series needs. */
+
+/** The period may have no series, because it is too long, or the ledger lacks its closings. Its records are held anyway. */
+const planOf = (store: ArchiveStore, hold: Selection): ReturnType<typeof planSeries> =>
+  planSeries(store, hold).catch((error: unknown) => {
+    if (error instanceof EtalonError && /^(?:gateway\/not-|proof\/)/.test(error.code)) return undefined
+    throw error
+  })
+
+/** The records that the series of a hold needs, once the ledger has all closings. */
+export interface Needed {
+  readonly records: readonly Kept[]
+  /** The closings with such records that the ledger lacks. */
+  readonly pending: readonly number[]
+  readonly plan: Awaited<ReturnType<typeof planSeries>>
+}
+
+export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Needed> {
+  const plan = await planOf(store, hold)
+  const candidates: Kept[] = [...(plan?.shown ?? [])]
+  for await (const it of store.unclosed(hold.instrument)) candidates.push(it)
+  const sequences = new Map<Kept, number>()
+  for (const summary of (await store.summaries(hold.instrument)).toReversed()) {
+    if ((await store.closing(summary.sequence))?.final !== undefined) break
+    const run = await store.run(hold.instrument, summary)
+    for (const it of run?.entries.filter(isKept) ?? []) sequences.set(it, summary.sequence)
+  }
+  const all = [...candidates, ...sequences.keys()]
+  const { shown } = select(all, hold)
+  const records = all.filter((it) => shown.has(it) || covers(hold, it))
+  return { records, pending: records.flatMap((it) => sequences.get(it) ?? []), plan }
+}
+
+/** Returns whether an erasure would remove a record that a hold protects, or keep out the reading at its end. */
+export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hold: Selection): Promise<boolean> {
+  if (hold.instrument !== erasure.instrument) return false
+  if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true
+  const { records } = await neededBy(store, hold)
+  if (records.some((it) => covers(erasure, it))) return true
+  // A record without a sound time can belong to two periods.
+  const isOfBoth = (it: Kept): boolean => covers(hold, it) && covers(erasure, it)
+  for (const summary of await store.summaries(hold.instrument)) {
+    if (!overlaps(hold, summary) || !overlaps(erasure, summary)) continue
+    if ((await store.run(hold.instrument, summary))?.entries.filter(isKept).some(isOfBoth)) return true
+  }
+  return false
+}
+
+/** The closings that a hold needs: those after `base`, up to `last`. */
+export interface HeldClosings {
+  readonly instrument: string
+  readonly base: number
+  readonly last: number
+}
+
+/** Remembers the closings of each hold until the next closing, because finding them takes many reads. */
+export class HoldCache {
+  #state = ''
+  #byHold = new Map<string, HeldClosings>()
+
+  async closingsHeld(store: ArchiveStore): Promise<readonly HeldClosings[]> {
+    const holds = await store.holds()
+    if (holds.length === 0) return []
+    const { closed } = await store.books()
+    const state = `${closed} ${(await store.closing(closed))?.final?.digest}`
+    const known = state === this.#state ? this.#byHold : new Map<string, HeldClosings>()
+    const byHold = new Map<string, HeldClosings>()
+    for (const hold of holds) {
+      const name = `${hold.instrument} ${hold.fromMs} ${hold.toMs}`
+      byHold.set(name, known.get(name) ?? (await closingsOf(store, hold)))
+    }
+    this.#state = state
+    this.#byHold = byHold
+    return [...byHold.values()]
+  }
+}
+
+async function closingsOf(store: ArchiveStore, hold: Selection): Promise<HeldClosings> {
+  const own = (await store.summaries(hold.instrument)).filter((it) => overlaps(hold, it))
+  const { plan, pending } = await neededBy(store, hold)
+  const sequences = [...own.map(({ sequence }) => sequence), ...new Set(pending)]
+  const base = Math.min(Math.min(...sequences) - 1, plan?.base ?? Number.POSITIVE_INFINITY)
+  return { instrument: hold.instrument, base, last: Math.max(...sequences, plan?.last.sequence ?? 0) }
+}

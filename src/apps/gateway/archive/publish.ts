@@ -1,0 +1,89 @@
+import { randomBytes } from 'node:crypto'
+import { EtalonError } from '../../../base/errors.js'
+import type { VerifiedReceipt } from '../../../client/index.js'
+import { archiveStateKey, closingStateKey } from '../../../client/series/chain.js'
+import { type ArchiveRecord, type ClosingRecord, NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
+import { isSameJson } from '../../../protocol/codec/same-json.js'
+import type { Height } from '../../../protocol/types/index.js'
+import type { Network } from '../network.js'
+import type { ArchiveStore, Books } from './archive-store.js'
+
+/** Compares an archive with the ledger, and submits what the ledger lacks. It never submits a second version of anything. */
+
+export const newArchiveId = (): string => randomBytes(32).toString('hex')
+
+/** Returns the current archive of the gateway's organization. */
+export async function currentArchive(
+  { client, organization }: Network,
+  minHeight: Height,
+): Promise<ArchiveRecord | undefined> {
+  // Nothing can be proven before the first block, and no genesis has an archive.
+  if (minHeight === 0) return undefined
+  return (await client.state(archiveStateKey(organization), { minHeight })).value as ArchiveRecord | undefined
+}
+
+/**
+ * Returns when the ledger has all closings of the store. After a recovery of the network, that takes the lost ones again.
+ * @param opens whether to open the archive although it has no closing yet
+ * @throws EtalonError `gateway/other-archive`, `gateway/archive-behind`, and the errors of the client
+ */
+export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
+  const { client, organization } = network
+  for (let minHeight = await client.height(); ; ) {
+    const books = await store.books()
+    const own = books.closed - books.before
+    const current = await currentArchive(network, minHeight)
+    let receipt: VerifiedReceipt
+    if (current !== undefined && current.id === books.id) {
+      const previous = await confirm(store, network, books, current)
+      const next = await store.closing(books.before + (current.last?.closing ?? 0) + 1)
+      if (next === undefined) return
+      const { closing, root } = next
+      receipt = await client.submit('pki', 'closeArchive', { id: current.id, closing, previous, root })
+    } else {
+      const archive = current?.archive ?? 0
+      if (archive !== books.replaces) {
+        const message = `the current archive of ${organization} is number ${archive}, and this gateway does not hold it`
+        throw new EtalonError('gateway/other-archive', message)
+      }
+      if (!opens && own === 0) return
+      const id = books.id ?? newArchiveId()
+      await store.saveBooks({ id })
+      receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
+    }
+    // These two show that the state has changed meanwhile, or that a replica was behind.
+    if (!['', 'pki/wrong-archive', 'pki/wrong-closing'].includes(receipt.code)) {
+      throw EtalonError.reported(receipt.code, receipt.detail)
+    }
+    minHeight = receipt.height
+  }
+}
+
+/** Stores the block of the newest closing that both sides have. @returns its root */
+async function confirm(
+  store: ArchiveStore,
+  { client }: Network,
+  books: Books,
+  current: ArchiveRecord,
+): Promise<string> {
+  const { organization, archive, last } = current
+  if (last === null) return NO_DIGEST
+  const own = books.closed - books.before
+  const shared = own === 0 ? undefined : await store.closing(books.before + Math.min(own, last.closing))
+  if (shared !== undefined) {
+    const { closing } = shared
+    const key = closingStateKey(organization, archive, closing)
+    const { root, digest, height, timeMs } =
+      closing === last.closing ? last : ((await client.state(key, { minHeight: last.height })).value as ClosingRecord)
+    if (root !== shared.root)
+      throw behind(`its closing ${closing} differs from that of archive ${archive} on the ledger`)
+    const final = { organization, archive, digest, height, timeMs }
+    if (!isSameJson(final, shared.final)) await store.saveClosing({ ...shared, final })
+  }
+  if (last.closing > own)
+    throw behind(`it has ${own} closings of archive ${archive}, and the ledger has ${last.closing}`)
+  return last.root
+}
+
+const behind = (cause: string): EtalonError =>
+  new EtalonError('gateway/archive-behind', `the archive is behind the ledger: ${cause}`)

@@ -1,0 +1,38 @@
+import type { TimeMs } from '../../../protocol/types/index.js'
+import type { Observed } from '../metrics.js'
+import type { ArchiveStore } from './archive-store.js'
+import { HoldCache } from './holds.js'
+
+/**
+ * Deletes the records of the next closing if all were anchored by a time. A hold keeps what its series needs: the runs of its
+ * instrument, and the hashes of all closings from its first one on. Later runs of the instrument keep their hashes, because
+ * a record of the period may still arrive, and its series then passes through them.
+ * @returns whether it deleted a closing
+ */
+export async function expireClosing(
+  store: ArchiveStore,
+  { logger, totals }: Pick<Observed, 'logger' | 'totals'>,
+  untilMs: TimeMs,
+  cache = new HoldCache(),
+): Promise<boolean> {
+  const holds = await cache.closingsHeld(store)
+  const { expired, dropped, trimmed = 0 } = await store.books()
+  const next = await store.closing(expired + 1)
+  if (next === undefined || next.anchoredMs > untilMs) return false
+  const { sequence, closing } = next
+  const held = new Set<string>()
+  const chained = new Set<string>()
+  let needed = sequence
+  for (const { instrument, base, last } of holds) {
+    if (sequence > base && sequence <= last) held.add(instrument)
+    else if (sequence > base) chained.add(instrument)
+    needed = Math.min(needed, base)
+  }
+  if (sequence > trimmed) await store.saveBooks({ trimmed: sequence })
+  const records = await store.expire(sequence, held, chained)
+  for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
+  await store.saveBooks({ expired: sequence, dropped: Math.max(dropped, needed) })
+  totals.deleted.record += records
+  if (records > 0) logger.info({ records, closing, held: held.size }, 'deleted the records of a closing')
+  return true
+}

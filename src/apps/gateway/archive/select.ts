@@ -1,0 +1,151 @@
+import { readCorrectedRecord } from '../../../client/corrected-record.js'
+import { byCounter } from '../../../client/series/counters.js'
+import type { Period } from '../../../client/series/findings.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import type { Reading } from '../../../metrology/formats/frozen/reading.js'
+import { sessionOf } from '../../../metrology/formats/user.js'
+import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
+import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
+import { dateOf, type Erased, hasSoundTime, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
+
+/** Chooses the records that a series shows: those of the period, and no more of the others than a verifier needs. */
+
+export interface Selected {
+  readonly shown: ReadonlySet<Kept>
+  /** Every entry between these times, both included, must have been among the candidates. Infinite where a record is lacking. */
+  readonly firstMs: TimeMs
+  readonly lastMs: TimeMs
+}
+
+type Counted = Kept & { readonly counter: number }
+
+export function select(entries: readonly (Kept | Erased)[], period: Period): Selected {
+  const originals = new Map(
+    entries.filter(isKept).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
+  )
+  const erased = entries.filter((it) => !isKept(it)).map(({ timeMs }) => timeMs)
+  const { shown, ...times } = selectByDate([...originals.keys()], erased, period)
+  return { shown: new Set([...shown].map((it) => originals.get(it) ?? it)), ...times }
+}
+
+/** @param erased the times of the erased entries */
+function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: Period): Selected {
+  const { fromMs, toMs } = period
+  const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
+  // A record from a moment in which the clock ran wild is no neighbour of those with a sound time.
+  const isWild = (it: Kept): boolean => it.timeMs > 0 && !hasSoundTime(it)
+  const kept = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
+  const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
+  /** The times that the verifier needs of each stream. */
+  const bounds: (readonly [TimeMs, TimeMs])[] = []
+  let shownFromMs = fromMs
+  for (const name of names) {
+    const isOfStream = (it: Kept): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
+    const stream = kept.filter(isOfStream)
+    if (stream.length === 0) continue
+    // If the nearest record is erased, the one behind it proves nothing, and belongs to somebody else.
+    const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
+    const openingMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
+    const closingMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
+    const beginMs = withOtherRegisters(stream, openingMs, -1)
+    const endMs = withOtherRegisters(stream, closingMs, 1)
+    const own = stream.sort(byCounter).filter(({ timeMs }) => timeMs >= beginMs && timeMs <= endMs)
+    const begun = beginOfTransaction(stream, own, period)
+    const needed = [...(begun ?? []), ...own]
+    shownFromMs = needed.reduce((it, { timeMs }) => Math.min(it, timeMs), shownFromMs)
+    bounds.push([begun === undefined ? Number.NEGATIVE_INFINITY : Math.min(beginMs, shownFromMs), endMs])
+    for (const it of [...needed, ...secondVersions(all.filter(isOfStream), needed)]) shown.add(it)
+  }
+  if (bounds.length === 0) return { shown, ...(shown.size > 0 ? { firstMs: fromMs, lastMs: toMs } : NOTHING_FOUND) }
+  // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
+  const ends = bounds.map(([, endMs]) => endMs)
+  const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
+  for (const it of kept) if (isWithin(range, it.timeMs)) shown.add(it)
+  return { shown, firstMs: Math.min(...bounds.map(([beginMs]) => beginMs)), lastMs: Math.max(...ends) }
+}
+
+const NOTHING_FOUND = { firstMs: Number.NEGATIVE_INFINITY, lastMs: Number.POSITIVE_INFINITY } as const
+
+/** Records of one moment's registers follow each other within this time. */
+const SAME_MOMENT_MS = 60_000
+/** Most records in which a meter signs the registers of one moment. */
+const SAME_MOMENT_RECORDS_MAX = 16
+
+/**
+ * Some meters sign each register in a record of its own, a moment apart. Returns the time of the outermost one that
+ * belongs to the record at a boundary, so that each register has its reading.
+ */
+function withOtherRegisters(stream: readonly Counted[], nearestMs: TimeMs, direction: 1 | -1): TimeMs {
+  const distanceOf = ({ timeMs }: Counted): number => direction * (timeMs - nearestMs)
+  const near = stream.filter((it) => distanceOf(it) >= 0 && distanceOf(it) <= SAME_MOMENT_MS)
+  if (near.length < 2) return nearestMs
+  const seen = new Set<string | undefined>()
+  let outermostMs = nearestMs
+  for (const it of near.sort((a, b) => distanceOf(a) - distanceOf(b)).slice(0, SAME_MOMENT_RECORDS_MAX)) {
+    const readings = readingsOf(it)
+    if (readings.length === 0 || readings.some(({ obis, reason }) => seen.has(obis) || reason !== undefined)) break
+    for (const { obis } of readings) seen.add(obis)
+    outermostMs = it.timeMs
+  }
+  return outermostMs
+}
+
+/**
+ * Returns the other records with the counter of a needed one, whatever time they state. One that continues the record
+ * before or after it in time is no second version: the counter has wrapped, and the record may be another customer's.
+ */
+function secondVersions(stream: readonly Counted[], needed: readonly Counted[]): readonly Counted[] {
+  const counters = new Set(needed.map(({ key, counter }) => `${key} ${counter}`))
+  const own = new Set(needed)
+  const byTime = stream.toSorted((a, b) => a.timeMs - b.timeMs)
+  const continues = (before: Counted | undefined, after: Counted | undefined): boolean =>
+    before !== undefined && after?.key === before.key && after.counter === before.counter + 1
+  return byTime.filter((it, i) => {
+    if (own.has(it) || !counters.has(`${it.key} ${it.counter}`)) return false
+    const [before, after] = [byTime[i - 1], byTime[i + 1]].map((other) => (other && own.has(other) ? undefined : other))
+    return !continues(before, it) && !continues(it, after)
+  })
+}
+
+function read({ record, instrument }: Kept): SignedRecord | undefined {
+  const signed = readCorrectedRecord('p256', { ...record, instrument })
+  return isProblem(signed) ? undefined : signed
+}
+
+const readingsOf = (kept: Kept): readonly Reading[] => read(kept)?.readings ?? []
+
+function sessionIn(kept: Kept | undefined): string | undefined {
+  const signed = kept && read(kept)
+  return signed && sessionOf(kept.record.format, signed)
+}
+
+/**
+ * Returns the earlier records of a transaction that is open at the begin of the period and ends in it, or nothing if its
+ * begin is not among the candidates.
+ */
+function beginOfTransaction(
+  stream: readonly Counted[],
+  own: readonly Counted[],
+  period: Period,
+): readonly Counted[] | undefined {
+  const [first] = own
+  // Reading a month of records costs more than all the rest, and this stream has no transactions.
+  if (first === undefined || first.stream === 'ocmf-F') return []
+  const before = stream.slice(0, stream.indexOf(first))
+  const session = sessionIn(first)
+  if (session !== undefined && session === sessionIn(own[1])) {
+    // Such a format does not sign which record is the begin, so the last one of the session before has to show it.
+    const other = before.findLastIndex((earlier) => sessionIn(earlier) !== session)
+    return other === -1 ? undefined : before.slice(other)
+  }
+  for (const it of own) {
+    const readings = readingsOf(it)
+    if (endsEarlier(readings) && isWithin(period, it.timeMs)) {
+      const begin = before.findLastIndex((earlier) => readingsOf(earlier).some(isBegin))
+      return begin === -1 ? undefined : before.slice(begin)
+    }
+    if (readings.some(isBegin) || readings.every(({ reason }) => reason === undefined)) break
+  }
+  return []
+}

@@ -1,0 +1,249 @@
+import { equalBytes, toHex } from '../../../base/bytes.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
+import { EtalonError } from '../../../base/errors.js'
+import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import { closingStateKey, entryHash } from '../../../client/series/chain.js'
+import {
+  SERIES_CLOSINGS_MAX,
+  SERIES_ENTRIES_MAX,
+  SERIES_LENGTH_MAX,
+  type SeriesClosing,
+  type SeriesEntry,
+  type SeriesFile,
+  tooLarge,
+} from '../../../client/series/file.js'
+import { HOUR_MS } from '../../../client/series/findings.js'
+import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
+import {
+  type ArchiveStore,
+  type Bucket,
+  type Closing,
+  type Erased,
+  isKept,
+  isTrimmed,
+  type Kept,
+  overlaps,
+  type Run,
+  type RunSummary,
+  type Selection,
+  timeOf,
+} from './archive-store.js'
+import { extended, leafOf } from './close.js'
+import { type Selected, select } from './select.js'
+import { keyHashOf, linkIn, prefixOf, proofIn } from './tree.js'
+
+/** Writes series. It reads the runs and buckets of one instrument and period, so the size of the archive does not matter. */
+
+/**
+ * Runs on each side of a period in which a gateway looks for the records of its boundaries. A run has about a day.
+ * @limit runs: The series is not complete.
+ */
+const NEIGHBOURS_MAX = 64
+
+type Final = Closing & Required<Pick<Closing, 'final'>>
+
+/** What a series consists of. */
+interface Plan {
+  /** Sequence of the closing before its first entries. For a series that begins with the empty archive, that is none of its closings. */
+  readonly base: number
+  readonly last: Final
+  readonly shown: Selected['shown']
+  runsIn(sequence: number): Promise<readonly Run[]>
+}
+
+/** The closed records of one instrument. */
+class Chain {
+  readonly #store: ArchiveStore
+  readonly #instrument: string
+  readonly #keyHash: Uint8Array
+  readonly #runs = new Map<RunSummary, Run>()
+  #entries = 0
+
+  constructor(store: ArchiveStore, instrument: string) {
+    this.#store = store
+    this.#instrument = instrument
+    this.#keyHash = keyHashOf(instrument)
+  }
+
+  get runs(): readonly Run[] {
+    return [...this.#runs.values()]
+  }
+
+  async read(summary: RunSummary): Promise<Run> {
+    const known = this.#runs.get(summary)
+    if (known !== undefined) return known
+    const run = (await this.#store.run(this.#instrument, summary)) ?? expired()
+    this.#runs.set(summary, run)
+    this.#entries += run.entries.length
+    if (this.#entries > SERIES_ENTRIES_MAX) throw tooLarge(`would have more than ${SERIES_ENTRIES_MAX} entries`)
+    return run
+  }
+
+  bucket({ sequence, bits }: Closing): Promise<Bucket | undefined> {
+    return this.#store.bucket(sequence, prefixOf(this.#keyHash, bits))
+  }
+
+  /** Returns the link after a closing, or nothing if its tree is deleted. */
+  async link(closing: Closing): Promise<Uint8Array | undefined> {
+    const bucket = await this.bucket(closing)
+    return bucket && (linkIn(bucket, this.#keyHash) ?? EMPTY_HASH)
+  }
+}
+
+function expired(): never {
+  throw new EtalonError(
+    'gateway/not-found',
+    '--keep has deleted records that this series needs; ask for a later period',
+  )
+}
+
+async function finalOf(store: ArchiveStore, sequence: number): Promise<Final> {
+  const closing = await store.closing(sequence)
+  if (closing?.final !== undefined) return closing as Final
+  throw new EtalonError('gateway/not-closed', 'a closing that this series needs is not on the ledger')
+}
+
+/** Returns the runs of the archive that has the period, as far as the ledger has their closings. */
+async function summariesFor(store: ArchiveStore, selection: Selection): Promise<readonly RunSummary[]> {
+  let all = await store.summaries(selection.instrument)
+  for (;;) {
+    const chosen =
+      all.find((it) => overlaps(selection, it)) ?? all.findLast(({ firstMs }) => firstMs < selection.toMs) ?? all[0]
+    if (chosen === undefined) return []
+    const closing = await store.closing(chosen.sequence)
+    if (closing?.final === undefined) {
+      all = all.filter(({ sequence }) => sequence !== chosen.sequence)
+      continue
+    }
+    const before = chosen.sequence - closing.closing
+    const own = all.filter(({ sequence }) => sequence > before)
+    for (let last = own.at(-1); last !== undefined; last = own.at(-1)) {
+      const it = await store.closing(last.sequence)
+      if (it?.final !== undefined && it.sequence - it.closing === before) break
+      own.pop()
+    }
+    return own
+  }
+}
+
+/** Finds the records and closings of a series. @returns nothing if the instrument has no closed record */
+export async function planSeries(store: ArchiveStore, selection: Selection): Promise<Plan | undefined> {
+  const summaries = await summariesFor(store, selection)
+  const chain = new Chain(store, selection.instrument)
+  for (const it of summaries) if (overlaps(selection, it)) await chain.read(it)
+  const earlier = summaries.filter(({ lastMs }) => lastMs < selection.fromMs).sort((a, b) => b.lastMs - a.lastMs)
+  const later = summaries.filter(({ firstMs }) => firstMs >= selection.toMs).sort((a, b) => a.firstMs - b.firstMs)
+  let selected: Selected
+  for (let round = 0; ; round++) {
+    selected = select(
+      chain.runs.flatMap(({ entries }) => entries),
+      selection,
+    )
+    const wanted = [
+      ...(earlier[0] !== undefined && earlier[0].lastMs >= selected.firstMs ? earlier.splice(0, 2 ** round) : []),
+      ...(later[0] !== undefined && later[0].firstMs <= selected.lastMs ? later.splice(0, 2 ** round) : []),
+    ]
+    if (wanted.length === 0 || 2 ** round > NEIGHBOURS_MAX / 2) break
+    for (const it of wanted) await chain.read(it)
+  }
+  const { shown } = selected
+  // Erased entries of the period are listed too, so that the verifier names them.
+  const isNeeded = (it: Kept | Erased): boolean =>
+    isKept(it) ? shown.has(it) : it.timeMs >= selection.fromMs && it.timeMs <= selection.toMs
+  const sequences = chain.runs.filter(({ entries }) => entries.some(isNeeded)).map(({ sequence }) => sequence)
+  if (sequences.length === 0) return undefined
+  const last = await finalOf(
+    store,
+    sequences.reduce((a, b) => Math.max(a, b)),
+  )
+  const earliestMs = [...shown].reduce((it, kept) => Math.min(it, timeOf(kept)), selection.fromMs)
+  let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
+  for (; base > last.sequence - last.closing && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
+    const closing = await finalOf(store, base)
+    if (closing.final.timeMs + HOUR_MS < earliestMs) break
+    // The series cannot begin before a run that `--keep` has deleted.
+    const before = closing.closing === 1 ? EMPTY_HASH : await chain.link(await finalOf(store, base - 1))
+    const hasRun = summaries.some(({ sequence }) => sequence === base)
+    if (before === undefined || !(hasRun || equalBytes(before, (await chain.link(closing)) ?? expired()))) break
+  }
+  const runsIn = (sequence: number): Promise<readonly Run[]> =>
+    Promise.all(summaries.filter((it) => it.sequence === sequence).map((it) => chain.read(it)))
+  return { base, last, shown, runsIn }
+}
+
+/**
+ * Returns the text of a series.
+ * @param only hides all other records with their times, as those of other customers
+ * @throws EtalonError `gateway/not-closed`, `gateway/not-found`, `gateway/busy`, `proof/too-large`
+ */
+export async function writeSeries(
+  store: ArchiveStore,
+  client: Pick<EtalonClient, 'stateFile'>,
+  selection: Selection,
+  only?: (kept: Kept) => boolean,
+): Promise<string> {
+  const { instrument, fromMs, toMs } = selection
+  const plan = await planSeries(store, selection)
+  if (plan === undefined)
+    throw new EtalonError('gateway/not-closed', `the archive has no closed record of ${instrument}`)
+  const { base, last, shown } = plan
+  if (last.sequence - base >= SERIES_CLOSINGS_MAX)
+    throw tooLarge(`would have more than ${SERIES_CLOSINGS_MAX} closings`)
+  const entryOf = (it: Kept | Erased): SeriesEntry => {
+    if (isKept(it) && shown.has(it) && only?.(it) !== false) {
+      const { format, message, counter } = it.record
+      return [it.timeMs, it.key, format === 'ocmf' && counter === undefined ? message : it.record]
+    }
+    return only === undefined
+      ? [it.timeMs, toHex(leafOf(it))]
+      : toHex(entryHash(nativeSuite.sha256, it.timeMs, leafOf(it)))
+  }
+  const keyHash = keyHashOf(instrument)
+  const closings: SeriesClosing[] = []
+  let start: SeriesFile['start']
+  let link: Uint8Array = EMPTY_HASH
+  for (let sequence = Math.max(base, last.sequence - last.closing + 1); sequence <= last.sequence; sequence++) {
+    const { closing, root, bits, final } = await finalOf(store, sequence)
+    const bucket = (await store.bucket(sequence, prefixOf(keyHash, bits))) ?? expired()
+    const stored = linkIn(bucket, keyHash) ?? EMPTY_HASH
+    const entries = sequence === base ? [] : (await plan.runsIn(sequence)).flatMap((it) => it.entries)
+    if (sequence === base) {
+      start = { digest: closing === 1 ? NO_DIGEST : (await finalOf(store, base - 1)).final.digest, link: toHex(stored) }
+    } else if (!equalBytes(extended(link, entries), stored)) {
+      if (isTrimmed(await store.books(), sequence)) expired()
+      throw new EtalonError('gateway/store-failed', `the records of ${instrument} do not lead to closing ${closing}`)
+    }
+    link = stored
+    closings.push({
+      root,
+      timeMs: final.timeMs,
+      proof: proofIn(closing, bucket, keyHash),
+      entries: entries.map(entryOf),
+    })
+  }
+  const states = await statesOf(client, instrument, last)
+  const text = `${JSON.stringify({ format: 'etalon-series-1', instrument, fromMs, toMs, states, start, closings } satisfies SeriesFile)}\n`
+  if (text.length > SERIES_LENGTH_MAX) throw tooLarge(`would have more than ${SERIES_LENGTH_MAX} characters`)
+  return text
+}
+
+async function statesOf(
+  client: Pick<EtalonClient, 'stateFile'>,
+  instrument: string,
+  { closing, final }: Final,
+): Promise<SeriesFile['states']> {
+  const read = (key: string): Promise<string> =>
+    client.stateFile(key, { minHeight: final.height }).catch((cause: Error) => {
+      throw new EtalonError('gateway/busy', `no replica proves ${key}: ${cause.message}`, { cause })
+    })
+  const texts = await Promise.all([
+    read(instrumentStateKey(instrument)),
+    read(closingStateKey(final.organization, final.archive, closing)),
+  ])
+  const { value } = (JSON.parse(texts[1]) as { readonly answer: { readonly value: string | null } }).answer
+  if (!Buffer.from(value ?? '', 'base64').includes(final.digest)) {
+    throw new EtalonError('gateway/not-closed', `a recovery of the network has left closing ${closing} behind`)
+  }
+  return { instrument: texts[0], closing: texts[1] }
+}

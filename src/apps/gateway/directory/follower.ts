@@ -1,0 +1,157 @@
+import { EtalonError } from '../../../base/errors.js'
+import type { QueryArgs, QueryResult } from '../../../client/typed.js'
+import { PAGE_MAX } from '../../../contracts/engine/argument-types.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { isSameJson } from '../../../protocol/codec/same-json.js'
+import type { Height } from '../../../protocol/types/index.js'
+import { retryAwaiting } from '../aside.js'
+import { type Network, witnessesOf } from '../network.js'
+import { type DatedEvent, missingIn, noteMissing } from '../sharing/losses.js'
+import { KEYS, RANGES } from '../store/rows.js'
+import type { Store } from '../store/store.js'
+import type { Trouble } from '../trouble.js'
+import { idName, namesOf, putInstrument } from './names.js'
+
+/** Blocks that are requested at the same time. */
+const BLOCKS_AT_ONCE = 8
+/** Blocks after which the position is stored. */
+const BLOCKS_PER_WRITE = 32
+/** Missed blocks up to which it is always cheap enough to read them. */
+const FEW_BLOCKS = 100
+/** Rows of the directory that are deleted in one write. */
+const ROWS_AT_ONCE = 4_096
+/** Events that name an instrument and leave its record as it is. */
+const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
+
+const hasCode = (error: unknown, code: string): boolean => error instanceof EtalonError && error.code === code
+
+/**
+ * Keeps the directory current. It lists all instruments once. From then on, the proven events of each block say which
+ * ones to read again, so the cost does not depend on the size of the fleet.
+ */
+export class Follower {
+  readonly #store: Store
+  readonly #network: Network
+  readonly #trouble: Trouble
+
+  constructor(store: Store, network: Network, trouble: Trouble) {
+    this.#trouble = trouble
+    this.#store = store
+    this.#network = network
+  }
+
+  /**
+   * Makes the directory reflect every block that is final now. Continues where an interrupted call ended.
+   * @param compares whether to look in each block for records of the organization that the store lacks
+   */
+  async catchUp(compares = false): Promise<void> {
+    const tip = await this.#network.client.height()
+    const { height, filling, instruments, aside } = this.#store.counts
+    if (aside > 0) await retryAwaiting(this.#store)
+    // A block costs about as much as a page of instruments.
+    const isFar = height === null || (!compares && tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX))
+    if (filling !== null || isFar) await this.#fill(tip)
+    try {
+      await this.#follow(tip, compares)
+    } catch (error) {
+      const from = (this.#store.counts.height ?? 0) + 1
+      // A replica that is away may still have the blocks, but the gateway can do without them.
+      const cause = hasCode(error, 'client/unreachable')
+        ? await this.#network.client.block(from).catch((it) => it)
+        : error
+      if (!hasCode(cause, 'block/pruned')) throw error
+      const text = `the blocks ${from} to ${tip} were not compared with the database, because some are pruned`
+      if (compares) this.#trouble.warn('blocks-skipped', text)
+      await this.#fill(tip)
+    }
+  }
+
+  /** Forgets all instruments, and lists them again. A recovery can undo registrations, which no block does. */
+  async startOver(): Promise<void> {
+    const store = this.#store
+    await store.update(({ counts }) =>
+      Object.assign(counts, { admitted: null, height: null, filling: null, instruments: 0 }),
+    )
+    for (const range of RANGES.directory) {
+      for (let rows = await store.list(range, 1); rows.length > 0; rows = await store.list(range, ROWS_AT_ONCE)) {
+        await store.update((change) => {
+          for (const [key] of rows) change.delete(key)
+        })
+      }
+    }
+    await this.catchUp()
+  }
+
+  async #fill(tip: Height): Promise<void> {
+    const { height, after: begun } = this.#store.counts.filling ?? { height: tip }
+    let after = begun
+    do {
+      const page = await this.#ask('directory', after === undefined ? {} : { after }, height)
+      await this.#copy(page)
+      after = page.at(-1)?.instrument
+      await this.#store.update(({ counts }) => {
+        counts.filling = after === undefined ? null : { height, after }
+        if (after === undefined) counts.height = height
+      })
+    } while (after !== undefined)
+  }
+
+  async #follow(tip: Height, compares: boolean): Promise<void> {
+    const { client, organization } = this.#network
+    const from = (this.#store.counts.height ?? tip) + 1
+    if (from > tip) return
+    let events: DatedEvent[] = []
+    for await (const { height, transactions } of client.blocks({ from, to: tip, ahead: BLOCKS_AT_ONCE })) {
+      for (const event of transactions.flatMap((it) => it.events)) events.push({ ...event, height })
+      if (height < tip && height % BLOCKS_PER_WRITE !== 0) continue
+      const changed = [...new Set(changedIn(events))]
+      const missing = compares ? await missingIn(this.#store, organization, events) : []
+      events = []
+      while (changed.length > 0) {
+        const found = await this.#ask('lookUp', { instruments: changed.slice(0, PAGE_MAX) }, height)
+        if (found.length === 0) throw new EtalonError('client/unproven', `the answer lacks ${changed[0]}`)
+        await this.#copy(found.filter((record) => record !== null))
+        changed.splice(0, found.length)
+      }
+      await this.#store.update(({ counts }) => {
+        counts.height = height
+        noteMissing(counts.sharing, missing)
+      })
+    }
+  }
+
+  /** Returns the answer of f + 1 replicas. A gateway with fewer addresses has to trust its replicas. */
+  async #ask<const Q extends string>(
+    query: Q,
+    args: QueryArgs<'pki', Q>,
+    minHeight: Height,
+  ): Promise<QueryResult<'pki', Q>> {
+    const { client, urls } = this.#network
+    if (urls.length < witnessesOf(this.#network)) return client.query('pki', query, args, { minHeight })
+    return (await client.confirmedQuery('pki', query, args, { minHeight })).value
+  }
+
+  /** Copies instruments into the directory, and retries the records that waited for them. */
+  async #copy(records: readonly InstrumentRecord[]): Promise<void> {
+    const store = this.#store
+    const keys = records.map(({ instrument }) => KEYS.instrument(instrument))
+    const isAwaited = await store.update((change) => {
+      const changed = records.filter((record) => !isSameJson(change.get(KEYS.instrument(record.instrument)), record))
+      for (const record of changed) putInstrument(change, record)
+      if (changed.length === 0 || change.counts.aside === 0) return false
+      change.put(
+        KEYS.changedNames,
+        changed.flatMap((record) => [idName(record.instrument), ...namesOf(record)]),
+      )
+      return true
+    }, keys)
+    if (isAwaited) await retryAwaiting(store)
+  }
+}
+
+/** Returns the instruments whose record these events have changed. */
+function changedIn(events: readonly DatedEvent[]): readonly string[] {
+  return events
+    .filter(({ name }) => name.startsWith('pki/') && !OF_RECORDS.has(name))
+    .flatMap(({ data }) => (data as { readonly instrument?: string }).instrument ?? [])
+}

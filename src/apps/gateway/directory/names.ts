@@ -1,0 +1,62 @@
+import { parseJws } from '../../../metrology/formats/frozen/jws.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { statedKey } from '../../verify/records.js'
+import { type Delivery, KEYS } from '../store/rows.js'
+import type { Change, Rows } from '../store/store.js'
+import type { ReadRecord } from '../unpack.js'
+
+/** The directory: a copy of the instruments on the ledger, and the names by which a record leads to them. */
+
+/**
+ * Instruments with the same serial number or key in the directory of a gateway.
+ * @limit instruments: Further ones are found only by another name, such as their id.
+ */
+const NAMESAKES_MAX = 32
+/** Longer than any id or serial number on the ledger. */
+const NAME_LENGTH = 100
+
+const ID = 'id '
+export const idName = (instrument: string): string => ID + instrument.slice(0, NAME_LENGTH)
+const serialName = (serial: string): string => `serial ${serial.slice(0, NAME_LENGTH)}`
+const keyName = (key: string): string => `key ${key.slice(0, NAME_LENGTH)}`
+
+/** Returns the names that the directory lists an instrument under, besides its id. */
+export const namesOf = ({ serial, keys }: InstrumentRecord): readonly string[] => [
+  ...(serial === null ? [] : [serialName(serial)]),
+  ...keys.map(({ key }) => keyName(key)),
+]
+
+/** Yields the names in a record, cheapest first. An id that the sender gave excludes all others. */
+export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }: ReadRecord): Generator<string> {
+  if (instrument !== undefined) return yield idName(instrument)
+  // OCMF names the gateway of the station before its meter.
+  const serials = (signed.serials ?? []).toReversed()
+  yield* serials.map(serialName)
+  for (const text of [publicKey, signed.publicKey]) {
+    const key = text === undefined ? undefined : statedKey(text, signed)
+    if (key !== undefined) yield keyName(key.key)
+  }
+  // Many instruments have their serial number as their id.
+  yield* serials.map(idName)
+  const jws = record.format === 'jws' ? parseJws(record.message) : undefined
+  if (jws !== undefined && !isProblem(jws) && jws.subject !== undefined) yield idName(jws.subject)
+}
+
+/** Returns the one id that a name stands for, if it needs no look at the directory. */
+export const idIn = (name: string): readonly string[] | undefined =>
+  name.startsWith(ID) ? [name.slice(ID.length)] : undefined
+
+/** Returns the ids of the instruments that may have a name. */
+export const idsOf = (rows: Rows, name: string): readonly string[] => idIn(name) ?? rows.get(KEYS.name(name)) ?? []
+
+/** Adds an instrument to the directory, or replaces it. The ledger never takes a name away from it. */
+export function putInstrument(change: Change, record: InstrumentRecord): void {
+  const { instrument } = record
+  if (change.get(KEYS.instrument(instrument)) === undefined) change.counts.instruments += 1
+  change.put(KEYS.instrument(instrument), record)
+  for (const name of namesOf(record)) {
+    const ids = idsOf(change, name)
+    if (!ids.includes(instrument) && ids.length < NAMESAKES_MAX) change.put(KEYS.name(name), [...ids, instrument])
+  }
+}

@@ -1,0 +1,178 @@
+import { setMaxListeners } from 'node:events'
+import { tmpdir } from 'node:os'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { toHex } from '../../base/bytes.js'
+import type { EtalonError } from '../../base/errors.js'
+import { diskOf } from '../../node/machine/disk.js'
+import type { Logger } from '../../protocol/ports.js'
+import { isKnown } from './directory/known.js'
+import { eventsOf } from './events.js'
+import { archiveRoutes, closingDocument } from './http/archive.js'
+import { asideRoutes } from './http/aside.js'
+import { deliveryRoutes, type Tickets } from './http/deliveries.js'
+import { findingRoutes } from './http/findings.js'
+import { openApiDocument } from './http/openapi.js'
+import { recordRoutes } from './http/records.js'
+import { createServer, type HttpOptions, listen } from './http/server.js'
+import { Inbox } from './inbox.js'
+import { ClientId } from './inputs/client-id.js'
+import { FolderInput, type FolderOptions } from './inputs/folder.js'
+import type { Input } from './inputs/input.js'
+import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
+import { Leader, type Leadership } from './leader.js'
+import { type Observed, registryOf, roleOf, Totals } from './metrics.js'
+import type { Network } from './network.js'
+import { PASS_MS } from './pipeline.js'
+import { Proofs } from './proofs.js'
+import { Recoveries } from './recovery/recoveries.js'
+import { Member, type MemberOptions } from './sharing/member.js'
+import { SharedSessions } from './sharing/sessions.js'
+import { Sorter, type SorterOptions } from './sorting/sorter.js'
+import { isDatabase, openStore } from './store/open-store.js'
+import { RowArchive } from './store/row-archive.js'
+import { Store } from './store/store.js'
+import { Trouble } from './trouble.js'
+
+/** Time for which a stop waits for the broker, and then for the replicas, ms. The next start finds what they did. */
+const STOP_WAIT_MS = 3_000
+/** Time for which the health waits for the database, ms. */
+const HEALTH_WAIT_MS = 500
+
+export interface GatewayOptions extends MemberOptions, SorterOptions {
+  /** Folder of the store, or the URL of a database that gateways share. */
+  readonly data: string
+  /** Schema in that database. */
+  readonly schema?: string | undefined
+  /** Waiting records from which the inputs take nothing. */
+  readonly backlogMax: number
+  readonly http: HttpOptions
+  /** Replaces `OUTCOME_WAIT_MS_MAX`. */
+  readonly outcomeWaitMs?: number
+  readonly folder?: FolderOptions | undefined
+  /** Without a client id, `ClientId` chooses one. */
+  readonly mqtt?: (Omit<MqttOptions, 'clientId'> & { readonly clientId?: string | undefined }) | undefined
+}
+
+export interface Gateway {
+  readonly url: string
+  /** Resolves if the store cannot be written. The gateway acknowledges nothing from then on. */
+  readonly failed: Promise<EtalonError>
+  stop(): Promise<void>
+}
+
+/**
+ * Starts a gateway. It needs neither the replicas, nor the broker, nor its database to do so.
+ * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `gateway/database-refused`, `release/newer`, `api/port-in-use`
+ */
+export async function startGateway(options: GatewayOptions, network: Network, logger: Logger): Promise<Gateway> {
+  const app = createServer(options.http, logger)
+  const networkId = toHex(network.client.light.networkId)
+  const { data, passMs = PASS_MS } = options
+  const { organization, client } = network
+  const folder = isDatabase(data) ? undefined : await openStore(data, networkId)
+  const store = folder?.store ?? (await openDatabase(options, networkId, organization))
+  const stopping = new AbortController()
+  const { signal } = stopping
+  // Every request that waits for the leader listens to it.
+  setMaxListeners(0, signal)
+  const trouble = new Trouble(logger)
+  const disk = folder === undefined ? { freeBytes: async () => Number.POSITIVE_INFINITY } : diskOf(data)
+  const inbox = new Inbox(store, disk, options.backlogMax, { trouble, signal })
+  const observed = { store, inbox, trouble, totals: new Totals(), logger }
+  const tickets: Tickets = new Map()
+  const recoveries = new Recoveries(network, passMs)
+  const spillFolder = folder === undefined ? tmpdir() : data
+  const archive = new RowArchive(store, spillFolder)
+  const modules = { ...observed, network, recoveries, archive, spillFolder, events: eventsOf(observed, tickets) }
+  const leadership: Leadership = new (folder === undefined ? Member : Leader)(options, modules, signal)
+  const inputs: Input[] = []
+  let mqtt: MqttInput | SharedSessions | undefined
+
+  const registry = registryOf(observed)
+  const knows = (instrument: string): Promise<boolean> => isKnown(modules, instrument)
+  deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
+  recordRoutes(app, new Proofs(store, client, recoveries), archive, knows)
+  archiveRoutes(app, { archive, ask: leadership.ask, client, knows })
+  findingRoutes(app, store)
+  asideRoutes(app, observed)
+  app.get('/openapi.json', async () => openApiDocument())
+  app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
+  app.get('/v1/health', async (_, reply) => {
+    const health = await healthOf(observed, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
+    return reply.code(health.healthy ? 200 : 503).send(health)
+  })
+
+  let running: Promise<unknown> | undefined
+  const briefly = (task: unknown): Promise<unknown> => Promise.race([task, sleep(STOP_WAIT_MS, 0, { ref: false })])
+  const stop = async (): Promise<void> => {
+    stopping.abort()
+    await briefly(Promise.all(inputs.map((input) => input.close())))
+    await briefly(running)
+    for (const answer of tickets.values()) answer()
+    if (leadership instanceof Member) await briefly(leadership.leave())
+    await store.close()
+    await app.close()
+  }
+  try {
+    const url = await listen(app, options.http)
+    if (options.folder !== undefined) inputs.push(await FolderInput.start(options.folder, observed))
+    if (options.mqtt !== undefined) {
+      const { MqttInput } = await import('./inputs/mqtt.js')
+      const { clientId: given, ...settings } = options.mqtt
+      const purpose = [networkId, organization, ...settings.topics.filters.toSorted()]
+      const connect = (id?: string): MqttInput =>
+        new MqttInput({ ...settings, clientId: new ClientId(id, folder, purpose) }, observed)
+      mqtt =
+        folder === undefined
+          ? new SharedSessions({ given, broker: settings.url, purpose, passMs }, observed, connect)
+          : connect(given)
+      inputs.push(mqtt)
+    }
+    if (options.keepMs === 0) logger.warn({}, 'a time of 0 for --keep means for ever, so nothing is deleted')
+    running = Promise.all([leadership.run(), new Sorter(options, modules).run(passMs, signal)])
+    return { url, failed: store.engine.failed, stop }
+  } catch (error) {
+    await stop()
+    throw error
+  }
+}
+
+async function openDatabase(
+  { data: url, schema }: GatewayOptions,
+  network: string,
+  organization: string,
+): Promise<Store> {
+  const { PostgresEngine } = await import('./store/postgres/engine.js')
+  return new Store(await PostgresEngine.open({ url, schema }, { network, organization }))
+}
+
+/** @param isSubscribed absent without MQTT */
+async function healthOf(
+  { store, inbox, trouble, totals }: Observed,
+  hasCaughtUp: boolean,
+  isSubscribed: boolean | undefined,
+) {
+  // Other gateways may have written a moment ago. A database that fails is among the problems.
+  if (!trouble.problems.has('database'))
+    await Promise.race([store.currentCounts().catch(() => 0), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
+  const full = await inbox.whyFull()
+  const problems = {
+    ...(hasCaughtUp ? {} : { network: 'the gateway is reading the instruments from the ledger' }),
+    ...(isSubscribed === false ? { mqtt: 'the gateway is connecting to the broker' } : {}),
+    ...(store.counts.migrated === null
+      ? {}
+      : { migration: 'the gateway is converting the folder of an earlier release' }),
+    ...Object.fromEntries(trouble.problems),
+    ...(full === undefined ? {} : { full }),
+  }
+  const { aside, instruments, findings } = store.counts
+  const closing = totals.closing === undefined ? null : closingDocument(totals.closing)
+  const counts = { backlog: store.backlog, waitingFiles: inbox.pile?.files ?? 0, aside, instruments, findings, closing }
+  return {
+    healthy: Object.keys(problems).length === 0,
+    problems,
+    warnings: trouble.warnings,
+    ...counts,
+    ...roleOf({ store, trouble }),
+  }
+}

@@ -1,0 +1,33 @@
+import { hash, timingSafeEqual } from 'node:crypto'
+import type { FastifyRequest } from 'fastify'
+import { EtalonError } from '../../../base/errors.js'
+import { isLoopback } from '../../../node/checkup/open-reads.js'
+
+/** Bearer tokens of a gateway. Without any, it serves the programs of its own machine. */
+export interface Tokens {
+  /** Opens all routes. */
+  readonly operator?: string | undefined
+  /** Only delivers records. */
+  readonly sender?: string | undefined
+}
+
+const digestOf = (token: string): Buffer => hash('sha256', token, 'buffer')
+
+/** @throws EtalonError `gateway/unauthorized` unless the request may use its route */
+export function demandAccess({ operator, sender }: Tokens, request: FastifyRequest): void {
+  const { method, headers, hostname, routeOptions } = request
+  if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
+  if (operator === undefined) {
+    // A web page can make a browser on this machine send requests, also under a name of its own.
+    if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return
+    throw new EtalonError(
+      'gateway/unauthorized',
+      'without a token, the gateway serves neither web pages nor host names',
+    )
+  }
+  const given = digestOf(/^Bearer +(\S+)$/i.exec(headers.authorization ?? '')?.[1] ?? '')
+  const isDelivery = method === 'POST' && routeOptions.url?.endsWith('/records') === true
+  const allowed = isDelivery && sender !== undefined ? [operator, sender] : [operator]
+  if (allowed.some((token) => timingSafeEqual(digestOf(token), given))) return
+  throw new EtalonError('gateway/unauthorized', 'the bearer token is missing, or not valid for this route')
+}

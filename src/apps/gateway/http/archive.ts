@@ -1,0 +1,97 @@
+import type { FastifyInstance } from 'fastify'
+import { EtalonError } from '../../../base/errors.js'
+import type { EtalonClient } from '../../../client/index.js'
+import { isOfUser } from '../../../metrology/formats/user.js'
+import type { ArchiveStore, Closing, Kept, Selection } from '../archive/archive-store.js'
+import { writeSeries } from '../archive/series.js'
+import type { AskLeader } from '../leader.js'
+import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
+
+/**
+ * Instruments on one page of the list of erasures.
+ * @limit instruments: Request the next page.
+ */
+const ERASURES_LISTED_MAX = 1_000
+/**
+ * Time by which an erased period may end in the future.
+ * @limit ms: The erasure ends at the present time instead.
+ */
+const ERASED_AHEAD_MS_MAX = 86_400_000
+
+export interface ArchiveModules {
+  readonly archive: ArchiveStore
+  readonly ask: AskLeader
+  readonly client: EtalonClient
+  readonly knows: (instrument: string) => Promise<boolean>
+}
+
+export function closingDocument({ closing, root, records, chains, final }: Closing): object {
+  const block = { height: final?.height ?? null, time: final === undefined ? null : isoTime(final.timeMs) }
+  return { archive: final?.archive ?? null, closing, root, records, chains, ...block }
+}
+
+const selectionDocument = ({ instrument, fromMs, toMs }: Selection): object => ({
+  instrument,
+  from: isoTime(fromMs),
+  to: isoTime(toMs),
+})
+
+/** The routes for closings, series, erasures and holds. */
+export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): void {
+  const { archive, ask, client, knows } = modules
+
+  app.post('/v1/closings', async () => closingDocument(await ask('close')))
+  app.post<{ Querystring: { replace?: string } }>('/v1/archive', async ({ query }) => {
+    const replaces = wholeNumber('replace, the number of the archive that ends,', query.replace ?? '')
+    await ask('replace', replaces)
+    return { archive: replaces + 1 }
+  })
+
+  app.get<OfPeriod>('/v1/instruments/:instrument/series', async (request, reply) => {
+    const selection = selectionOf(request, ['user', 'counters'])
+    const only = filterOf(request.query)
+    const { instrument } = selection
+    if (!(await knows(instrument))) {
+      // Released programs expect this code for every instrument without a closed record.
+      const detail = `the archive has no closed record of ${instrument}, and the gateway knows no such instrument`
+      throw new EtalonError('gateway/not-closed', detail)
+    }
+    const text = await writeSeries(archive, client, selection, only)
+    return reply.type('application/json').send(text)
+  })
+
+  app.delete<OfPeriod>('/v1/instruments/:instrument/records', async (request) => {
+    const asked = selectionOf(request)
+    const nowMs = Date.now()
+    if (asked.fromMs >= nowMs) throw new EtalonError('gateway/invalid-request', 'the period has not begun')
+    // The period stays closed to new records, so a distant end would keep out those of the next customer.
+    const selection = { ...asked, toMs: asked.toMs > nowMs + ERASED_AHEAD_MS_MAX ? nowMs : asked.toMs }
+    return { ...selectionDocument(selection), ...(await ask('erase', selection)) }
+  })
+  app.get<{ Querystring: { after?: string } }>('/v1/erasures', async ({ query }) => {
+    demandOnly(query, ['after'])
+    const erasures = await archive.erasures(query.after ?? '', ERASURES_LISTED_MAX)
+    const isFull = new Set(erasures.map(({ instrument }) => instrument)).size === ERASURES_LISTED_MAX
+    return { erasures: erasures.map(selectionDocument), after: isFull ? erasures.at(-1)?.instrument : null }
+  })
+
+  app.get('/v1/holds', async () => ({ holds: (await archive.holds()).map(selectionDocument) }))
+  app.put<OfPeriod>('/v1/instruments/:instrument/holds', async (request) => {
+    const hold = selectionOf(request)
+    await ask('setHold', hold, true)
+    const untilMs = await archive.trimmedUntil()
+    const isLate = untilMs !== undefined && untilMs >= hold.fromMs
+    return { ...selectionDocument(hold), deletedUntil: isLate ? isoTime(untilMs) : null }
+  })
+  app.delete<OfPeriod>('/v1/instruments/:instrument/holds', async (request) => {
+    const hold = selectionOf(request)
+    if (await ask('setHold', hold, false)) return selectionDocument(hold)
+    throw new EtalonError('gateway/not-found', `${hold.instrument} has no hold with exactly this period`)
+  })
+}
+
+function filterOf({ user, counters }: OfPeriod['Querystring']): ((kept: Kept) => boolean) | undefined {
+  if (user === undefined && counters === undefined) return undefined
+  const wanted = new Set<number | null>(counters?.split(',').map((it) => wholeNumber('a counter', it)))
+  return ({ counter, record }) => wanted.has(counter) || (user !== undefined && isOfUser(record, user))
+}

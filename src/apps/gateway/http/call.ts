@@ -1,0 +1,64 @@
+import { EtalonError, usage } from '../../../base/errors.js'
+import { parseJson } from '../../../metrology/formats/containers/json-span.js'
+
+/** Calls the HTTP routes of a running gateway. */
+
+/**
+ * Time in which a gateway must answer a command.
+ * @limit ms: `gateway/no-answer`
+ */
+export const GATEWAY_CALL_MS_MAX = 300_000
+/**
+ * Answer of a gateway to a command.
+ * @limit bytes: `gateway/no-answer`
+ */
+export const GATEWAY_ANSWER_BYTES_MAX = 67_108_864
+
+/**
+ * Returns the text of a successful answer.
+ * @param path such as `/v1/closings`, with its parts already encoded
+ * @throws EtalonError `cli/usage`, `gateway/no-answer`, and the code with which the gateway refuses
+ */
+export async function callGateway(
+  gateway: string,
+  token: string | undefined,
+  path: string,
+  query: Readonly<Record<string, string | undefined>>,
+): Promise<string> {
+  const url = new URL(`${baseOf(gateway)}${path}`)
+  for (const [name, value] of Object.entries(query)) if (value !== undefined) url.searchParams.set(name, value)
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+  const sent = { headers, signal: AbortSignal.timeout(GATEWAY_CALL_MS_MAX), redirect: 'manual' } as const
+  const noAnswer = (cause: string): EtalonError =>
+    new EtalonError('gateway/no-answer', `no usable answer from ${gateway}: ${cause}`)
+  const { ok, status, text } = await fetch(url, sent)
+    .then(async (answer) => ({ ok: answer.ok, status: answer.status, text: await textOf(answer) }))
+    .catch((error: Error) => {
+      const { message, code } = (error.cause ?? error) as NodeJS.ErrnoException
+      throw noAnswer(message || `${code}`)
+    })
+  if (ok) return text
+  const { code, detail, remedy } = (parseJson(text) ?? {}) as Readonly<Record<string, unknown>>
+  if (typeof code !== 'string' || typeof detail !== 'string') throw noAnswer(`it has the status ${status}`)
+  const advice = code === 'gateway/unauthorized' ? 'Pass the operator token of the gateway with --token-file.' : remedy
+  throw EtalonError.reported(code, detail, typeof advice === 'string' ? advice : undefined)
+}
+
+function baseOf(gateway: string): string {
+  const url = URL.canParse(gateway) ? new URL(gateway) : undefined
+  if (url !== undefined && /^https?:$/.test(url.protocol) && url.href === `${url.origin}${url.pathname}`) {
+    return url.href.replace(/\/+$/, '')
+  }
+  throw usage('--gateway is not the address of a gateway', 'Write it like http://127.0.0.1:8100.')
+}
+
+async function textOf({ body }: Response): Promise<string> {
+  const chunks: Uint8Array[] = []
+  let bytes = 0
+  for await (const chunk of body ?? []) {
+    bytes += chunk.length
+    if (bytes > GATEWAY_ANSWER_BYTES_MAX) throw new Error(`it has more than ${GATEWAY_ANSWER_BYTES_MAX} bytes`)
+    chunks.push(chunk)
+  }
+  return Buffer.concat(chunks).toString()
+}

@@ -1,0 +1,56 @@
+import type { FastifyInstance } from 'fastify'
+import { EtalonError } from '../../../base/errors.js'
+import { FINDING_CODES, type Finding, type Key, RANGES, rangeAfter } from '../store/rows.js'
+import type { Store } from '../store/store.js'
+import { dismiss } from '../watch.js'
+import { demandOnly, isoTime } from './values.js'
+
+/**
+ * Entries on one page of a gateway's findings.
+ * @limit findings: Request the next page.
+ */
+const FINDINGS_LISTED_MAX = 1_000
+
+interface Selection {
+  Querystring: { instrument?: string; code?: string; after?: string }
+}
+
+/** The routes that list and dismiss conflicts, gaps and decreases. */
+export function findingRoutes(app: FastifyInstance, store: Store): void {
+  async function* selected(query: Selection['Querystring']): AsyncGenerator<readonly Key<Finding>[]> {
+    demandOnly(query, ['instrument', 'code', 'after'])
+    const { instrument, code, after = '' } = query
+    if (code !== undefined && !FINDING_CODES.some((it) => it === code)) {
+      throw new EtalonError('gateway/invalid-request', `the code is none of ${FINDING_CODES.join(', ')}`)
+    }
+    const range = RANGES.findings(instrument)
+    const last = Buffer.from(after, 'base64url').toString()
+    for await (const keys of store.keys(rangeAfter(range, last), FINDINGS_LISTED_MAX)) {
+      yield keys.filter((key) => code === undefined || key.endsWith(` ${code}`))
+    }
+  }
+
+  app.get<Selection>('/v1/findings', async ({ query }) => {
+    const keys: Key<Finding>[] = []
+    for await (const page of selected(query)) if (keys.push(...page) >= FINDINGS_LISTED_MAX) break
+    const findings = await store.read((rows) =>
+      keys.slice(0, FINDINGS_LISTED_MAX).flatMap((key) => rows.get(key) ?? []),
+    )
+    const last = keys[FINDINGS_LISTED_MAX - 1]
+    return {
+      findings: findings.map(({ timeMs, receivedMs, ...it }) => ({
+        ...it,
+        time: isoTime(timeMs),
+        found: isoTime(receivedMs),
+      })),
+      after: last === undefined ? null : Buffer.from(last).toString('base64url'),
+    }
+  })
+  app.delete<Selection>('/v1/findings', async ({ query }) => {
+    let count = 0
+    for await (const keys of selected(query)) {
+      count += await store.update((change) => keys.filter((key) => dismiss(change, key)).length)
+    }
+    return { count }
+  })
+}

@@ -1,0 +1,91 @@
+import type { FastifyInstance, FastifyReply } from 'fastify'
+import { EtalonError } from '../../../base/errors.js'
+import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
+import type { ArchiveStore, Kept } from '../archive/archive-store.js'
+import { listRecords } from '../archive/list.js'
+import type { Found, Proofs } from '../proofs.js'
+import { isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
+
+interface ByCounter {
+  Params: { instrument: string; counter: string }
+  Querystring: { key?: string; stream?: string }
+}
+
+/** The routes that show accepted records and their proofs. */
+export function recordRoutes(
+  app: FastifyInstance,
+  proofs: Proofs,
+  archive: ArchiveStore,
+  knows: (instrument: string) => Promise<boolean>,
+): void {
+  const byId = async (id: string): Promise<Found> => (await proofs.byId(id)) ?? notFound(`with the id ${id}`)
+  const byCounter = async ({ instrument, counter }: ByCounter['Params'], { key, stream }: ByCounter['Querystring']) => {
+    const all = await proofs.byCounter(instrument, wholeNumber('the counter', counter))
+    const number = key === undefined ? undefined : wholeNumber('key', key)
+    return all.filter(
+      ({ accepted }) => (number ?? accepted.key) === accepted.key && (stream ?? accepted.stream) === accepted.stream,
+    )
+  }
+  /** A mistyped id must not look like an instrument without records. */
+  const markOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
+    records.length > 0 || (await knows(instrument)) ? {} : { known: false }
+  const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
+    const proof = await proofs.proof(found)
+    return reply.type('application/json').send(proof)
+  }
+
+  app.get<{ Params: { id: string } }>('/v1/records/:id', async ({ params }) => documentOf(await byId(params.id)))
+  app.get<{ Params: { id: string } }>('/v1/records/:id/proof', async ({ params }, reply) =>
+    sendProof(reply, await byId(params.id)),
+  )
+  app.get<OfPeriod>('/v1/instruments/:instrument/records', async ({ params, query }) => {
+    const selection = selectionOf({ params, query: { from: '0', to: String(SERIES_TIME_MS_MAX), ...query } })
+    const { records, nextMs } = await listRecords(archive, selection)
+    return {
+      records: records.map(({ kept, isClosed }) => ({ ...factsOf(kept), closed: isClosed, record: kept.record })),
+      next: nextMs === undefined ? null : isoTime(nextMs),
+      ...(await markOf(params.instrument, records)),
+    }
+  })
+  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => {
+    const records = (await byCounter(params, query)).map(documentOf)
+    return { records, ...(await markOf(params.instrument, records)) }
+  })
+  app.get<ByCounter>('/v1/instruments/:instrument/records/:counter/proof', async ({ params, query }, reply) => {
+    const all = await byCounter(params, query)
+    const which = `of ${params.instrument} with the counter ${params.counter}`
+    if (all.length > 1) {
+      const ids = all.map(({ accepted }) => accepted.id)
+      throw new EtalonError('gateway/ambiguous', `there are ${all.length} records ${which}: ${ids.join(', ')}`)
+    }
+    return sendProof(reply, all[0] ?? notFound(which))
+  })
+}
+
+function notFound(which: string): never {
+  throw new EtalonError('gateway/not-found', `the gateway holds no record ${which}`)
+}
+
+function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: Kept): object {
+  // A record of 0.2.0 has no time until it is migrated.
+  return {
+    id,
+    instrument,
+    key,
+    stream,
+    counter,
+    time: timeMs ? isoTime(timeMs) : null,
+    source,
+    received: isoTime(receivedMs),
+  }
+}
+
+function documentOf({ accepted, anchored, inBatch }: Found): object {
+  const block = anchored && {
+    transaction: anchored.transaction,
+    height: anchored.height,
+    time: isoTime(anchored.timeMs),
+    index: inBatch?.index ?? null,
+  }
+  return { ...factsOf(accepted), anchored: block ?? null, record: accepted.record }
+}

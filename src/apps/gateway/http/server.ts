@@ -1,0 +1,77 @@
+import fastify, { type FastifyError, type FastifyInstance, type FastifyReply } from 'fastify'
+import type { ErrorCode } from '../../../base/error-catalogue.js'
+import { EtalonError } from '../../../base/errors.js'
+import { boundBodies, boundConnections } from '../../../node/api/bounds.js'
+import { httpServer } from '../../../node/api/http-server.js'
+import { type Problem, ProblemError, problem } from '../../../node/api/problems.js'
+import { TrustedProxies } from '../../../node/api/proxies.js'
+import { TlsCertificate, type TlsFiles } from '../../../node/api/tls-certificate.js'
+import type { Logger } from '../../../protocol/ports.js'
+import { DELIVERY_BYTES_MAX } from '../inbox.js'
+import { demandAccess, type Tokens } from './access.js'
+
+/**
+ * Connections to a gateway. One address gets half of them.
+ * @limit connections: Further ones are closed.
+ */
+const CONNECTIONS_MAX = 1_024
+/** Longer than any id of a record, also in percent-encoding. */
+const PARAMETER_LENGTH = 512
+const RETRY_AFTER_SECONDS = 2
+
+export interface HttpOptions {
+  readonly host: string
+  readonly port: number
+  readonly tokens: Tokens
+  readonly tls?: TlsFiles | undefined
+}
+
+/** Creates the server of a gateway without its routes. Every body is passed on as bytes. */
+export function createServer({ tokens, tls }: HttpOptions, logger: Logger): FastifyInstance {
+  const onProblem = (why: string): void => logger.warn({ problem: why }, 'the old certificate stays in use')
+  const certificate = tls && new TlsCertificate(tls, onProblem)
+  const app = fastify({
+    bodyLimit: DELIVERY_BYTES_MAX,
+    routerOptions: { maxParamLength: PARAMETER_LENGTH },
+    serverFactory: (handler) => httpServer(handler, certificate),
+    forceCloseConnections: true,
+    frameworkErrors: (error, _request, reply) => send(reply, problem('gateway/invalid-request', error.message)),
+  })
+  boundConnections(app.server, CONNECTIONS_MAX, new TrustedProxies())
+  app.removeAllContentTypeParsers()
+  app.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body))
+  app.addHook('onRequest', async (request) => demandAccess(tokens, request))
+  boundBodies(app)
+  app.setNotFoundHandler(({ method, url }) => {
+    throw new EtalonError('gateway/not-found', `there is no route ${method} ${url.slice(0, PARAMETER_LENGTH)}`)
+  })
+  app.setErrorHandler((error: FastifyError, _request, reply) => send(reply, problemOf(error, logger)))
+  return app
+}
+
+/** @returns `http://host:port` with the actual port. @throws EtalonError `api/port-in-use` */
+export async function listen(app: FastifyInstance, { host, port, tls }: HttpOptions): Promise<string> {
+  try {
+    return (await app.listen({ host, port })).replace(/^https?/, tls === undefined ? 'http' : 'https')
+  } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw cause
+    const remedy = 'Stop that process, or choose another port with --port.'
+    throw new EtalonError('api/port-in-use', `port ${port} of ${host} is in use`, { cause, remedy })
+  }
+}
+
+function send(reply: FastifyReply, body: Problem): FastifyReply {
+  if (body.status === 503) reply.header('retry-after', RETRY_AFTER_SECONDS)
+  if (body.status === 401) reply.header('www-authenticate', 'Bearer')
+  return reply.code(body.status).type('application/problem+json').send(JSON.stringify(body))
+}
+
+function problemOf(error: FastifyError | EtalonError | ProblemError, logger: Logger): Problem {
+  if (error instanceof EtalonError) return problem(error.code as ErrorCode, error.message)
+  if (error instanceof ProblemError) return problem('gateway/busy', error.message)
+  const { statusCode = 500, message } = error
+  if (statusCode === 413) return problem('api/too-large', `the body has more than ${DELIVERY_BYTES_MAX} bytes`)
+  if (statusCode < 500) return problem('gateway/invalid-request', message)
+  logger.error({ problem: message }, 'a request failed')
+  return problem('api/internal', 'the request could not be answered')
+}

@@ -1,0 +1,51 @@
+import { EtalonError } from '../../../base/errors.js'
+import { parseTime } from '../../../base/time-text.js'
+import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
+import type { Selection } from '../archive/archive-store.js'
+
+/** Reads a number in a path or a query. @throws EtalonError `gateway/invalid-request` */
+export function wholeNumber(what: string, text: string): number {
+  if (/^\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text))) return Number(text)
+  throw new EtalonError('gateway/invalid-request', `${what} is not a whole number`)
+}
+
+export const isoTime = (timeMs: TimeMs): string => new Date(timeMs).toISOString()
+
+/** A misspelled filter must not select everything. @throws EtalonError `gateway/invalid-request` */
+export function demandOnly(query: object, names: readonly string[]): void {
+  for (const [name, value] of Object.entries(query)) {
+    if (!names.includes(name))
+      throw new EtalonError('gateway/invalid-request', `unknown parameter ${name.slice(0, 64)}`)
+    if (typeof value !== 'string') throw new EtalonError('gateway/invalid-request', `the parameter ${name} is repeated`)
+  }
+}
+
+/** A request about one instrument and a period. */
+export interface OfPeriod {
+  Params: { instrument: string }
+  Querystring: Readonly<Record<string, string | undefined>>
+}
+
+/** @param others further parameters that the route takes. @throws EtalonError `gateway/invalid-request` */
+export function selectionOf(
+  { params: { instrument }, query }: { readonly params: OfPeriod['Params']; readonly query: OfPeriod['Querystring'] },
+  others: readonly string[] = [],
+): Selection {
+  demandOnly(query, ['from', 'to', ...others])
+  if (!/^[A-Za-z0-9][\w.:-]{0,95}$/.test(instrument))
+    throw new EtalonError('gateway/invalid-request', 'no instrument has such an id')
+  const [fromMs, toMs] = [timeIn('from', query.from), timeIn('to', query.to)]
+  if (fromMs >= toMs) throw new EtalonError('gateway/invalid-request', 'from is not before to')
+  return { instrument, fromMs, toMs }
+}
+
+function timeIn(name: string, text = ''): TimeMs {
+  // A plus sign that was not escaped arrives as a space.
+  const timeMs = /^\d{1,15}$/.test(text) ? Number(text) : parseTime(text.replace(/ (?=\d\d:\d\d$)/, '+'))
+  if (timeMs !== undefined && timeMs >= 0 && timeMs <= SERIES_TIME_MS_MAX) return timeMs
+  throw new EtalonError(
+    'gateway/invalid-request',
+    `${name} must be a time with its zone, such as 2026-03-01T00:00:00+01:00`,
+  )
+}

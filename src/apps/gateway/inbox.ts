@@ -1,0 +1,177 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { EtalonError } from '../../base/errors.js'
+import type { Disk } from '../../protocol/ports.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import { type Accepted, type Delivery, KEYS, type Queue } from './store/rows.js'
+import type { Change, Store } from './store/store.js'
+import type { Trouble } from './trouble.js'
+
+/** Deliveries in one row, and about the records that are read between two syncs. */
+export const GROUP_SIZE = 256
+/** A row ends once its texts have so many characters. */
+const GROUP_LENGTH = 256 * 1024
+/** Time for which a delivery waits for others that share its sync, ms. */
+const LINGER_MS = 20
+/** Interval at which a full gateway looks for room, and at which the disk is measured, ms. */
+const RECHECK_MS = 250
+/** Pause after a write that the database did not take, ms. */
+const RETRY_MS = 1_000
+/**
+ * Free space on the disk of a gateway.
+ * @limit bytes: Below it, the inputs take nothing: `gateway/busy`.
+ */
+const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
+/**
+ * Message or request body that a gateway receives.
+ * @limit bytes: A request gets `api/too-large`. A message is listed as set aside, without its content.
+ */
+export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
+
+/** Returns the delivery that stands for something which an input could not read. */
+export const unreadable = (source: string, problem: string): Delivery => ({
+  source,
+  receivedMs: Date.now(),
+  text: '',
+  problem,
+})
+
+export const tooLarge = (source: string, bytes: number, bytesMax = DELIVERY_BYTES_MAX): Delivery =>
+  unreadable(source, `it has ${bytes} bytes, and the gateway reads at most ${bytesMax}`)
+
+/** Returns the delivery from which an accepted record can be judged again. */
+export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }: Accepted): Delivery => ({
+  source,
+  receivedMs,
+  instrument,
+  isClosed,
+  text: JSON.stringify(record),
+})
+
+/** Appends deliveries to a queue. @param member the gateway that has their tickets, if it is one of several */
+export function enqueue(change: Change, queue: Queue, deliveries: readonly Delivery[], member?: string): void {
+  let group: Delivery[] = []
+  let length = 0
+  for (const [index, delivery] of deliveries.entries()) {
+    group.push(delivery)
+    length += delivery.text.length
+    if (group.length < GROUP_SIZE && length < GROUP_LENGTH && index < deliveries.length - 1) continue
+    const hasTickets = group.some(({ ticket }) => ticket !== undefined)
+    change.put(KEYS.queued(queue, change.counts[queue].next++, hasTickets ? member : undefined), group)
+    group = []
+    length = 0
+  }
+  change.counts.unread += deliveries.length
+}
+
+/** Where an inbox reports a database that fails, and what ends its attempts. */
+interface Watching {
+  readonly trouble: Trouble
+  readonly signal: AbortSignal
+}
+
+interface Gathering {
+  readonly deliveries: Delivery[]
+  readonly synced: Promise<void>
+  /** Ends the wait for further deliveries. */
+  readonly hurry: () => void
+}
+
+/** Stores what the inputs receive, unread. Deliveries that arrive together share one sync. */
+export class Inbox {
+  readonly #store: Store
+  readonly #disk: Disk
+  readonly #backlogMax: number
+  /** Deliveries since the start, by input. */
+  readonly received = { folder: 0, http: 0, mqtt: 0 }
+  /** The files that the folder has found and not yet read, and since when there are any. */
+  pile: { files: number; readonly sinceMs: TimeMs } | undefined
+  /** Why deliveries are waiting for the database. */
+  failure: EtalonError | undefined
+  readonly #watching: Watching | undefined
+  /** Rejects each open `offer`. */
+  readonly #offers = new Set<(error: EtalonError) => void>()
+  #gathering: Gathering | undefined
+  #last: Promise<unknown> | undefined
+  #freeBytes = Number.POSITIVE_INFINITY
+  #measuredMs = Number.NEGATIVE_INFINITY
+
+  constructor(store: Store, disk: Disk, backlogMax: number, watching?: Watching) {
+    this.#watching = watching
+    this.#store = store
+    this.#disk = disk
+    this.#backlogMax = backlogMax
+  }
+
+  /** Resolves when the delivery is safe, however long a database is away. Deliveries of one sync get the same promise. */
+  accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
+    this.received[input] += 1
+    this.#gathering ??= this.#gather()
+    const { deliveries, synced, hurry } = this.#gathering
+    if (deliveries.push(delivery) === GROUP_SIZE) hurry()
+    return synced
+  }
+
+  /** Like `accept`, for a sender that can try again: rejects if the database fails. The delivery may still be stored. */
+  offer(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#offers.add(reject)
+      void this.accept(input, delivery)
+        .then(resolve, reject)
+        .then(() => this.#offers.delete(reject))
+    })
+  }
+
+  #gather(): Gathering {
+    const deliveries: Delivery[] = []
+    let hurry = (): void => undefined
+    const gathered = new Promise<void>((resolve) => {
+      hurry = resolve
+      setTimeout(resolve, LINGER_MS)
+    })
+    const end = (): void => {
+      if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
+    }
+    const write = (change: Change): void => {
+      end()
+      enqueue(change, 'inbox', deliveries, this.#store.engine.member)
+    }
+    // No group overtakes one that waits for the database.
+    const synced = Promise.all([gathered, this.#last]).then(() => this.#persist(write).finally(end))
+    this.#last = synced.catch(() => undefined)
+    return { deliveries, synced, hurry }
+  }
+
+  /** A commit whose answer was lost is repeated too. Its records are then found to be duplicates. */
+  async #persist(write: (change: Change) => void): Promise<void> {
+    const { trouble, signal } = this.#watching ?? {}
+    for (; ; await sleep(RETRY_MS, undefined, { signal })) {
+      try {
+        await this.#store.update(write)
+        this.failure = undefined
+        return trouble?.clear('inbox')
+      } catch (error) {
+        // A gateway whose folder fails ends.
+        if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
+        this.failure = new EtalonError('gateway/busy', error.message)
+        trouble?.report('inbox', error)
+        for (const reject of this.#offers) reject(this.failure)
+      }
+    }
+  }
+
+  /** Returns why the inputs must wait, or nothing if there is room. */
+  async whyFull(): Promise<string | undefined> {
+    if (performance.now() - this.#measuredMs >= RECHECK_MS) {
+      this.#measuredMs = performance.now()
+      this.#freeBytes = await this.#disk.freeBytes()
+    }
+    if (this.#freeBytes < DISK_FREE_BYTES_MIN) return `the disk has only ${this.#freeBytes} bytes free`
+    const { backlog } = this.#store
+    return backlog < this.#backlogMax ? undefined : `the backlog is full with ${backlog} records`
+  }
+
+  /** Waits until there is room. Rejects when the signal aborts. */
+  async room(signal: AbortSignal): Promise<void> {
+    while ((await this.whyFull()) !== undefined) await sleep(RECHECK_MS, undefined, { signal })
+  }
+}

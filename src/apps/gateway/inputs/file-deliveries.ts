@@ -1,0 +1,39 @@
+import { readFile } from 'node:fs/promises'
+import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import { DELIVERY_BYTES_MAX, tooLarge, unreadable } from '../inbox.js'
+import { split } from '../split.js'
+import type { Delivery } from '../store/rows.js'
+
+/**
+ * File in the folder of a gateway. One that is larger than a delivery is stored record by record.
+ * @limit bytes: It is listed as set aside, and moves to `taken` unread.
+ */
+export const FILE_BYTES_MAX = 250 * 1024 * 1024
+
+/** Reads a file. @returns its deliveries in their order: at least one, and none larger than `DELIVERY_BYTES_MAX` */
+export async function fileDeliveries(path: Buffer, source: string, size: number): Promise<Iterable<Delivery>> {
+  if (size > FILE_BYTES_MAX) return [tooLarge(source, size, FILE_BYTES_MAX)]
+  const bytes = await readFile(path)
+  const text = recordFileText(bytes)
+  if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
+  // A binary file is in hexadecimal now, and a search in it would need many times its size in memory.
+  const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
+  return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
+}
+
+function* inPieces(text: string, source: string, size: number): Generator<Delivery> {
+  let isEmpty = true
+  try {
+    for (const piece of split(text)) {
+      isEmpty = false
+      if (isProblem(piece)) yield unreadable(source, piece.problem)
+      else if (piece.text.length > DELIVERY_BYTES_MAX) yield tooLarge(source, piece.text.length)
+      else yield { source, receivedMs: Date.now(), ...piece }
+    }
+    if (isEmpty) yield unreadable(source, `it has ${size} bytes, and no record was found in them`)
+  } catch (error) {
+    // Otherwise the file would be read again and again.
+    yield unreadable(source, `it cannot be read: ${(error as Error).message}`)
+  }
+}

@@ -1,0 +1,156 @@
+import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt'
+import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
+import { DELIVERY_BYTES_MAX, tooLarge } from '../inbox.js'
+import type { Delivery } from '../store/rows.js'
+import type { ClientId } from './client-id.js'
+import type { Input, InputModules } from './input.js'
+import { SESSION_NEVER_EXPIRES, Session } from './session.js'
+import type { Topics } from './topics.js'
+
+/**
+ * Messages of MQTT that a gateway has received and not acknowledged.
+ * @limit messages: The broker keeps the others.
+ */
+const UNACKNOWLEDGED_MAX = 1_024
+/** Bytes of such messages from which the connection is not read. */
+const UNACKNOWLEDGED_BYTES = 4 * DELIVERY_BYTES_MAX
+/** Pause before the next attempt to connect or to subscribe, ms. */
+const PAUSE_MS = 1_000
+const PUBACK = 0x40
+
+export interface MqttOptions extends Pick<IClientOptions, 'username' | 'password' | 'ca' | 'cert' | 'key'> {
+  readonly url: string
+  readonly topics: Topics
+  readonly clientId: ClientId
+  /** 4 stands for MQTT 3.1.1. */
+  readonly protocolVersion: 4 | 5
+  /** Replaces `PAUSE_MS`. */
+  readonly pauseMs?: number
+}
+
+/** Messages of one connection that share a sync. */
+interface Group {
+  readonly synced: Promise<void>
+  readonly stream: MqttClient['stream']
+  /** Packet ids. Messages with QoS 0 have none. */
+  readonly ids: number[]
+  messages: number
+  bytes: number
+}
+
+/** Given an error, the library sends no PUBACK and continues with the next packet. */
+const ACKNOWLEDGED_LATER = new Error('the message is acknowledged after the sync')
+
+/**
+ * Subscribes with QoS 1 in a persistent session, and acknowledges a message when it is safe. The library would wait for
+ * each acknowledgement before it reads on, which means one sync per message. So this class writes the PUBACKs itself, in
+ * the order of the messages. While the inbox is full it withholds them, which makes the broker pause.
+ */
+export class MqttInput implements Input {
+  readonly #topics: Topics
+  readonly #modules: InputModules
+  readonly #client: MqttClient
+  readonly #session: Session
+  readonly #stop: AbortController = new AbortController()
+  #group: Group | undefined
+  #acknowledged: Promise<void> = Promise.resolve()
+  #messages = 0
+  #bytes = 0
+  /** Lets the library read on. */
+  #resume: (() => void) | undefined
+
+  constructor({ url, topics, clientId, pauseMs = PAUSE_MS, ...options }: MqttOptions, modules: InputModules) {
+    this.#topics = topics
+    this.#modules = modules
+    const properties = { sessionExpiryInterval: SESSION_NEVER_EXPIRES, receiveMaximum: UNACKNOWLEDGED_MAX }
+    const client = connect(url, {
+      ...options,
+      ...(options.protocolVersion === 5 ? { properties } : {}),
+      clientId: clientId.value,
+      reconnectPeriod: pauseMs,
+      clean: false,
+      resubscribe: false,
+      reconnectOnConnackError: true,
+      log: () => undefined,
+    })
+    this.#client = client
+    client.handleMessage = (packet, done) => this.#receive(packet, () => done(ACKNOWLEDGED_LATER))
+    this.#session = new Session(client, { topics, clientId, pauseMs }, modules)
+    let reasonCode: number | undefined
+    client.on('connect', (connack) => this.#session.connected(connack))
+    client.on('error', (error) => modules.trouble.report('mqtt', error))
+    client.on('disconnect', (packet) => {
+      reasonCode = packet.reasonCode
+    })
+    client.on('close', () => {
+      if (this.#stop.signal.aborted) this.#session.end()
+      else this.#session.closed(reasonCode)
+      reasonCode = undefined
+    })
+  }
+
+  get isSubscribed(): boolean {
+    return this.#session.isSubscribed
+  }
+
+  #receive({ topic, payload, qos, messageId }: IPublishPacket, readOn: () => void): void {
+    if (this.#stop.signal.aborted) {
+      readOn()
+      return
+    }
+    this.#session.received(topic)
+    const synced = this.#modules.inbox.accept('mqtt', this.#deliveryOf(topic, payload as Buffer))
+    const { stream } = this.#client
+    if (this.#group?.synced !== synced || this.#group.stream !== stream) {
+      const group: Group = { synced, stream, ids: [], messages: 0, bytes: 0 }
+      // The gateway ends if its store fails.
+      synced.catch(() => undefined)
+      this.#group = group
+      this.#acknowledged = this.#acknowledged.then(() => this.#acknowledge(group)).catch(() => undefined)
+    }
+    if (qos === 1 && messageId !== undefined) this.#group.ids.push(messageId)
+    this.#group.messages += 1
+    this.#group.bytes += payload.length
+    this.#messages += 1
+    this.#bytes += payload.length
+    // A broker exceeds the limit with QoS 0, and in MQTT 3.1.1, which cannot tell it.
+    if (this.#isOverrun()) this.#resume = readOn
+    else readOn()
+  }
+
+  #isOverrun(): boolean {
+    return this.#messages > UNACKNOWLEDGED_MAX || this.#bytes > UNACKNOWLEDGED_BYTES
+  }
+
+  #deliveryOf(topic: string, payload: Buffer): Delivery {
+    const source = `mqtt ${topic}`
+    if (payload.length > DELIVERY_BYTES_MAX) return tooLarge(source, payload.length)
+    return {
+      source,
+      receivedMs: Date.now(),
+      text: recordFileText(payload),
+      instrument: this.#topics.instrumentIn(topic),
+    }
+  }
+
+  async #acknowledge(group: Group): Promise<void> {
+    await group.synced
+    // These messages are safe even if the wait for room fails.
+    await this.#modules.inbox.room(this.#stop.signal).catch(() => undefined)
+    const { stream, ids, messages, bytes } = group
+    // Packet ids are valid only on their connection. After a new one, the broker sends the messages again.
+    if (stream.writable) stream.write(Buffer.from(ids.flatMap((id) => [PUBACK, 2, id >> 8, id & 0xff])))
+    this.#messages -= messages
+    this.#bytes -= bytes
+    if (this.#isOverrun()) return
+    const resume = this.#resume
+    this.#resume = undefined
+    resume?.()
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort()
+    await this.#acknowledged
+    await this.#client.endAsync(!this.#client.connected)
+  }
+}

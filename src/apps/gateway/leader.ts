@@ -1,0 +1,92 @@
+import { EtalonError } from '../../base/errors.js'
+import type { Closing, Erasure, Selection } from './archive/archive-store.js'
+import { Keeper, type KeeperOptions } from './archive/keeper.js'
+import { isKnown } from './directory/known.js'
+import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
+
+export type LeaderOptions = PipelineOptions & KeeperOptions
+export type LeaderModules = Omit<PipelineModules, 'keeper'>
+
+/** The requests that only the leader can serve. Their arguments and results are JSON. */
+export interface Duties {
+  close(): Promise<Closing>
+  replace(archive: number): Promise<void>
+  /** `unread`: deliveries that could not be read before the erasure. */
+  erase(selection: Selection): Promise<Erasure & { readonly unread: number }>
+  setHold(hold: Selection, isHeld: boolean): Promise<boolean>
+}
+
+export type AskLeader = <D extends keyof Duties>(
+  duty: D,
+  ...args: Parameters<Duties[D]>
+) => Promise<Awaited<ReturnType<Duties[D]>>>
+
+/** The leader, whether it is in this process or in another one. */
+export interface Leadership {
+  /** Whether its directory has been current since it began to lead, and since the last recovery. */
+  readonly hasCaughtUp: boolean
+  readonly ask: AskLeader
+  run(): Promise<unknown>
+}
+
+/** The work that one gateway does for all that share an archive: it follows the ledger, anchors, closes and deletes. */
+export class Leader implements Leadership, Duties {
+  readonly #modules: LeaderModules
+  readonly #keeper: Keeper
+  readonly #pipeline: Pipeline
+  readonly #passMs: number
+  readonly #signal: AbortSignal
+
+  /** @param signal ends its work. The next leader continues it */
+  constructor(options: LeaderOptions, modules: LeaderModules, signal: AbortSignal) {
+    this.#modules = modules
+    this.#keeper = new Keeper(options, modules.archive, modules, signal)
+    this.#pipeline = new Pipeline(options, { ...modules, keeper: this.#keeper })
+    this.#passMs = options.passMs ?? PASS_MS
+    this.#signal = signal
+  }
+
+  get hasCaughtUp(): boolean {
+    return this.#pipeline.hasCaughtUp
+  }
+
+  run(): Promise<unknown> {
+    return Promise.all([this.#pipeline.run(this.#signal), this.#keeper.run(this.#pipeline, this.#passMs)])
+  }
+
+  readonly ask: AskLeader = (duty, ...args) => Reflect.apply(this[duty], this, args)
+
+  async close(): Promise<Closing> {
+    await this.#pipeline.flush()
+    return await this.#keeper.close(await this.#pipeline.networkTime()).catch(unavailable)
+  }
+
+  replace(archive: number): Promise<void> {
+    return this.#keeper.replace(archive).catch(unavailable)
+  }
+
+  async erase(selection: Selection): ReturnType<Duties['erase']> {
+    const unread = await this.#pipeline.readInbox()
+    await this.#demandKnown(selection)
+    return { ...(await this.#keeper.erase(selection)), unread }
+  }
+
+  async setHold(hold: Selection, isHeld: boolean): Promise<boolean> {
+    if (isHeld) await this.#demandKnown(hold)
+    return await this.#keeper.setHold(hold, isHeld)
+  }
+
+  /** A mistyped id must not look like an erasure or a hold that succeeded. */
+  async #demandKnown({ instrument }: Selection): Promise<void> {
+    if (await isKnown(this.#modules, instrument)) return
+    throw new EtalonError('gateway/not-found', `the gateway knows no instrument ${instrument}`)
+  }
+}
+
+/** The errors of the client have statuses that would blame the request. */
+function unavailable(cause: Error): never {
+  if (cause instanceof EtalonError && cause.code.startsWith('gateway/')) throw cause
+  const isOld = cause instanceof EtalonError && cause.code === 'runtime/unknown-method'
+  if (isOld) throw new EtalonError('gateway/not-closed', 'closings need pki 2.2.0, which the network does not run yet')
+  throw new EtalonError('gateway/busy', `the ledger has not taken it yet: ${cause.message}`, { cause })
+}

@@ -1,0 +1,158 @@
+import type { Registry } from 'prom-client'
+import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/metric-families.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { Closing } from './archive/archive-store.js'
+import type { Inbox } from './inbox.js'
+import type { FindingCode } from './store/rows.js'
+import type { Store } from './store/store.js'
+import { PARTS, type Trouble, WARNINGS } from './trouble.js'
+
+/** Totals since the start. They are plain numbers, because a counter with labels is slow for every record. */
+export class Totals {
+  readonly records = { accepted: 0, duplicate: 0, anchored: 0, erased: 0 }
+  /** By code. */
+  readonly setAside: Record<string, number> = {}
+  readonly deleted = { record: 0, entry: 0, erased: 0 }
+  readonly findings: Record<FindingCode, number> = { 'counter-conflict': 0, 'counter-gap': 0, 'value-decreasing': 0 }
+  /** The newest closing that is final. */
+  closing: Closing | undefined
+  transactions = 0
+  leftBehind = 0
+
+  addAside(code: string): void {
+    this.setAside[code] = (this.setAside[code] ?? 0) + 1
+  }
+}
+
+/** What the parts of a gateway share, and what its health and its metrics show. */
+export interface Observed {
+  readonly store: Store
+  readonly inbox: Inbox
+  readonly trouble: Trouble
+  readonly totals: Totals
+  readonly logger: Logger
+}
+
+/** Returns the place of a gateway among those that share its archive. */
+export function roleOf({ store, trouble }: Pick<Observed, 'store' | 'trouble'>): { leader: boolean; members: number } {
+  const { leader, members } = store.counts.sharing
+  const isLeading = leader?.member === store.engine.member && !trouble.problems.has('database')
+  return { leader: isLeading, members: Math.max(1, Object.keys(members).length) }
+}
+
+/** All metrics of a gateway. */
+export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
+  {
+    name: 'etalon_gateway_deliveries_total',
+    help: 'Files, requests and messages received.',
+    label: 'input',
+    read: ({ inbox }) => inbox.received,
+  },
+  {
+    name: 'etalon_gateway_records_total',
+    help: 'Records that were accepted, recognized as a duplicate, anchored, or dropped because their period is erased.',
+    label: 'outcome',
+    read: ({ totals }) => totals.records,
+  },
+  {
+    name: 'etalon_gateway_set_aside_total',
+    help: 'Records and unreadable deliveries that were set aside.',
+    label: 'code',
+    read: ({ totals }) => totals.setAside,
+  },
+  {
+    name: 'etalon_gateway_transactions_total',
+    help: 'Transactions that anchored a record or a batch.',
+    read: ({ totals }) => totals.transactions,
+  },
+  {
+    name: 'etalon_gateway_left_behind_total',
+    help: 'Anchored records whose block a recovery left behind. The gateway judges and anchors them again.',
+    read: ({ totals }) => totals.leftBehind,
+  },
+  {
+    name: 'etalon_gateway_deleted_total',
+    help: 'What the gateway deleted: records by `--keep`, entries that were set aside, and records that were erased.',
+    label: 'kind',
+    read: ({ totals }) => totals.deleted,
+  },
+  {
+    name: 'etalon_gateway_findings_total',
+    help: 'Records that revealed a conflict, a gap or a decrease.',
+    label: 'code',
+    read: ({ totals }) => totals.findings,
+  },
+  {
+    name: 'etalon_gateway_findings',
+    help: 'Entries in the list of findings. A gap leaves it when its records arrive.',
+    label: 'code',
+    read: ({ store }) => store.counts.findings,
+  },
+  {
+    name: 'etalon_gateway_closed_timestamp_seconds',
+    help: 'Time of the newest final closing, or 0 if there is none.',
+    read: ({ totals }) => (totals.closing?.final?.timeMs ?? 0) / 1_000,
+  },
+  {
+    name: 'etalon_gateway_waiting_files',
+    help: 'Files that the gateway has found in its folder and not read yet.',
+    read: ({ inbox }) => inbox.pile?.files ?? 0,
+  },
+  {
+    name: 'etalon_gateway_backlog',
+    help: 'Records that are safe, and neither anchored nor set aside. An unread container counts as one.',
+    read: ({ store }) => store.backlog,
+  },
+  {
+    name: 'etalon_gateway_aside',
+    help: 'Entries in the list of what was set aside.',
+    read: ({ store }) => store.counts.aside,
+  },
+  {
+    name: 'etalon_gateway_full',
+    help: '1 while the inputs take nothing, because the backlog or the disk is full.',
+    read: async ({ inbox }) => Number((await inbox.whyFull()) !== undefined),
+  },
+  {
+    name: 'etalon_gateway_failing',
+    help: '1 while a part fails. The health route says why.',
+    label: 'part',
+    read: ({ trouble }) => Object.fromEntries(PARTS.map((part) => [part, Number(trouble.problems.has(part))])),
+  },
+  {
+    name: 'etalon_gateway_warning',
+    help: '1 while a warning stands, such as that of a lost session at the broker. The health route has its text.',
+    label: 'kind',
+    read: ({ trouble: { warnings } }) => Object.fromEntries(WARNINGS.map((kind) => [kind, Number(kind in warnings)])),
+  },
+  {
+    name: 'etalon_gateway_instruments',
+    help: 'Instruments in the directory.',
+    read: ({ store }) => store.counts.instruments,
+  },
+  {
+    name: 'etalon_gateway_directory_height',
+    help: 'Height up to which the directory reflects the ledger.',
+    read: ({ store }) => store.counts.height ?? 0,
+  },
+  {
+    name: 'etalon_gateway_leader',
+    help: '1 if this gateway anchors and closes. Of those that share a database, one does.',
+    read: (it) => Number(roleOf(it).leader),
+  },
+  {
+    name: 'etalon_gateway_members',
+    help: 'Gateways that share the archive, including this one.',
+    read: (it) => roleOf(it).members,
+  },
+  {
+    name: 'etalon_gateway_write_lock_seconds_total',
+    help: 'Time for which this gateway kept the others from writing to their database. The sum of all rates cannot exceed 1.',
+    read: ({ store }) => (store.engine.lockedMs ?? 0) / 1_000,
+  },
+]
+
+/** Creates the metrics of a gateway and of its process. */
+export function registryOf(observed: Observed): Registry {
+  return registryOfFamilies(GATEWAY_METRICS, observed)
+}

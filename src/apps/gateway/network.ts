@@ -1,0 +1,14 @@
+import type { EtalonClient } from '../../client/index.js'
+import { quorumOf } from '../../protocol/types/quorum.js'
+
+/** The network as a gateway reaches it. */
+export interface Network {
+  readonly client: EtalonClient
+  /** Organization for which the client submits. */
+  readonly organization: string
+  /** The distinct addresses that the client has, without a slash at the end. */
+  readonly urls: readonly string[]
+}
+
+/** Returns f + 1: so many replicas include a correct one. */
+export const witnessesOf = ({ client }: Network): number => quorumOf(client.light.view.replicas.length).join

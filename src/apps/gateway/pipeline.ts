@@ -1,0 +1,257 @@
+import { setTimeout as sleep } from 'node:timers/promises'
+import { EtalonError } from '../../base/errors.js'
+import { NetworkClock } from '../../client/network-clock.js'
+import type { TimeMs } from '../../protocol/types/index.js'
+import type { AnchoringEvents } from './anchoring/anchored.js'
+import { Batches } from './anchoring/batches.js'
+import { Singles } from './anchoring/singles.js'
+import type { ArchiveStore } from './archive/archive-store.js'
+import type { Intake, Keeper } from './archive/keeper.js'
+import { Follower } from './directory/follower.js'
+import type { Observed } from './metrics.js'
+import { type Network, witnessesOf } from './network.js'
+import { pause } from './pause.js'
+import type { Recoveries } from './recovery/recoveries.js'
+import { Repair } from './recovery/repair.js'
+import { keepOfArchive } from './sharing/retention.js'
+import { Steadiness } from './steadiness.js'
+import { type Counts, QUEUES, type Queue } from './store/rows.js'
+import { Trimmer } from './trim.js'
+
+/** Shortest time from the start of one pass to the next, ms. It bounds the rate at which the directory is refreshed. */
+export const PASS_MS = 1_000
+/** Age from which the directory is refreshed although nothing has arrived, in passes. */
+const REFRESH_PASSES = 10
+/** Longest pause after failures, in passes. */
+const BACKOFF_PASSES = 8
+/** Pause after `--keep` has failed, in passes. */
+const TRIM_BACKOFF_PASSES = 60
+/** Difference between the clock of the machine and that of the network from which the gateway warns, ms. */
+const CLOCK_WARNING_MS = 60_000
+
+/** Time for which a request waits for deliveries that arrived before it, ms. */
+const READ_WAIT_MS = 10_000
+/** Time for which a closing on request waits for a network that fails, ms. */
+const OUTAGE_WAIT_MS = 30_000
+
+export interface PipelineOptions {
+  /** Most records in a batch. */
+  readonly batchSize: number
+  /** Time for which a record waits for others: for a fuller batch, or for a single one with a lower counter, ms. */
+  readonly waitMs: number
+  /** Age at which anchored records and those set aside are trimmed, ms. Absent or 0: never. */
+  readonly keepMs?: number | undefined
+  /** Replaces `PASS_MS`. */
+  readonly passMs?: number
+}
+
+export interface PipelineModules extends Observed {
+  readonly network: Network
+  readonly recoveries: Recoveries
+  readonly archive: ArchiveStore
+  readonly keeper: Keeper
+  readonly events: AnchoringEvents
+}
+
+const isSorted = (counts: Counts, below: Readonly<Record<Queue, number>>): boolean =>
+  QUEUES.every((queue) => counts[queue].first >= below[queue])
+
+/**
+ * Works in passes: refreshes the directory, admits deliveries to the sorters, and anchors what these have accepted. The store
+ * holds all progress, so a failed pass and a killed process need the same remedy: the next pass.
+ */
+export class Pipeline implements Intake {
+  readonly #options: PipelineOptions
+  readonly #modules: PipelineModules
+  readonly #passMs: number
+  readonly #follower: Follower
+  readonly #singles: Singles
+  readonly #batches: Batches
+  readonly #repair: Repair
+  readonly #trimmer: Trimmer
+  readonly #networkClock: NetworkClock
+  readonly #steadiness = new Steadiness()
+  #refreshedMs = Number.NEGATIVE_INFINITY
+  /** The pages below this one do not wait for a fuller batch. */
+  #hurriedPages = 0
+  /** Single records that arrived by this time may go, once the inbox is sorted up to this row. */
+  #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
+  #trimming: Promise<void> | undefined
+  #hasEnded = false
+
+  constructor(options: PipelineOptions, modules: PipelineModules) {
+    const { store, network, events } = modules
+    this.#options = options
+    this.#modules = modules
+    this.#passMs = options.passMs ?? PASS_MS
+    this.#follower = new Follower(store, network, modules.trouble)
+    this.#trimmer = new Trimmer(modules, network, modules.archive)
+    this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
+    // Both run in either mode, because an earlier start may have left records of the other one.
+    this.#singles = new Singles(store, network, events)
+    this.#batches = new Batches(options, store, network, events)
+    this.#repair = new Repair(modules, modules.recoveries, this.#follower, this.#batches)
+  }
+
+  /** Whether the directory has been current since the start, and since the last recovery. */
+  get hasCaughtUp(): boolean {
+    return Number.isFinite(this.#refreshedMs)
+  }
+
+  get isReady(): boolean {
+    return this.hasCaughtUp && !this.#repair.isDue && !this.#modules.trouble.problems.has('network')
+  }
+
+  get recoveries(): number {
+    return this.#modules.store.counts.recoveries.length
+  }
+
+  /** Waits a while until the deliveries that have arrived are read. @returns how many deliveries are unread otherwise */
+  async readInbox(waitMs = READ_WAIT_MS): Promise<number> {
+    const { store } = this.#modules
+    const { next } = (await store.currentCounts()).inbox
+    const isRead = ({ inbox, retries }: Counts): boolean => inbox.first >= next && retries.first === retries.next
+    return (await this.#until(isRead, waitMs)) ? 0 : store.counts.unread
+  }
+
+  /** Returns when the records that have arrived are anchored. @throws EtalonError `gateway/busy` */
+  async flush(): Promise<void> {
+    const { store } = this.#modules
+    const unread = await this.readInbox(Number.POSITIVE_INFINITY)
+    const { next } = store.counts.pages
+    this.#hurriedPages = next
+    const isAnchored = await this.#until(({ pages, paged }) => this.isReady && (pages.first >= next || paged === 0))
+    if (unread > 0 || !isAnchored) {
+      throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
+    }
+    // Single records have no order among each other, and new ones may never stop.
+    await this.#until(({ singles }) => singles === 0, this.#options.waitMs + READ_WAIT_MS)
+  }
+
+  get #obstacle(): string | undefined {
+    const { problems } = this.#modules.trouble
+    return problems.get('network') ?? problems.get('database') ?? problems.get('sorting')
+  }
+
+  /** Waits for a state of the store, unless a part keeps failing. @returns whether it was reached */
+  async #until(isReached: (counts: Counts) => boolean, waitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
+    const { store } = this.#modules
+    const startMs = performance.now()
+    for (let workedMs = startMs; !isReached(store.counts); await sleep(this.#passMs / 10)) {
+      const nowMs = performance.now()
+      if (this.#obstacle === undefined) workedMs = nowMs
+      if (this.#hasEnded || nowMs - workedMs > OUTAGE_WAIT_MS || nowMs - startMs > waitMs) return false
+    }
+    return true
+  }
+
+  /** Runs until the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { trouble } = this.#modules
+    signal.addEventListener('abort', () => {
+      this.#hasEnded = true
+    })
+    for (let passes = 1; !signal.aborted; ) {
+      const startMs = performance.now()
+      try {
+        await this.#pass(signal)
+        trouble.clear('network')
+        passes = 1
+      } catch (error) {
+        if (!signal.aborted) trouble.report('network', error)
+        passes = Math.min(2 * passes, BACKOFF_PASSES)
+      }
+      const pauseMs = Math.max(0, startMs + passes * this.#passMs - performance.now())
+      await pause(pauseMs, signal)
+    }
+  }
+
+  async #pass(signal: AbortSignal): Promise<void> {
+    const { store, trouble, keeper } = this.#modules
+    if (store.counts.migrated !== null) await keeper.settle()
+    const receivedByMs = await this.#singlesDueBy()
+    // A record is judged by a directory that is newer than its arrival.
+    const { inbox, unread } = await store.currentCounts()
+    await this.#refresh(signal, unread > 0 || trouble.problems.has('network') ? 0 : REFRESH_PASSES)
+    const admitted = { inbox: inbox.next, retries: store.counts.retries.next }
+    if (!isSorted(store.counts, admitted)) {
+      const nowMs = await this.networkTime()
+      await store.update(({ counts }) => Object.assign(counts, { admitted: { ...admitted, nowMs } }))
+      await this.#until((counts) => isSorted(counts, admitted), this.#passMs / 2)
+    }
+    await this.#trimmer.dateAside()
+    await this.#trim(signal)
+    await this.#repeat(signal, () => this.#batches.anchor(this.#hurriedPages))
+    const due = receivedByMs === undefined ? undefined : (this.#singlesDue ?? { receivedByMs, inbox: inbox.next })
+    this.#singlesDue = due
+    if (due === undefined || !isSorted(store.counts, { ...admitted, inbox: due.inbox })) return
+    this.#singlesDue = undefined
+    await this.#repeat(signal, () => this.#singles.anchor(due.receivedByMs))
+  }
+
+  /** Deleting a closing may take long, or wait for a backup of the database, so it can outlast the pass. */
+  async #trim(signal: AbortSignal): Promise<void> {
+    const { trouble, keeper, store } = this.#modules
+    const keepMs = (): number => keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
+    if (keepMs() === 0 || this.#trimming !== undefined) return
+    const trim = async (): Promise<void> => {
+      try {
+        await this.#repeat(signal, async () => keepMs() > 0 && (await this.#trimmer.trim(keepMs(), keeper)))
+        trouble.withdraw('not-deleting')
+      } catch (error) {
+        if (!signal.aborted)
+          trouble.warn('not-deleting', `--keep has failed, and is tried again: ${(error as Error).message}`)
+        await pause(TRIM_BACKOFF_PASSES * this.#passMs, signal)
+      }
+      this.#trimming = undefined
+    }
+    this.#trimming = trim()
+    await Promise.race([this.#trimming, pause(this.#passMs, signal)])
+  }
+
+  /** Returns the time after which a single record must wait for those with lower counters, or nothing if all must. */
+  async #singlesDueBy(): Promise<TimeMs | undefined> {
+    const { inbox, trouble, store } = this.#modules
+    const { waitMs } = this.#options
+    const isFull = (await inbox.whyFull()) !== undefined
+    if (isFull) trouble.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
+    if (!this.#steadiness.hasLasted(waitMs)) return undefined
+    // The files that are still unread may have lower counters. But a full gateway must make room for them.
+    const piles = isFull ? [] : [inbox.pile?.sinceMs ?? [], ...Object.values(store.counts.sharing.piles)].flat()
+    return Math.min(Date.now() - waitMs, ...piles.map((sinceMs) => sinceMs - 1))
+  }
+
+  /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
+  async networkTime(): Promise<TimeMs> {
+    const { trouble } = this.#modules
+    const nowMs = await this.#networkClock.nowMs()
+    const { aheadMs } = this.#networkClock
+    const how = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
+    if (Math.abs(aheadMs) < CLOCK_WARNING_MS) trouble.withdraw('clock')
+    else trouble.warn('clock', `the clock of this machine is ${how} the network`)
+    return nowMs
+  }
+
+  /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
+  async #refresh(signal: AbortSignal, passes: number): Promise<void> {
+    const { recoveries, network, keeper, store } = this.#modules
+    const repair = this.#repair
+    if (!repair.isDue && performance.now() - this.#refreshedMs < passes * this.#passMs) return
+    await recoveries.learn()
+    recoveries.demandSameViews()
+    // After a start, the client knows the recoveries of the store only once a replica has answered.
+    if (repair.isDue) await network.client.height()
+    if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
+    while (repair.isDue) {
+      this.#refreshedMs = Number.NEGATIVE_INFINITY
+      await keeper.exclusively(() => repair.run(signal))
+    }
+    this.#refreshedMs = performance.now()
+  }
+
+  /** Repeats a step while it finds work, for about the time of one pass. Any answer can reveal a recovery, which ends it. */
+  async #repeat(signal: AbortSignal, step: () => Promise<boolean>): Promise<void> {
+    const endMs = performance.now() + this.#passMs
+    while (!signal.aborted && !this.#repair.isDue && (await step()) && performance.now() < endMs);
+  }
+}

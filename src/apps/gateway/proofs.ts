@@ -1,0 +1,137 @@
+import { EtalonError } from '../../base/errors.js'
+import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../../client/index.js'
+import { type PagedTree, treeOf } from './anchoring/batches.js'
+import type { Kept } from './archive/archive-store.js'
+import type { Recoveries } from './recovery/recoveries.js'
+import {
+  type Accepted,
+  type Anchored,
+  type Batch,
+  idPrefix,
+  isPlace,
+  isSingle,
+  KEYS,
+  RANGES,
+  type Single,
+} from './store/rows.js'
+import { closedRecords } from './store/runs.js'
+import { need, type Rows, type Store } from './store/store.js'
+
+/**
+ * Records of one instrument with the same counter that a gateway lists.
+ * @limit records: Further ones are found only by their id.
+ */
+const SAME_COUNTER_MAX = 64
+/** Trees of batches that are kept for further proofs. */
+const TREES_KEPT = 4
+
+/** A record in the store. */
+export interface Found {
+  readonly accepted: Accepted
+  /** Absent while the record waits, also after a recovery has left its block behind. */
+  readonly anchored: Anchored | undefined
+  /** `index`: position in the tree. */
+  readonly inBatch?: { readonly batch: Batch; readonly index: number }
+}
+
+const notAnchored = ({ id }: Accepted): EtalonError =>
+  new EtalonError('gateway/not-anchored', `${id} is not anchored yet`)
+
+/** Finds accepted records, and writes their proofs. */
+export class Proofs {
+  readonly #store: Store
+  readonly #client: EtalonClient
+  readonly #recoveries: Recoveries
+  /** By first page and root, oldest first. */
+  readonly #trees = new Map<string, PagedTree>()
+  /** The page that was read last. Programs tend to ask for records in the order in which they sent them. */
+  #page: readonly (Accepted | null)[] = []
+
+  constructor(store: Store, client: EtalonClient, recoveries: Recoveries) {
+    this.#store = store
+    this.#client = client
+    this.#recoveries = recoveries
+  }
+
+  async byId(id: string): Promise<Found | undefined> {
+    await this.#recoveries.learnIfStale()
+    const found = await this.#stored(id)
+    const isLost = found?.anchored !== undefined && this.#recoveries.isLeftBehind(found.anchored)
+    return isLost ? { accepted: found.accepted, anchored: undefined } : found
+  }
+
+  async #stored(id: string): Promise<Found | undefined> {
+    const store = this.#store
+    const accepted = await store.read((rows) => this.#find(rows, id), [KEYS.record(id)])
+    if (accepted === undefined) return undefined
+    if (accepted.place === undefined) return { accepted, anchored: accepted.anchored }
+    const [page, index] = accepted.place
+    if (page >= store.counts.pages.first) return { accepted, anchored: undefined }
+    const [[, batch] = []] = await store.list(RANGES.batchesFrom(page), 1)
+    // The batch may have been trimmed meanwhile.
+    if (batch === undefined || batch.firstPage > page) return undefined
+    const start = (await this.#tree(batch)).starts.get(page) ?? 0
+    return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
+  }
+
+  #find(rows: Rows, id: string): (Kept & Pick<Single, 'anchored'>) | undefined {
+    const row = rows.get(KEYS.record(id))
+    if (row === 'trimmed') return undefined
+    if (isSingle(row)) return row
+    if (isPlace(row)) {
+      const [page, index] = row
+      if (this.#page[index]?.id !== id) this.#page = need(rows, KEYS.page(page))
+      return { ...(this.#page[index] as Accepted), place: row }
+    }
+    const [instrument = '', counter = ''] = id.split('~')
+    for (const it of closedRecords(rows, instrument, counter === '' ? null : Number(counter), row?.sequence)) {
+      if (it.id === id) return it
+    }
+    return undefined
+  }
+
+  /** Several records share a counter if they have different keys or streams, or if the instrument has repeated it. */
+  async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
+    const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
+    const ids = await this.#store.read((closed) => {
+      const all = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
+      for (const { id } of closedRecords(closed, instrument, counter)) if (all.add(id).size >= SAME_COUNTER_MAX) break
+      return all
+    })
+    const found = await Promise.all([...ids].sort().map((id) => this.byId(id)))
+    return found.filter((it) => it !== undefined)
+  }
+
+  /**
+   * Returns the file that `etalon verify` accepts. For a batch, it contains the current keys of the instrument.
+   * @throws EtalonError `gateway/not-anchored`, `gateway/busy`
+   */
+  async proof({ accepted, anchored, inBatch }: Found): Promise<string> {
+    if (anchored === undefined) throw notAnchored(accepted)
+    this.#recoveries.demandSameViews()
+    const { receipt, height } = anchored
+    if (inBatch === undefined) return receipt
+    const { batch, index } = inBatch
+    const path = (await this.#tree(batch)).path(index)
+    const state = await this.#client
+      .stateFile(instrumentStateKey(accepted.instrument), { minHeight: height })
+      .catch((cause: Error) => {
+        throw new EtalonError('gateway/busy', `no replica proves the keys of the instrument: ${cause.message}`, {
+          cause,
+        })
+      })
+    // That answer may have been the first sign of a recovery.
+    if (this.#recoveries.isLeftBehind(anchored)) throw notAnchored(accepted)
+    return fleetRecordFile(accepted, { index, path, receipt, state })
+  }
+
+  async #tree(batch: Batch): Promise<PagedTree> {
+    // After a recovery, other pages can have the same root.
+    const key = `${batch.firstPage} ${batch.root}`
+    const tree = this.#trees.get(key) ?? (await treeOf(this.#store, batch))
+    this.#trees.set(key, tree)
+    const [oldest = ''] = this.#trees.keys()
+    if (this.#trees.size > TREES_KEPT) this.#trees.delete(oldest)
+    return tree
+  }
+}

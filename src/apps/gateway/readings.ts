@@ -1,0 +1,115 @@
+import { hash } from 'node:crypto'
+import { readCorrectedRecord } from '../../client/corrected-record.js'
+import type { Period } from '../../client/series/findings.js'
+import { qualityOf, quantityOf, readingsOf } from '../../contracts/pki/verdicts.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { judgeInAllZones } from '../../metrology/rules/pki/batch-verdict.js'
+import { assess, type SeriesState } from '../../metrology/rules/pki/findings/findings.js'
+import { withVerification } from '../../metrology/rules/pki/findings/verification.js'
+import { type InstrumentRecord, keyOf } from '../../metrology/rules/pki/key-status.js'
+import { judgedTime, judgeKey } from '../../metrology/rules/pki/record-verdict.js'
+import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, timeOf } from './archive/archive-store.js'
+import { buildClosing } from './archive/close.js'
+import { RowArchive } from './store/row-archive.js'
+import { type Anchored, KEYS, pagesOf, RANGES } from './store/rows.js'
+import type { Store } from './store/store.js'
+
+/** Describes the records of batches as `pki.anchor` describes a single one, so that both fit one table. */
+
+const AT_ONCE = 256
+
+/** A page in its batch. `start`: the position of its first record. */
+interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
+  readonly transactionIndex: number
+  readonly organization: string
+  readonly start: number
+}
+
+/**
+ * Yields an event with its result for each anchored record of a batch.
+ * @param store a private copy in `folder`. It gets a closing that the ledger never sees, which sorts the newest records.
+ */
+export async function* readingsOfBatches(store: Store, folder: string, period: Period): AsyncGenerator<object> {
+  const archive = new RowArchive(store, folder)
+  const close = async (): Promise<unknown> =>
+    buildClosing(archive, (await archive.openCut()) ?? (await archive.cut(0)), new AbortController().signal)
+  await archive.settle()
+  if ((await archive.openCut()) !== undefined) await close()
+  await close()
+  const blocks = await blocksOfPages(store)
+  for await (const keys of store.keys(RANGES.instruments, AT_ONCE)) {
+    for (const instrument of await store.needAll(keys)) {
+      const erased = (await store.get(KEYS.erasures(instrument.instrument))) ?? []
+      yield* eventsOf(instrument, await recordsOf(archive, instrument.instrument, period), erased, blocks)
+    }
+  }
+}
+
+async function blocksOfPages(store: Store): Promise<ReadonlyMap<number, PageBlock>> {
+  const blocks = new Map<number, PageBlock>()
+  for await (const keys of store.keys(RANGES.batchesFrom(0), AT_ONCE)) {
+    for (const { firstPage, lastPage, height, timeMs, receipt, organization } of await store.needAll(keys)) {
+      const transactionIndex = (JSON.parse(receipt) as { readonly proof: { readonly index: number } }).proof.index
+      let start = 0
+      for (const [index, { count }] of (
+        await store.needAll(pagesOf({ firstPage, lastPage }).map(KEYS.leaves))
+      ).entries()) {
+        blocks.set(firstPage + index, { height, timeMs, transactionIndex, organization, start })
+        start += count
+      }
+    }
+  }
+  return blocks
+}
+
+/** Returns the records of a period in the order of their counters. */
+async function recordsOf(archive: ArchiveStore, instrument: string, period: Period): Promise<readonly Kept[]> {
+  const summaries = (await archive.summaries(instrument)).filter((it) => overlaps(period, it))
+  const runs = await Promise.all(summaries.map((it) => archive.run(instrument, it)))
+  return runs
+    .flatMap((run) => run?.entries.filter(isKept) ?? [])
+    .filter((it) => isWithin(period, timeOf(it)))
+    .sort((a, b) => a.key - b.key || (a.counter ?? 0) - (b.counter ?? 0) || a.timeMs - b.timeMs)
+}
+
+function* eventsOf(
+  keys: InstrumentRecord,
+  records: readonly Kept[],
+  erased: readonly Period[],
+  blocks: ReadonlyMap<number, PageBlock>,
+): Generator<object> {
+  const { instrument, serial } = keys
+  const lasts = new Map<string, { readonly state: SeriesState; readonly timeMs: number }>()
+  for (const kept of records) {
+    const { id, stream, counter, record, place } = kept
+    const key = keyOf(keys, kept.key)
+    const signed = key && readCorrectedRecord(key.curve, { ...record, instrument })
+    if (key === undefined || signed === undefined || isProblem(signed)) continue
+    const block = place && blocks.get(place[0])
+    const before = lasts.get(`${key.number} ${stream}`)
+    // Erased records are not missing.
+    const isApart = erased.some(({ fromMs, toMs }) => fromMs < timeOf(kept) && toMs > (before?.timeMs ?? 0))
+    const last = isApart ? undefined : before?.state
+    const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial, last, latestMs: undefined })
+    lasts.set(`${key.number} ${stream}`, { state, timeMs: timeOf(kept) })
+    // A single record is in the tables of the ledger.
+    if (place === undefined || block === undefined) continue
+    const timeMs = judgedTime(signed) ?? block.timeMs
+    const findings = withVerification(own, keys, signed, block.timeMs)
+    const legal = judgeInAllZones(
+      keys,
+      { key, signed, legal: judgeKey(keys, key, { timeMs, anchoredMs: block.timeMs }) },
+      block.timeMs,
+    )
+    const { organization, transactionIndex } = block
+    const facts = { instrument, key: key.number, counter, counterSigned: signed.counterSigned, format: record.format }
+    yield {
+      ...{ header: block, transactionIndex, transaction: { id }, eventIndex: block.start + place[1] },
+      data: { ...facts, gap, findings, organization, messageHash: hash('sha256', record.message) },
+      result: {
+        legal: { verdict: legal.verdict, timeMs },
+        ...{ quality: qualityOf(signed, findings), quantity: quantityOf(signed), readings: readingsOf(signed) },
+      },
+    }
+  }
+}

@@ -1,0 +1,97 @@
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EtalonError } from '../../../base/errors.js'
+import { fetchText } from '../../../client/environment.js'
+import { gather } from '../../../client/gather.js'
+import { isRecovery } from '../../../protocol/chain/index.js'
+import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.js'
+import { readViewLink, type ViewLinkDocument } from '../../../protocol/codec/view-links.js'
+import { type Network, witnessesOf } from '../network.js'
+import type { Anchored, Recovery } from '../store/rows.js'
+
+/** Time for which a replica may take to name its views, ms. */
+const TIMEOUT_MS = 2_000
+/** Time for which readers do not wait for replicas that gave no answer, ms. */
+const SILENT_MS = 30_000
+
+/** What a gateway knows of the recoveries of its network (ADR 12). */
+export class Recoveries {
+  readonly #network: Network
+  readonly #freshMs: number
+  #learning: Promise<void> | undefined
+  /** Monotonic time from which a reader asks the replicas again. */
+  #staleMs = 0
+  /** Why the client rejects the views of all replicas that answered last. */
+  #conflict: string | undefined
+
+  /** @param freshMs time for which readers rely on the last answers */
+  constructor(network: Network, freshMs: number) {
+    this.#network = network
+    this.#freshMs = freshMs
+  }
+
+  /** The recoveries that are proven to the client. */
+  get proven(): readonly Recovery[] {
+    return this.#network.client.light.recoveries.map(({ view, height, timeMs }) => ({ view, height, timeMs }))
+  }
+
+  /**
+   * Asks the replicas for new views. The client alone learns of a recovery only from the first block after it, and an
+   * idle network makes none. Never rejects.
+   */
+  learn(): Promise<void> {
+    const network = this.#network
+    const ask = (url: string, signal: AbortSignal): Promise<string | undefined> => this.#follow(url, signal)
+    const needed = Math.min(witnessesOf(network), network.urls.length)
+    this.#learning ??= gather(network.urls, ask, ({ length }) => length >= needed).then((problems) => {
+      if (problems.length >= needed) this.#conflict = problems.includes(undefined) ? undefined : problems[0]
+      this.#staleMs = performance.now() + (problems.length === 0 ? SILENT_MS : this.#freshMs)
+      this.#learning = undefined
+    })
+    return this.#learning
+  }
+
+  /** Like `learn`, for readers, of which there may be many. */
+  async learnIfStale(): Promise<void> {
+    if (performance.now() >= this.#staleMs) await this.learn()
+  }
+
+  /** Passes all links of a replica to the client, also those that it knows. @returns why it rejects one */
+  async #follow(url: string, signal: AbortSignal): Promise<string | undefined> {
+    const { light } = this.#network.client
+    for (let after = 0; after <= light.newestView; ) {
+      const { text } = await fetchText({}, `${url}/v1/views?after=${after}`, { signal }, TIMEOUT_MS)
+      const { view, links } = JSON.parse(text) as { readonly view: number; readonly links: readonly ViewLinkDocument[] }
+      const problem = light.follow(links.flatMap((link) => readViewLink(nativeSuite.sha256, link) ?? []))
+      after += links.length
+      if (problem !== undefined || links.length === 0 || after >= view) return problem
+    }
+    return undefined
+  }
+
+  /**
+   * A client never gives up a view that it has followed, even if a recovery has left that view behind.
+   * @throws EtalonError `gateway/busy` in that case
+   */
+  demandSameViews(): void {
+    if (this.#conflict === undefined) return
+    const cause = `a recovery has left a view behind that the gateway had followed (${this.#conflict})`
+    throw new EtalonError('gateway/busy', `${cause}; restart the gateway, which then anchors the lost records again`)
+  }
+
+  /**
+   * Returns whether a known recovery has left the proof of a receipt behind. The heights above a base are used twice, so
+   * the views in the receipt decide: they must include the recovery, unless it was certified before.
+   */
+  isLeftBehind({ receipt }: Anchored): boolean {
+    const { proven } = this
+    if (proven.length === 0) return false
+    const file = parseProvenReceipt(nativeSuite.sha256, this.#network.client.light.networkId, receipt)
+    if (file === undefined) return false
+    const { views = [], finality } = file.proven
+    return proven.some(({ view, height, timeMs }) => {
+      const link = views[view - 1]
+      if (link === undefined) return finality.certificate.cid > height
+      return !isRecovery(link) || link.recovery.timeMs !== timeMs
+    })
+  }
+}

@@ -1,0 +1,81 @@
+import type { Height } from '../../../protocol/types/index.js'
+import { isoTime } from '../http/values.js'
+import { KEYS, type Sharing } from '../store/rows.js'
+import type { Rows, Store } from '../store/store.js'
+import { type Trouble, WARNING_MS } from '../trouble.js'
+
+/** Finds and reports what a failover or a restore of the database has lost. */
+
+export interface DatedEvent {
+  readonly name: string
+  readonly data: unknown
+  readonly height: Height
+}
+
+interface Anchoring {
+  readonly organization: string
+  readonly height: Height
+  /** Of a batch. */
+  readonly root?: string
+  readonly count?: number
+  /** Of a single record. */
+  readonly instrument?: string
+  readonly key?: number
+  readonly counter?: number
+}
+
+/** Returns what an organization anchored in new blocks, although its store knows nothing of it. */
+export async function missingIn(
+  store: Store,
+  organization: string,
+  events: readonly DatedEvent[],
+): Promise<readonly Anchoring[]> {
+  const own = events
+    .filter(({ name }) => name === 'pki/records-anchored' || name === 'pki/anchored')
+    .map(({ data, height }) => ({ ...(data as Anchoring), height }))
+    .filter((it) => it.organization === organization)
+  if (own[0] === undefined) return []
+  // The leader reads the new blocks in every pass, so only the newest batches can be in them.
+  const roots = new Set([(await store.get(KEYS.sealed))?.root])
+  let batch = await store.get(KEYS.batch(store.counts.pages.first - 1))
+  for (
+    ;
+    batch !== undefined && batch.height >= own[0].height;
+    batch = await store.get(KEYS.batch(batch.firstPage - 1))
+  ) {
+    roots.add(batch.root)
+  }
+  return await store.read((rows) =>
+    own.filter((it) => (it.root === undefined ? !isSeen(rows, it) : !roots.has(it.root))),
+  )
+}
+
+function isSeen(rows: Rows, { instrument = '', key, counter = 0 }: Anchoring): boolean {
+  return Object.entries(rows.get(KEYS.seen(instrument)) ?? {}).some(
+    ([name, { ranges }]) =>
+      name.startsWith(`${key} `) && ranges.some(([low, high]) => counter >= low && counter <= high),
+  )
+}
+
+const isRecent = (timeMs: number): boolean => Math.abs(Date.now() - timeMs) < WARNING_MS
+
+export function noteMissing(sharing: Sharing, missing: readonly Anchoring[]): void {
+  for (const { height, count = 1 } of missing) {
+    const { records = 0, first = height } = sharing.missing && isRecent(sharing.missing.foundMs) ? sharing.missing : {}
+    sharing.missing = { records: records + count, first, last: height, foundMs: Date.now() }
+  }
+}
+
+/** The database has both findings, so every gateway shows them, also after a restart. */
+export function warnOfLosses({ lostMs, missing }: Sharing, trouble: Trouble): void {
+  if (lostMs === undefined || !isRecent(lostMs)) trouble.withdraw('lost-commits')
+  else {
+    const text = `at ${isoTime(lostMs)} the database had lost commits, so acknowledged deliveries may be lost too`
+    trouble.warn('lost-commits', text)
+  }
+  if (missing === undefined || !isRecent(missing.foundMs)) trouble.withdraw('missing-records')
+  else {
+    const what = `the database lacks ${missing.records} records that the organization anchored in the blocks ${missing.first} to ${missing.last}`
+    trouble.warn('missing-records', `${what}: a failover or a restore has lost them, or another program anchored them`)
+  }
+}

@@ -1,0 +1,109 @@
+import { isSameJson } from '../../../protocol/codec/same-json.js'
+import { derivedId } from '../inputs/client-id.js'
+import type { Input, InputModules } from '../inputs/input.js'
+import { pause } from '../pause.js'
+import type { Sharing } from '../store/rows.js'
+
+export interface SharedSessionOptions {
+  /** The client id that the operator chose for this gateway. */
+  readonly given: string | undefined
+  readonly broker: string
+  /** Network, organization and topic filters. */
+  readonly purpose: readonly string[]
+  readonly passMs: number
+}
+
+type Connection = Input & { readonly isSubscribed: boolean }
+
+/**
+ * Divides the sessions at a broker among the gateways of a database. A broker keeps giving the session of a dead gateway its
+ * share of the messages, so another gateway with the same broker and topics connects in its place, until a new one starts.
+ */
+export class SharedSessions implements Input {
+  readonly #options: SharedSessionOptions
+  readonly #modules: InputModules
+  readonly #connect: (clientId: string) => Connection
+  readonly #purpose: string
+  readonly #connections = new Map<string, Connection>()
+  readonly #stop = new AbortController()
+
+  constructor(options: SharedSessionOptions, modules: InputModules, connect: (clientId: string) => Connection) {
+    this.#options = options
+    this.#modules = modules
+    this.#connect = connect
+    this.#purpose = derivedId([options.broker, ...options.purpose], 0)
+    void this.#run()
+  }
+
+  get isSubscribed(): boolean {
+    return this.#connections.size > 0 && [...this.#connections.values()].every((it) => it.isSubscribed)
+  }
+
+  async #run(): Promise<void> {
+    const { signal } = this.#stop
+    // The heartbeat reports a database that fails.
+    for (; !signal.aborted; await pause(this.#options.passMs / 4, signal)) await this.#adjust().catch(() => undefined)
+  }
+
+  async #adjust(): Promise<void> {
+    const { store, trouble, logger } = this.#modules
+    const { member = '' } = store.engine
+    const wanted = structuredClone(store.counts.sharing)
+    if (wanted.members[member] === undefined) return
+    this.#claim(wanted, member)
+    if (!isSameJson(wanted.sessions, store.counts.sharing.sessions)) {
+      const forsaken = await store.update(({ counts }) => this.#claim(counts.sharing, member))
+      const text = `no gateway has the broker and the topics of ${forsaken.join(', ')}, so nobody takes that queue`
+      if (forsaken.length > 0) trouble.warn('client-id', text)
+    }
+    if (this.#stop.signal.aborted) return
+    for (const [clientId, session] of Object.entries(store.counts.sharing.sessions)) {
+      if (this.#connections.has(clientId) || !this.#isHeld(clientId)) continue
+      if (!session.isOwn) logger.warn({ clientId }, 'took over the session of a gateway that is gone')
+      this.#connections.set(clientId, this.#connect(clientId))
+    }
+    for (const [clientId, connection] of this.#connections) {
+      if (this.#isHeld(clientId)) continue
+      this.#connections.delete(clientId)
+      connection.close().catch(() => undefined)
+    }
+    if (this.isSubscribed) trouble.clear('mqtt')
+  }
+
+  /** Two gateways that were given the same id both connect, and then report each other. */
+  #isHeld(clientId: string): boolean {
+    const { counts, engine } = this.#modules.store
+    return clientId === this.#options.given || counts.sharing.sessions[clientId]?.member === engine.member
+  }
+
+  /** Takes a session of its own, and those that nobody serves. @returns the sessions that no gateway can serve */
+  #claim({ sessions, members }: Sharing, member: string): readonly string[] {
+    const purpose = this.#purpose
+    const isServed = (id: string): boolean => members[sessions[id]?.member ?? ''] !== undefined
+    const isFree = (id: string): boolean => !isServed(id) || sessions[id]?.isOwn !== true
+    const fitting = Object.keys(sessions).filter((id) => sessions[id]?.purpose === purpose)
+    let own =
+      this.#options.given ??
+      fitting.find((id) => sessions[id]?.member === member && !isFree(id)) ??
+      fitting.find(isFree)
+    for (let attempt = 0; own === undefined; attempt++) {
+      const id = derivedId(this.#options.purpose, attempt)
+      if (!isServed(id)) own = id
+    }
+    if (isFree(own)) sessions[own] = { purpose, member, isOwn: true }
+    for (const id of fitting) if (!isServed(id)) sessions[id] = { purpose, member, isOwn: false }
+    const served = new Set(
+      Object.keys(sessions)
+        .filter(isServed)
+        .map((id) => sessions[id]?.purpose),
+    )
+    const forsaken = Object.keys(sessions).filter((id) => !served.has(sessions[id]?.purpose))
+    for (const id of forsaken) delete sessions[id]
+    return forsaken
+  }
+
+  async close(): Promise<void> {
+    this.#stop.abort()
+    await Promise.all([...this.#connections.values()].map((it) => it.close()))
+  }
+}

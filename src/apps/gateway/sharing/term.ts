@@ -1,0 +1,54 @@
+import { randomUUID } from 'node:crypto'
+import { EtalonError } from '../../../base/errors.js'
+import { Turns } from '../../../ledger/turns.js'
+import type { Engine } from '../store/engine.js'
+import { type Change, type Rows, Store } from '../store/store.js'
+
+/**
+ * The store as a leader uses it. Each of its writes demands the token of its last one, and leaves a new token. So it never
+ * acts on a state that another leader, a lost commit, or a commit whose answer was lost has changed: its term ends instead.
+ */
+export class Term extends Store {
+  readonly #ended = new AbortController()
+  readonly #turns = new Turns()
+  #token: string
+
+  constructor(engine: Engine, token: string) {
+    super(engine)
+    this.#token = token
+  }
+
+  get signal(): AbortSignal {
+    return this.#ended.signal
+  }
+
+  end(): void {
+    this.#ended.abort(new EtalonError('gateway/busy', 'the gateways are changing their leader'))
+  }
+
+  /** The next leader may have deleted rows, which must not look like a damaged store. */
+  override read<T>(task: (rows: Rows) => T, expected?: readonly string[]): Promise<T> {
+    return super.read((rows) => {
+      if (rows.counts.sharing.leader?.member !== this.engine.member) this.end()
+      this.signal.throwIfAborted()
+      return task(rows)
+    }, expected)
+  }
+
+  override update<T>(task: (change: Change) => T, expected?: readonly string[]): Promise<T> {
+    const token = randomUUID()
+    const fenced = (change: Change): T => {
+      const { leader } = change.counts.sharing
+      if (leader?.token === this.#token) leader.token = token
+      else this.end()
+      this.signal.throwIfAborted()
+      return task(change)
+    }
+    return this.#turns.write(async () => {
+      this.signal.throwIfAborted()
+      const result = await super.update(fenced, expected)
+      this.#token = token
+      return result
+    })
+  }
+}

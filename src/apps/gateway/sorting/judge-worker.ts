@@ -1,0 +1,16 @@
+import { parentPort } from 'node:worker_threads'
+import { resizeKeyCache } from '../../../base/crypto/native.js'
+import { judgeAll } from './judge.js'
+import { GATEWAY_KEY_BYTES_MAX, type JudgeAnswer, type JudgeOrder } from './judges.js'
+
+resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
+
+const jobs = new Map<number, ReturnType<typeof judgeAll>>()
+
+parentPort?.on('message', ({ job, judging, rows }: JudgeOrder) => {
+  if (judging !== undefined) jobs.set(job, judgeAll(judging))
+  else if (rows === undefined) jobs.delete(job)
+  const step = jobs.get(job)?.next(rows ?? [])
+  if (step !== undefined)
+    parentPort?.postMessage((step.done ? JSON.stringify(step.value) : step.value) satisfies JudgeAnswer)
+})

@@ -1,0 +1,163 @@
+import { isSameJson } from '../../../protocol/codec/same-json.js'
+import type { Observed } from '../metrics.js'
+import type { Network } from '../network.js'
+import { pause } from '../pause.js'
+import { type Counts, type Mode, QUEUES, type Queue, queuedOfKey, RANGES } from '../store/rows.js'
+import { Judges } from './judges.js'
+import { type JudgedRow, keysFor, Placing, type Sorted } from './placing.js'
+
+/** Rows at the head of a queue among which the gateways divide the work. It bounds how far one runs ahead of another. */
+const ROUND_ROWS = 256
+/** Rows that are read together. Each can be as large as a delivery. */
+const ROWS_AT_ONCE = 8
+/** Length of the rows from which they are judged and written together, characters. */
+const JOB_LENGTH = 192 * 1024
+/** How often an idle sorter looks for work in each pass. */
+const LOOKS_PER_PASS = 20
+
+const USER_ON_LEDGER =
+  'records with the id of a user go on the ledger, where every organization keeps them for ever; run without --single'
+
+export interface SorterOptions {
+  readonly mode: Mode
+  /** Most records in a batch. */
+  readonly batchSize: number
+  /** Threads that read records and check signatures. Absent or 0: the main thread does. */
+  readonly workers?: number
+}
+
+export interface SortingEvents {
+  sorted(sorted: readonly Sorted[]): void
+}
+
+type Modules = Observed & { readonly network: Network; readonly events: SortingEvents }
+
+/** The rows at the head of a queue. */
+interface Round {
+  readonly queue: Queue
+  /** Those that are not known to be sorted, in their order. */
+  left: readonly string[]
+  /** Number after the last one. */
+  readonly end: number
+  /** Returns whether neither a recovery of the network nor a failover has happened since they were listed. */
+  isCurrent(counts: Counts): boolean
+}
+
+const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
+
+/** Has the deliveries judged that the leader has admitted, and writes the results in the order of their arrival. */
+export class Sorter {
+  readonly #options: SorterOptions
+  readonly #modules: Modules
+  readonly #judges: Judges
+
+  constructor(options: SorterOptions, modules: Modules) {
+    this.#options = options
+    this.#modules = modules
+    this.#judges = new Judges(options.workers ?? 0, (keys) => modules.store.texts(keys))
+  }
+
+  /** Runs until the signal aborts. */
+  async run(passMs: number, signal: AbortSignal): Promise<void> {
+    const { trouble } = this.#modules
+    while (!signal.aborted) {
+      try {
+        const round = await this.#nextRound()
+        const hasWorked = round !== undefined && (await this.#sort(round, signal))
+        trouble.clear('sorting')
+        if (!hasWorked) await pause(passMs / LOOKS_PER_PASS, signal)
+      } catch (error) {
+        if (!signal.aborted) trouble.report('sorting', error)
+        await pause(passMs, signal)
+      }
+    }
+    await this.#judges.close()
+  }
+
+  async #nextRound(): Promise<Round | undefined> {
+    const { engine } = this.#modules.store
+    const dueIn = (counts: Counts): Queue | undefined =>
+      QUEUES.find((it) => counts[it].first < (counts.admitted?.[it] ?? 0))
+    if (dueIn(engine.counts) === undefined) return undefined
+    const { epoch } = engine
+    return await engine.read(async (transaction) => {
+      const { counts } = transaction
+      const queue = dueIn(counts)
+      if (queue === undefined) return undefined
+      const { first } = counts[queue]
+      const end = counts.admitted?.[queue] ?? first
+      const left = await transaction.keys(RANGES.queued(queue, { first, next: end }), ROUND_ROWS)
+      const last = left[ROUND_ROWS - 1]
+      const isCurrent = (it: Counts): boolean =>
+        engine.epoch === epoch && it.admitted !== null && isSameJson(it.recoveries, counts.recoveries)
+      return { queue, left, end: last === undefined ? end : queuedOfKey(last).number + 1, isCurrent }
+    })
+  }
+
+  /** A row goes to the gateway at which requests wait for it. All others go to the gateways in turn. */
+  #isOwn(key: string): boolean {
+    const { counts, engine } = this.#modules.store
+    const members = Object.keys(counts.sharing.members)
+    const { number, member = '' } = queuedOfKey(key)
+    return engine.member === (members.includes(member) ? member : members[number % members.length])
+  }
+
+  /** @returns whether this gateway had rows in the round */
+  async #sort(round: Round, signal: AbortSignal): Promise<boolean> {
+    const { store, network } = this.#modules
+    const { mode, workers = 0 } = this.#options
+    const own = round.left.filter((key) => this.#isOwn(key))
+    // The others cannot know that they have sorted the last of the rows before.
+    if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
+    const running: Promise<readonly JudgedRow[]>[] = []
+    for await (const rows of this.#jobsOf(own)) {
+      const { admitted } = store.counts
+      if (signal.aborted || admitted === null) return false
+      const job = this.#judges
+        .judge({ rows: rows.map(({ text }) => text), mode, organization: network.organization, nowMs: admitted.nowMs })
+        .then((judged) => rows.map((row, index) => ({ ...row, deliveries: judged[index] ?? [] })))
+      // Its failure is met when its turn comes.
+      job.catch(() => undefined)
+      // A worker needs a second job while the directory is read for its first.
+      if (running.push(job) > 3 * workers) await this.#write(round, (await running.shift()) ?? [])
+    }
+    for (const job of running) await this.#write(round, await job)
+    return own.length > 0
+  }
+
+  async *#jobsOf(keys: readonly string[]): AsyncGenerator<readonly Omit<JudgedRow, 'deliveries'>[]> {
+    const rows: Omit<JudgedRow, 'deliveries'>[] = []
+    let length = 0
+    for (let at = 0; at < keys.length; at += ROWS_AT_ONCE) {
+      for (const [index, text] of (await this.#modules.store.texts(keys.slice(at, at + ROWS_AT_ONCE))).entries()) {
+        if (text === undefined) continue
+        rows.push({ key: keys[at + index] as string, text })
+        length += text.length
+        if (length < JOB_LENGTH) continue
+        length = 0
+        yield rows.splice(0)
+      }
+    }
+    if (rows.length > 0) yield rows
+  }
+
+  async #write(round: Round, rows: readonly JudgedRow[]): Promise<void> {
+    const { store, events, trouble } = this.#modules
+    const { placing, left } = await store.update(
+      (change) => {
+        const placing = new Placing(change)
+        if (!round.isCurrent(change.counts)) return { placing, left: round.left }
+        const gone = new Set(rows.filter((row) => placing.take(row)).map(({ key }) => key))
+        placing.save(this.#options.batchSize)
+        const left = round.left.filter((key) => !gone.has(key))
+        const span = change.counts[round.queue]
+        span.first = Math.max(span.first, firstOf({ ...round, left }))
+        return { placing, left }
+      },
+      keysFor(rows, store.counts),
+    )
+    round.left = left
+    if (placing.namesUser) trouble.warn('personal-data', USER_ON_LEDGER)
+    events.sorted(placing.sorted)
+  }
+}

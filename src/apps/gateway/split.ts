@@ -1,0 +1,109 @@
+import { parseExactJson } from '../../base/exact-json.js'
+import { captureRecords } from '../../metrology/formats/containers/capture.js'
+import {
+  CONTAINER_DEPTH_MAX,
+  CONTAINER_RECORDS_MAX,
+  isTooLarge,
+  readContainer,
+} from '../../metrology/formats/containers/container.js'
+import { encodedContents } from '../../metrology/formats/containers/encoded.js'
+import type { Found } from '../../metrology/formats/containers/found.js'
+import { textRecords } from '../../metrology/formats/containers/text.js'
+import { xmlRecords } from '../../metrology/formats/containers/xml.js'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
+import { formatOf } from '../verify/records.js'
+
+/** Cuts a text that is too large for `readContainer` into pieces, each of which can be read alone. */
+
+/**
+ * Damaged places in one large file or delivery of a gateway.
+ * @limit places: The rest is not read, and the entry that is set aside says so.
+ */
+const DAMAGED_MAX = 100
+
+/** A record, or a small container. */
+export interface Piece {
+  readonly text: string
+  /** Key that the container stated for it. */
+  readonly publicKey?: string | undefined
+}
+
+/** Yields the pieces of a text in their order, and last a problem if some of it is damaged. */
+export function* split(text: string): Generator<Piece | Problem> {
+  const damaged: string[] = []
+  for (const piece of piecesOf(text.trim(), undefined, 0)) {
+    if (!isProblem(piece)) yield piece
+    else if (damaged.push(piece.problem) === DAMAGED_MAX) {
+      return yield { problem: `it was read only up to its ${DAMAGED_MAX}th damaged place; the first: ${damaged[0]}` }
+    }
+  }
+  if (damaged.length > 0) yield { problem: damaged.join('; ') }
+}
+
+function* piecesOf(text: string, outerKey: string | undefined, depth: number): Generator<Piece | Problem> {
+  const lines = jsonRecords(text)
+  if (lines !== undefined) return yield* lines.map((line) => ({ text: line }))
+  for (const content of contentsOf(text)) {
+    if (isProblem(content)) {
+      yield content
+      continue
+    }
+    const piece = { text: content.text.trim(), publicKey: content.publicKey ?? outerKey }
+    const isRecord = piece.text.length <= RECORD_LENGTH_MAX && formatOf(piece.text) !== undefined
+    const inner = isRecord ? undefined : readContainer(piece.text)
+    if (isTooLarge(inner) && depth < CONTAINER_DEPTH_MAX) yield* piecesOf(piece.text, piece.publicKey, depth + 1)
+    else if (isRecord || content.doubt !== 'guess' || (Array.isArray(inner) && inner.length > 0)) yield piece
+  }
+}
+
+function contentsOf(text: string): Found {
+  const whole = captureRecords(text) ?? [...encodedContents(text)]
+  if (whole.length > 0) return whole
+  if (!text.startsWith('<')) return textRecords(text)
+  const document = xmlRecords(text)
+  if (!isProblem(document)) return document
+  return isTooLarge(document) ? elementsOf(text, document) : textRecords(text)
+}
+
+/** The elements of the known containers in XML that hold one record each. */
+const ELEMENT = /<((?:\w{1,32}:)?(?:(value)|ChargingProcess|signedMeterValue))[\s>]/g
+
+/** Reads a document with too many elements one record at a time. */
+function* elementsOf(xml: string, tooMany: Problem): Found {
+  const isValues = /<(?:\w{1,32}:)?values[\s>]/.test(xml)
+  let end = 0
+  for (const { 1: tag, 2: value, index } of xml.matchAll(ELEMENT)) {
+    if (index < end || (value !== undefined && !isValues)) continue
+    const close = new RegExp(`</${tag}\\s*>`, 'g')
+    close.lastIndex = index
+    if (!close.test(xml)) return yield { problem: 'the XML ends too early' }
+    end = close.lastIndex
+    const element = xml.slice(index, end)
+    const found = xmlRecords(value === undefined ? element : `<values>${element}</values>`)
+    yield* isProblem(found) ? [found] : found
+  }
+  if (end === 0) yield tooMany
+  else if (!/<\/[^<>]+>/.test(xml.slice(end))) yield { problem: 'the XML ends too early' }
+}
+
+/** Returns the texts of records as `etalon meter sign` prints them: one per line, in an array, or a single one. */
+export function jsonRecords(text: string): readonly string[] | undefined {
+  if (!text.includes('"message"')) return undefined
+  const whole = parseJson(text)
+  if (isBareRecord(whole)) return [text]
+  if (Array.isArray(whole)) return whole.some(isBareRecord) ? whole.map((it) => JSON.stringify(it)) : undefined
+  const lines = text.split(/[\r\n]+/).filter((line) => line.trim() !== '')
+  const isRecord = (line: string): boolean => /^\s*\{.*"message"/.test(line) && isBareRecord(parseJson(line))
+  return lines.slice(0, CONTAINER_RECORDS_MAX).some(isRecord) ? lines : undefined
+}
+
+/** Returns `undefined` if a text is not JSON. */
+export function parseJson(text: string): unknown {
+  try {
+    return parseExactJson(text)
+  } catch {
+    return undefined
+  }
+}

@@ -1,0 +1,257 @@
+import { toHex } from '../../../base/bytes.js'
+import { EtalonError } from '../../../base/errors.js'
+import { readCorrectedRecord } from '../../../client/corrected-record.js'
+import { chainTimeOf } from '../../../client/series/chain.js'
+import type { Period } from '../../../client/series/findings.js'
+import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import {
+  covers,
+  type Erased,
+  type Erasure,
+  hasSoundTime,
+  isKept,
+  isTrimmed,
+  isWithin,
+  type Kept,
+  type Run,
+  type Selection,
+} from '../archive/archive-store.js'
+import { leafOf } from '../archive/close.js'
+import { asidePages, takeAside } from '../aside.js'
+import { idsOf, namesIn } from '../directory/names.js'
+import { unpack } from '../unpack.js'
+import { dismiss, Watch } from '../watch.js'
+import { unclosedOf } from './anchored.js'
+import {
+  type Accepted,
+  type Delivery,
+  type Finding,
+  isBinary,
+  isPlace,
+  isSingle,
+  KEYS,
+  RANGES,
+  runOfKey,
+} from './rows.js'
+import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
+import { type Change, need, type Rows, type Store } from './store.js'
+
+/** Erases records from the store. The first write notes the task, so the next start completes an interrupted one. */
+
+/**
+ * Separate periods that are erased of one instrument.
+ * @limit periods: `gateway/invalid-request`. Erase a period that spans several of them.
+ */
+const ERASED_PERIODS_MAX = 4_096
+const ROWS_AT_ONCE = 256
+
+/** Returns whether a record must not be stored again. */
+export function isErased(rows: Rows, accepted: Accepted): boolean {
+  if (!rows.counts.hasErased) return false
+  const periods = rows.get(KEYS.erasures(accepted.instrument))
+  if (periods === undefined) return false
+  if (accepted.timeMs > 0 && periods.some((it) => isWithin(it, accepted.timeMs))) return true
+  return rows.get(KEYS.erasedRecord(accepted)) !== undefined
+}
+
+export async function erase(store: Store, selection: Selection): Promise<Erasure> {
+  await store.update((change) => {
+    const key = KEYS.erasures(selection.instrument)
+    let { fromMs, toMs } = selection
+    const apart: Period[] = []
+    for (const it of change.get(key) ?? []) {
+      if (it.toMs < selection.fromMs || it.fromMs > selection.toMs) apart.push(it)
+      else [fromMs, toMs] = [Math.min(fromMs, it.fromMs), Math.max(toMs, it.toMs)]
+    }
+    if (apart.length >= ERASED_PERIODS_MAX) {
+      throw new EtalonError('gateway/invalid-request', `${apart.length} separate periods of this instrument are erased`)
+    }
+    change.put(
+      key,
+      [...apart, { fromMs, toMs }].sort((a, b) => a.fromMs - b.fromMs),
+    )
+    Object.assign(change.counts, { erasing: selection, hasErased: true })
+  })
+  const erasure = await finishErasure(store)
+  await purgeErased(store)
+  return erasure
+}
+
+/** What an erasure has met of an instrument's records. */
+class Tally {
+  readonly #erased = new Set<string>()
+  /** The lowest and the highest erased counter of each key and stream. */
+  readonly #spans = new Map<string, readonly [number, number]>()
+  /** Key and stream, and counter, of the records without a sound time that stay. */
+  readonly #staying = new Map<string, readonly [string, number]>()
+
+  note({ id, key, stream, counter }: Kept, isErased: boolean): void {
+    if (isErased) this.#erased.add(id)
+    if (counter === null) return
+    const name = `${key} ${stream}`
+    const [low, high] = this.#spans.get(name) ?? [counter, counter]
+    if (isErased) this.#spans.set(name, [Math.min(low, counter), Math.max(high, counter)])
+    else this.#staying.set(id, [name, counter])
+  }
+
+  get counts(): Pick<Erasure, 'records' | 'outside'> {
+    const among = [...this.#staying.values()].filter(([name, counter]) => {
+      const [low = counter, high = counter] = this.#spans.get(name) ?? []
+      return counter > low && counter < high
+    })
+    return { records: this.#erased.size, outside: among.length }
+  }
+}
+
+/** Deletes the rows of the erasure that is under way. The files may still have them afterwards. */
+export async function finishErasure(store: Store): Promise<Erasure> {
+  const selection = store.counts.erasing
+  if (selection === null) return { records: 0, onLedger: 0, aside: 0, outside: 0 }
+  const { instrument } = selection
+  const tally = new Tally()
+  const isDue = (it: Kept): boolean => {
+    const isCovered = covers(selection, it)
+    if (isCovered || !hasSoundTime(it)) tally.note(it, isCovered)
+    return isCovered
+  }
+  let onLedger = 0
+  for await (const it of unclosedOf(store, instrument)) {
+    if (!isDue(it)) continue
+    await store.update((change) => eraseUnclosed(change, it, selection))
+    if ((it.sent ?? it.anchored) !== undefined) onLedger += 1
+  }
+  // The index has no arrival of the records that an earlier release closed, so every run is read.
+  for (const summary of await store.read((rows) => summariesOf(rows, instrument))) {
+    const run = await store.read((rows) => readRun(rows, instrument, summary))
+    const due = new Set(run?.entries.filter(isKept).filter(isDue))
+    if (run !== undefined && due.size > 0) await store.update((change) => eraseInRun(change, run, due, selection))
+  }
+  await eraseUnlisted(store, instrument)
+  const aside = await eraseAside(store, selection)
+  await eraseNotes(store, selection)
+  await store.update((change) => {
+    const own = [
+      KEYS.record(`${instrument}~`),
+      KEYS.noted(`${instrument}~`),
+      KEYS.seen(instrument),
+      `turn/${instrument} `,
+    ]
+    demandPurge(change, [RANGES.pages.gt, ...own])
+    change.counts.erasing = null
+  })
+  return { ...tally.counts, onLedger, aside }
+}
+
+export const withoutContent = (it: Kept | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
+
+function eraseInRun(change: Change, run: Run, due: ReadonlySet<Kept>, selection: Selection): void {
+  for (const it of due) deleteId(change, it, selection)
+  const entries = run.entries.map((it) => (isKept(it) && due.has(it) ? withoutContent(it) : it))
+  const key = KEYS.run(run.sequence, run.instrument, run.part)
+  change.put(key, encodeRun(entries))
+  demandPurge(change, [key])
+}
+
+/** `--keep` takes a run out of the index before it deletes it, and a dump of the database can delay the deletion. */
+async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
+  const { dropped, closed } = store.counts.books
+  if (!store.counts.isTrimmed) return
+  for (let sequence = dropped + 1; sequence <= closed; sequence++) {
+    for await (const keys of store.keys(RANGES.runs(sequence, instrument), ROWS_AT_ONCE)) {
+      const unlisted = await store.read((rows) => keys.filter((key) => !isListed(rows, runOfKey(key))))
+      if (unlisted.length === 0) continue
+      await store.update((change) => {
+        for (const key of unlisted) change.delete(key)
+        demandPurge(change, unlisted)
+      })
+    }
+  }
+}
+
+/** @param starts of the keys whose old values must leave the files */
+export function demandPurge(change: Change, starts: readonly string[] = []): void {
+  if (starts.length > 0) change.put(KEYS.unpurged, [...new Set([...(change.get(KEYS.unpurged) ?? []), ...starts])])
+  change.counts.isPurgeDue = true
+  change.counts.purgesAsked += 1
+}
+
+/** Removes erased values, and the deliveries that have passed through the inbox, from the files. */
+export async function purgeErased(store: Store): Promise<void> {
+  const { purgesAsked, books } = store.counts
+  const starts = await store.read((rows) => {
+    // PostgreSQL cannot clean the table of a closing that `--keep` has dropped since.
+    const isDropped = (key: string): boolean =>
+      isBinary(key) && isTrimmed(books, runOfKey(key).sequence) && !isListed(rows, runOfKey(key))
+    return (rows.get(KEYS.unpurged) ?? []).filter((key) => !isDropped(key))
+  })
+  await store.engine.purge([...RANGES.deliveries, ...starts.map((gt) => ({ gt, lt: `${gt}\u007f` }))])
+  await store.update((change) => {
+    change.counts.isPurgeDue = change.counts.purgesAsked > purgesAsked
+    if (!change.counts.isPurgeDue) change.delete(KEYS.unpurged)
+  })
+}
+
+/** An id has a hash of the content, which can be guessed. */
+function deleteId(change: Change, kept: Kept, selection: Selection): void {
+  change.delete(KEYS.record(kept.id))
+  if (kept.timeMs === 0 || !isWithin(selection, kept.timeMs)) change.put(KEYS.erasedRecord(kept), true)
+}
+
+function eraseUnclosed(change: Change, kept: Kept, selection: Selection): void {
+  // The record may have been anchored or set aside since it was found.
+  const row = change.get(KEYS.record(kept.id))
+  if (isPlace(row)) {
+    const [page, index] = row
+    change.put(KEYS.page(page), need(change, KEYS.page(page)).with(index, null))
+  } else if (isSingle(row) && row.anchored === undefined) {
+    const signed = readCorrectedRecord('p256', { ...row.record, instrument: row.instrument })
+    change.delete(KEYS.turn(row, (isProblem(signed) ? undefined : signed.timeMs) ?? 0))
+    change.counts.singles -= 1
+  }
+  deleteId(change, kept, selection)
+}
+
+async function eraseAside(store: Store, selection: Selection): Promise<number> {
+  let count = 0
+  for await (const page of asidePages(store)) {
+    const numbers = await store.read((rows) =>
+      page.filter(({ delivery }) => concerns(rows, delivery, selection)).map(({ number }) => number),
+    )
+    if (numbers.length > 0) count += (await takeAside(store, numbers, 'discard')).length
+  }
+  return count
+}
+
+/** What cannot be read concerns an instrument if it has its id or its serial number, and counts at the time of its arrival. */
+function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
+  const { instrument } = selection
+  return unpack(delivery).some(({ delivery: own, read }) => {
+    const { receivedMs } = own
+    if (!isProblem(read)) {
+      if (!covers(selection, { instrument, record: read.record, timeMs: chainTimeOf(read.signed), receivedMs }))
+        return false
+      return [...namesIn(own, read)].some((name) => idsOf(rows, name).includes(instrument))
+    }
+    if (!isWithin(selection, receivedMs)) return false
+    const names = [instrument, rows.get(KEYS.instrument(instrument))?.serial ?? instrument]
+    return own.instrument === instrument || names.some((name) => own.text.includes(`"${name}"`))
+  })
+}
+
+/** Deletes the findings of the period, the last values, and the ids of records that were refused. */
+async function eraseNotes(store: Store, selection: Selection): Promise<void> {
+  const { instrument } = selection
+  const isOfPeriod = (it: Finding | undefined): boolean =>
+    it !== undefined && (isWithin(selection, it.timeMs) || (!hasSoundTime(it) && isWithin(selection, it.receivedMs)))
+  for await (const keys of store.keys(RANGES.findings(instrument), ROWS_AT_ONCE)) {
+    await store.update((change) => {
+      for (const key of keys) if (isOfPeriod(change.get(key))) dismiss(change, key)
+    })
+  }
+  for await (const keys of store.keys(RANGES.noted(instrument), ROWS_AT_ONCE)) {
+    await store.update((change) => {
+      for (const key of keys) if (isWithin(selection, change.get(key) ?? -1)) change.delete(key)
+    })
+  }
+  await store.update((change) => new Watch(change).forgetValues(selection))
+}

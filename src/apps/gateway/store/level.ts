@@ -1,0 +1,110 @@
+import type { Level } from 'level'
+import { EtalonError } from '../../../base/errors.js'
+import { Turns } from '../../../ledger/turns.js'
+import type { Engine, Transaction, Written } from './engine.js'
+import { type Counts, isBinary, KEYS, noCounts, type Range } from './rows.js'
+
+const AS_BYTES = { valueEncoding: 'view' } as const
+const ROWS_AT_ONCE = 1_024
+
+/** The rows of a gateway in LevelDB. Iterators and writers take turns, as those of the ledger do (ADR 18). */
+export class LevelEngine implements Engine, Transaction {
+  /** LevelDB accepts no write after one has failed. */
+  readonly failed: Promise<EtalonError>
+  counts: Counts
+  readonly #level: Level
+  readonly #turns = new Turns()
+  #fail: (error: EtalonError) => void = () => undefined
+  #isClosed = false
+
+  constructor(level: Level) {
+    this.#level = level
+    const stored = level.getSync(KEYS.counts)
+    // The counts of the first format lack the position of the migration.
+    this.counts = stored === undefined ? noCounts() : { ...noCounts(), migrated: '', ...JSON.parse(stored) }
+    this.failed = new Promise((resolve) => {
+      this.#fail = resolve
+    })
+  }
+
+  readonly getSync: NonNullable<Transaction['getSync']> = (key) =>
+    isBinary(key) ? this.#level.getSync<string, Uint8Array>(key, AS_BYTES) : this.#level.getSync(key)
+
+  /** LevelDB looks the keys up in another thread, which pays off for more than one. */
+  readonly getMany: Transaction['getMany'] = async (keys) =>
+    keys.length <= 1 || keys.some(isBinary) ? keys.map(this.getSync) : this.#turns.read(this.#level.getMany([...keys]))
+
+  readonly keys: Transaction['keys'] = (range, limit) => this.#turns.read(this.#level.keys({ ...range, limit }).all())
+
+  readonly list: Transaction['list'] = (range, limit) =>
+    this.#turns.read(this.#level.iterator({ ...range, limit }).all())
+
+  async read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    if (this.#isClosed) throw new EtalonError('gateway/busy', 'the gateway is stopping')
+    return await task(this)
+  }
+
+  write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.#turns.write(async () => {
+      const result = await this.read(task)
+      await this.#sync(result)
+      this.counts = result.counts
+      return result
+    })
+  }
+
+  async #sync({ counts, written }: Written): Promise<void> {
+    try {
+      const batch = this.#level.batch()
+      for (const [key, value] of written) {
+        if (value === undefined) batch.del(key)
+        else if (typeof value === 'string') batch.put(key, value)
+        else batch.put(key, value, AS_BYTES)
+      }
+      await batch.put(KEYS.counts, JSON.stringify(counts)).write({ sync: true })
+    } catch (cause) {
+      const message = `cannot write to ${this.#level.location}: ${(cause as Error).message}`
+      const error = new EtalonError('gateway/store-failed', message, { cause })
+      this.#fail(error)
+      throw error
+    }
+  }
+
+  #delete(keys: readonly string[]): Promise<unknown> {
+    return this.write(async ({ counts }) => ({ counts, written: new Map(keys.map((key) => [key, undefined])) }))
+  }
+
+  async clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
+    for (let gt: string | undefined = range.gt; gt !== undefined; ) {
+      const keys = await this.keys({ ...range, gt }, ROWS_AT_ONCE)
+      await this.#delete(keys.filter((key) => !kept.has(key)))
+      gt = keys[ROWS_AT_ONCE - 1]
+    }
+    await this.compact([range])
+  }
+
+  async compact(ranges: readonly Range<unknown>[]): Promise<void> {
+    const level = this.#level as Level & { compactRange(start: string, end: string): Promise<void> }
+    for (const { gt, lt } of ranges) await level.compactRange(gt, lt)
+  }
+
+  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    const counts = { gt: KEYS.counts, lt: KEYS.counts }
+    // Each compaction first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one
+    // overlaps it, and the very first one can get there with old values in it. Both have the counts.
+    await this.compact([counts])
+    await this.#delete([])
+    await this.compact([counts, ...ranges])
+    // An open iterator keeps a replaced table on the disk until the next compaction.
+    await this.#turns.readsEnded()
+    await this.compact([{ gt: '', lt: '' }])
+  }
+
+  /** Completes the writes that were begun, and refuses later ones. */
+  close(): Promise<void> {
+    return this.#turns.write(() => {
+      this.#isClosed = true
+      return this.#level.close()
+    })
+  }
+}

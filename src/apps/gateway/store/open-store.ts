@@ -1,0 +1,134 @@
+import { randomBytes } from 'node:crypto'
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Level } from 'level'
+import { EtalonError } from '../../../base/errors.js'
+import { newerText, refuseNewer } from '../../../base/file-formats.js'
+import { copyLiveDatabase } from '../../../ledger/live-copy.js'
+import { replaceFile } from '../../../node/files/replace-file.js'
+import { LevelEngine } from './level.js'
+import { Store } from './store.js'
+
+const FORMAT = 'etalon-gateway-2'
+/** migrate.ts converts its store. */
+const FIRST_FORMAT = 'etalon-gateway-1'
+export const MARKER_FILE = 'gateway.json'
+export const STORE_FOLDER = 'store'
+const LEVEL_OPTIONS = {
+  /** Larger than the default, because each full buffer makes LevelDB rewrite tables. */
+  writeBufferSize: 16 * 1024 * 1024,
+  /** LevelDB maps each open table into memory, and a closing reads hundreds of them once. */
+  maxOpenFiles: 100,
+} as const
+
+/** The file `gateway.json`, which says whose store the folder holds. */
+interface Marker {
+  readonly format: typeof FORMAT | typeof FIRST_FORMAT
+  /** Network id, hexadecimal. */
+  readonly network: string
+  /** Name of this gateway at a broker. */
+  readonly id: string
+  /** `false` until the gateway first uses that name. Absent in a folder of 0.2.0, which may have used it. */
+  readonly isNamed?: boolean
+  /** The archive goes on in a database. */
+  readonly isMoved?: boolean
+}
+
+/** The open data folder of a gateway. */
+export interface DataFolder extends Omit<Marker, 'format'> {
+  readonly store: Store
+  /** Stores the name at a broker for later starts. */
+  name(id: string): void
+  markMoved(): void
+}
+
+/**
+ * Opens the data folder of a gateway, or creates it.
+ * @param network without it, the folder must exist, and may be one that was moved
+ * @throws EtalonError `gateway/other-network`, `gateway/store-failed`, `release/newer`
+ */
+export async function openStore(folder: string, network?: string): Promise<DataFolder> {
+  if (network === undefined) demandFolder(folder)
+  const path = join(folder, MARKER_FILE)
+  const found = existsSync(path) ? readMarker(path, network) : undefined
+  if (found?.isMoved === true && network !== undefined) throw movedError(folder)
+  mkdirSync(folder, { recursive: true, mode: 0o700 })
+  // A store that has lost its files must not pass for a new one, which would anchor records again.
+  const createIfMissing = found === undefined
+  const level = new Level(join(folder, STORE_FOLDER), { createIfMissing, ...LEVEL_OPTIONS })
+  await level.open().catch((error: Error) => {
+    const { code, message } = (error.cause ?? error) as NodeJS.ErrnoException
+    if (code !== 'LEVEL_LOCKED') throw failed(`cannot open the store in ${folder}: ${message}`)
+    const remedy = 'Stop the other gateway, or give this one a data folder of its own.'
+    throw new EtalonError('gateway/store-failed', `another process uses ${folder}`, { remedy })
+  })
+  const write = (marker: Marker): void => replaceFile(path, `${JSON.stringify(marker)}\n`)
+  const opened = (marker: Marker): DataFolder => ({
+    ...marker,
+    store: new Store(new LevelEngine(level)),
+    markMoved: () => write({ ...marker, isMoved: true }),
+    name: (id) => write({ ...marker, id, isNamed: true }),
+  })
+  if (found !== undefined) {
+    const marker: Marker = { ...found, format: FORMAT }
+    // Before the first row is converted, so that an earlier release refuses the folder from then on.
+    if (found.format !== FORMAT) write(marker)
+    return opened(marker)
+  }
+  // The marker is written before the first row.
+  if (network === undefined || (await level.keys({ limit: 1 }).all()).length > 0) {
+    await level.close()
+    throw failed(`${folder} has a store, but ${path} is missing`)
+  }
+  const marker: Marker = { format: FORMAT, network, id: `etalon${randomBytes(8).toString('hex')}`, isNamed: false }
+  write(marker)
+  return opened(marker)
+}
+
+/**
+ * Copies a data folder that a gateway may be writing. The copy is what a crash at one moment would have left.
+ * @returns the id of its network
+ * @throws EtalonError `gateway/store-failed`, `release/newer`, and as `copyLiveDatabase`
+ */
+export function copyDataFolder(from: string, to: string): string {
+  demandFolder(from)
+  const marker = readMarker(join(from, MARKER_FILE))
+  if (marker.isMoved === true) throw movedError(from)
+  copyLiveDatabase(join(from, STORE_FOLDER), join(to, STORE_FOLDER))
+  replaceFile(join(to, MARKER_FILE), `${JSON.stringify(marker)}\n`)
+  return marker.network
+}
+
+function demandFolder(folder: string): void {
+  if (existsSync(join(folder, MARKER_FILE)) && existsSync(join(folder, STORE_FOLDER, 'CURRENT'))) return
+  const remedy = 'Name the folder that `etalon gateway --data` uses.'
+  throw new EtalonError('gateway/store-failed', `${folder} is not the data folder of a gateway`, { remedy })
+}
+
+export const movedError = (folder: string): EtalonError =>
+  new EtalonError('gateway/store-failed', `the archive of ${folder} was moved to PostgreSQL`, {
+    remedy: `Pass that database as --data. If it is lost, remove "isMoved" from ${join(folder, MARKER_FILE)}.`,
+  })
+
+/** Returns whether `--data` names a database. */
+export const isDatabase = (data: string): boolean => /^postgres(ql)?:/i.test(data)
+
+function readMarker(path: string, network?: string): Marker {
+  const text = readFileSync(path, 'utf8')
+  refuseNewer(newerText(text, path))
+  const marker = parseMarker(text)
+  if (marker === undefined) throw failed(`${path} is damaged`)
+  if (marker.network === (network ?? marker.network)) return marker
+  throw new EtalonError('gateway/other-network', `${path} names network ${marker.network}, the genesis ${network}`)
+}
+
+function parseMarker(text: string): Marker | undefined {
+  try {
+    const marker = JSON.parse(text) as Marker
+    return [FORMAT, FIRST_FORMAT].includes(marker.format) && typeof marker.id === 'string' ? marker : undefined
+  } catch {
+    return undefined
+  }
+}
+
+const failed = (message: string): EtalonError => new EtalonError('gateway/store-failed', message)

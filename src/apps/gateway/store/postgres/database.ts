@@ -1,0 +1,194 @@
+import pg from 'pg'
+import { EtalonError } from '../../../../base/errors.js'
+import { isLasting, Pool } from '../../../postgres/pool.js'
+import { KEYS } from '../rows.js'
+import {
+  checkOwner,
+  type Header,
+  LOCK_CLASS,
+  lockOfWriters,
+  MIGRATIONS,
+  type Names,
+  namesIn,
+  type Owner,
+  oidOf,
+  selectCurrent,
+  setUp,
+} from './schema.js'
+
+/**
+ * Connections with which a gateway reads from PostgreSQL. It has one more, with which it writes.
+ * @limit connections: Further reads wait.
+ */
+const READERS_MAX = 4
+/**
+ * Time for one transaction of a gateway in PostgreSQL, except a migration.
+ * @limit ms: The gateway connects again, and repeats the work.
+ */
+const TRANSACTION_MS_MAX = 60_000
+/**
+ * Time for which a gateway may be silent within a transaction, or wait for a lock.
+ * @limit ms: The transaction is rolled back, so that a paused gateway does not stop the others.
+ */
+const LOCK_MS_MAX = 10_000
+/** Size of a table up to which building its index takes only a moment, bytes. */
+const REINDEXED_BYTES = 32 * 1024 * 1024
+/** Longest time that timers take, ms. */
+const UNBOUNDED_MS = 2 ** 31 - 1
+const LOCK_NOT_AVAILABLE = '55P03'
+
+export interface Address {
+  /** As `psql` takes it. */
+  readonly url: string
+  /** Absent: the first schema of the role's search path. */
+  readonly schema?: string | undefined
+}
+
+/** `copy` reads one snapshot for any length of time. */
+type Access = 'read' | 'write' | 'copy'
+
+/** Connections to the tables of an archive. They keep nothing between transactions, as PgBouncer requires. */
+export class Database {
+  readonly named: Names
+  /** Time for which this process has held the lock of writers, ms. */
+  lockedMs = 0
+  readonly #schema: string | undefined
+  readonly #owner: Owner
+  readonly #readers: Pool
+  readonly #writer: Pool
+  #ready: Promise<void> | undefined
+
+  constructor({ url, schema }: Address, owner: Owner) {
+    this.named = namesIn(schema)
+    this.#schema = schema
+    this.#owner = owner
+    this.#readers = new Pool({ url, name: 'etalon gateway', size: READERS_MAX })
+    this.#writer = new Pool({ url, name: 'etalon gateway', size: 1 })
+  }
+
+  /**
+   * Runs a task in a transaction. The first one creates or migrates the tables.
+   * @throws EtalonError `gateway/database-away`, `gateway/database-refused`, and as `setUp`
+   */
+  async transaction<T>(
+    access: Access,
+    task: (client: pg.Client, header: Header & { readonly epoch: string }) => Promise<T>,
+  ): Promise<T> {
+    await this.#setUp()
+    // A copy also reads the tables of version 1, so it looks for the counts itself.
+    const counts = access === 'copy' ? 'counts' : `(${selectCurrent(this.named, 'value', `'${KEYS.counts}'`)})`
+    const begin = [
+      beginning(access),
+      ...(access === 'write' ? [lockOfWriters(this.named)] : []),
+      // A snapshot does not bring back a partition that is dropped.
+      ...(access === 'copy' ? [`LOCK ${this.named('runs')}, ${this.named('trees')} IN ACCESS SHARE MODE`] : []),
+      `SELECT id, schema_version, network, organization, moving, ${counts} AS counts,
+        concat(pg_postmaster_start_time(), tableoid) AS epoch FROM ${this.named()}`,
+    ]
+    const run = async (client: pg.Client): Promise<{ readonly result: T } | { readonly error: unknown }> => {
+      const results = (await client.query(begin.join(';'))) as unknown as pg.QueryResult[]
+      const startMs = performance.now()
+      try {
+        const result = await task(client, checkOwner(results.at(-1)?.rows[0], this.#owner))
+        await client.query('COMMIT')
+        return { result }
+      } catch (error) {
+        // If the connection still works, the error is the task's own.
+        if (error instanceof pg.DatabaseError) throw error
+        return await client.query('ROLLBACK').then(
+          () => ({ error }),
+          () => Promise.reject(error),
+        )
+      } finally {
+        if (access === 'write') this.lockedMs += performance.now() - startMs
+      }
+    }
+    const pool = access === 'write' ? this.#writer : this.#readers
+    const outcome = await pool.use(run, access === 'copy' ? UNBOUNDED_MS : TRANSACTION_MS_MAX).catch(async (error) => {
+      if ((error as pg.DatabaseError).code === LOCK_NOT_AVAILABLE) await this.#endSilentWriter()
+      return explain(error)
+    })
+    if ('error' in outcome) throw outcome.error
+    return outcome.result
+  }
+
+  #setUp(): Promise<void> {
+    this.#ready ??= this.#writer
+      .use(async (client, liftTimeout) => {
+        await client.query(beginning('write'))
+        // A migration takes as long as the archive is large, and another attempt would be no faster.
+        await setUp(client, this.#schema, this.#owner, MIGRATIONS, liftTimeout)
+        await client.query('COMMIT')
+      }, TRANSACTION_MS_MAX)
+      .catch((error: unknown) => {
+        this.#ready = undefined
+        explain(error)
+      })
+    return this.#ready
+  }
+
+  /**
+   * No timeout of PostgreSQL ends a client that stops in the middle of a message. A commit that waits for a standby must
+   * never be ended, because that would make it visible.
+   */
+  async #endSilentWriter(): Promise<void> {
+    const end = `SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
+      WHERE locktype = 'advisory' AND granted AND classid = ${LOCK_CLASS} AND objid = ${oidOf(this.named)} AND datname = current_database()
+      AND wait_event_type = 'Client' AND state_change < now() - interval '${LOCK_MS_MAX / 2} ms'`
+    await this.#readers.use((client) => client.query(end), LOCK_MS_MAX).catch(() => undefined)
+  }
+
+  /**
+   * A table that autovacuum is working on is left to it.
+   * @param isPatient lifts `statement_timeout`, except behind a pooler
+   */
+  async vacuum(table: string, { isPatient = false } = {}): Promise<void> {
+    const vacuum = async (client: pg.Client): Promise<void> => {
+      // VACUUM runs in no transaction, so only a setting of the session reaches it. A failure ends that session.
+      const isLifted = isPatient && (await hasOwnSession(client))
+      if (isLifted) await client.query('SET statement_timeout = 0')
+      await client.query(`VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
+      if (isLifted) await client.query('RESET statement_timeout')
+    }
+    await this.#readers.use(vacuum, UNBOUNDED_MS).catch((error) => explain(error, `VACUUM ${this.named(table)}: `))
+  }
+
+  /** VACUUM never shrinks an index. Building it again locks its table, so that is done only if the table is almost empty. */
+  async shrinkIndexes(table: string): Promise<void> {
+    await this.transaction('write', async (client) => {
+      const isWorthIt = `SELECT WHERE pg_table_size($1) < least(pg_indexes_size($1) / 4, ${REINDEXED_BYTES})`
+      if ((await client.query(isWorthIt, [this.named(table)])).rowCount === 0) return
+      await client.query(`SET LOCAL lock_timeout = '1s'; REINDEX TABLE ${this.named(table)}`)
+    })
+  }
+
+  close(): void {
+    this.#readers.close()
+    this.#writer.close()
+  }
+}
+
+function beginning(access: Access): string {
+  const begin = `BEGIN ISOLATION LEVEL ${access === 'write' ? 'READ COMMITTED' : 'REPEATABLE READ READ ONLY'}`
+  const settings = [
+    `lock_timeout = ${LOCK_MS_MAX}`,
+    `idle_in_transaction_session_timeout = ${access === 'copy' ? 0 : LOCK_MS_MAX}`,
+    // The tables fill and empty faster than their statistics follow, and every statement names its keys.
+    ...['enable_seqscan', 'enable_bitmapscan', 'jit'].map((name) => `${name} = off`),
+  ]
+  const durable =
+    "SELECT set_config('synchronous_commit', 'on', true) WHERE current_setting('synchronous_commit') = 'off'"
+  return [begin, ...settings.map((it) => `SET LOCAL ${it}`), ...(access === 'write' ? [durable] : [])].join(';')
+}
+
+/** A pooler greets its client with a process id that no backend has. */
+async function hasOwnSession(client: pg.Client): Promise<boolean> {
+  const { processID } = client as pg.Client & { readonly processID: number }
+  return (await client.query('SELECT WHERE pg_backend_pid() = $1', [processID])).rowCount === 1
+}
+
+function explain(cause: unknown, context = ''): never {
+  if (cause instanceof EtalonError) throw cause
+  const code = isLasting(cause) ? 'gateway/database-refused' : 'gateway/database-away'
+  throw new EtalonError(code, `PostgreSQL: ${context}${(cause as Error).message}`, { cause })
+}

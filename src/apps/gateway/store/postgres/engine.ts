@@ -1,0 +1,122 @@
+import { randomBytes } from 'node:crypto'
+import { EtalonError } from '../../../../base/errors.js'
+import { Turns } from '../../../../ledger/turns.js'
+import type { Engine, Transaction, Written } from '../engine.js'
+import { type Counts, noCounts, type Range } from '../rows.js'
+import { type Address, Database } from './database.js'
+import { type Header, type Owner, refused } from './schema.js'
+import { placeOf, Statements } from './statements.js'
+
+/** @throws EtalonError `gateway/store-failed` while the tables are being filled, or if they are damaged */
+export function countsIn({ counts, moving }: Header): Counts {
+  if (moving !== null) {
+    throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
+  }
+  if (counts === null) throw refused('the archive lacks the row counts', 'Restore the database from a backup.')
+  return { ...noCounts(), ...JSON.parse(counts) }
+}
+
+const placesOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
+  new Set(ranges.map(({ gt }) => placeOf(gt)))
+
+/** The rows of an archive in PostgreSQL, which any number of gateways share. */
+export class PostgresEngine implements Engine {
+  readonly member = randomBytes(6).toString('hex')
+  /** A database may always come back. */
+  readonly failed = new Promise<EtalonError>(() => undefined)
+  counts = noCounts()
+  epoch = ''
+  readonly #database: Database
+  readonly #turns = new Turns()
+  /** Version of the last commit of this process. */
+  #committed = 0
+  #hasPurgeFailed = false
+
+  /** Succeeds also while the database is away. @throws EtalonError as `Database.transaction` */
+  static async open(address: Address, owner: Owner): Promise<PostgresEngine> {
+    const engine = new PostgresEngine(new Database(address, owner))
+    try {
+      await engine.read(async () => undefined)
+    } catch (error) {
+      if (error instanceof EtalonError && error.code === 'gateway/database-away') return engine
+      await engine.close()
+      throw error
+    }
+    return engine
+  }
+
+  private constructor(database: Database) {
+    this.#database = database
+  }
+
+  get lockedMs(): number {
+    return this.#database.lockedMs
+  }
+
+  read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.#database.transaction('read', (client, header) => {
+      const counts = countsIn(header)
+      if (counts.sharing.version >= this.counts.sharing.version) this.counts = counts
+      return task(new Statements(client, this.#database.named, counts))
+    })
+  }
+
+  write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
+    return this.#locked(async (statements) => {
+      const result = await task(statements)
+      await statements.write(result)
+      return result
+    })
+  }
+
+  #locked<T extends Pick<Written, 'counts'>>(task: (statements: Statements) => Promise<T>): Promise<T> {
+    return this.#turns.write(async () => {
+      const result = await this.#database.transaction('write', (client, header) => {
+        const counts = countsIn(header)
+        const { sharing } = counts
+        const own = sharing.members[this.member] ?? this.#committed
+        if (sharing.version < this.counts.sharing.version || own < this.#committed) sharing.lostMs = Date.now()
+        // It passes every version that was lost, so that newer counts always have a higher one.
+        sharing.version = Math.max(sharing.version, this.counts.sharing.version) + 1
+        sharing.members[this.member] = sharing.version
+        this.epoch = header.epoch
+        return task(new Statements(client, this.#database.named, counts))
+      })
+      this.#committed = result.counts.sharing.version
+      if (this.#committed > this.counts.sharing.version) this.counts = result.counts
+      return result
+    })
+  }
+
+  async clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
+    await this.#locked((statements) => statements.clear(range, kept).then(() => statements))
+  }
+
+  async compact(ranges: readonly Range<unknown>[]): Promise<void> {
+    try {
+      for (const table of placesOf(ranges)) {
+        await this.#database.vacuum(table)
+        await this.#database.shrinkIndexes(table)
+      }
+    } catch (error) {
+      // A backup may hold the tables, or a timeout may end VACUUM. Autovacuum then makes the space usable again.
+      if ((error as EtalonError).code !== 'gateway/database-away') throw error
+    }
+  }
+
+  /** The first attempt keeps to `statement_timeout`, because a request waits for it. The attempt after a failure does not. */
+  async purge(ranges: readonly Range<unknown>[]): Promise<void> {
+    const isPatient = this.#hasPurgeFailed
+    this.#hasPurgeFailed = false
+    try {
+      for (const table of placesOf(ranges)) await this.#database.vacuum(table, { isPatient })
+    } catch (error) {
+      this.#hasPurgeFailed = true
+      throw error
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#database.close()
+  }
+}

@@ -1,0 +1,175 @@
+import pg from 'pg'
+import { EtalonError } from '../../../../base/errors.js'
+import { KEYS, noCounts } from '../rows.js'
+
+/** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
+
+/** First half of the keys of advisory locks. Any number would do. */
+export const LOCK_CLASS = 0x65746177
+
+/**
+ * The table of the rows that are written again and again. PostgreSQL keeps all their versions while an old snapshot is
+ * open, and a search by key would read them all. So the index also has a `generation`, which grows with the `writes` of a
+ * row, and a search begins with the newest one. For the same reason, a deleted row stays there, with NULL as its value.
+ */
+export const CURRENT = 'current'
+
+/** The table of a row, by the start of its key. Rows with the same lifetime share one, and all others are notes. */
+const TABLE_BY_KIND: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    deliveries: ['inbox', 'retries', 'aside', 'aside-hash'],
+    pages: ['page'],
+    records: ['record', 'turn', 'noted'],
+    counters: ['floor'],
+    [CURRENT]: ['counts', 'sealed', 'changed-names', 'seen'],
+    directory: ['instrument', 'name'],
+    runs: ['run'],
+    trees: ['tree'],
+  }).flatMap(([table, kinds]) => kinds.map((kind) => [kind, table] as const)),
+)
+
+export const TABLES: readonly string[] = [...new Set(TABLE_BY_KIND.values()), 'notes']
+
+export function tableOf(key: string): string {
+  const slash = key.indexOf('/')
+  return TABLE_BY_KIND.get(slash === -1 ? key : key.slice(0, slash)) ?? 'notes'
+}
+
+/** Returns the name of a table in SQL. Without an argument, it is the one whose only row is the `Header`. */
+export type Names = (table?: string) => string
+
+export function namesIn(schema: string | undefined): Names {
+  const prefix = schema === undefined ? '' : `${pg.escapeIdentifier(schema)}.`
+  return (table) => `${prefix}etalon_gateway${table === undefined ? '' : `_${table}`}`
+}
+
+/** Returns the SQL that selects a row of `CURRENT`. @param key an expression in SQL */
+export const selectCurrent = (named: Names, columns: string, key: string): string =>
+  `SELECT ${columns} FROM ${named(CURRENT)} WHERE key = ${key} ORDER BY generation DESC LIMIT 1`
+
+/** Returns the SQL that makes a transaction the only writer of an archive. */
+export const lockOfWriters = (named: Names): string =>
+  `SELECT pg_advisory_xact_lock(${LOCK_CLASS}, ${oidOf(named)}::integer)`
+
+export const oidOf = (named: Names): string => `${pg.escapeLiteral(named())}::regclass::oid`
+
+/** Entry n brings the tables from version n to n + 1. An entry that was released never changes. */
+export const MIGRATIONS: readonly ((named: Names) => string)[] = [
+  (named) => {
+    const create = (table: string, type: string, options = ''): string =>
+      `CREATE TABLE ${named(table)} (key text COLLATE "C" PRIMARY KEY, value ${type} NOT NULL) ${options}`
+    return [
+      `CREATE TABLE ${named()} (id text PRIMARY KEY, schema_version integer NOT NULL, network text NOT NULL,
+        organization text, moving text, counts text NOT NULL)`,
+      ...['deliveries', 'pages', 'records', 'directory'].map((table) => create(table, 'text')),
+      // With room on its page, an update leaves the index alone.
+      create('counters', 'text', 'WITH (fillfactor = 70)'),
+      create('notes', 'text', 'WITH (fillfactor = 80)'),
+      ...['runs', 'trees'].map((table) => create(table, 'bytea', 'PARTITION BY RANGE (key)')),
+      // Compressing these would cost more than all else. They are short-lived, or compressed already.
+      ...['deliveries', 'pages', 'runs', 'trees'].map(
+        (it) => `ALTER TABLE ${named(it)} ALTER value SET STORAGE EXTERNAL`,
+      ),
+    ].join(';')
+  },
+  // None of these statements waits for a dump.
+  (named) => `CREATE TABLE ${named('current')} (key text COLLATE "C", value text, writes bigint NOT NULL DEFAULT 0,
+      generation bigint NOT NULL DEFAULT 0) WITH (fillfactor = 70);
+    WITH seen AS (DELETE FROM ${named('counters')} WHERE key > 'seen/' AND key < 'seen0' RETURNING *),
+      notes AS (DELETE FROM ${named('notes')} WHERE key IN ('sealed', 'changed-names') RETURNING *)
+    INSERT INTO ${named('current')} (key, value) TABLE seen UNION ALL TABLE notes UNION ALL SELECT 'counts', counts FROM ${named()};
+    ALTER TABLE ${named('current')} ADD PRIMARY KEY (key, generation);
+    UPDATE ${named()} SET counts = ''`,
+]
+
+export interface Header {
+  /** Names the archive in the files of `gateway export`. */
+  readonly id: string
+  readonly schema_version: number
+  readonly network: string
+  readonly organization: string | null
+  /** Names the run of `gateway move` that is filling the tables. */
+  readonly moving: string | null
+  /** Since version 2 they are a row of `CURRENT`, which a move may not have written yet. */
+  readonly counts: string | null
+}
+
+/** Whose archive the tables must hold. */
+export interface Owner {
+  /** Network id, hexadecimal. Without it, the tables must exist, and are not migrated. */
+  readonly network?: string
+  readonly organization?: string
+}
+
+/** Creates or migrates the tables, within a transaction. @throws EtalonError `gateway/store-failed`, and as `checkOwner` */
+export async function setUp(
+  client: pg.Client,
+  schema: string | undefined,
+  owner: Owner,
+  migrations = MIGRATIONS,
+  onMigration?: () => void,
+): Promise<void> {
+  const named = namesIn(schema)
+  const holds = async (condition: string, value: string): Promise<boolean> =>
+    (await client.query(`SELECT WHERE ${condition}`, [value])).rowCount === 1
+  await client.query(`SELECT pg_advisory_xact_lock(${LOCK_CLASS}, 0)`)
+  if (!(await holds("current_setting('server_encoding') = $1", 'UTF8'))) {
+    throw refused('the database does not have the encoding UTF8', 'Create it with ENCODING UTF8.')
+  }
+  const exists = await holds('to_regclass($1) IS NOT NULL', named())
+  const header = exists
+    ? checkOwner((await client.query(`SELECT * FROM ${named()}`)).rows[0], owner, migrations)
+    : undefined
+  if (owner.network === undefined) {
+    // A backup or an export must not lock out the gateways of an earlier release.
+    if (exists) return
+    throw refused('the database has no archive of a gateway', 'Pass the --data and --schema of the gateways.')
+  }
+  // IF NOT EXISTS would need the right to create a schema even if it exists.
+  if (schema !== undefined && (await holds('to_regnamespace($1) IS NULL', pg.escapeIdentifier(schema)))) {
+    await client.query(`CREATE SCHEMA ${pg.escapeIdentifier(schema)}`)
+  }
+  const due = migrations.slice(header?.schema_version ?? 0)
+  if (due.length === 0 && (header?.organization !== null || owner.organization === undefined)) return
+  if (header !== undefined) {
+    // A move knows no organization. If it names the wrong database, it must not lock out the gateways there.
+    if (owner.organization === undefined && header.organization !== null && header.moving === null) throw usedAlready()
+    // Writers of the earlier release wait here, and then find a version that they refuse.
+    await client.query(lockOfWriters(named))
+    onMigration?.()
+  }
+  await client.query('SET LOCAL statement_timeout = 0')
+  for (const migration of due) await client.query(migration(named))
+  if (!exists) {
+    const insert = `INSERT INTO ${named()} (id, schema_version, network, counts) VALUES ('etalon' || right(gen_random_uuid()::text, 12), 0, $1, '')`
+    await client.query(insert, [owner.network])
+    await client.query(`INSERT INTO ${named(CURRENT)} VALUES ($1, $2)`, [KEYS.counts, JSON.stringify(noCounts())])
+  }
+  const update = `UPDATE ${named()} SET schema_version = $1, organization = coalesce(organization, $2)`
+  await client.query(update, [migrations.length, owner.organization])
+}
+
+/** @throws EtalonError `release/newer`, `gateway/other-network`, `gateway/store-failed` */
+export function checkOwner<T extends Header>(header: T | undefined, owner: Owner, migrations = MIGRATIONS): T {
+  if (header === undefined) throw refused('the table etalon_gateway is empty', 'Restore the database from a backup.')
+  const { schema_version: version, network, organization } = header
+  if (version > migrations.length) {
+    const message = `the tables of the archive have version ${version}, and this release knows up to ${migrations.length}`
+    throw new EtalonError('release/newer', message)
+  }
+  if (network !== (owner.network ?? network)) {
+    throw new EtalonError('gateway/other-network', `the database names network ${network}, not ${owner.network}`)
+  }
+  // The contract takes a root once per organization, so two of them could anchor a batch twice.
+  if (organization !== null && organization !== (owner.organization ?? organization)) {
+    const remedy = `Use a key of ${organization}, or another database or --schema.`
+    throw refused(`the archive belongs to ${organization}, and the key to ${owner.organization}`, remedy)
+  }
+  return header
+}
+
+export const refused = (message: string, remedy: string): EtalonError =>
+  new EtalonError('gateway/store-failed', message, { remedy })
+
+export const usedAlready = (): EtalonError =>
+  refused('the database has an archive already, or a gateway uses it', 'Name an empty database or --schema.')

@@ -1,0 +1,292 @@
+import { setImmediate as nextTurn } from 'node:timers/promises'
+import type { TimeMs } from '../../../protocol/types/index.js'
+import {
+  type ArchiveStore,
+  type Books,
+  type Bucket,
+  type Closing,
+  type Cut,
+  type Erasure,
+  isKept,
+  type Kept,
+  type Run,
+  type RunSummary,
+  type Selection,
+} from '../archive/archive-store.js'
+import { anchorKeys, anchorsOf, forget, forgetBatch, isTrimmedByCounter, recordsIn, unclosedOf } from './anchored.js'
+import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
+import { migrate } from './migrate.js'
+import { type Done, KEYS, type Key, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
+import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
+import { Spill } from './spill.js'
+import { need, type Store } from './store.js'
+
+/** Rows that are deleted in one write. */
+const ROWS_AT_ONCE = 64
+/** A gateway spends at most about this share of its time on removing erased records from its files in the background. */
+const PURGE_SHARE = 0.1
+
+/** The archive in the store of a gateway, which also has the records that are not closed yet. */
+export class RowArchive implements ArchiveStore {
+  readonly #store: Store
+  readonly #spillFolder: string
+  #purgeMs = 0
+
+  /** @param spillFolder where a closing sorts its records */
+  constructor(store: Store, spillFolder: string) {
+    this.#store = store
+    this.#spillFolder = spillFolder
+  }
+
+  async books(): Promise<Books> {
+    return this.#store.counts.books
+  }
+
+  saveBooks(changed: Partial<Books>): Promise<void> {
+    return this.#store.update(({ counts }) => {
+      counts.books = { ...counts.books, ...changed }
+    })
+  }
+
+  closing(sequence: number): Promise<Closing | undefined> {
+    return this.#store.get(KEYS.closing(sequence))
+  }
+
+  saveClosing(closing: Closing): Promise<void> {
+    return this.#store.update((change) => change.put(KEYS.closing(closing.sequence), closing))
+  }
+
+  async openCut(): Promise<Cut | undefined> {
+    return this.#store.counts.cut ?? undefined
+  }
+
+  async cut(nowMs: TimeMs): Promise<Cut> {
+    const store = this.#store
+    const { done, closedDone, instruments } = store.counts
+    const rows = { first: Math.max(done.first, closedDone), next: done.next }
+    let records = 0
+    let anchoredMs = 0
+    for await (const row of this.#doneIn(rows)) {
+      records += 'batch' in row ? row.batch.count : row.ids.length
+      for (const { timeMs } of await store.read((it) => anchorsOf(it, row), anchorKeys(row)))
+        anchoredMs = Math.max(anchoredMs, timeMs)
+    }
+    const cut = { records, instruments, anchoredMs: anchoredMs || nowMs, rows }
+    await store.update(({ counts }) => {
+      counts.cut = cut
+      counts.books = { ...counts.books, sinceMs: nowMs }
+    })
+    return cut
+  }
+
+  async *#doneIn({ first, next }: Readonly<Span>): AsyncGenerator<Done> {
+    for (let at = first; at < next; at += ROWS_AT_ONCE) {
+      yield* await this.#store.needAll(numbersIn({ first: at, next: Math.min(at + ROWS_AT_ONCE, next) }).map(KEYS.done))
+      await nextTurn()
+    }
+  }
+
+  async *recordsOfCut(prefixBits: number): AsyncGenerator<Iterable<readonly Kept[]>> {
+    const store = this.#store
+    const { first = 0, next = 0 } = store.counts.cut?.rows ?? {}
+    const spill = new Spill(this.#spillFolder, prefixBits)
+    try {
+      for await (const done of this.#doneIn({ first, next })) {
+        for await (const records of recordsIn(store, done)) {
+          for (const it of records) if (it.isClosed !== true) spill.add(it)
+          await nextTurn()
+        }
+      }
+      for (let prefix = 0; prefix < 2 ** prefixBits; prefix++) yield spill.take(prefix)
+    } finally {
+      spill.remove()
+    }
+  }
+
+  saveRuns(runs: readonly Run[]): Promise<void> {
+    const encoded = runs.map((run) => [run, encodeRun(run.entries)] as const)
+    const indexes = runs.map(({ instrument, sequence }) => KEYS.runIndex(instrument, sequence))
+    return this.#store.update((change) => {
+      for (const [run, bytes] of encoded) {
+        putRun(change, run, bytes)
+        // The index of the runs now finds a record by its counter. A single record keeps its row, which has the receipt.
+        for (const { id, counter, place } of run.entries.filter(isKept)) {
+          if (place === undefined) continue
+          if (counter === null) change.put(KEYS.record(id), { sequence: run.sequence })
+          else change.delete(KEYS.record(id))
+        }
+      }
+    }, indexes)
+  }
+
+  saveBuckets(sequence: number, part: keyof Bucket, first: number, rows: readonly Uint8Array[]): Promise<void> {
+    return this.#store.update((change) => {
+      for (const [index, row] of rows.entries()) change.put(KEYS.bucket(sequence, part, first + index), row)
+    })
+  }
+
+  commit(closing: Closing): Promise<void> {
+    return this.#store.update((change) => {
+      const { counts } = change
+      const { sequence } = closing
+      counts.closedDone = counts.cut?.rows.next ?? counts.closedDone
+      counts.cut = null
+      counts.books = { ...counts.books, closed: sequence }
+      change.put(KEYS.closing(sequence), closing)
+      change.put(KEYS.closedDone(sequence), counts.closedDone)
+    })
+  }
+
+  summaries(instrument: string): Promise<readonly RunSummary[]> {
+    return this.#store.read((rows) => summariesOf(rows, instrument))
+  }
+
+  run(instrument: string, summary: RunSummary): Promise<Run | undefined> {
+    return this.#store.read((rows) => readRun(rows, instrument, summary))
+  }
+
+  unclosed(instrument: string): AsyncIterable<Kept> {
+    return unclosedOf(this.#store, instrument)
+  }
+
+  async bucket(sequence: number, prefix: number): Promise<Bucket | undefined> {
+    const keys = (['chains', 'branch'] as const).map((it) => KEYS.bucket(sequence, it, prefix))
+    const [chains, branch] = await this.#store.read((rows) => keys.map((key) => rows.get(key)), keys)
+    return chains && branch && { chains, branch }
+  }
+
+  erase(selection: Selection): Promise<Erasure> {
+    return erase(this.#store, selection)
+  }
+
+  async erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]> {
+    const rows = await this.#store.list({ ...RANGES.erasures, gt: KEYS.erasures(afterInstrument) }, instruments)
+    return rows.flatMap(([key, periods]) =>
+      periods.map((it) => ({ instrument: key.slice(KEYS.erasures('').length), ...it })),
+    )
+  }
+
+  async settle(): Promise<void> {
+    const store = this.#store
+    await migrate(store)
+    await this.#deletePages()
+    await finishErasure(store)
+  }
+
+  async purge(): Promise<void> {
+    const startMs = performance.now()
+    if (!this.#store.counts.isPurgeDue || startMs < this.#purgeMs) return
+    try {
+      await purgeErased(this.#store)
+    } finally {
+      this.#purgeMs = startMs + (performance.now() - startMs) / PURGE_SHARE
+    }
+  }
+
+  /** Deletes the pages whose records are in runs now. Their leaves stay, for the proofs of batches. */
+  async #deletePages(): Promise<void> {
+    const store = this.#store
+    let lastPage: number | undefined
+    const { pagedDone, done: span, closedDone } = store.counts
+    let number = Math.max(pagedDone, span.first)
+    for await (const done of this.#doneIn({ first: number, next: closedDone })) {
+      number += 1
+      const pages = 'batch' in done ? pagesOf(done.batch) : []
+      lastPage = pages.at(-1) ?? lastPage
+      if (pages.length === 0 && number < closedDone) continue
+      await store.update((change) => {
+        change.counts.pagedDone = number
+        for (const key of pages.map(KEYS.page)) {
+          // A record that was closed before a recovery moved it into a batch has a page of its own, and no other place.
+          const isOwn = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
+          if (isOwn !== true) change.delete(key)
+        }
+      })
+    }
+    if (lastPage !== undefined)
+      await store.engine.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
+  }
+
+  async holds(): Promise<readonly Selection[]> {
+    return (await this.#store.get(KEYS.holds)) ?? []
+  }
+
+  saveHolds(holds: readonly Selection[]): Promise<void> {
+    return this.#store.update((change) => change.put(KEYS.holds, holds))
+  }
+
+  async trimmedUntil(): Promise<TimeMs | undefined> {
+    const { trimmedUntilMs, books } = await this.#store.currentCounts()
+    return trimmedUntilMs ?? (await this.closing(books.expired))?.anchoredMs
+  }
+
+  async expire(sequence: number, held: ReadonlySet<string>, chained: ReadonlySet<string> = new Set()): Promise<number> {
+    const store = this.#store
+    let records = 0
+    const kept = new Set<string>()
+    for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
+      // An interrupted attempt may have taken a run out of the index, and a later hold does not bring it back.
+      const ofHolds = keys.filter((key) => [held, chained].some((it) => it.has(runOfKey(key).instrument)))
+      const listed =
+        ofHolds.length === 0 ? [] : await store.read((rows) => ofHolds.filter((key) => isListed(rows, runOfKey(key))))
+      for (const key of listed) {
+        kept.add(key)
+        if (!held.has(runOfKey(key).instrument)) records += await this.#keepHashes(key)
+      }
+      const due = keys.filter((key) => !kept.has(key))
+      const runs = (await store.needAll(due)).map((bytes, index) => {
+        const { instrument, part } = runOfKey(due[index] as string)
+        const entries = decodeRun(instrument, bytes).filter(isKept)
+        records += entries.length
+        return { instrument, part, entries: withTraces(entries) }
+      })
+      await store.update((change) => {
+        for (const { instrument, part, entries } of runs) {
+          for (const it of entries) forget(change, it)
+          unlistRun(change, instrument, sequence, part)
+        }
+      })
+    }
+    await store.engine.clear(RANGES.runs(sequence), kept)
+    return records
+  }
+
+  /** Replaces the records of a run by their hashes. @returns their number */
+  async #keepHashes(key: Key<Uint8Array>): Promise<number> {
+    const [bytes] = await this.#store.needAll([key])
+    const entries = decodeRun(runOfKey(key).instrument, bytes as Uint8Array)
+    const records = entries.filter(isKept)
+    if (records.length === 0) return 0
+    await this.#store.update((change) => {
+      for (const it of withTraces(records)) forget(change, it)
+      change.put(key, encodeRun(entries.map(withoutContent)))
+    })
+    return records.length
+  }
+
+  async drop(sequence: number): Promise<void> {
+    const store = this.#store
+    await store.engine.clear(RANGES.buckets(sequence - 1), new Set())
+    const [next = 0] = await store.needAll([KEYS.closedDone(sequence)])
+    while (store.counts.done.first < next) {
+      await store.update((change) => {
+        const { counts } = change
+        const key = KEYS.done(counts.done.first++)
+        const done = need(change, key)
+        for (const { height } of anchorsOf(change, done)) counts.trimmedHeight = Math.max(counts.trimmedHeight, height)
+        if ('batch' in done) forgetBatch(change, done.batch)
+        else for (const id of done.ids) change.delete(KEYS.record(id))
+        change.delete(key)
+      })
+    }
+  }
+}
+
+/** Returns the records of a run that leave a trace: each with a row of its own, the highest counters, and the newest time. */
+function withTraces(entries: readonly Kept[]): readonly Kept[] {
+  const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))
+  const traceOf = (it: Kept): string =>
+    it.place !== undefined && isTrimmedByCounter(it) ? `${it.key} ${it.stream}` : it.id
+  const newest = entries.filter(isTrimmedByCounter).sort((a, b) => b.timeMs - a.timeMs)
+  return [...new Map(ascending.map((it) => [traceOf(it), it])).values(), ...newest.slice(0, 1)]
+}

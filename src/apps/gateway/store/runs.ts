@@ -1,0 +1,132 @@
+import { deflateRawSync, inflateRawSync } from 'node:zlib'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
+import {
+  dateOf,
+  type Erased,
+  hasSoundTime,
+  isKept,
+  type Kept,
+  type Run,
+  type RunSummary,
+} from '../archive/archive-store.js'
+import { idPrefix, KEYS, type RunIndex, SUMMARY_CLOSINGS } from './rows.js'
+import type { Change, Rows } from './store.js'
+
+/** The closed records of an instrument: one compressed row per run, and an index of the runs. */
+
+/** Below this length, starting the compressor costs more than it saves. */
+const COMPRESSED_LENGTH_MIN = 2_048
+const COMPRESSED = 0
+
+type KeptRow = readonly [
+  timeMs: number,
+  key: number,
+  stream: string,
+  counter: number | null,
+  idHash: string,
+  source: string,
+  receivedMs: number,
+  place: Kept['place'] | null,
+  record: BareRecord,
+]
+type EntryRow = KeptRow | readonly [timeMs: number, leaf: string]
+
+export function rowOf(it: Kept | Erased): EntryRow {
+  if (!isKept(it)) return [it.timeMs, it.leaf]
+  const { id, timeMs, key, stream, counter, source, receivedMs, place = null, record } = it
+  return [timeMs, key, stream, counter, id.slice(id.lastIndexOf('~') + 1), source, receivedMs, place, record]
+}
+
+export function entryOf(instrument: string, row: EntryRow): Kept | Erased {
+  if (row.length === 2) return { timeMs: row[0], leaf: row[1] }
+  const [timeMs, key, stream, counter, idHash, source, receivedMs, place, record] = row
+  const id = idPrefix(instrument, counter) + idHash
+  return { id, instrument, key, stream, counter, timeMs, source, receivedMs, record, place: place ?? undefined }
+}
+
+export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Kept | Erased)[] {
+  const text = (bytes[0] === COMPRESSED ? inflateRawSync(bytes.subarray(1)) : Buffer.from(bytes)).toString()
+  return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
+}
+
+/** A delivery may repeat every record of a run, and each is looked up. */
+const decoded = new WeakMap<Uint8Array, Run['entries']>()
+
+export function readRun(
+  rows: Rows,
+  instrument: string,
+  { sequence, part }: Pick<Run, 'sequence' | 'part'>,
+): Run | undefined {
+  const bytes = rows.get(KEYS.run(sequence, instrument, part))
+  if (bytes === undefined) return undefined
+  const entries = decoded.get(bytes) ?? decodeRun(instrument, bytes)
+  decoded.set(bytes, entries)
+  return { instrument, sequence, part, entries }
+}
+
+export function encodeRun(entries: Run['entries']): Uint8Array {
+  const text = JSON.stringify(entries.map(rowOf))
+  if (text.length < COMPRESSED_LENGTH_MIN) return Buffer.from(text)
+  return Buffer.concat([Uint8Array.of(COMPRESSED), deflateRawSync(text, { level: 1 })])
+}
+
+/** Adds a new run, or the same one again. */
+export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
+  const { instrument, sequence, part } = run
+  const kept = run.entries.filter(isKept)
+  const times = kept.flatMap((it) => (hasSoundTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs]))
+  const counters = kept.flatMap(({ counter }) => counter ?? [])
+  const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
+  const key = KEYS.runIndex(instrument, sequence)
+  const index = change.get(key) ?? []
+  if (!index.some((it) => it[0] === sequence && it[1] === part)) {
+    change.put(key, [...index, [sequence, part, Math.min(...times), Math.max(...times), low, high]])
+  }
+  change.put(KEYS.run(sequence, instrument, part), encoded)
+}
+
+export const isListed = (rows: Rows, { instrument, sequence, part }: Omit<Run, 'entries'>): boolean =>
+  (rows.get(KEYS.runIndex(instrument, sequence)) ?? []).some((it) => it[0] === sequence && it[1] === part)
+
+/** Takes a run out of the index. */
+export function unlistRun(change: Change, instrument: string, sequence: number, part: number): void {
+  const key = KEYS.runIndex(instrument, sequence)
+  const rest = (change.get(key) ?? []).filter((it) => it[0] !== sequence || it[1] !== part)
+  if (rest.length === 0) change.delete(key)
+  else change.put(key, rest)
+}
+
+/** Yields the index of an instrument, newest run first. */
+function* indexOf(rows: Rows, instrument: string): Generator<RunIndex[number]> {
+  const { closed, dropped } = rows.counts.books
+  for (let page = Math.floor((closed + 1) / SUMMARY_CLOSINGS); page >= Math.floor(dropped / SUMMARY_CLOSINGS); page--) {
+    yield* (rows.get(KEYS.runIndex(instrument, page * SUMMARY_CLOSINGS)) ?? []).toReversed()
+  }
+}
+
+const summaryOf = ([sequence, part, firstMs, lastMs]: RunIndex[number]): RunSummary => ({
+  sequence,
+  part,
+  firstMs,
+  lastMs,
+})
+
+export const summariesOf = (rows: Rows, instrument: string): readonly RunSummary[] =>
+  [...indexOf(rows, instrument)].reverse().map(summaryOf)
+
+/** Yields the closed records with a counter, newest first. Those without one are found by the sequence of their closing. */
+export function* closedRecords(
+  rows: Rows,
+  instrument: string,
+  counter: number | null,
+  sequence?: number,
+): Generator<Kept> {
+  for (const it of indexOf(rows, instrument)) {
+    const [own, , , , low, high] = it
+    if (counter === null ? own !== sequence : low === null || high === null || !(counter >= low && counter <= high))
+      continue
+    for (const entry of readRun(rows, instrument, summaryOf(it))?.entries ?? []) {
+      if (isKept(entry) && entry.counter === counter) yield entry
+    }
+  }
+}

@@ -1,0 +1,169 @@
+import { EtalonError } from '../../../base/errors.js'
+import type { Engine, Transaction, Value, Written } from './engine.js'
+import type { Counts, Key, Range } from './rows.js'
+
+const parsed = <T>(value: Value | undefined): T | undefined =>
+  typeof value === 'string' ? JSON.parse(value) : (value as T | undefined)
+
+/** Reads rows. */
+export interface Rows {
+  readonly counts: Readonly<Counts>
+  get<T>(key: Key<T>): T | undefined
+}
+
+/** Returns a row that another one names. @throws EtalonError `gateway/store-failed` */
+export function need<T>(rows: Rows, key: Key<T>): T {
+  const value = rows.get(key)
+  if (value === undefined) throw new EtalonError('gateway/store-failed', `the store lacks the row ${key}`)
+  return value
+}
+
+/** Changes that are written together or not at all. Reads see them at once. */
+export class Change implements Rows, Written {
+  readonly counts: Counts
+  readonly written = new Map<string, Value | undefined>()
+  /** Returns a row as it is stored, without the changes. */
+  readonly stored: (key: string) => Value | undefined
+
+  constructor(stored: Change['stored'], counts: Counts) {
+    this.stored = stored
+    this.counts = counts
+  }
+
+  get<T>(key: Key<T>): T | undefined {
+    return parsed(this.written.has(key) ? this.written.get(key) : this.stored(key))
+  }
+
+  put<T>(key: Key<T>, value: NoInfer<T>): void {
+    this.written.set(key, value instanceof Uint8Array ? value : JSON.stringify(value))
+  }
+
+  delete(key: string): void {
+    this.written.set(key, undefined)
+  }
+}
+
+/**
+ * Runs a synchronous task on rows that may be in another process. A row that is not loaded counts as absent at first.
+ * All such rows are then loaded together, and the task runs again unless they really are absent.
+ */
+async function run<T>(
+  transaction: Transaction,
+  expected: readonly string[],
+  task: (stored: Change['stored']) => T,
+): Promise<T> {
+  const { getSync } = transaction
+  const loaded = new Map<string, Value | undefined>()
+  const missed = new Set(expected)
+  const loadMissed = async (): Promise<boolean> => {
+    const keys = [...missed]
+    const values = keys.length === 0 ? [] : await transaction.getMany(keys)
+    missed.clear()
+    for (const [index, key] of keys.entries()) loaded.set(key, values[index])
+    return values.some((value) => value !== undefined)
+  }
+  const stored = (key: string): Value | undefined => {
+    if (loaded.has(key)) return loaded.get(key)
+    if (getSync === undefined) missed.add(key)
+    else loaded.set(key, getSync(key))
+    return loaded.get(key)
+  }
+  await loadMissed()
+  for (;;) {
+    let result: T
+    try {
+      result = task(stored)
+    } catch (error) {
+      if (await loadMissed()) continue
+      throw error
+    }
+    if (!(await loadMissed())) return result
+  }
+}
+
+/**
+ * The rows of a gateway. **A task may run several times**, and only its last run sees the true rows, so it must have no
+ * effect but on its `Change`. Naming the keys that it is `expected` to read saves those runs.
+ */
+export class Store {
+  readonly engine: Engine
+
+  constructor(engine: Engine) {
+    this.engine = engine
+  }
+
+  get counts(): Readonly<Counts> {
+    return this.engine.counts
+  }
+
+  /** Deliveries and records that are neither anchored nor set aside. */
+  get backlog(): number {
+    const { unread, singles, paged } = this.counts
+    return unread + singles + paged
+  }
+
+  /** Returns the counts with all that other gateways have written until now. */
+  currentCounts(): Promise<Readonly<Counts>> {
+    return this.engine.read(async ({ counts }) => counts)
+  }
+
+  read<T>(task: (rows: Rows) => T, expected: readonly string[] = []): Promise<T> {
+    // An embedded database has no snapshot here, so all rows are read in one step.
+    return this.engine.read((it) => run(it, it.getSync ? [] : expected, (rows) => task(new Change(rows, it.counts))))
+  }
+
+  get<T>(key: Key<T>): Promise<T | undefined> {
+    return this.read((rows) => rows.get(key), [key])
+  }
+
+  /** @throws EtalonError `gateway/store-failed` if a row is missing */
+  needAll<T>(keys: readonly Key<T>[]): Promise<readonly T[]> {
+    return this.read((rows) => keys.map((key) => need(rows, key)), keys)
+  }
+
+  /** Returns rows in JSON without parsing them. */
+  texts(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    return this.engine.read((it) => it.getMany(keys)) as Promise<readonly (string | undefined)[]>
+  }
+
+  /** Runs a task while nothing else writes. Resolves when its changes are durable. */
+  async update<T>(task: (change: Change) => T, expected: readonly string[] = []): Promise<T> {
+    const { result } = await this.engine.write((transaction) =>
+      run(transaction, expected, (stored) => {
+        const change = new Change(stored, structuredClone(transaction.counts))
+        return { result: task(change), counts: change.counts, written: change.written }
+      }),
+    )
+    return result
+  }
+
+  /** Returns the first rows of a range. */
+  async list<T>(range: Range<T>, limit: number): Promise<readonly (readonly [key: string, value: T])[]> {
+    return (await this.engine.read((it) => it.list(range, limit))).map(([key, value]) => [key, JSON.parse(value)])
+  }
+
+  /** Yields the keys of a range in pages. Rows may be written between two pages. */
+  async *keys<T>({ gt: first, lt }: Range<T>, limit: number): AsyncGenerator<readonly Key<T>[], undefined> {
+    for (let gt: string | undefined = first; gt !== undefined; ) {
+      const range: Range<T> = { gt, lt }
+      const keys = await this.engine.read((it) => it.keys(range, limit))
+      if (keys.length > 0) yield keys
+      gt = keys[limit - 1]
+    }
+  }
+
+  /** Like `list`, but leaves rows out. @param skipTo returns the key after which to continue behind a row */
+  async skim<T>(range: Range<T>, limit: number, skipTo: (key: string) => string): Promise<(readonly [string, T])[]> {
+    const rows: (readonly [string, T])[] = []
+    for (let gt: string = range.gt, isMore = true; isMore && rows.length < limit; ) {
+      const page = await this.list<T>({ ...range, gt }, limit)
+      isMore = page.length === limit
+      for (const row of page) if (row[0] > gt && rows.push(row)) gt = skipTo(row[0])
+    }
+    return rows.slice(0, limit)
+  }
+
+  close(): Promise<void> {
+    return this.engine.close()
+  }
+}

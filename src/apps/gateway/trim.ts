@@ -1,0 +1,129 @@
+import type { Height, TimeMs } from '../../protocol/types/index.js'
+import type { ArchiveStore } from './archive/archive-store.js'
+import { HoldCache, neededBy } from './archive/holds.js'
+import type { Keeper } from './archive/keeper.js'
+import { expireClosing } from './archive/retention.js'
+import { asidePages, discardAside } from './aside.js'
+import { isoTime } from './http/values.js'
+import type { Observed } from './metrics.js'
+import type { Network } from './network.js'
+import { anchorsOf, forget, forgetBatch, recordsIn, singlesIn } from './store/anchored.js'
+import { type Done, KEYS, RANGES } from './store/rows.js'
+
+/**
+ * Deletes what is older than `--keep`. An age is the time between two proven blocks, so the clock of this machine has no
+ * say in it. Waiting and held records always stay.
+ */
+export class Trimmer {
+  readonly #modules: Observed
+  readonly #network: Network
+  readonly #archive: ArchiveStore
+  readonly #holds = new HoldCache()
+  #newest: { readonly height: Height; readonly timeMs: TimeMs } | undefined
+  /** The entries below `before` were set aside before any block above `height` was known. */
+  #undated: { readonly before: number; readonly height: Height } | undefined
+
+  constructor(modules: Observed, network: Network, archive: ArchiveStore) {
+    this.#modules = modules
+    this.#network = network
+    this.#archive = archive
+  }
+
+  /** Gives the entries that were set aside the time of a later block, from which their age counts. */
+  async dateAside(): Promise<void> {
+    const { store } = this.#modules
+    const { nextAside, datedAside, height } = store.counts
+    if (height === null || nextAside === datedAside) return
+    this.#undated ??= { before: nextAside, height }
+    const { before } = this.#undated
+    if (height <= this.#undated.height) return
+    const timeMs = await this.#timeOf(height)
+    await store.update((change) => {
+      change.put(KEYS.asideDate(before), { before, timeMs })
+      change.counts.datedAside = before
+    })
+    this.#undated = undefined
+  }
+
+  /**
+   * Deletes the oldest records and entries, if they have reached an age.
+   * @param keeper lends its turn for changes to the archive
+   * @returns whether more may be due
+   */
+  async trim(keepMs: number, keeper: Keeper): Promise<boolean> {
+    const { height } = this.#modules.store.counts
+    if (height === null || height === 0) return false
+    const untilMs = (await this.#timeOf(height)) - keepMs
+    const trimRecords = async (): Promise<boolean> =>
+      (await expireClosing(this.#archive, this.#modules, untilMs, this.#holds)) || (await this.#trimUnclosed(untilMs))
+    return [await keeper.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
+  }
+
+  async #timeOf(height: Height): Promise<TimeMs> {
+    if (this.#newest?.height !== height) {
+      this.#newest = { height, timeMs: Date.parse((await this.#network.client.block(height)).time) }
+    }
+    return this.#newest.timeMs
+  }
+
+  /** Finds work only if the gateway does not close, or keeps records for a shorter time than between two closings. */
+  async #trimUnclosed(untilMs: TimeMs): Promise<boolean> {
+    const { store, logger, totals, trouble } = this.#modules
+    const key = KEYS.done(store.counts.done.first)
+    const done = await store.get(key)
+    if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
+    // A row has none after a recovery has taken all its records.
+    const newest = (await store.read((rows) => anchorsOf(rows, done))).toSorted((a, b) => b.height - a.height)[0]
+    if (newest !== undefined && newest.timeMs > untilMs) return false
+    if (await this.#isHeld(done)) {
+      trouble.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
+      return false
+    }
+    await store.update((change) => {
+      const { counts } = change
+      if ('batch' in done) forgetBatch(change, done.batch)
+      else for (const single of singlesIn(change, done.ids)) forget(change, single)
+      change.delete(key)
+      counts.done.first += 1
+      counts.trimmedHeight = Math.max(counts.trimmedHeight, newest?.height ?? 0)
+    })
+    if (newest === undefined) return true
+    const which =
+      'batch' in done
+        ? { records: done.batch.count, root: done.batch.root }
+        : { records: done.ids.length, ids: done.ids.join(' ') }
+    totals.deleted.record += which.records
+    logger.info(
+      { ...which, height: newest.height, anchored: isoTime(newest.timeMs) },
+      'deleted records and their proofs',
+    )
+    return true
+  }
+
+  async #isHeld(done: Done): Promise<boolean> {
+    const holds = await this.#archive.holds()
+    if (holds.length === 0) return false
+    const ids = new Map<string, Set<string>>(holds.map(({ instrument }) => [instrument, new Set()]))
+    for await (const records of recordsIn(this.#modules.store, done)) {
+      for (const { instrument, id } of records) ids.get(instrument)?.add(id)
+    }
+    for (const hold of holds) {
+      const own = ids.get(hold.instrument)
+      if (own === undefined || own.size === 0) continue
+      const { records } = await neededBy(this.#archive, hold)
+      if (records.some(({ id }) => own.has(id))) return true
+    }
+    return false
+  }
+
+  async #trimAside(untilMs: TimeMs): Promise<boolean> {
+    const { store } = this.#modules
+    const [[, date] = []] = await store.list(RANGES.asideDates, 1)
+    if (date === undefined || date.timeMs > untilMs) return false
+    const { value: page = [] } = await asidePages(store).next()
+    const old = page.filter(({ number }) => number < date.before).map(({ number }) => number)
+    if (old.length > 0) await discardAside(this.#modules, old, '--keep')
+    else await store.update((change) => change.delete(KEYS.asideDate(date.before)))
+    return true
+  }
+}

@@ -1,0 +1,85 @@
+import { EtalonError } from '../../base/errors.js'
+import type { Logger } from '../../protocol/ports.js'
+
+/** The parts of a gateway that can fail for a while. */
+export const PARTS = ['network', 'folder', 'mqtt', 'archive', 'database', 'inbox', 'sorting'] as const
+export type Part = (typeof PARTS)[number]
+
+/** What an operator should know although the gateway works. docs/how-to/run-a-gateway.md explains each kind. */
+export const WARNINGS = [
+  'left-behind',
+  'clock',
+  'paused',
+  'subfolder',
+  'session-lost',
+  'session-expires',
+  'client-id',
+  'old-topic',
+  'not-closing',
+  'personal-data',
+  'held',
+  'not-deleting',
+  'not-purged',
+  'keep-differs',
+  'lost-commits',
+  'missing-records',
+  'blocks-skipped',
+] as const
+export type Warning = (typeof WARNINGS)[number]
+
+/**
+ * Time for which a warning of a gateway stands after its cause was last seen.
+ * @limit ms: It remains only in the log.
+ */
+export const WARNING_MS = 43_200_000
+
+const isOfDatabase = (error: unknown): boolean =>
+  error instanceof EtalonError && error.code.startsWith('gateway/database-')
+
+/** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */
+export class Trouble {
+  /** By the part that met the problem. */
+  readonly #problems = new Map<Part, readonly [cause: Part, text: string]>()
+  readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()
+  readonly #logger: Logger
+
+  constructor(logger: Logger) {
+    this.#logger = logger
+  }
+
+  /** By the part that causes them. */
+  get problems(): ReadonlyMap<Part, string> {
+    return new Map(this.#problems.values())
+  }
+
+  report(origin: Part, error: unknown): void {
+    const { code, message = String(error) } = error as NodeJS.ErrnoException
+    const problem = typeof code !== 'string' || message.includes(code) ? message : `${code}: ${message}`
+    const part = isOfDatabase(error) ? 'database' : origin
+    const isKnown = [...this.#problems.values()].some((it) => it[0] === part && it[1] === problem)
+    if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
+    this.#problems.set(origin, [part, problem])
+  }
+
+  clear(origin: Part): void {
+    const [part] = this.#problems.get(origin) ?? []
+    this.#problems.delete(origin)
+    if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a part recovered')
+  }
+
+  /** The texts of the warnings that stand, by kind. */
+  get warnings(): Readonly<Partial<Record<Warning, string>>> {
+    const standing = [...this.#warnings].filter(([, { seenMs }]) => performance.now() - seenMs < WARNING_MS)
+    return Object.fromEntries(standing.map(([kind, { text }]) => [kind, text]))
+  }
+
+  warn(kind: Warning, text: string): void {
+    if (this.warnings[kind] !== text) this.#logger.warn({ warning: kind }, text)
+    this.#warnings.set(kind, { text, seenMs: performance.now() })
+  }
+
+  /** Withdraws a warning whose cause has gone. */
+  withdraw(kind: Warning): void {
+    if (this.#warnings.delete(kind)) this.#logger.info({ warning: kind }, 'the cause of a warning ended')
+  }
+}

@@ -1,0 +1,105 @@
+import { readCorrectedRecord } from '../../client/corrected-record.js'
+import { isTooLarge, readContainer } from '../../metrology/formats/containers/container.js'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
+import { RECORD_LENGTH_MAX } from '../../metrology/formats/frozen/records/record.js'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
+import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import { formatOf } from '../verify/records.js'
+import { jsonRecords, parseJson, split } from './split.js'
+import type { Delivery } from './store/rows.js'
+
+/**
+ * Records in one delivery to a gateway. No delivery has room for so many signed ones.
+ * @limit records: It is set aside as `gateway/unreadable`.
+ */
+const DELIVERY_RECORDS_MAX = 32_768
+const TOO_MANY = `it has more than ${DELIVERY_RECORDS_MAX} records`
+
+/** One record of a delivery. */
+export interface Unpacked {
+  /** The record as a delivery of its own, so that it can be set aside alone. */
+  readonly delivery: Delivery
+  readonly read: ReadRecord | Problem
+}
+
+export interface ReadRecord {
+  readonly record: BareRecord
+  /** As read without an instrument, for a key on P-256. */
+  readonly signed: SignedRecord
+}
+
+/** Returns the records of a delivery, or the delivery itself with a problem. Never returns none, and never throws. */
+export function unpack(delivery: Delivery): readonly Unpacked[] {
+  try {
+    return recordsOf(delivery)
+  } catch (error) {
+    // Otherwise one delivery, such as JSON that is nested too deeply, would hold back all later ones for ever.
+    return [{ delivery, read: { problem: `it cannot be read: ${(error as Error).message}` } }]
+  }
+}
+
+function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
+  const whole = (problem: string): readonly Unpacked[] => [{ delivery, read: { problem } }]
+  if (delivery.problem !== undefined) return whole(delivery.problem)
+  const text = delivery.text.trim()
+  if (text === '') return whole('it is empty')
+  // Most deliveries are one record in OCMF, and the search for containers costs as much as reading it.
+  if (text.startsWith('OCMF|') && text.endsWith('}') && !text.includes('OCMF|', 1)) {
+    const read = readText(text)
+    if (!isProblem(read)) return [{ delivery, read }]
+  }
+  const lines = jsonRecords(text)
+  if (lines !== undefined) {
+    if (lines.length > DELIVERY_RECORDS_MAX) return whole(TOO_MANY)
+    return lines.map((line) => unpackJson(delivery, line))
+  }
+  const contained = readContainer(text)
+  if (contained === undefined) return [{ delivery, read: readText(text) }]
+  if (isProblem(contained)) {
+    const records = isTooLarge(contained) && !isPiece ? inPieces(delivery) : []
+    return records.length > 0 ? records : whole(contained.problem)
+  }
+  if (contained.length === 0) return whole('the container has no records')
+  return contained.map(({ text: message, publicKey = delivery.publicKey }) => ({
+    delivery: { ...delivery, text: message, publicKey },
+    read: readText(message.trim()),
+  }))
+}
+
+function inPieces(delivery: Delivery): readonly Unpacked[] {
+  const records: Unpacked[] = []
+  for (const piece of split(delivery.text)) {
+    records.push(...(isProblem(piece) ? [{ delivery, read: piece }] : recordsOf({ ...delivery, ...piece }, true)))
+    if (records.length > DELIVERY_RECORDS_MAX) return [{ delivery, read: { problem: TOO_MANY } }]
+  }
+  return records
+}
+
+function readText(message: string): ReadRecord | Problem {
+  const format = formatOf(message)
+  return format === undefined ? { problem: 'it is in no supported format' } : readBare({ format, message })
+}
+
+function readBare(record: BareRecord): ReadRecord | Problem {
+  if (record.message.length > RECORD_LENGTH_MAX) {
+    return { problem: `the record has more than ${RECORD_LENGTH_MAX} characters` }
+  }
+  // A leaf of a batch cannot hold such a signature.
+  if (record.signature?.includes('\n') === true) return { problem: 'the signature has a line break' }
+  const signed = readCorrectedRecord('p256', { ...record, instrument: '' })
+  if (isProblem(signed)) return signed
+  return signed.unchecked === undefined ? { record, signed } : { problem: signed.unchecked }
+}
+
+function unpackJson(delivery: Delivery, text: string): Unpacked {
+  const value = parseJson(text)
+  const own = { ...delivery, text }
+  if (!isBareRecord(value)) return { delivery: own, read: readText(text.trim()) }
+  const { format, message, signature, counter, timeMs, clock, instrument } = value as BareRecord & {
+    readonly instrument?: unknown
+  }
+  return {
+    delivery: { ...own, instrument: own.instrument ?? (typeof instrument === 'string' ? instrument : undefined) },
+    read: readBare({ format, message, signature, counter, timeMs, clock }),
+  }
+}

@@ -1,0 +1,174 @@
+import { energyValuesOf, exactText } from '../../client/series/values.js'
+import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.js'
+import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
+import { hasSoundTime, isWithin, type Selection, timeOf } from './archive/archive-store.js'
+import {
+  type Accepted,
+  type CounterRange,
+  type Finding,
+  type FindingCode,
+  KEYS,
+  type Key,
+  type Seen,
+} from './store/rows.js'
+import type { Change } from './store/store.js'
+
+/**
+ * Open gaps in the counters of one key that a gateway follows.
+ * @limit gaps: The oldest stays in the list even if it is filled, and conflicts below it show only in a series.
+ */
+const GAPS_MAX = 256
+/**
+ * Registers of one key whose last value a gateway remembers.
+ * @limit registers: A decrease of a further one shows only in a series.
+ */
+const WATCHED_REGISTERS_MAX = 16
+
+const NONE: readonly FindingCode[] = []
+
+/** What the watch needs to know of a record's content. It passes between threads as JSON. */
+export interface Traits {
+  readonly countsTransactions: boolean | undefined
+  readonly firstCounter: number | undefined
+  readonly isOfTransaction: boolean
+  readonly values: readonly (readonly [register: string, kWh: string, isBegin: boolean])[]
+}
+
+export const traitsOf = (record: BareRecord, signed: SignedRecord): Traits => ({
+  countsTransactions: signed.countsTransactions,
+  firstCounter: signed.firstCounter,
+  isOfTransaction: signed.readings.some((it) => it.reason),
+  values: energyValuesOf(record, signed)
+    .values.filter(({ isFlagged }) => !isFlagged)
+    .map(({ register, kWh, marks }) => [register, exactText(kWh), marks === 'begin']),
+})
+
+const has = (ranges: readonly CounterRange[], counter: number): boolean =>
+  ranges.some(([low, high]) => counter >= low && counter <= high)
+
+const gapsIn = (ranges: readonly CounterRange[]): readonly CounterRange[] =>
+  ranges.slice(1).map(([low], index) => [(ranges[index] as CounterRange)[1] + 1, low - 1])
+
+function withRange(ranges: readonly CounterRange[], [first, last]: CounterRange): readonly CounterRange[] {
+  const before = ranges.filter(([, high]) => high < first - 1)
+  const after = ranges.filter(([low]) => low > last + 1)
+  const touched = ranges.slice(before.length, ranges.length - after.length)
+  return [...before, [Math.min(first, touched[0]?.[0] ?? first), Math.max(last, touched.at(-1)?.[1] ?? last)], ...after]
+}
+
+/** Takes a finding off the list. */
+export function dismiss(change: Change, key: Key<Finding>): boolean {
+  const finding = change.get(key)
+  if (finding === undefined) return false
+  change.delete(key)
+  change.counts.findings[finding.code] -= 1
+  return true
+}
+
+/** Follows the counters and registers of each instrument within one change, and lists conflicts, gaps and decreases. */
+export class Watch {
+  readonly #change: Change
+  readonly #read = new Map<string, Record<string, Seen>>()
+  readonly #changed = new Set<string>()
+
+  constructor(change: Change) {
+    this.#change = change
+  }
+
+  #streams(instrument: string): Record<string, Seen> {
+    const streams = this.#read.get(instrument) ?? this.#change.get(KEYS.seen(instrument)) ?? {}
+    this.#read.set(instrument, streams)
+    return streams
+  }
+
+  /** Returns whether a record with this counter may have arrived before. */
+  hasSeen({ instrument, key, stream }: Accepted, counter: number): boolean {
+    return has(this.#streams(instrument)[`${key} ${stream}`]?.ranges ?? [], counter)
+  }
+
+  /** Notes a record that the store did not have. @returns what it reveals */
+  note(accepted: Accepted, traits: Traits): readonly FindingCode[] {
+    const { id, instrument, key, stream, counter } = accepted
+    if (counter === null) return NONE
+    const streams = this.#streams(instrument)
+    const name = `${key} ${stream}`
+    const seen = streams[name] ?? { ranges: [], values: {}, timeMs: 0 }
+    const highest = seen.ranges.at(-1)?.[1] ?? -1
+    const found: FindingCode[] = []
+    let { ranges, exactFrom } = seen
+    if (has(ranges, counter)) {
+      if (this.#change.get(KEYS.noted(id)) !== undefined) {
+        this.#change.delete(KEYS.noted(id))
+        return NONE
+      }
+      if (traits.countsTransactions !== true && counter >= (exactFrom ?? 0)) found.push('counter-conflict')
+    } else {
+      ranges = withRange(ranges, [Math.min(counter, traits.firstCounter ?? counter), counter])
+      if (ranges.length > seen.ranges.length && seen.ranges.length > 0) found.push('counter-gap')
+      if (ranges.length > 1 || seen.ranges.length > 1) this.#listGaps(accepted, gapsIn(seen.ranges), gapsIn(ranges))
+      const [first, second] = ranges
+      if (ranges.length > GAPS_MAX + 1 && first !== undefined && second !== undefined) {
+        ranges = [[first[0], second[1]], ...ranges.slice(2)]
+        exactFrom = second[0]
+      }
+    }
+    const isNewest = counter >= highest
+    const values = isNewest ? { ...seen.values } : seen.values
+    // After a gap, the begin of a transaction may be missing, at which a register can start again.
+    const isComparable = counter > highest && (found.length === 0 || !traits.isOfTransaction)
+    if (isNewest && decreases(values, traits) && isComparable) found.push('value-decreasing')
+    for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
+    // An erasure finds the last values by this time.
+    const ownMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
+    const timeMs = isNewest ? ownMs : seen.timeMs
+    streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
+    this.#changed.add(instrument)
+    return found
+  }
+
+  #listGaps(accepted: Accepted, before: readonly CounterRange[], after: readonly CounterRange[]): void {
+    const [old, current] = [new Map(before), new Map(after)]
+    for (const [first, last] of before) {
+      if (current.get(first) !== last) dismiss(this.#change, KEYS.finding(accepted, first, 'counter-gap'))
+    }
+    for (const [first, last] of after) {
+      if (old.get(first) !== last) this.#list(accepted, 'counter-gap', first, last - first + 1)
+    }
+  }
+
+  #list(accepted: Accepted, code: FindingCode, counter: number, count = 1): void {
+    const { instrument, key, stream, receivedMs } = accepted
+    const row = KEYS.finding(accepted, counter, code)
+    if (this.#change.get(row) === undefined) this.#change.counts.findings[code] += 1
+    this.#change.put(row, { code, instrument, key, stream, counter, count, timeMs: timeOf(accepted), receivedMs })
+  }
+
+  /** Forgets the last values of an instrument if they are of a period, and saves. */
+  forgetValues(selection: Selection): void {
+    const streams = this.#streams(selection.instrument)
+    for (const [name, seen] of Object.entries(streams)) {
+      if (seen.timeMs < selection.fromMs) continue
+      // A register that the newest record lacks has the value of an earlier one.
+      if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1)
+        streams[name] = { ...seen, values: {} }
+      this.#changed.add(selection.instrument)
+    }
+    this.save()
+  }
+
+  save(): void {
+    for (const instrument of this.#changed) this.#change.put(KEYS.seen(instrument), this.#streams(instrument))
+  }
+}
+
+/** Puts the values of a record in the place of the last ones. @returns whether one is lower */
+function decreases(last: Record<string, string>, { values }: Traits): boolean {
+  let isLower = false
+  for (const [register, kWh, isBegin] of values) {
+    const [before, now] = [parseDecimal(last[register] ?? ''), parseDecimal(kWh)]
+    if (before === undefined && Object.keys(last).length >= WATCHED_REGISTERS_MAX) continue
+    if (before !== undefined && now !== undefined && !isBegin && compareDecimals(now, before) < 0) isLower = true
+    last[register] = kWh
+  }
+  return isLower
+}

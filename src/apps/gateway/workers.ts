@@ -1,0 +1,18 @@
+import { availableParallelism } from 'node:os'
+import { memoryLimitBytes } from '../../node/machine/memory.js'
+
+const MIB = 1024 * 1024
+
+/** The main thread of a gateway cannot keep more workers busy. */
+export const USUAL_WORKERS = 4
+/** Memory that is set aside for the main thread, with its store and a closing. */
+const MAIN_MEMORY_BYTES = 512 * MIB
+/** Memory that is set aside for each worker: a full cache of keys, and as much again for its heap. */
+const WORKER_MEMORY_BYTES = 192 * MIB
+
+/** Returns the number of threads that check records if the operator names none. With 0, the main thread checks them. */
+export function usualWorkers(cores = availableParallelism(), memoryBytes = memoryLimitBytes()): number {
+  if (cores === 1) return 0
+  const fitting = Math.floor((memoryBytes - MAIN_MEMORY_BYTES) / WORKER_MEMORY_BYTES)
+  return Math.max(0, Math.min(cores, fitting, USUAL_WORKERS))
+}

@@ -1,0 +1,78 @@
+import { fromUtf8 } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { readCorrectedRecord } from '../../client/corrected-record.js'
+import type { LightClient, ProvenReceipt } from '../../client/index.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { isBareRecord } from '../../metrology/rules/pki/any-record.js'
+import { defaultKey, type InstrumentRecord } from '../../metrology/rules/pki/key-status.js'
+import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
+import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
+import type { BatchStatement } from '../../metrology/rules/pki/statements.js'
+import { readTextFile } from '../readers/whole-file.js'
+
+/** Reads a file with one JSON record per line, as `meter sign` prints them. @throws EtalonError `records/invalid` */
+export function readRecords(path: string): readonly BareRecord[] {
+  const lines = readTextFile(path)
+    .split('\n')
+    .filter((line) => line.trim() !== '')
+  return lines.map((line, index) => {
+    const record = parseRecord(line)
+    if (record !== undefined) return record
+    const remedy = 'Write one JSON object per line, as printed by `etalon meter sign`.'
+    throw new EtalonError('records/invalid', `line ${index + 1} of ${path} is not a record`, { remedy })
+  })
+}
+
+function parseRecord(line: string): BareRecord | undefined {
+  try {
+    const record = parseExactJson(line)
+    return isBareRecord(record) ? record : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** The contract sees only the root of a batch, so the signatures are verified here. @throws `records/bad-signature` */
+export function demandSigned(
+  instrument: InstrumentRecord,
+  records: readonly BareRecord[],
+  number = defaultKey(instrument),
+): void {
+  records.forEach((record, index) => {
+    const input = { ...record, instrument: instrument.instrument }
+    const judged = judgeRecord(nativeSuite, instrument, input, { number }, readCorrectedRecord)
+    const what = `record ${index + 1}`
+    if (isProblem(judged)) throw new EtalonError('records/invalid', `${what}: ${judged.problem}`)
+    if (judged.cryptographic === 'good') return
+    const message = `${what}: the signature by key ${number} of ${instrument.instrument} is ${judged.cryptographic}`
+    throw new EtalonError('records/bad-signature', message)
+  })
+}
+
+/** Verifies a receipt. @throws EtalonError `receipt/not-proven` */
+export function provenReceipt(light: LightClient, receipt: string): ProvenReceipt {
+  const read = light.readReceipt(receipt)
+  if ('problem' in read) throw new EtalonError('receipt/not-proven', read.problem)
+  return read.proven
+}
+
+/** Checks that a file holds the batch that a receipt anchored. @throws EtalonError `proof/not-proven` */
+export function demandAnchored(path: string, own: BatchStatement, { receipt }: ProvenReceipt): void {
+  const event = receipt.events.find(({ name }) => name === 'pki/batch-anchored')
+  const problem =
+    event === undefined
+      ? 'the receipt does not belong to a batch'
+      : differenceOf(own, JSON.parse(fromUtf8(event.data) ?? '') as BatchStatement)
+  if (problem === undefined) return
+  const remedy = 'Use the file that was anchored, unchanged, with the receipt and the instrument of that batch.'
+  throw new EtalonError('proof/not-proven', `${path} is not the anchored batch: ${problem}`, { remedy })
+}
+
+function differenceOf(own: BatchStatement, anchored: BatchStatement): string | undefined {
+  if (own.instrument !== anchored.instrument)
+    return `the receipt belongs to a batch of ${anchored.instrument}, not of ${own.instrument}`
+  if (own.count !== anchored.count) return `it has ${own.count} records, and ${anchored.count} were anchored`
+  return own.root === anchored.root ? undefined : 'at least one of its records differs from the anchored ones'
+}

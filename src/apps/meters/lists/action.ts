@@ -1,0 +1,40 @@
+import type { CurveKey } from '../../../metrology/formats/frozen/public-key.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { Cells } from '../../readers/lists/cells.js'
+import type { Field, Fields } from '../../readers/lists/list-file.js'
+
+/** What a command does with each row of its list. */
+
+export type EventMethod = 'endorse' | 'suspend' | 'resume' | 'retire' | 'revoke'
+export type LifeMethod = 'setVerification' | 'transfer' | 'exchange' | 'correctSerial' | 'correctEndorsement'
+export type ListMethod = 'propose' | EventMethod | LifeMethod
+
+export interface Refusal {
+  readonly code: string
+  readonly reason: string
+}
+
+/** What a row asks for. */
+export interface Request<Args = object> {
+  readonly args: Args & { readonly instrument: string }
+  /** The public key in the row. */
+  readonly key: CurveKey | undefined
+}
+
+/** What to do about a row: nothing because the network is already so, refuse it, or send these arguments. */
+export type Plan = 'already' | Refusal | { readonly send: object }
+
+export interface Action<Args = object> {
+  readonly method: ListMethod
+  /** Past participle for messages. */
+  readonly done: string
+  readonly fields: Fields
+  /** Fields that need a column or an option. */
+  readonly needs: readonly Field[]
+  /** @throws BadRow */
+  read(cells: Cells): Request<Args>
+  /** @param organization that of the submitter */
+  plan(request: Request<Args>, record: InstrumentRecord | null, organization: string): Plan
+}
+
+export const conflict = (reason: string): Refusal => ({ code: 'list/conflict', reason })

@@ -1,0 +1,164 @@
+import { defined } from '../../../base/defined.js'
+import { timeText } from '../../../base/time-text.js'
+import {
+  defaultKey,
+  type InstrumentRecord,
+  invalidSinceMs,
+  isOver,
+  isSuspended,
+  keyOf,
+  standingOf,
+} from '../../../metrology/rules/pki/key-status.js'
+import type { Cells } from '../../readers/lists/cells.js'
+import { conversionOf } from '../../readers/lists/damage.js'
+import { type Action, conflict, type Plan, type Refusal, type Request } from './action.js'
+
+/**
+ * The events of instruments that a list can cause. Each plan names the key by its number, so that a transaction which is
+ * signed again cannot affect another key.
+ */
+
+export interface EventArgs {
+  readonly key?: number
+  readonly reason?: string
+  readonly attested?: string
+  readonly sinceMs?: number
+  readonly invalidSinceMs?: number
+  readonly untilMs?: number
+  readonly operator?: string
+  readonly successor?: string
+  readonly serial?: string
+}
+
+/** A row with the record of its instrument. */
+interface Target {
+  readonly args: Request<EventArgs>['args']
+  readonly record: InstrumentRecord
+  /** Number of the key that the row names, by that number or by the public key. */
+  readonly named: number | undefined
+  readonly organization: string
+}
+
+export const KEY_FIELDS = ['instrument', 'key-number', 'public-key', 'curve'] as const
+
+export function event(
+  definition: Omit<Action<EventArgs>, 'read' | 'plan'>,
+  read: (cells: Cells) => { readonly [K in keyof EventArgs]: EventArgs[K] | undefined },
+  plan: (target: Target) => Plan,
+): Action<EventArgs> {
+  return {
+    ...definition,
+    read: (cells) => ({
+      args: { instrument: cells.required('instrument'), ...defined({ key: cells.keyNumber(), ...read(cells) }) },
+      key: cells.key(),
+    }),
+    plan({ args, key }, record, organization) {
+      const { instrument } = args
+      if (record === null) {
+        const why = conversionOf(instrument, false)
+        return refusal('pki/unknown-instrument', `${instrument} is not registered${why ? `, and ${why}` : ''}`)
+      }
+      if (args.key !== undefined && keyOf(record, args.key) === undefined) {
+        return refusal('pki/unknown-key', `${instrument} has no key ${args.key}`)
+      }
+      if (key === undefined) return plan({ args, record, named: args.key, organization })
+      const candidates = record.keys.filter(({ number }) => number === (args.key ?? number))
+      const named = candidates.findLast((it) => it.key === key.key && it.curve === key.curve)?.number
+      if (named === undefined) return conflict(`${instrument} is registered with another key`)
+      return plan({ args, record, named, organization })
+    },
+  }
+}
+
+export const refusal = (code: string, reason: string): Refusal => ({ code, reason })
+
+/** An endorsement is the statement of the authority, so the list of a manufacturer cannot attest or date it unasked. */
+const endorse = event(
+  { method: 'endorse', done: 'endorsed', fields: { found: KEY_FIELDS, named: ['attest', 'since'] }, needs: [] },
+  (cells) => ({ attested: cells.text('attest'), sinceMs: cells.time('since') }),
+  ({ args, record, named, organization }) => {
+    const open = record.keys.find(({ number }) => standingOf(record, number) === 'proposed')?.number
+    const key = named ?? open ?? defaultKey(record)
+    const standing = standingOf(record, key)
+    const what = `key ${key} of ${record.instrument}`
+    if (record.history.some((it) => it.event === 'endorsed' && it.key === key && it.by === organization))
+      return 'already'
+    if (isOver(standing)) return refusal(`pki/${standing}`, `${what} is ${standing}`)
+    if (standing !== 'proposed') return 'already'
+    if (record.organization === organization) return refusal('pki/own-proposal', `${organization} proposed ${what}`)
+    if (keyOf(record, key)?.possession === 'none' && args.attested === undefined) {
+      return refusal('pki/not-attested', `nothing proves that ${record.instrument} has key ${key}; use --attest`)
+    }
+    return { send: { ...args, key } }
+  },
+)
+
+/** A public key only confirms the instrument here. Without the number of a key, the whole instrument is suspended. */
+const suspend = event(
+  { method: 'suspend', done: 'suspended', fields: { found: [...KEY_FIELDS, 'reason', 'since'] }, needs: ['reason'] },
+  (cells) => ({ reason: cells.required('reason'), sinceMs: cells.time('since') }),
+  ({ args, record }) => {
+    const { key = null, sinceMs = Number.POSITIVE_INFINITY } = args
+    const { history, instrument } = record
+    if (isSuspended(history, key)) {
+      const known = history.findLast((it) => it.event === 'suspended' && it.key === key)?.sinceMs ?? 0
+      if (known <= sinceMs) return 'already'
+      return refusal('pki/already-suspended', `${instrument} is suspended only since ${timeText(known)}`)
+    }
+    const keys = record.keys.filter(({ number }) => number === (key ?? number))
+    const standings = keys.map(({ number }) => standingOf(record, number))
+    if (standings.some((it) => it !== 'proposed' && !isOver(it))) return { send: args }
+    return refusal('pki/wrong-state', `the status of ${instrument} is ${standings.join(', ')}`)
+  },
+)
+
+const resume = event(
+  { method: 'resume', done: 'resumed', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
+  (cells) => ({ reason: cells.text('reason') }),
+  ({ args, record: { history, instrument, keys } }) => {
+    const { key = null } = args
+    if (isSuspended(history, key)) return { send: args }
+    // The row is not done while a suspension of the other kind holds.
+    const other = (key === null ? keys.map(({ number }) => number) : [null]).find((it) => isSuspended(history, it))
+    if (other === undefined) return 'already'
+    const what = other === null ? `${instrument} as a whole` : `key ${other} of ${instrument}`
+    return refusal('pki/not-suspended', `the suspension is that of ${what}`)
+  },
+)
+
+const retire = event(
+  { method: 'retire', done: 'retired', fields: { found: [...KEY_FIELDS, 'reason'] }, needs: [] },
+  (cells) => ({ reason: cells.text('reason') }),
+  ({ args, record, named: key = defaultKey(record), organization }) => {
+    const { instrument, operator } = record
+    const standing = standingOf(record, key)
+    if (standing === 'retired') return 'already'
+    if (standing === 'revoked') return refusal('pki/wrong-state', `key ${key} of ${instrument} is revoked`)
+    if (organization === operator || organization === record.organization) return { send: { ...args, key } }
+    return refusal('pki/not-operator', `${operator} operates ${instrument}`)
+  },
+)
+
+const revoke = event(
+  {
+    method: 'revoke',
+    done: 'revoked',
+    fields: { found: [...KEY_FIELDS, 'reason', 'since'] },
+    needs: ['reason', 'since'],
+  },
+  (cells) => ({ invalidSinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),
+  ({ args, record, named }) => {
+    const { reason, invalidSinceMs: since = 0 } = args
+    // A second run must not revoke the key that has replaced the revoked one.
+    const earlier = record.history.find((it) => it.event === 'revoked' && it.sinceMs === since && it.reason === reason)
+    const current = defaultKey(record)
+    const isReplaced = record.history.some(
+      ({ event, key, height }) => event === 'proposed' && key === current && height >= (earlier?.height ?? Number.NaN),
+    )
+    const key = named ?? (isReplaced ? earlier?.key : undefined) ?? current
+    const known = invalidSinceMs(record, key)
+    return known !== undefined && known <= since ? 'already' : { send: { ...args, key } }
+  },
+)
+
+export const KEY_ACTIONS = { endorse, suspend, resume, retire, revoke }

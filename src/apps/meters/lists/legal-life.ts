@@ -1,0 +1,84 @@
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { endorsementBy, hasPeriod, isExchanged } from '../../../metrology/rules/pki/legal-life.js'
+import type { Refusal } from './action.js'
+import { event, KEY_FIELDS, refusal } from './events.js'
+
+/** The events of the legal life that a list can cause. A public key in a row confirms the instrument. */
+
+const FIELDS = ['instrument', 'public-key', 'curve', 'reason'] as const
+
+const ownProposal = (record: InstrumentRecord, organization: string): Refusal | undefined =>
+  record.organization === organization
+    ? refusal('pki/own-proposal', `${organization} registered ${record.instrument}`)
+    : undefined
+
+/** The times are the statement of the authority, so the list of a manufacturer cannot set them unasked. */
+const setVerification = event(
+  {
+    method: 'setVerification',
+    done: 'verified',
+    fields: { found: FIELDS, named: ['since', 'until'] },
+    needs: ['until'],
+  },
+  (cells) => ({ sinceMs: cells.time('since'), untilMs: cells.requiredTime('until'), reason: cells.text('reason') }),
+  ({ args, record, organization }) => {
+    const { sinceMs, untilMs = 0 } = args
+    if (hasPeriod(record, sinceMs, untilMs)) return 'already'
+    if (untilMs <= (sinceMs ?? Date.now()))
+      return refusal(
+        'pki/bad-period',
+        sinceMs === undefined ? 'until has passed, so the row needs since' : 'until is not after since',
+      )
+    return ownProposal(record, organization) ?? { send: args }
+  },
+)
+
+/** The column is not `operator`, which has the present one in a list of meters. */
+const transfer = event(
+  { method: 'transfer', done: 'transferred', fields: { found: [...FIELDS, 'to'] }, needs: ['to'] },
+  (cells) => ({ operator: cells.required('to'), reason: cells.text('reason') }),
+  ({ args, record }) => (record.operator === args.operator ? 'already' : { send: args }),
+)
+
+const exchange = event(
+  {
+    method: 'exchange',
+    done: 'exchanged',
+    fields: { found: [...FIELDS, 'successor', 'at'] },
+    needs: ['successor', 'at'],
+  },
+  (cells) => ({
+    successor: cells.required('successor'),
+    sinceMs: cells.requiredTime('at'),
+    reason: cells.text('reason'),
+  }),
+  ({ args, record, organization }) => {
+    if (isExchanged(record, args.successor ?? '', args.sinceMs ?? 0)) return 'already'
+    if (record.operator === organization) return { send: args }
+    return refusal('pki/other-operator', `${record.operator} operates ${record.instrument}`)
+  },
+)
+
+const correctSerial = event(
+  { method: 'correctSerial', done: 'corrected', fields: { found: [...FIELDS, 'serial'] }, needs: ['serial', 'reason'] },
+  (cells) => ({ serial: cells.required('serial'), reason: cells.required('reason') }),
+  ({ args, record, organization }) =>
+    record.serial === args.serial ? 'already' : (ownProposal(record, organization) ?? { send: args }),
+)
+
+const correctEndorsement = event(
+  {
+    method: 'correctEndorsement',
+    done: 'corrected',
+    fields: { found: [...KEY_FIELDS, 'reason'], named: ['since'] },
+    needs: ['since', 'reason'],
+  },
+  (cells) => ({ sinceMs: cells.requiredTime('since'), reason: cells.required('reason') }),
+  ({ args, record, named, organization }) => {
+    const own = endorsementBy(record, organization, named)
+    if (own === undefined) return refusal('pki/not-endorser', `${organization} has not endorsed ${record.instrument}`)
+    return own.sinceMs === args.sinceMs ? 'already' : { send: { ...args, key: own.key } }
+  },
+)
+
+export const LIFE_ACTIONS = { setVerification, transfer, exchange, correctSerial, correctEndorsement }

@@ -1,0 +1,125 @@
+import { EtalonError } from '../../../base/errors.js'
+import { refusalText, timeText } from '../../../base/time-text.js'
+import { type Delivery, IN_FLIGHT_MAX, type Sender } from '../../../client/sender.js'
+import { remedyOf } from '../../../contracts/remedies.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { Row } from '../../readers/table/records.js'
+import type { Action, Refusal, Request } from './action.js'
+import type { Registry } from './registry.js'
+import { Rehearsal } from './rehearsal.js'
+import { type Outcome, type Tally, UNKNOWN } from './tally.js'
+
+/** Compares the rows of a list with the network, and sends those that it lacks. No local file records the progress. */
+
+/** Rows that are looked up together. Their records usually fit into one answer. */
+const GROUP_ROWS = 64
+/** Groups in progress: enough to fill the window of the sender while the next ones are looked up. */
+const GROUPS_MAX = (1.5 * IN_FLIGHT_MAX) / GROUP_ROWS
+
+/** Refusals that concern the submitter, so every further row would get them too. */
+const OF_SUBMITTER =
+  /^(?:identity\/|api\/unauthorized$|runtime\/(?:signature-required|unknown-method)$|transaction\/(?:bad-signature|over-cost))/
+/** Refusals of a row that was done after its look-up: by another run, or by a transaction whose answer was lost. */
+const OVERTAKEN = /^pki\/(?:already-|not-suspended$|wrong-state$)/
+
+/** Causes that the contract leaves to the code of its refusal. */
+const CAUSES: Readonly<Record<string, string>> = {
+  'pki/bad-validity': 'valid-until has passed; ',
+  'pki/invalid-since-in-future': 'the time is in the future; ',
+}
+
+export interface ReadRow {
+  readonly row: Row
+  readonly read: Request | Refusal
+}
+
+export interface RunModules {
+  readonly action: Action
+  readonly organization: string
+  readonly registry: Registry
+  readonly sender: Sender | Rehearsal
+  readonly tally: Tally
+  /** Aborted with the error that ends the run early. */
+  readonly stop: AbortController
+  /** Receives the refused rows in the order of the list. */
+  onRefused(rows: readonly (readonly [Row, Refusal])[]): void
+}
+
+/** Resolves when every row has its outcome, or the run has stopped and nothing is in flight. Never rejects. */
+export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules): Promise<void> {
+  const { stop, onRefused } = modules
+  const groups: Promise<readonly (readonly [Row, Refusal])[]>[] = []
+  const fail = (error: unknown): void => stop.abort(error)
+  const finishOldest = () => groups.shift()?.then(onRefused).catch(fail)
+  let group: ReadRow[] = []
+  try {
+    for await (const row of rows) {
+      if (stop.signal.aborted) break
+      if (group.push(row) < GROUP_ROWS) continue
+      groups.push(runGroup(group, modules))
+      group = []
+      if (groups.length >= GROUPS_MAX) await finishOldest()
+    }
+    groups.push(runGroup(group, modules))
+  } catch (error) {
+    fail(error)
+  }
+  while (groups.length > 0) await finishOldest()
+}
+
+async function runGroup(group: readonly ReadRow[], modules: RunModules): Promise<(readonly [Row, Refusal])[]> {
+  const { registry, tally, stop } = modules
+  const ids = group.flatMap(({ read }) => ('args' in read ? [read.args.instrument] : []))
+  const records = registry.records(ids)
+  let position = 0
+  const settle = async ({ read }: ReadRow): Promise<Outcome> => {
+    if (!('args' in read)) return read
+    const at = position++
+    return await runRow(read, (await records)[at] ?? null, modules)
+  }
+  const refused = await Promise.all(
+    group.map(async (it) => {
+      const outcome = await settle(it).catch((error: unknown) => {
+        stop.abort(error)
+        return 'unsent' as const
+      })
+      tally.count(outcome)
+      return typeof outcome === 'string' ? [] : [[it.row, outcome] as const]
+    }),
+  )
+  return refused.flat()
+}
+
+async function runRow(request: Request, record: InstrumentRecord | null, modules: RunModules): Promise<Outcome> {
+  const { action, organization, registry, sender, stop } = modules
+  const plan = action.plan(request, record, organization)
+  if (plan === 'already' || 'code' in plan) return plan
+  const missing = await registry.missing(plan.send)
+  if (missing !== undefined) return missing
+  const delivery = await (sender instanceof Rehearsal
+    ? sender.deliver(plan.send, request.args.instrument, record)
+    : sender.deliver(plan.send, (it) => stopIfBarred(it, stop)))
+  stopIfBarred(delivery, stop)
+  if (delivery.kind === 'unsent') return 'unsent'
+  if (delivery.kind === 'unknown') {
+    const { id, validUntilMs } = delivery.transaction
+    return {
+      code: UNKNOWN,
+      reason: `transaction ${id} may have been executed, or may be until ${timeText(validUntilMs)}`,
+    }
+  }
+  const { code, detail } = delivery
+  if (code === '') return 'done'
+  if (OF_SUBMITTER.test(code)) return 'unsent'
+  const refusal = { code, reason: `${CAUSES[code] ?? ''}${refusalText(detail)}` }
+  if (delivery.kind !== 'final' || !OVERTAKEN.test(code)) return refusal
+  const [now] = await registry.records([request.args.instrument], delivery.height).catch(() => [])
+  const again = now === undefined ? refusal : action.plan(request, now, organization)
+  return again === 'already' || 'code' in again ? again : refusal
+}
+
+function stopIfBarred(delivery: Delivery, stop: AbortController): void {
+  if (!('code' in delivery) || !OF_SUBMITTER.test(delivery.code)) return
+  const { code, detail } = delivery
+  stop.abort(EtalonError.reported(code, detail, remedyOf(code) ?? 'Check the key or the token of the submitter.'))
+}

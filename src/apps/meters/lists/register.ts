@@ -1,0 +1,72 @@
+import { defined } from '../../../base/defined.js'
+import { EtalonError } from '../../../base/errors.js'
+import { timeText } from '../../../base/time-text.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
+import { BadRow, type Cells } from '../../readers/lists/cells.js'
+import { type ListedMeter, METER_FIELDS, meterOf } from '../../readers/lists/meter.js'
+import { fieldRecords } from '../field-records.js'
+import { type Action, conflict, type Request } from './action.js'
+
+export interface Registration extends ListedMeter {
+  readonly record?: BareRecord
+}
+
+/** Registers the instrument of each row with its key, as `etalon meter propose` does. */
+export const register: Action<Registration> = {
+  method: 'propose',
+  done: 'registered',
+  fields: METER_FIELDS,
+  needs: ['public-key', 'type'],
+
+  read(cells) {
+    const { meter, key } = meterOf(cells)
+    const record = recordOf(cells)
+    if (meter.possession !== undefined && record !== undefined) throw new BadRow('possession excludes record')
+    return { args: { ...meter, ...defined({ record }) }, key }
+  },
+
+  plan(request, record, organization) {
+    if (record === null) return { send: request.args }
+    const difference = differenceOf(request, record, organization)
+    return difference === undefined ? 'already' : conflict(`${record.instrument} is registered ${difference}`)
+  },
+}
+
+function recordOf(cells: Cells): BareRecord | undefined {
+  const message = cells.text('record')
+  if (message === undefined) return undefined
+  try {
+    return fieldRecords(message)?.[0] ?? ({ format: cells.text('format') ?? 'ocmf', message } as BareRecord)
+  } catch (error) {
+    throw error instanceof EtalonError ? new BadRow(`record: ${error.message}`) : error
+  }
+}
+
+/** Compares what a row states with the first key, because the key may have been replaced since. */
+function differenceOf(
+  { args, key }: Request<Registration>,
+  record: InstrumentRecord,
+  organization: string,
+): string | undefined {
+  const [first] = record.keys
+  if (record.organization !== organization) return `by ${record.organization}`
+  if (first === undefined || first.key !== key?.key || first.curve !== key.curve) return 'with another key'
+  const hasNewSeals = record.history.some(({ event }) => event === 'seal-renewed')
+  // The row may be older than a transfer or a correction.
+  const isFormer = (field: 'from' | 'previousSerial', stated: string | undefined) =>
+    stated !== undefined && record.history.some((entry) => entry[field] === stated)
+  const set = (list: readonly string[] | undefined) => list && [...new Set(list)].sort().join(', ')
+  const pairs = [
+    ['type', args.type, record.type],
+    ['operator', isFormer('from', args.operator) ? undefined : args.operator, record.operator],
+    ['approval', args.approval, record.approval],
+    ['serial', isFormer('previousSerial', args.serial) ? undefined : args.serial, record.serial],
+    ['seals', hasNewSeals ? undefined : set(args.seals), set(record.seals)],
+    ['usages', set(args.usages), set(first.usages)],
+    ['valid-until', args.validUntilMs, first.validUntilMs],
+  ] as const
+  const [name, , known] = pairs.find(([, stated, it]) => stated !== undefined && stated !== it) ?? []
+  if (name === undefined) return undefined
+  return known ? `with the ${name} ${typeof known === 'number' ? timeText(known) : known}` : `without ${name}`
+}

@@ -1,0 +1,101 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { EtalonError } from '../../../base/errors.js'
+import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import type { Height, Role } from '../../../protocol/types/index.js'
+import type { Refusal } from './action.js'
+
+/** Errors of a read after which a later attempt may succeed. */
+const PASSING = ['client/unreachable', 'api/too-many-requests', 'read/behind', 'replica/busy', 'replica/stopping']
+const RETRY_MS = 250
+/** Operators and type approvals whose existence is remembered. The network checks any further ones. */
+const REMEMBERED_MAX = 1_024
+
+/** Reads what the network knows about the rows of a list. */
+export class Registry {
+  readonly #client: EtalonClient
+  readonly #height: Height
+  readonly #signal: AbortSignal
+  readonly #exists = new Map<string, Promise<boolean>>()
+  /** pki 2.0.0 lacks the query for several instruments. */
+  #hasLookUp = true
+
+  /**
+   * @param height no read is older, so that a replica that is behind cannot make a row seem done
+   * @param signal ends the retries
+   */
+  constructor(client: EtalonClient, height: Height, signal: AbortSignal) {
+    this.#client = client
+    this.#height = height
+    this.#signal = signal
+  }
+
+  /** Returns the record of each instrument, or `null` for one that is not registered. */
+  async records(ids: readonly string[], minHeight = this.#height): Promise<readonly (InstrumentRecord | null)[]> {
+    const records: (InstrumentRecord | null)[] = []
+    while (records.length < ids.length) {
+      records.push(...(await this.#retrying(() => this.#some(ids.slice(records.length), minHeight))))
+    }
+    return records
+  }
+
+  /** Returns the records of the first ids, at least one. */
+  async #some(ids: readonly string[], minHeight: Height): Promise<readonly (InstrumentRecord | null)[]> {
+    try {
+      const found = this.#hasLookUp
+        ? await this.#client.query('pki', 'lookUp', { instruments: ids }, { minHeight })
+        : []
+      if (found.length > 0) return found.slice(0, ids.length)
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+      this.#hasLookUp = false
+    }
+    const { value } = await this.#client.state(instrumentStateKey(ids[0] ?? ''), { minHeight })
+    return [(value ?? null) as InstrumentRecord | null]
+  }
+
+  /** Finds a wrong operator or type approval, which would otherwise leave a refused transaction for every row. */
+  async missing({ operator, approval }: { operator?: string; approval?: string }): Promise<Refusal | undefined> {
+    if (operator !== undefined && !(await this.#has(`identity/organizations/${operator}`))) {
+      return {
+        code: 'pki/unknown-organization',
+        reason: `the operator ${operator} is not an organization of the network`,
+      }
+    }
+    if (approval === undefined || (await this.#has(`pki/approvals/${approval}`))) return undefined
+    return { code: 'pki/unknown-approval', reason: `there is no type approval ${approval}` }
+  }
+
+  /** Returns the proven value of a key of the state. */
+  async value(key: string): Promise<unknown> {
+    return (await this.#retrying(() => this.#client.state(key, { minHeight: this.#height }))).value
+  }
+
+  #has(key: string): Promise<boolean> | true {
+    const known = this.#exists.get(key)
+    if (known !== undefined || this.#exists.size >= REMEMBERED_MAX) return known ?? true
+    const exists = this.value(key).then((value) => value !== undefined)
+    this.#exists.set(key, exists)
+    return exists
+  }
+
+  /** @throws EtalonError `identity/not-authorized` unless the organization has one of the roles */
+  async demandRole(id: string, needed: readonly Role[] | 'any'): Promise<void> {
+    const { roles } = await this.#client.query('identity', 'organization', { id }, { minHeight: this.#height })
+    if (needed === 'any' || needed.some((role) => roles.includes(role))) return
+    const remedy = 'Submit as an organization with one of these roles. An authority imports with --endorse or --attest.'
+    throw EtalonError.reported('identity/not-authorized', `${id} has none of the roles ${needed.join(', ')}`, remedy)
+  }
+
+  async #retrying<T>(read: () => Promise<T>): Promise<T> {
+    for (;;) {
+      this.#signal.throwIfAborted()
+      try {
+        return await read()
+      } catch (error) {
+        if (!(error instanceof EtalonError && PASSING.includes(error.code))) throw error
+      }
+      await pause(RETRY_MS)
+    }
+  }
+}

@@ -1,0 +1,100 @@
+import { utf8 } from '../../../base/bytes.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { EtalonError } from '../../../base/errors.js'
+import { type EtalonClient, instrumentStateKey } from '../../../client/index.js'
+import type { Delivery } from '../../../client/sender.js'
+import { createRuntime } from '../../../contracts/built-in.js'
+import { canonicalBytes } from '../../../contracts/engine/canonical.js'
+import type { Json } from '../../../contracts/engine/contract.js'
+import type { Execution } from '../../../contracts/engine/interface.js'
+import { identity } from '../../../contracts/identity/contract.js'
+import { pki } from '../../../contracts/pki/contract.js'
+import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
+import { decodeTransaction, isRefused } from '../../../protocol/codec/transaction.js'
+import type { StateReader } from '../../../protocol/ports.js'
+import type { Genesis } from '../../../protocol/types/index.js'
+import { REHEARSED_KEYS_MAX } from '../../readers/lists/list-file.js'
+import type { Registry } from './registry.js'
+
+/** Rows that read the state at the same time. */
+const LANES = 16
+/** No refusal depends on this index, so it is not worth a request for each row. */
+const SERIALS = 'pki/serials/'
+
+type Value = Uint8Array | undefined
+type Execute = (args: object, state: StateReader) => Execution
+
+interface Attempt extends Execution {
+  /** The values that the call has read. A key that was not fetched yet is taken to have none. */
+  readonly read: ReadonlyMap<string, Value>
+}
+
+/** Executes the calls of a dry run with the contract itself, on the state of the network, and sends nothing. */
+export class Rehearsal {
+  readonly #execute: Execute
+  readonly #registry: Registry
+  #state = new Map<string, Value>()
+  /** The calls of the latest rows. */
+  readonly #latest: Promise<unknown>[] = []
+
+  private constructor(execute: Execute, registry: Registry) {
+    this.#execute = execute
+    this.#registry = registry
+  }
+
+  /** @param client that of the submitter */
+  static async of(client: EtalonClient, genesis: Genesis, method: string, registry: Registry): Promise<Rehearsal> {
+    // Without a period of validity, the transaction ends at the present time of the network.
+    const { bytes, validUntilMs: timeMs } = await client.encode('pki', method, {}, 0)
+    const call = decodeTransaction({ networkId: client.light.networkId, sha256: nativeSuite.sha256 }, bytes)
+    if (isRefused(call)) throw new EtalonError(call.refused, call.detail)
+    // The genesis may name contracts that this program does not have.
+    const contracts = { pki: genesis.contracts?.pki ?? pki.version }
+    const runtime = createRuntime({
+      contracts: [identity, pki],
+      suite: nativeSuite,
+      genesis: { ...genesis, contracts },
+    })
+    const block = { height: (await client.height()) + 1, timeMs }
+    const execute: Execute = (args, state) =>
+      runtime.execute(block, [{ ...call, args: utf8(JSON.stringify(args)) }], state)
+    return new Rehearsal(execute, registry)
+  }
+
+  /** Returns what the network would answer after the calls before this one. */
+  deliver(args: object, instrument: string, record: InstrumentRecord | null): Promise<Delivery> {
+    const previous = this.#latest.at(-1)
+    const lane = this.#latest.length < LANES ? undefined : this.#latest.shift()
+    const run = async (): Promise<Delivery> => {
+      await lane
+      this.#learn(instrumentStateKey(instrument), record ?? undefined)
+      const ahead = await this.#settled(args, this.#attempt(args))
+      await previous
+      const { receipts, changes } = await this.#settled(args, ahead)
+      for (const { key, value } of changes) this.#state.set(key, value)
+      if (this.#state.size > REHEARSED_KEYS_MAX) this.#state = new Map([...this.#state].slice(REHEARSED_KEYS_MAX / 2))
+      return { kind: 'rehearsed', code: receipts[0]?.code ?? '', detail: receipts[0]?.detail ?? '' }
+    }
+    const delivery = run()
+    this.#latest.push(delivery)
+    return delivery
+  }
+
+  /** Fetches what a call has read, and repeats the call until it has read the true values. */
+  async #settled(args: object, attempt: Attempt): Promise<Attempt> {
+    for (const [key, value] of attempt.read) {
+      if (!this.#state.has(key) && !key.startsWith(SERIALS)) this.#learn(key, await this.#registry.value(key))
+      if (this.#state.get(key) !== value) return await this.#settled(args, this.#attempt(args))
+    }
+    return attempt
+  }
+
+  #attempt(args: object): Attempt {
+    const read = new Map<string, Value>()
+    return { ...this.#execute(args, { get: (key) => read.set(key, this.#state.get(key)).get(key) }), read }
+  }
+
+  #learn(key: string, value: unknown): void {
+    if (!this.#state.has(key)) this.#state.set(key, value === undefined ? undefined : canonicalBytes(value as Json))
+  }
+}

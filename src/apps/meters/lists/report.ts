@@ -1,0 +1,46 @@
+import { closeSync, openSync, rmSync, writeFileSync } from 'node:fs'
+import { csvLine } from '../../../metrology/formats/spreadsheet.js'
+import type { ListFile } from '../../readers/lists/list-file.js'
+import type { Row } from '../../readers/table/records.js'
+import type { Refusal } from './action.js'
+
+/** Titles of the columns that a report puts before those of its list. */
+export const REPORT_TITLES = ['refused line', 'refused code', 'refused because']
+
+/** The refused rows of a list, as a list that the same command reads again. */
+export class Report {
+  readonly #path: string
+  readonly #list: ListFile
+  readonly #descriptor: number
+  #isEmpty = true
+
+  /** Creates the file at once, so that a wrong path stops the command before it sends anything. */
+  constructor(path: string, list: ListFile) {
+    this.#path = path
+    this.#list = list
+    this.#descriptor = openSync(path, 'wx')
+    // With the byte order mark, Excel reads UTF-8.
+    writeFileSync(this.#descriptor, `\uFEFF${this.#line(REPORT_TITLES, list.titles)}`)
+  }
+
+  add(rows: readonly (readonly [Row, Refusal])[]): void {
+    if (rows.length === 0) return
+    this.#isEmpty = false
+    const lines = rows.map(([{ line, cells }, { code, reason }]) => this.#line([`${line}`, code, reason], cells))
+    writeFileSync(this.#descriptor, lines.join(''))
+  }
+
+  /** Returns the path. A report without rows is removed, and has none. */
+  close(): string | undefined {
+    closeSync(this.#descriptor)
+    if (!this.#isEmpty) return this.#path
+    rmSync(this.#path, { force: true })
+    return undefined
+  }
+
+  /** Leaves out the first columns of an earlier report. */
+  #line(own: readonly string[], cells: readonly string[]): string {
+    const { titles, separator } = this.#list
+    return csvLine([...own, ...cells.filter((_, i) => !REPORT_TITLES.includes(titles[i] ?? ''))], separator)
+  }
+}

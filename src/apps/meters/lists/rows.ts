@@ -1,0 +1,53 @@
+import { Compile } from 'typebox/compile'
+import { explain } from '../../../contracts/engine/schema.js'
+import { pki } from '../../../contracts/pki/contract.js'
+import { changes } from '../../../contracts/pki/v2-2/contract.js'
+import { BadRow, type Cells } from '../../readers/lists/cells.js'
+import type { ListFile } from '../../readers/lists/list-file.js'
+import type { Row } from '../../readers/table/records.js'
+import type { Action, Refusal, Request } from './action.js'
+import { Duplicates } from './duplicates.js'
+import type { ReadRow } from './list-run.js'
+import type { Tally } from './tally.js'
+
+export const METHODS = { ...pki.methods, ...changes.methods }
+
+type Reader = (row: Row) => Request | Refusal
+
+export function readerFor(action: Action, cellsOf: (row: Row) => Cells): Reader {
+  const schema = METHODS[action.method].args
+  const validator = Compile(schema)
+  return (row) => {
+    try {
+      const request = action.read(cellsOf(row))
+      const { args } = request
+      if (validator.Check(args)) return request
+      throw new BadRow(explain(schema, args) ?? 'the values do not fit the method')
+    } catch (error) {
+      if (!(error instanceof BadRow)) throw error
+      return { code: 'list/bad-row', reason: error.reason }
+    }
+  }
+}
+
+/** Counts the rows, and finds the duplicates. */
+export async function survey(list: ListFile, read: Reader, tally: Tally): Promise<Duplicates> {
+  const duplicates = new Duplicates()
+  for await (const row of list.rows((dropped) => tally.drop(dropped))) {
+    const request = read(row)
+    if ('args' in request) duplicates.add(row.line, request)
+    else duplicates.addUnreadable(row.line, row.cells[list.columns.get('instrument') ?? 0] ?? '')
+    if (duplicates.of(row.line) === 'repeated') tally.drop({ line: row.line, reason: 'repeated row' })
+    else tally.rows += 1
+  }
+  return duplicates
+}
+
+export async function* rowsToRun(list: ListFile, read: Reader, duplicates: Duplicates): AsyncGenerator<ReadRow> {
+  for await (const row of list.rows()) {
+    const duplicate = duplicates.of(row.line)
+    if (duplicate === 'repeated') continue
+    const request = read(row)
+    yield { row, read: 'args' in request ? (duplicate ?? request) : request }
+  }
+}

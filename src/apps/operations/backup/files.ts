@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto'
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { dirname, join, relative } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import type { ContractVersion } from '../../../protocol/types/index.js'
+import { readBinaryFile } from '../../readers/whole-file.js'
+
+/** Content of a backup. The write-ahead log is never part of it: a replica that forgets votes must abstain. */
+export const BACKUP = {
+  manifest: 'manifest.json',
+  keys: 'keys.json',
+  /** Proves that the key has voted, so that a restored replica abstains. */
+  marker: 'keys.json.used',
+  ledger: 'ledger',
+} as const
+
+/** Describes a backup and all its files. */
+export interface Manifest {
+  readonly format: 'etalon-backup-1'
+  readonly network: string
+  readonly replica: number
+  /** Newest block. */
+  readonly height: number
+  readonly hash: string
+  readonly time: string
+  /** Versions of contracts that the replica had, besides those of every release. Absent in backups of 0.1.0. */
+  readonly contracts?: readonly ContractVersion[]
+  readonly files: readonly BackupFile[]
+}
+
+interface BackupFile {
+  /** Relative to the folder of the backup. */
+  readonly path: string
+  readonly bytes: number
+  readonly sha256: string
+}
+
+/** Lists all files below a folder by their relative paths, in ascending order. */
+export function filesIn(folder: string): readonly string[] {
+  return readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => !entry.isDirectory())
+    .map((entry) => relative(folder, join(entry.parentPath, entry.name)))
+    .sort()
+}
+
+/** Returns size and hash of every file of a backup, except the manifest. */
+export function describeFiles(folder: string): readonly BackupFile[] {
+  return filesIn(folder)
+    .filter((path) => path !== BACKUP.manifest)
+    .map((path) => {
+      const content = readBinaryFile(join(folder, path))
+      return { path, bytes: content.length, sha256: createHash('sha256').update(content).digest('hex') }
+    })
+}
+
+/** Compares the files of a backup with its manifest. @throws EtalonError `backup/damaged` */
+export function checkFiles(folder: string, files: readonly BackupFile[], required: readonly string[]): void {
+  const expected = new Map(files.map((file) => [file?.path, file]))
+  const found = new Map(describeFiles(folder).map((file) => [file.path, file]))
+  const wrong = [...required, ...found.keys(), ...expected.keys()].find((path) => {
+    const [a, b] = [expected.get(path), found.get(path)]
+    return a === undefined || b === undefined || a.sha256 !== b.sha256 || a.bytes !== b.bytes
+  })
+  if (wrong === undefined) return
+  throw new EtalonError('backup/damaged', `${join(folder, String(wrong))} differs from the manifest`)
+}
+
+/** Copies a folder file by file. Only the owner can read the copies, and they are synced. */
+export function copyFolder(from: string, to: string): void {
+  mkdirSync(to, { recursive: true, mode: 0o700 })
+  for (const path of filesIn(from)) copySecret(join(from, path), join(to, path))
+}
+
+/** Copies a file so that only its owner can read the copy. Never overwrites a file. */
+export function copySecret(from: string, to: string): void {
+  mkdirSync(dirname(to), { recursive: true, mode: 0o700 })
+  writeFileSync(to, readBinaryFile(from), { mode: 0o600, flag: 'wx', flush: true })
+}
+
+/**
+ * Fills a new folder and writes its manifest. Removes the folder after an error.
+ * @param copy returns the manifest without its files
+ */
+export async function writeBackup<Head extends object>(
+  folder: string,
+  copy: () => Promise<Head>,
+): Promise<Head & Written> {
+  try {
+    const head = await copy()
+    const files = describeFiles(folder)
+    // Written last: a folder without a manifest is not a backup.
+    const text = `${JSON.stringify({ ...head, files }, undefined, 2)}\n`
+    writeFileSync(join(folder, BACKUP.manifest), text, { mode: 0o600, flush: true })
+    return { ...head, folder, files: files.length, bytes: files.reduce((sum, file) => sum + file.bytes, 0) }
+  } catch (error) {
+    rmSync(folder, { recursive: true, force: true })
+    throw error
+  }
+}
+
+type Written = Readonly<{ folder: string; files: number; bytes: number }>

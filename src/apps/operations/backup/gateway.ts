@@ -1,0 +1,60 @@
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import { parseJson } from '../../../metrology/formats/containers/json-span.js'
+import { copyDataFolder, MARKER_FILE, openStore, STORE_FOLDER } from '../../gateway/store/open-store.js'
+import type { Address } from '../../gateway/store/postgres/database.js'
+import { readTextFile } from '../../readers/whole-file.js'
+import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
+
+const FORMAT = 'etalon-gateway-backup-1'
+
+interface GatewayManifest extends Pick<Manifest, 'network' | 'time' | 'files'> {
+  readonly format: typeof FORMAT
+  /** Number of the newest closing in the current archive. */
+  readonly closing: number
+}
+
+/** Copies an archive into a new data folder, while its gateways may run. @returns the id of its network */
+export async function copyArchive(from: Address | string, folder: string): Promise<string> {
+  if (typeof from === 'string') return copyDataFolder(from, folder)
+  return await (await import('../../gateway/store/postgres/copy.js')).copyDatabase(from, folder)
+}
+
+export async function copyGateway(from: Address | string, out: string): Promise<Omit<GatewayManifest, 'files'>> {
+  const time = new Date().toISOString()
+  const network = await copyArchive(from, out)
+  const { store } = await openStore(out, network)
+  const { closed, before } = store.counts.books
+  await store.close()
+  return { format: FORMAT, network, closing: closed - before, time }
+}
+
+/** @throws EtalonError `backup/damaged`, `cli/exists` */
+export function restoreGateway(folder: string, data: string): Omit<GatewayManifest, 'files'> {
+  const { files, ...head } = readManifest(folder)
+  const unfinished = join(data, `${STORE_FOLDER}.unfinished`)
+  const found = existsSync(data) ? readdirSync(data).map((name) => join(data, name)) : []
+  const other = found.find((path) => ![unfinished, join(data, 'lost+found')].includes(path))
+  if (other !== undefined) {
+    throw new EtalonError('cli/exists', `${other} exists`, { remedy: `Stop the gateway, and move ${data} aside.` })
+  }
+  checkFiles(folder, files, [MARKER_FILE, join(STORE_FOLDER, 'CURRENT')])
+  mkdirSync(data, { recursive: true, mode: 0o700 })
+  rmSync(unfinished, { recursive: true, force: true })
+  copyFolder(join(folder, STORE_FOLDER), unfinished)
+  // A gateway refuses a folder that has only one of the two.
+  copySecret(join(folder, MARKER_FILE), join(data, MARKER_FILE))
+  renameSync(unfinished, join(data, STORE_FOLDER))
+  return head
+}
+
+function readManifest(folder: string): GatewayManifest {
+  const path = join(folder, BACKUP.manifest)
+  const text = existsSync(path) ? readTextFile(path, 2 ** 28) : ''
+  const manifest = parseJson(text) as Partial<GatewayManifest> | null | undefined
+  if (manifest?.format === FORMAT && Array.isArray(manifest.files)) return manifest as GatewayManifest
+  throw new EtalonError('backup/damaged', `${path} is not the manifest of a gateway's backup`, {
+    remedy: 'Name a folder that `etalon gateway backup` wrote.',
+  })
+}

@@ -1,0 +1,86 @@
+import { existsSync, mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import { parseJson } from '../../../metrology/formats/containers/json-span.js'
+import type { NodeConfig } from '../../../node/config/config.js'
+import { networkOf } from '../../../node/config/network-id.js'
+import { replaceFile } from '../../../node/files/replace-file.js'
+import { keyFileOf } from '../../../node/keys/writable-keys.js'
+import { markerOf } from '../../../node/startup/starts.js'
+import { configuredRuntime } from '../../../node/storage/configured-ledger.js'
+import { backUpLedger } from '../../../node/storage/ledger-backup.js'
+import { addedVersions, noteContracts } from '../../../node/storage/missing-contracts.js'
+import { FILE_BYTES_MAX, readTextFile } from '../../readers/whole-file.js'
+import { installLedger, refuseData, withLedger } from '../stopped-ledger.js'
+import { BACKUP, checkFiles, copyFolder, copySecret, type Manifest } from './files.js'
+
+/** Copies a replica, which may run. @throws EtalonError `keys/unreadable`, and as `backUpLedger` */
+export async function copyReplica(config: NodeConfig, out: string): Promise<Omit<Manifest, 'files'>> {
+  mkdirSync(out, { recursive: true, mode: 0o700 })
+  const keys = keyFileOf(config)
+  const marker = markerOf({ keys })
+  if (!existsSync(marker)) {
+    throw new EtalonError('keys/unreadable', `${marker} is missing, so a restored replica would not abstain`, {
+      remedy: 'Start the replica once, which creates the file, then repeat the backup.',
+    })
+  }
+  const tip = await backUpLedger(config, join(out, BACKUP.ledger))
+  // After the ledger, so that the file has the key of every view that the copy has reached.
+  copySecret(keys, join(out, BACKUP.keys))
+  copySecret(marker, join(out, BACKUP.marker))
+  return {
+    format: 'etalon-backup-1',
+    network: networkOf(config.genesisDocument),
+    replica: config.replica,
+    height: tip.header.height,
+    hash: tip.hash,
+    time: new Date().toISOString(),
+    contracts: addedVersions(await configuredRuntime(config)),
+  }
+}
+
+/** Restores a backup into an empty data folder. `kept` says that a key file existed. */
+export async function restoreReplica(
+  folder: string,
+  config: NodeConfig,
+): Promise<Manifest & { readonly kept: boolean }> {
+  const manifest = readManifest(folder)
+  checkOwner(manifest, config)
+  await refuseData(config)
+  checkFiles(folder, manifest.files, [BACKUP.keys, BACKUP.marker, join(BACKUP.ledger, 'CURRENT')])
+  return await installLedger(config, 'ledger.partial', async (partial) => {
+    copyFolder(join(folder, BACKUP.ledger), join(partial.data, 'ledger'))
+    noteContracts(partial.data, manifest.contracts ?? [])
+    // Opening the ledger shows whether the config has its contracts.
+    await withLedger(partial, () => undefined)
+    return { ...manifest, kept: restoreKeys(folder, config) }
+  })
+}
+
+function readManifest(folder: string): Manifest {
+  const path = join(folder, BACKUP.manifest)
+  const manifest = parseJson(readTextFile(path)) as Manifest | null | undefined
+  if (manifest?.format === 'etalon-backup-1' && Array.isArray(manifest.files)) return manifest
+  throw new EtalonError('backup/damaged', `${path} is not the manifest of a backup`)
+}
+
+/** @throws EtalonError `backup/other-replica` */
+function checkOwner({ network, replica }: Manifest, config: NodeConfig): void {
+  const expected = networkOf(config.genesisDocument)
+  if (network === expected && replica === config.replica) return
+  throw new EtalonError(
+    'backup/other-replica',
+    `the backup is of replica ${replica} of network ${network}, the config of replica ${config.replica} of ${expected}`,
+  )
+}
+
+/** Returns whether a key file existed and was kept. The marker comes first: a key without it could vote at once. */
+function restoreKeys(folder: string, config: NodeConfig): boolean {
+  const keys = keyFileOf(config)
+  const marker = markerOf({ keys })
+  mkdirSync(dirname(keys), { recursive: true, mode: 0o700 })
+  if (!existsSync(marker)) replaceFile(marker, readTextFile(join(folder, BACKUP.marker), FILE_BYTES_MAX.record))
+  const isKept = existsSync(keys)
+  if (!isKept) replaceFile(keys, readTextFile(join(folder, BACKUP.keys), FILE_BYTES_MAX.record))
+  return isKept
+}

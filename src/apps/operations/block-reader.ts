@@ -1,0 +1,110 @@
+import { setTimeout as pause } from 'node:timers/promises'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { BlockStream, type BlocksOptions, LIMITED_MS_MAX, RETRY_MS } from '../../client/block-stream.js'
+import { Blocks } from '../../client/blocks.js'
+import { gather } from '../../client/gather.js'
+import { LightClient, type ViewLinkDocument } from '../../client/index.js'
+import { type RequestOptions, Requests, readJson } from '../../client/requests.js'
+import { unproven } from '../../client/state-answer.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import type { Genesis, Height, ViewId } from '../../protocol/types/index.js'
+import { linksProblem } from '../verify/block-export.js'
+
+/** Reads final blocks from replicas, and verifies each block and all its receipts against the genesis. */
+export class BlockReader {
+  readonly #requests: Requests
+  readonly #blocks: Blocks
+  /** Knows only the views of `#links`, so that it verifies each of them. */
+  readonly #linked: LightClient
+  /** Link to view 1, to view 2, and so on. */
+  readonly #links: ViewLinkDocument[] = []
+
+  /** @param urls addresses of replicas, in order of preference */
+  constructor(genesis: Genesis, urls: readonly string[], reader: Omit<RequestOptions, 'urls'> = {}) {
+    const light = new LightClient(genesis, nativeSuite)
+    this.#requests = new Requests({ urls, ...reader }, light, nativeSuite.sha256)
+    this.#blocks = new Blocks(this.#requests, light, nativeSuite.sha256)
+    this.#linked = new LightClient(genesis, nativeSuite)
+  }
+
+  /** Returns the newest block, if there is one. @throws EtalonError `client/unreachable` */
+  newest(): Promise<ProvenBlockDocument | undefined> {
+    return this.#patiently(() => this.#blocks.newest())
+  }
+
+  /** Returns the heights that the replicas have together. @throws EtalonError `client/unreachable` */
+  async range(): Promise<BlockRange> {
+    const finalized = (await this.newest())?.height ?? 0
+    if (finalized === 0) return { oldest: 1, finalized }
+    const { urls } = this.#requests
+    const edges = await gather(
+      urls,
+      async (url, signal) => {
+        const ask = () => this.#patiently(() => this.#blocks.edgeOf(url, 'oldest', signal))
+        // A replica can prune the block that it has just named.
+        const edge = await ask().catch((error: EtalonError) =>
+          error.code === 'block/pruned' ? ask() : Promise.reject(error),
+        )
+        return { url, height: edge?.height ?? finalized }
+      },
+      (all) => all.some(({ height }) => height === 1),
+    )
+    const oldest = edges.length === 0 ? 1 : Math.min(...edges.map(({ height }) => height))
+    const silent = urls.filter((url) => !edges.some((edge) => edge.url === url))
+    if (oldest === 1 || silent.length === 0) return { oldest, finalized }
+    const message = `the blocks below ${oldest} may still be at ${silent.join(', ')}, which gave no usable answer`
+    const remedy = `Try again when all replicas answer. To do without those blocks, begin with --from ${oldest}.`
+    return { oldest, finalized, doubt: new EtalonError('client/unreachable', message, { remedy }) }
+  }
+
+  /** The same as `client.blocks`. */
+  stream(options: BlocksOptions): AsyncGenerator<ProvenBlockDocument> {
+    return new BlockStream(this.#blocks, this.#requests, options).read()
+  }
+
+  /** Yields final blocks in ascending order, and fetches the links to their views. */
+  async *blocks(from: Height, to: Height): AsyncGenerator<ProvenBlockDocument> {
+    for await (const block of this.stream({ from, to })) {
+      await this.#patiently(() => this.#follow(block.proof.certificate.view))
+      yield block
+    }
+  }
+
+  /** Returns the links from one view to a later one that a returned block belongs to. */
+  links(after: ViewId, to: ViewId): readonly ViewLinkDocument[] {
+    return this.#links.slice(after, to)
+  }
+
+  async #follow(view: ViewId): Promise<void> {
+    while (this.#links.length < view) {
+      const known = this.#links.length
+      await this.#requests.ask(`/v1/views?after=${known}`, {}, (text) => {
+        const { links } = readJson(text) as { links: readonly ViewLinkDocument[] }
+        const problem = linksProblem(this.#linked, links)
+        this.#links.push(...links.slice(0, this.#linked.newestView - known))
+        if (this.#links.length === known) throw unproven(problem ?? `no link to view ${known + 1}`)
+      })
+    }
+  }
+
+  /** Waits while the replicas limit the rate of requests. */
+  async #patiently<T>(ask: () => Promise<T>): Promise<T> {
+    for (let waitedMs = 0; ; waitedMs += RETRY_MS) {
+      try {
+        return await ask()
+      } catch (error) {
+        if (!(error instanceof EtalonError && error.code === 'api/too-many-requests') || waitedMs >= LIMITED_MS_MAX)
+          throw error
+      }
+      await pause(RETRY_MS)
+    }
+  }
+}
+
+export interface BlockRange {
+  readonly oldest: Height
+  readonly finalized: Height
+  /** Set if a replica that did not answer may have older blocks. */
+  readonly doubt?: EtalonError
+}

@@ -1,0 +1,68 @@
+import { askReplica } from '../../client/ask.js'
+import type { Height } from '../../protocol/types/index.js'
+
+export const SETTLE_MS = 15_000
+const LOOK_MS = 100
+const TIMEOUT_MS = 5_000
+
+export interface Comparison {
+  /** Highest height that all answering replicas have. */
+  readonly finalizedHeight: Height
+  /** Replicas whose block differs from the block of the majority. */
+  readonly divergent: number
+}
+
+/**
+ * Compares the replicas at the highest height that all of them have, after a short time to catch up. A replica that
+ * does not return the block counts as divergent.
+ */
+export async function compare(
+  replicas: readonly { readonly url: string; readonly token?: string }[],
+  settleMs = SETTLE_MS,
+  say: (text: string) => void = () => undefined,
+): Promise<Comparison> {
+  const end = Date.now() + settleMs
+  let heights: (Height | undefined)[] = []
+  do {
+    heights = await Promise.all(replicas.map(({ url }) => finalizedHeight(url)))
+    if (!heights.includes(undefined) && new Set(heights).size === 1) break
+    await new Promise((resolve) => setTimeout(resolve, LOOK_MS))
+  } while (Date.now() < end)
+  const answered = heights.filter((height) => height !== undefined)
+  const common = answered.length === 0 ? 0 : Math.min(...answered)
+  const says = await Promise.all(
+    replicas.map(({ url, token }, i) => (heights[i] === undefined ? url : blockHash(url, common, token, say))),
+  )
+  const counts = new Map<string, number>()
+  for (const said of says) counts.set(said, (counts.get(said) ?? 0) + 1)
+  const most = answered.length === 0 ? 0 : Math.max(...counts.values())
+  return { finalizedHeight: common, divergent: replicas.length - most }
+}
+
+/** Returns the final height of a replica, or `undefined` if it does not answer. */
+export async function finalizedHeight(url: string): Promise<Height | undefined> {
+  try {
+    const response = await fetch(`${url}/v1/status`, { signal: AbortSignal.timeout(TIMEOUT_MS) })
+    return ((await response.json()) as { finalized: Height }).finalized
+  } catch {
+    return undefined
+  }
+}
+
+/** Returns the hash of a block, or a unique value if the replica does not return the block. */
+async function blockHash(
+  url: string,
+  height: Height,
+  token: string | undefined,
+  say: (text: string) => void,
+): Promise<string> {
+  if (height === 0) return 'genesis'
+  try {
+    const headers = token === undefined ? {} : { authorization: `Bearer ${token}` }
+    const answer = await askReplica(url, `/v1/blocks/${height}`, { headers, signal: AbortSignal.timeout(TIMEOUT_MS) })
+    return (answer as { readonly hash?: string }).hash ?? url
+  } catch (error) {
+    say(`${url} did not return block ${height}: ${(error as Error).message}`)
+    return url
+  }
+}

@@ -1,0 +1,83 @@
+import { usage } from '../../base/errors.js'
+import type { Ask } from '../../client/ask.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import type { BlockHeader, Height } from '../../protocol/types/index.js'
+import { HEADER_FIELDS } from '../../replica/index.js'
+import type { ReplicaState } from './replica-states.js'
+
+/** Answer to GET /v1/blocks/{height}. */
+interface Block extends BlockHeader {
+  readonly hash: string
+}
+
+export type Pair<T> = readonly [T, T]
+
+interface Replicas {
+  readonly urls: Pair<string>
+  readonly ask: Ask
+}
+
+export type Field = (typeof HEADER_FIELDS)[number]
+
+export interface Difference {
+  readonly blocks: Pair<Block>
+  readonly hashes: Pair<string>
+  readonly fields: readonly Field[]
+  /** The first transaction that both replicas executed at the same position, but with different receipts. */
+  readonly transaction?: string
+}
+
+/** Returns the heights that two replicas have, and the first one at which their blocks differ. */
+export async function findFork(
+  replicas: Replicas,
+): Promise<{ height: Height | undefined; oldest: Height; newest: Height; finalized: readonly Height[] }> {
+  const statuses = await both<ReplicaState>(replicas, '/v1/status')
+  if (statuses[0].network !== statuses[1].network) {
+    throw usage('the replicas belong to different networks', 'Pass two replicas of one network.')
+  }
+  const oldest = Math.max(...statuses.map((status) => status.oldest))
+  const finalized = statuses.map((status) => status.finalized)
+  const newest = Math.min(...finalized)
+  const height = await firstHeight(oldest, newest, async (candidate) => {
+    const [a, b] = await blocksAt(replicas, candidate)
+    return a.hash !== b.hash
+  })
+  return { height, oldest, newest, finalized }
+}
+
+export async function differenceAt(replicas: Replicas, height: Height): Promise<Difference> {
+  const blocks = await blocksAt(replicas, height)
+  const [a, b] = await both<Pick<ProvenBlockDocument, 'transactions'>>(replicas, `/v1/blocks/${height}/receipts`)
+  const transaction = a.transactions.find((mine, i) => {
+    const theirs = b.transactions[i]
+    return mine.id === theirs?.id && JSON.stringify(mine) !== JSON.stringify(theirs)
+  })?.id
+  return {
+    blocks,
+    hashes: [blocks[0].hash, blocks[1].hash],
+    fields: HEADER_FIELDS.filter((name) => blocks[0][name] !== blocks[1][name]),
+    ...(transaction === undefined ? {} : { transaction }),
+  }
+}
+
+async function both<T>({ urls, ask }: Replicas, path: string): Promise<Pair<T>> {
+  return (await Promise.all([ask(urls[0], path), ask(urls[1], path)])) as [T, T]
+}
+
+const blocksAt = (replicas: Replicas, height: Height): Promise<Pair<Block>> => both(replicas, `/v1/blocks/${height}`)
+
+/** Binary search: every header contains the hash of the previous one, so all blocks above a difference differ. */
+async function firstHeight(
+  from: Height,
+  to: Height,
+  differs: (height: Height) => Promise<boolean>,
+): Promise<Height | undefined> {
+  let [low, high] = [from, to]
+  if (low > high || !(await differs(high))) return undefined
+  while (low < high) {
+    const middle = Math.floor((low + high) / 2)
+    if (await differs(middle)) high = middle
+    else low = middle + 1
+  }
+  return low
+}

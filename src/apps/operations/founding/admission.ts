@@ -1,0 +1,55 @@
+import { usage } from '../../../base/errors.js'
+import type { Static } from '../../../contracts/engine/type.js'
+import type { ProvenChangeArgument } from '../../../contracts/governance/change-arguments.js'
+import { readTextFile } from '../../readers/whole-file.js'
+import { ADDRESS_EXAMPLE, type Founder, portOfAddress, readFounder } from './founder.js'
+import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
+
+export type ProposedChange = Static<typeof ProvenChangeArgument>
+
+/**
+ * Creates the admission of an organization from its public file.
+ * @param withReplica also adds its replica
+ * @throws EtalonError `cli/unreadable`, `cli/usage`, `init/bad-founder`, `org/bad-public`
+ */
+export function admission(
+  path: string,
+  withReplica: boolean,
+): readonly [Extract<ProposedChange, { kind: 'admit' }>, ...ProposedChange[]] {
+  const founder = readFounder(path)
+  const { id, name, roles, members } = founder.organization
+  const [admin, ...others] = members
+  if (admin === undefined || admin.kind !== 'admin' || others.length > 0) {
+    throw badPublic(path, 'it must name exactly one member, an admin, who can enroll others later')
+  }
+  const { name: adminName, keyType, publicKey } = admin
+  const admit = {
+    kind: 'admit' as const,
+    organization: id,
+    name,
+    roles,
+    admin: { name: adminName, keyType, publicKey },
+    ...(founder.possession !== undefined ? { possession: founder.possession } : {}),
+  }
+  return withReplica ? [admit, addition(path, founder, [])] : [admit]
+}
+
+/** Creates the addition of a replica from a file of `etalon init organization` or `etalon keys replica --public`. */
+export function replicaAddition(path: string, addresses: readonly string[]): ProposedChange {
+  const isFounder = readTextFile(path).includes('"etalon-founder-1"')
+  return isFounder ? addition(path, readFounder(path), addresses) : addressed(readReplicaPart(path), addresses)
+}
+
+function addition(path: string, { organization, replica }: Founder, addresses: readonly string[]): ProposedChange {
+  if (replica === undefined) throw badPublic(path, `${organization.id} runs no replica according to the file`)
+  const { consensusKey, peerId } = replica
+  const part = { organization: organization.id, consensusKey, peerId }
+  return addressed(part, addresses.length > 0 ? addresses : replica.addresses)
+}
+
+function addressed(part: ReplicaPart, addresses: readonly string[]): ProposedChange {
+  const wrong = addresses.find((address) => portOfAddress(address) === undefined)
+  if (wrong !== undefined) throw usage(`${wrong} is not an address`, `Write it like ${ADDRESS_EXAMPLE}.`)
+  if (addresses.length === 0) throw usage('the replica has no address', `Use --address, such as ${ADDRESS_EXAMPLE}.`)
+  return { kind: 'add', ...part, addresses: [...addresses] }
+}

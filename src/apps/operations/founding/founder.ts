@@ -1,0 +1,88 @@
+import { isIPv4, isIPv6 } from 'node:net'
+import Type, { type Static } from 'typebox'
+import { EtalonError } from '../../../base/errors.js'
+import { keyProblem } from '../../../contracts/identity/keys.js'
+import { readDocument } from '../../../node/files/json-document.js'
+import { isTransportPeerId } from '../../../p2p/keys.js'
+import { ROLES, type Role } from '../../../protocol/types/index.js'
+
+const Closed = { additionalProperties: false } as const
+
+/** Public file of a founding organization. */
+const FounderSchema = Type.Object(
+  {
+    format: Type.Literal('etalon-founder-1'),
+    organization: Type.Object(
+      {
+        id: Type.String(),
+        name: Type.String(),
+        roles: Type.Array(Type.Unsafe<Role>(Type.Union(ROLES.map((role) => Type.Literal(role))))),
+        members: Type.Array(
+          Type.Object(
+            {
+              name: Type.String(),
+              keyType: Type.Union([Type.Literal('ed25519'), Type.Literal('p256')]),
+              publicKey: Type.String(),
+              kind: Type.Union([Type.Literal('admin'), Type.Literal('operator'), Type.Literal('client')]),
+            },
+            Closed,
+          ),
+          { minItems: 1 },
+        ),
+      },
+      Closed,
+    ),
+    /** Signature by which the admin claims its key for this organization. */
+    possession: Type.Optional(Type.String()),
+    /** Absent for an organization that runs no replica. */
+    replica: Type.Optional(
+      Type.Object(
+        {
+          id: Type.Integer({ minimum: 0 }),
+          consensusKey: Type.String(),
+          peerId: Type.String(),
+          addresses: Type.Array(Type.String(), { minItems: 1 }),
+        },
+        Closed,
+      ),
+    ),
+  },
+  Closed,
+)
+
+export type Founder = Static<typeof FounderSchema>
+
+const badFounder = (path: string, detail: string): EtalonError =>
+  new EtalonError('init/bad-founder', `${path}: ${detail}`)
+
+/** Reads a founder's public file. @throws EtalonError `cli/unreadable`, `init/bad-founder` */
+export function readFounder(path: string): Founder {
+  const document = readDocument(path, FounderSchema, badFounder)
+  const problem = founderProblem(document)
+  if (problem !== undefined) throw badFounder(path, problem)
+  return document
+}
+
+function founderProblem({ organization, replica }: Founder): string | undefined {
+  for (const { name, keyType, publicKey } of organization.members) {
+    const problem = keyProblem(keyType, publicKey)
+    if (problem !== undefined) return `the key of member ${name}: ${problem}`
+  }
+  if (replica === undefined) return undefined
+  const problem = keyProblem('ed25519', replica.consensusKey)
+  if (problem !== undefined) return `the consensus key: ${problem}`
+  if (!isTransportPeerId(replica.peerId)) return `${replica.peerId} is not the peer id of an Ed25519 key`
+  const wrong = replica.addresses.find((address) => portOfAddress(address) === undefined)
+  return wrong === undefined ? undefined : `${wrong} is not an address like ${ADDRESS_EXAMPLE}`
+}
+
+export const ADDRESS_EXAMPLE = '/dns4/replica.example.org/tcp/4001'
+
+/** Returns the TCP port of a multiaddr that peers can dial, or `undefined` if the address is invalid. */
+export function portOfAddress(address: string): number | undefined {
+  const [, protocol, host = '', digits] =
+    /^\/(ip4|ip6|dns|dns4|dns6)\/([^/\s]+)\/tcp\/([0-9]{1,5})$/.exec(address) ?? []
+  if ((protocol === 'ip4' && !isIPv4(host)) || (protocol === 'ip6' && !isIPv6(host))) return undefined
+  const port = Number(digits)
+  return port >= 1 && port <= 65_535 ? port : undefined
+}

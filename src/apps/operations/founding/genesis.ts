@@ -1,0 +1,42 @@
+import { nobleSuite } from '../../../base/crypto/index.js'
+import { EtalonError } from '../../../base/errors.js'
+import { type Contract, createRuntime } from '../../../contracts/index.js'
+import { parseGenesis } from '../../../protocol/codec/genesis.js'
+import type { Genesis } from '../../../protocol/types/index.js'
+import type { Founder } from './founder.js'
+
+/** Returns the genesis of these founders. Their order does not change it. */
+export function assemble(
+  founders: readonly Founder[],
+  { network, createdMs, parameters }: Pick<Genesis, 'network' | 'createdMs' | 'parameters'>,
+): Genesis {
+  const organizations = founders
+    .map(({ organization: { id, name, roles, members } }) => ({
+      id,
+      name,
+      roles,
+      members: members.map(({ name, keyType, publicKey, kind }) => ({ name, keyType, publicKey, kind })),
+    }))
+    .sort((a, b) => (a.id < b.id ? -1 : 1))
+  const replicas = founders
+    .flatMap(({ organization, replica }) => {
+      if (replica === undefined) return []
+      const { id, consensusKey, peerId, addresses } = replica
+      return [{ id, organization: organization.id, consensusKey, peerId, addresses }]
+    })
+    .sort((a, b) => a.id - b.id)
+  return { format: 'etalon-genesis-1', network, createdMs, organizations, replicas, parameters }
+}
+
+/** Runs the checks of a replica's first start. @throws EtalonError `init/founders-disagree` */
+export function checkGenesis(text: string, contracts: readonly Contract[]): void {
+  try {
+    const genesis = parseGenesis(text)
+    createRuntime({ contracts, suite: nobleSuite, genesis }).genesisState()
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    const remedy =
+      'Pass each file once. Each organization and replica needs its own id and keys, and the network needs a replica.'
+    throw new EtalonError('init/founders-disagree', error.message, { remedy, cause: error })
+  }
+}

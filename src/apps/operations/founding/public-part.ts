@@ -1,0 +1,94 @@
+import Type, { type Static } from 'typebox'
+import { toHex } from '../../../base/bytes.js'
+import { ed25519PublicKey } from '../../../base/crypto/native-keys.js'
+import { EtalonError } from '../../../base/errors.js'
+import { readMemberKey } from '../../../client/index.js'
+import { keyProblem } from '../../../contracts/identity/keys.js'
+import { readDocument } from '../../../node/files/json-document.js'
+import { type ReplicaKeys, readReplicaKeys, readSecretFile } from '../../../node/keys/keystore.js'
+import { decodeTransportKey, isTransportPeerId, peerIdOf } from '../../../p2p/keys.js'
+
+/** Public parts of keys, as written by `etalon keys --public`. */
+
+const Closed = { additionalProperties: false } as const
+
+const MemberPart = Type.Object(
+  {
+    organization: Type.String(),
+    name: Type.Optional(Type.String()),
+    keyType: Type.Union([Type.Literal('ed25519'), Type.Literal('p256')]),
+    publicKey: Type.String(),
+  },
+  Closed,
+)
+
+const ReplicaPart = Type.Object(
+  { organization: Type.String(), consensusKey: Type.String(), peerId: Type.String() },
+  Closed,
+)
+
+export type ReplicaPart = Static<typeof ReplicaPart>
+
+/**
+ * Reads the public key of a member.
+ * @param organization organization to which the key must belong
+ * @param name name of the member, which the file may omit
+ * @throws EtalonError `cli/unreadable`, `org/bad-public`
+ */
+export function readMemberPart(path: string, organization: string, name: string) {
+  const part = readDocument(path, MemberPart, badPublic)
+  if (part.organization !== organization)
+    throw badPublic(path, `it belongs to ${part.organization}, not to ${organization}`)
+  if (part.name !== undefined && part.name !== name)
+    throw badPublic(path, `it belongs to member ${part.name}, not to ${name}`)
+  const { keyType, publicKey } = part
+  const problem = keyProblem(keyType, publicKey)
+  if (problem !== undefined) throw badPublic(path, problem)
+  return { keyType, publicKey }
+}
+
+/** Reads the public keys of a replica. @throws EtalonError `cli/unreadable`, `org/bad-public` */
+export function readReplicaPart(path: string): ReplicaPart {
+  const part = readDocument(path, ReplicaPart, badPublic)
+  const problem = keyProblem('ed25519', part.consensusKey)
+  if (problem !== undefined) throw badPublic(path, problem)
+  if (!isTransportPeerId(part.peerId)) throw badPublic(path, `${part.peerId} is not the peer id of an Ed25519 key`)
+  return part
+}
+
+export function badPublic(path: string, detail: string): EtalonError {
+  return new EtalonError('org/bad-public', `${path}: ${detail}`)
+}
+
+/** Returns the public part of a replica's keys in the form of the genesis, with the newest consensus key. */
+export async function publicPartOfReplica(
+  keys: ReplicaKeys,
+): Promise<{ readonly consensusKey: string; readonly peerId: string }> {
+  return {
+    consensusKey: toHex(ed25519PublicKey(keys.consensusSeeds.at(-1) as Uint8Array)),
+    peerId: peerIdOf(await decodeTransportKey(keys.transportSeed)),
+  }
+}
+
+/** Public contents of a key file. */
+export type PublicPart = Readonly<Record<string, string>>
+
+export async function publicPart(path: string): Promise<PublicPart> {
+  const document = (readSecretFile(path) ?? {}) as Readonly<Record<string, unknown>>
+  if (document.format === 'etalon-keys-1') {
+    return { kind: 'replica', ...(await publicPartOfReplica(readReplicaKeys(path))) }
+  }
+  const member = readMemberKey(JSON.stringify(document))
+  if (member === undefined) {
+    throw new EtalonError('keys/invalid', `${path} is not a key file`, {
+      remedy: 'Use a file written by `etalon keys` or `etalon init`.',
+    })
+  }
+  const { keyType, publicKey } = member.signer
+  if (document.publicKey !== undefined && document.publicKey !== publicKey) {
+    const remedy = 'Restore the key file from its backup.'
+    throw new EtalonError('keys/invalid', `${path}: the public key does not match the seed`, { remedy })
+  }
+  const name = typeof document.name === 'string' ? { name: document.name } : {}
+  return { kind: 'member', organization: member.organization, ...name, keyType, publicKey }
+}

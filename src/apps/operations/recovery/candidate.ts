@@ -1,0 +1,62 @@
+import { toBase64 } from '../../../base/bytes.js'
+import type { NodeConfig } from '../../../node/config/config.js'
+import { networkOf } from '../../../node/config/network-id.js'
+import { readReplicaKeys } from '../../../node/keys/keystore.js'
+import { unusedKey } from '../../../node/keys/unused-key.js'
+import { administratorsOf } from '../../../node/storage/administrators.js'
+import { certificateDocument, provenRecordDocument, viewLinkDocument } from '../../../protocol/codec/view-links.js'
+import type { Ledger } from '../../../protocol/ports.js'
+import { viewLinks } from '../../../replica/index.js'
+import { publicPartOfReplica } from '../founding/public-part.js'
+import { contextIn, hasLedger, withLedger } from '../stopped-ledger.js'
+import type { CandidateDocument } from './documents.js'
+
+/** Creates the key of a stopped replica for the new view, and proves its newest block. */
+export async function candidateOf(config: NodeConfig): Promise<CandidateDocument> {
+  // Opening the ledger fails while the replica runs. A running replica would overwrite the new key.
+  const base = hasLedger(config.data) ? await withLedger(config, (ledger) => proofOfTip(config, ledger)) : null
+  const consensusKey = unusedKey(config.keys)
+  const { peerId } = await publicPartOfReplica(readReplicaKeys(config.keys))
+  const network = networkOf(config.genesisDocument)
+  return {
+    format: 'etalon-recovery-candidate-1',
+    network,
+    replica: config.replica,
+    organization: organizationOf(config),
+    consensusKey,
+    peerId,
+    base,
+  }
+}
+
+function organizationOf({ genesisDocument, replica, organization }: NodeConfig): string {
+  return genesisDocument.replicas.find(({ id }) => id === replica)?.organization ?? organization ?? ''
+}
+
+async function proofOfTip(config: NodeConfig, ledger: Ledger): Promise<CandidateDocument['base']> {
+  const tip = ledger.tip()
+  const { height } = tip.header
+  const certificate = ledger.certificate(height)
+  if (certificate === undefined) return null
+  const context = contextIn(config, ledger)
+  const { view } = context.views.current
+  const links = viewLinks(context, ledger, view.id)
+  const administrators = await administratorsOf(
+    ledger,
+    view.replicas.map(({ organization }) => organization),
+  )
+  return {
+    height,
+    hash: tip.hash,
+    proof: {
+      header: toBase64(tip.bytes),
+      certificate: certificateDocument(certificate),
+      views: links.map(viewLinkDocument),
+    },
+    administrators: administrators.map(({ key, standing, ...administrator }) => ({
+      ...administrator,
+      key: provenRecordDocument(key),
+      standing: provenRecordDocument(standing),
+    })),
+  }
+}

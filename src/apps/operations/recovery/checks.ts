@@ -1,0 +1,82 @@
+import { existsSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../../base/errors.js'
+import { openWriteAheadLog } from '../../../ledger/index.js'
+import type { NodeConfig } from '../../../node/config/config.js'
+import { replaceFile } from '../../../node/files/replace-file.js'
+import { FileKeyRing } from '../../../node/keys/key-ring.js'
+import { readReplicaKeys } from '../../../node/keys/keystore.js'
+import type { RecoveryLink } from '../../../protocol/chain/index.js'
+import { encodeViewLinks } from '../../../protocol/codec/view-links.js'
+import { decodeLogRecord } from '../../../protocol/codec/wal.js'
+import type { Ledger } from '../../../protocol/ports.js'
+import { leftBehindError } from '../../../replica/index.js'
+import type { Say } from '../../progress.js'
+import type { Statement } from './statement.js'
+
+/** What a stopped replica checks before it applies a recovery. */
+
+/** Checks that a member has the key that the statement names. @throws EtalonError `recovery/no-key` */
+export function checkKey({ keys, replica }: NodeConfig, { view }: RecoveryLink, say: Say): void {
+  const member = view.replicas.find(({ id }) => id === replica)
+  if (member === undefined) {
+    say(`replica ${replica} is not a member of view ${view.id} and will follow it`)
+    return
+  }
+  if (new FileKeyRing(keys, readReplicaKeys(keys)).signer(member.consensusKey) !== undefined) return
+  throw new EtalonError('recovery/no-key', `${keys} lacks the key that the statement names for replica ${replica}`)
+}
+
+/** @throws EtalonError `replica/left-behind`, `recovery/other-block` */
+export function checkLedger(ledger: Ledger, link: RecoveryLink): void {
+  const { header, hash } = ledger.tip()
+  const base = link.sealed.header.height
+  const isApplied = ledger.recoveries().some(({ view }) => view.id === link.view.id)
+  if (header.height > base && !isApplied) throw leftBehindError(header.height, link)
+  if (header.height !== base || hash === link.sealed.hash) return
+  throw new EtalonError(
+    'recovery/other-block',
+    `the ledger has block ${hash} at height ${base}, the statement's base is ${link.sealed.hash}`,
+  )
+}
+
+/** Returns whether this statement was applied before. @throws EtalonError `recovery/second-statement` */
+export function checkFirst(
+  config: NodeConfig,
+  ledger: Ledger,
+  { unsigned, digest }: Statement,
+  link: RecoveryLink,
+): boolean {
+  const known = ledger.recoveries().find(({ view }) => view.id === link.view.id)
+  if (known === undefined) return false
+  const kept = JSON.stringify([known.view, known.sealed.hash, known.recovery?.reason, known.recovery?.timeMs])
+  const given = JSON.stringify([unsigned.view, unsigned.sealed.hash, link.recovery.reason, link.recovery.timeMs])
+  if (kept === given) return true
+  const evidence = join(config.data, `second-recovery-${digest.slice(0, 16)}.json`)
+  replaceFile(evidence, Buffer.from(encodeViewLinks([known, link])).toString())
+  throw new EtalonError(
+    'recovery/second-statement',
+    `another statement for view ${link.view.id - 1} was applied here; both are saved in ${evidence}`,
+  )
+}
+
+/**
+ * Returns the heights above the base that this replica accepted in the old view. It cannot know whether they became
+ * final.
+ */
+export async function votesAbove(config: NodeConfig, { sealed, view }: RecoveryLink): Promise<readonly number[]> {
+  const path = join(config.data, 'wal')
+  if (!existsSync(path)) return []
+  const log = await openWriteAheadLog({ path })
+  const heights = new Set<number>()
+  try {
+    for (const bytes of log.records()) {
+      const record = decodeLogRecord(bytes)
+      if (record?.kind !== 'accept' || record.prepared.view >= view.id) continue
+      if (record.prepared.cid > sealed.header.height) heights.add(record.prepared.cid)
+    }
+  } finally {
+    await log.close()
+  }
+  return [...heights].sort((a, b) => a - b)
+}

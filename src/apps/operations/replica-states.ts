@@ -1,0 +1,85 @@
+import type { EtalonError } from '../../base/errors.js'
+import { askReplica } from '../../client/ask.js'
+import type { ReplicaStatus } from '../../replica/interface.js'
+import type { Releases } from '../../replica/status/releases.js'
+
+export interface Member {
+  readonly replica: number
+  readonly organization: string
+}
+
+/** A member that does not vote, as another one sees it. */
+export interface SilentMember extends Member {
+  readonly why: string
+  /** It votes again once a height above this one is final. */
+  readonly until?: number
+}
+
+/** The displayed part of a replica's status. */
+export interface ReplicaState
+  extends Partial<Releases>,
+    Pick<ReplicaStatus, 'replica' | 'organization' | 'health' | 'problem' | 'waiting' | 'connected' | 'twins'>,
+    Pick<ReplicaStatus, 'executed' | 'finalized' | 'oldest' | 'view' | 'regency' | 'leader' | 'bounds'> {
+  readonly network: string
+  readonly peers: readonly Member[]
+  readonly silentMembers: readonly SilentMember[]
+  /** Reason why the replica abstains, and the final height above which it votes again. */
+  readonly silent?: string
+  readonly silentUntil?: number
+  readonly voting: number
+  readonly votesNeeded: number
+  readonly quorum: 'present' | 'forming' | 'lost'
+  readonly noQuorumSinceMs?: number
+  readonly advice?: string
+}
+
+/** The state of the replica at an address, or the code of the error. */
+export type Row =
+  | { readonly url: string; readonly status: ReplicaState }
+  | { readonly url: string; readonly error: string }
+
+export const statesIn = (rows: readonly Row[]): readonly ReplicaState[] =>
+  rows.flatMap((row) => ('status' in row ? [row.status] : []))
+
+/** Returns the members whose key two processes use, if any replica has noticed. The others may not know yet. */
+export function twinsIn(rows: readonly Row[]): readonly Member[] {
+  const states = statesIn(rows)
+  const ids = new Set(states.flatMap(({ replica, silent, twins }) => (silent === 'twin' ? [...twins, replica] : twins)))
+  return membersIn(states).filter(({ replica }) => ids.has(replica))
+}
+
+/** Returns the member that does not answer, if only one address and one member are left. */
+export function unansweredMember(rows: readonly Row[]): Member | undefined {
+  const states = statesIn(rows)
+  const missing = membersIn(states).filter(({ replica }) => !states.some((state) => state.replica === replica))
+  return missing.length === 1 && rows.length - states.length === 1 ? missing[0] : undefined
+}
+
+/** Returns all members that these replicas know, ascending by number. */
+function membersIn(states: readonly ReplicaState[]): readonly Member[] {
+  const all = states.flatMap((state) => [state, ...state.peers])
+  const names = new Map(all.map(({ replica, organization }) => [replica, organization]))
+  return [...names].map(([replica, organization]) => ({ replica, organization })).sort((a, b) => a.replica - b.replica)
+}
+
+/** Asks the replica at an address for its state. */
+export async function statusOf(url: string): Promise<Row> {
+  try {
+    return { url, status: (await askReplica(url, '/v1/status')) as ReplicaState }
+  } catch (error) {
+    return { url, error: (error as EtalonError).code }
+  }
+}
+
+export const areHealthy = (rows: readonly Row[]): boolean => rows.every(isHealthy) && twinsIn(rows).length === 0
+
+export const isHealthy = (row: Row): boolean =>
+  'status' in row && healthOf(row.status) === 'running' && isServing(row.status)
+
+/** A replica that runs but does not vote is not shown as running. */
+export function healthOf({ health, silent }: ReplicaState): string {
+  if (health !== 'running' || silent === undefined) return health
+  return silent === 'following' ? 'follows' : 'abstains'
+}
+
+const isServing = ({ quorum, advice }: ReplicaState): boolean => quorum === 'present' && advice === undefined

@@ -1,0 +1,72 @@
+import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
+import type { Finding } from '../../node/checkup/finding.js'
+import { peerFinding } from '../../node/checkup/peer-checkup.js'
+import type { Member, ReplicaState } from './replica-states.js'
+import { MISSING_REMEDY, missingText } from './versions.js'
+
+export interface Status extends ReplicaState {
+  readonly clockAheadMs: number
+  /** The other members of the current view. */
+  readonly peers: readonly (Member & { readonly connected: boolean; readonly release?: string })[]
+}
+
+/** Larger differences of the clock are reported, ms. */
+const CLOCK_AHEAD_MS_MAX = 1_000
+
+const BUSY: Finding = {
+  what: 'replica',
+  isGood: true,
+  isWarning: true,
+  text: 'the replica runs, but was not examined: clients on this machine have used up their rate limit',
+  remedy: 'Repeat the command. If a reverse proxy runs here, name it in `api.trustedProxies`.',
+}
+
+export const runningFindings = (status: Status | 'busy'): readonly Finding[] =>
+  status === 'busy' ? [BUSY] : [connections(status), ...replicaFindings(status), ...releaseFindings(status)]
+
+/** Returns the connections of the running replica. It knows the current view, and a peer may have only dialled it. */
+function connections({ peers, votesNeeded }: Status): Finding {
+  const missing = peers.filter(({ connected }) => !connected).map(({ organization }) => organization)
+  return peerFinding('are connected', missing, { others: peers.length, needed: votesNeeded - 1 })
+}
+
+function replicaFindings({ advice, clockAheadMs, health, organization, problem, replica }: Status): readonly Finding[] {
+  const name = `replica ${replica} of ${organization}`
+  const trouble = problem ?? advice
+  const isClockRight = Math.abs(clockAheadMs) <= CLOCK_AHEAD_MS_MAX
+  const difference = `${(Math.abs(clockAheadMs) / 1_000).toFixed(1)} s ${clockAheadMs < 0 ? 'behind' : 'ahead of'}`
+  return [
+    {
+      what: 'replica',
+      isGood: health === 'running' && trouble === undefined,
+      text: `${name} is ${health}${trouble === undefined ? '' : `: ${trouble}`}`,
+      remedy: '`etalon why` explains the state of the network.',
+    },
+    {
+      what: 'clock',
+      isGood: isClockRight,
+      text: `the clock is ${difference} those of most peers`,
+      remedy: 'Synchronize it, for example with chrony or systemd-timesyncd.',
+    },
+  ]
+}
+
+function releaseFindings({ release = FIRST_RELEASE, peers, missingVersions = [] }: Status): readonly Finding[] {
+  const others = peers.map((peer) => `${peer.organization} ${peer.release ?? 'unknown'}`).join(', ')
+  const text = `the replica runs ${release}${others === '' ? '' : `; peers: ${others}`}`
+  const restart = {
+    text: `${text}; this command is ${RELEASE}`,
+    isWarning: true,
+    remedy: 'Restart the replica, if it should run this release.',
+  }
+  return [
+    { what: 'release', isGood: true, text, ...(release === RELEASE ? {} : restart) },
+    ...missingVersions.map((missing) => ({
+      what: 'contracts',
+      isGood: !missing.approved,
+      isWarning: !missing.approved,
+      text: missingText(missing),
+      remedy: MISSING_REMEDY,
+    })),
+  ]
+}

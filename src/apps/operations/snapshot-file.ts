@@ -1,0 +1,106 @@
+import { createReadStream, rmSync, statSync } from 'node:fs'
+import { open } from 'node:fs/promises'
+import { text } from 'node:stream/consumers'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerText, refuseNewer } from '../../base/file-formats.js'
+import type { NodeConfig } from '../../node/config/config.js'
+import { CounterMap } from '../../node/monitoring/counters.js'
+import { configuredRuntime, openConfiguredLedger } from '../../node/storage/configured-ledger.js'
+import { hasContractsOf, missingContractsText } from '../../node/storage/missing-contracts.js'
+import { inlineVerifier } from '../../node/workers/inline-verifier.js'
+import { FRAME_HEADER_BYTES, FrameDecoder, writeFrameHeader } from '../../p2p/framing.js'
+import { DEFAULT_LIMITS } from '../../p2p/limits.js'
+import { decodeFrame, encodeFrame, type SnapshotReply } from '../../protocol/codec/frame.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { SealedHeader } from '../../protocol/types/index.js'
+import { adoptReplies, snapshotReplies } from '../../replica/index.js'
+import { contextIn, installLedger, refuseData, requireLedger, withLedger } from './stopped-ledger.js'
+
+/** Writes the state of a stopped replica to a new file. @throws EtalonError `cli/no-ledger`, `ledger/locked` */
+export async function writeSnapshot(
+  config: NodeConfig,
+  path: string,
+  logger: Logger,
+): Promise<{ readonly sealed: SealedHeader; readonly bytes: number }> {
+  requireLedger(config)
+  return await withLedger(config, async (ledger) => {
+    const sealed = ledger.tip()
+    if (sealed.header.height === 0) throw new EtalonError('cli/no-ledger', 'the ledger has no block yet')
+    return { sealed, bytes: await writeReplies(path, snapshotReplies(contextIn(config, ledger), { ledger, logger })) }
+  })
+}
+
+/** Starts the ledger of a replica from such a file. @throws EtalonError `snapshot/invalid`, `cli/exists` */
+export async function installSnapshot(config: NodeConfig, path: string): Promise<SealedHeader> {
+  await refuseNewerSnapshot(path)
+  await refuseData(config)
+  return await installLedger(config, 'import.partial', (partial) => install(partial, path))
+}
+
+/** Bytes in which the first line of a newer snapshot must end. */
+const FORMAT_LINE_BYTES_MAX = 4_096
+
+/** A snapshot of a later format begins with a line of JSON that names it. @throws EtalonError `release/newer` */
+async function refuseNewerSnapshot(path: string): Promise<void> {
+  // Reading the start of a pipe would consume it.
+  if (!statSync(path).isFile()) return
+  const start = await text(createReadStream(path, { end: FORMAT_LINE_BYTES_MAX - 1 }))
+  refuseNewer(newerText(start.split('\n')[0] ?? '', path))
+}
+
+/** @throws EtalonError `snapshot/invalid`, `runtime/contract-missing` */
+async function install(config: NodeConfig, path: string): Promise<SealedHeader> {
+  const runtime = await configuredRuntime(config)
+  const ledger = await openConfiguredLedger(config, { runtime })
+  try {
+    const modules = { ledger, counters: new CounterMap(), verifier: inlineVerifier(nativeSuite) }
+    const sealed = await adoptReplies(contextIn(config, ledger), modules, readReplies(path))
+    if (sealed === undefined) throw invalid(path)
+    // Only now does the ledger show which contracts it needs.
+    if (hasContractsOf(ledger, runtime)) return sealed
+    throw new EtalonError('runtime/contract-missing', await missingContractsText(config.data, ledger, runtime))
+  } finally {
+    await ledger.close()
+  }
+}
+
+const invalid = (path: string): EtalonError =>
+  new EtalonError('snapshot/invalid', `${path} is not a whole snapshot of this network`)
+
+/** Writes the frames that a peer would receive. @returns size of the file */
+async function writeReplies(path: string, replies: AsyncIterable<SnapshotReply>): Promise<number> {
+  const file = await open(path, 'wx', 0o600)
+  let bytes = 0
+  try {
+    for await (const reply of replies) {
+      const frame = encodeFrame({ kind: 'snapshot-reply', reply })
+      const length = new Uint8Array(FRAME_HEADER_BYTES)
+      writeFrameHeader(length, 0, frame.length)
+      // `writev` would report success for a part of the frame if the disk fills.
+      await file.appendFile(Buffer.concat([length, frame]))
+      bytes += length.length + frame.length
+    }
+    await file.sync()
+    return bytes
+  } catch (error) {
+    rmSync(path)
+    throw error
+  } finally {
+    await file.close()
+  }
+}
+
+/** @throws EtalonError `snapshot/invalid` */
+async function* readReplies(path: string): AsyncGenerator<SnapshotReply, void, void> {
+  const decoder = new FrameDecoder(DEFAULT_LIMITS.frameBytesMax.transfer)
+  for await (const chunk of createReadStream(path)) {
+    decoder.push(chunk as Buffer)
+    for (let bytes = decoder.next(); bytes !== undefined; bytes = decoder.next()) {
+      const frame = bytes === 'oversize' ? undefined : decodeFrame(nativeSuite.sha256, bytes)
+      if (frame?.kind !== 'snapshot-reply') throw invalid(path)
+      yield frame.reply
+    }
+  }
+  if (decoder.midFrame) throw invalid(path)
+}

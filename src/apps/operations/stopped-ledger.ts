@@ -1,0 +1,127 @@
+import { existsSync, renameSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { markedNetwork } from '../../ledger/index.js'
+import type { NodeConfig } from '../../node/config/config.js'
+import { networkOf } from '../../node/config/network-id.js'
+import { openConfiguredLedger } from '../../node/storage/configured-ledger.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Genesis, Height } from '../../protocol/types/index.js'
+import { contextOf, type ReplicaContext, snapshotFirstHeight } from '../../replica/index.js'
+
+/** Tasks on the ledger of a replica that does not run. */
+
+export const hasLedger = (data: string): boolean => existsSync(join(data, 'ledger', 'CURRENT'))
+
+/** Call it before a ledger is opened, because LevelDB would create an empty one. @throws EtalonError `cli/no-ledger` */
+export function requireLedger({ data }: Pick<NodeConfig, 'data'>): void {
+  if (!hasLedger(data)) throw new EtalonError('cli/no-ledger', `there is no ledger in ${join(data, 'ledger')}`)
+}
+
+/** Creates the ledger if there is none. @throws EtalonError `ledger/locked` while the replica runs */
+export async function withLedger<T>(config: NodeConfig, task: (ledger: Ledger) => T | Promise<T>): Promise<T> {
+  const ledger = await openConfiguredLedger(config)
+  try {
+    return await task(ledger)
+  } finally {
+    await ledger.close()
+  }
+}
+
+/** Returns the context of a replica with the views that its ledger knows. */
+export function contextIn(
+  { genesisDocument, organization = '', replica: id }: NodeConfig,
+  ledger: Ledger,
+): ReplicaContext {
+  const context = contextOf(genesisDocument, { id, organization }, nativeSuite)
+  context.views.load(ledger, ledger.tip().header.height + 1, ledger.recoveries())
+  return context
+}
+
+/** Builds a ledger in a folder of another name, so that no replica starts with an unfinished one. */
+export async function installLedger<T>(
+  config: NodeConfig,
+  name: string,
+  build: (partial: NodeConfig) => Promise<T>,
+): Promise<T> {
+  const data = join(config.data, name)
+  rmSync(data, { recursive: true, force: true })
+  try {
+    const result = await build({ ...config, data })
+    renameSync(join(data, 'ledger'), join(config.data, 'ledger'))
+    return result
+  } finally {
+    rmSync(data, { recursive: true, force: true })
+  }
+}
+
+/** Checks that the data folder contains no data of a replica. @throws EtalonError `ledger/locked` while the replica runs, `cli/exists` */
+export async function refuseData(config: NodeConfig): Promise<void> {
+  const { data } = config
+  if (hasLedger(data)) await withLedger(config, () => undefined)
+  // An old log or counter of starts could let the replica vote although it has forgotten votes.
+  const found = ['ledger', 'wal', 'starts'].map((name) => join(data, name)).find((path) => existsSync(path))
+  if (found === undefined) return
+  throw new EtalonError('cli/exists', `${found} exists`, {
+    remedy: `Move ${data} aside. If its disk is intact, start the replica with it instead: no vote is then forgotten.`,
+  })
+}
+
+/** Maximum number of blocks that are removed in one write. */
+const STEP_BLOCKS_MAX = 1_000
+
+/** Removes blocks in steps, so that each write stays small. @returns height of the oldest block that is left */
+export async function prune(
+  ledger: Pick<Ledger, 'header' | 'oldest' | 'prune' | 'tip'>,
+  genesis: Genesis,
+  keep: number,
+): Promise<Height> {
+  const tip = ledger.tip()
+  const below = Math.min(tip.header.height - keep + 1, snapshotFirstHeight({ genesis }, ledger, tip))
+  while (ledger.oldest() < below) await ledger.prune(Math.min(below, ledger.oldest() + STEP_BLOCKS_MAX))
+  return ledger.oldest()
+}
+
+export interface CurrentKey {
+  readonly view: number
+  /** Key with which the view expects the votes of this replica. Absent if it is not a member. */
+  readonly key: string | undefined
+}
+
+/** Reads the key of the replica in the newest view that its ledger knows. @throws EtalonError `ledger/locked` */
+export async function currentKey(config: NodeConfig): Promise<CurrentKey | undefined> {
+  if (!hasLedger(config.data)) return undefined
+  const { view, members } = await withLedger(config, (ledger) => contextIn(config, ledger).views.current)
+  return { view: view.id, key: members.get(config.replica)?.info.consensusKey }
+}
+
+/** The data folder of a stopped replica of any release. */
+export interface DataFolder {
+  readonly data: string
+  /** The folder of the ledger in it. */
+  readonly ledger: string
+  readonly genesis: Genesis
+  /** Modules of contracts that the config names. */
+  readonly modules?: readonly string[]
+}
+
+/**
+ * Checks that a data folder contains a ledger of the network of a genesis.
+ * @throws EtalonError `cli/no-ledger`, `ledger/other-network`, `ledger/corrupt`
+ */
+export async function checkedFolder(place: Omit<DataFolder, 'ledger'>): Promise<DataFolder> {
+  const { data, genesis } = place
+  const ledger = join(data, 'ledger')
+  requireLedger(place)
+  const networkId = networkOf(genesis)
+  const network = await markedNetwork(ledger)
+  if (network === undefined || network === networkId) return { ...place, ledger }
+  throw new EtalonError(
+    'ledger/other-network',
+    `the ledger belongs to network ${network}, the genesis to ${networkId}`,
+    {
+      remedy: 'Use the genesis file of the network of this ledger.',
+    },
+  )
+}

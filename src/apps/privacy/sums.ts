@@ -1,0 +1,51 @@
+import { fromDigits, type PaillierSecret } from '../../base/crypto/paillier.js'
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient } from '../../client/client.js'
+import { openProduct } from '../../client/index.js'
+import { type CohortRecord, type PaillierKeyRecord, privacyKeys } from '../../contracts/index.js'
+import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
+
+const FORMAT = 'etalon-paillier-1'
+
+export const writeSecret = (path: string, secret: PaillierSecret): void =>
+  writeSecretFile(path, { format: FORMAT, p: secret.p.toString(16), q: secret.q.toString(16) })
+
+export function readSecret(path: string): PaillierSecret {
+  const { format, p, q } = (readSecretFile(path) ?? {}) as Readonly<Record<string, unknown>>
+  const isNumber = (it: unknown): it is string => typeof it === 'string' && /^[0-9a-f]{1,512}$/.test(it)
+  if (format === FORMAT && isNumber(p) && isNumber(q)) return { p: fromDigits(p), q: fromDigits(q) }
+  throw new EtalonError('keys/invalid', `${path} is not a secret Paillier key`, {
+    remedy: 'Create one with `etalon privacy keygen`.',
+  })
+}
+
+export async function readCohort(
+  client: EtalonClient,
+  name: string,
+): Promise<{ readonly cohort: CohortRecord; readonly key: PaillierKeyRecord; readonly height: number }> {
+  const { value, height } = await client.state(privacyKeys.cohort(name))
+  const cohort = value as CohortRecord | undefined
+  if (cohort === undefined) {
+    throw new EtalonError('sums/unknown-cohort', `there is no cohort ${name}`)
+  }
+  const key = (await client.state(privacyKeys.key(cohort.key))).value as PaillierKeyRecord
+  return { cohort, key, height }
+}
+
+/** Decrypts the sum of a cohort with the key in a file. @throws EtalonError `keys/invalid`, `sums/unknown-cohort` */
+export async function openSum(
+  client: EtalonClient,
+  name: string,
+  path: string,
+): Promise<ReturnType<typeof openProduct>> {
+  const { cohort, key } = await readCohort(client, name)
+  const secret = readSecret(path)
+  if (secret.p * secret.q === fromDigits(key.n)) return openProduct(secret, cohort.product)
+  throw new EtalonError(
+    'keys/invalid',
+    `${path} is not the secret of the key ${cohort.key}, which cohort ${name} uses`,
+    {
+      remedy: 'Pass the file with which `etalon privacy register-key` registered that key.',
+    },
+  )
+}

@@ -1,0 +1,89 @@
+import { usage } from '../../../base/errors.js'
+import { unmarked } from '../../../metrology/formats/spreadsheet.js'
+import { isBlank, isSpreadsheetError } from '../table/numbers.js'
+import { badTable, type Row } from '../table/records.js'
+import { columnNamed, plainTitle, titleList } from '../table/table.js'
+
+/** Finds the columns of a statement or a register by their titles. */
+
+/** The titles that each column may have, separated by commas. An earlier one is preferred. */
+export type Titles<Role extends string> = Readonly<Record<Role, string>>
+
+/** Returns a text without case, accents and punctuation, so that two spellings of a name compare equal. */
+export const plainText = (text: string): string =>
+  plainTitle(text.toLowerCase())
+    .replace(/[^\p{L}\p{N}]+/gu, ' ')
+    .trim()
+
+/** Ignores spaces, and a unit in brackets. */
+const keyOf = (title: string): string => plainText(title.replace(/[([].*[)\]]/, '')).replaceAll(' ', '')
+
+export class Columns<Role extends string> {
+  readonly header: Row
+  readonly #indexes = new Map<Role, number>()
+
+  /**
+   * Takes the row with the most known titles as the header.
+   * @param named options such as `vehicle=Unit No`. An empty title ignores the column.
+   * @throws EtalonError `cli/bad-table`, `cli/usage`
+   */
+  constructor(head: readonly Row[], titles: Titles<Role>, named: readonly string[]) {
+    const chosen = chosenTitles(titles, named)
+    const roles = Object.keys(titles) as Role[]
+    const known = new Set([...roles.flatMap((role) => titles[role].split(',')), ...chosen.values()].map(keyOf))
+    const scoreOf = ({ cells }: Row): number => cells.filter((cell) => cell !== '' && known.has(keyOf(cell))).length
+    const [header] = head.toSorted((a, b) => scoreOf(b) - scoreOf(a))
+    if (header === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
+    this.header = header
+    for (const [role, title] of chosen) if (title !== '') this.#indexes.set(role, columnNamed(header.cells, title))
+    const taken = new Set(this.#indexes.values())
+    const keys = header.cells.map((cell, i) => (taken.has(i) ? '' : keyOf(cell)))
+    for (const role of roles.filter((it) => !chosen.has(it))) {
+      const found = titles[role].split(',').map((title) => keys.indexOf(keyOf(title)))
+      const index = found.find((it) => it >= 0)
+      if (index !== undefined) this.#indexes.set(role, index)
+    }
+  }
+
+  has(role: Role): boolean {
+    return this.#indexes.has(role)
+  }
+
+  indexOf(role: Role): number {
+    return this.#indexes.get(role) ?? -1
+  }
+
+  title(role: Role): string {
+    return this.header.cells[this.indexOf(role)] ?? ''
+  }
+
+  /** Titles of the columns that are used, by their roles. */
+  get used(): Record<string, string> {
+    return Object.fromEntries([...this.#indexes.keys()].map((role) => [role, this.title(role)]))
+  }
+
+  /** Returns the text of a cell. It is empty if the column or the value is missing. */
+  cell({ cells }: Row, role: Role): string {
+    const index = this.#indexes.get(role)
+    const text = index === undefined ? '' : unmarked(cells[index] ?? '')
+    if (isBlank(text) || isSpreadsheetError(text)) return ''
+    // Programs that take a column of ids for numbers write 1001 as 1001.0.
+    return /^\d+\.0$/.test(text) ? text.slice(0, -2) : text
+  }
+
+  /** @throws EtalonError `cli/bad-table` unless the table has a column for one of the roles */
+  need(...roles: readonly [Role, ...Role[]]): void {
+    if (roles.some((role) => this.has(role))) return
+    const remedy = `Name it with --column ${roles[0]}=TITLE. The titles are: ${titleList(this.header.cells)}.`
+    throw badTable(`no column for ${roles.join(' or ')} was found`, remedy, this.header.line)
+  }
+}
+
+function chosenTitles<Role extends string>(titles: Titles<Role>, named: readonly string[]): Map<Role, string> {
+  const pairs = named.map((option): [Role, string] => {
+    const [, role = '', title = ''] = /^([^=]*)=(.*)$/s.exec(option) ?? []
+    if (Object.hasOwn(titles, role)) return [role as Role, title]
+    throw usage(`--column cannot be ${option}`, `Write NAME=TITLE, with one of: ${Object.keys(titles).join(', ')}.`)
+  })
+  return new Map(pairs)
+}

@@ -1,0 +1,34 @@
+import type { EtalonError } from '../../../base/errors.js'
+import type { DroppedLines } from '../table/dropped.js'
+import { badTable } from '../table/records.js'
+
+/** Lines that are listed for each reason. */
+const LISTED_LINES_MAX = 10
+/** Reasons that are told apart. Some quote a cell, so a file could have any number of them. */
+const REASONS_MAX = 50
+
+/** Counts the rows of a file that were left out, in constant memory. */
+export class LeftOut {
+  readonly #byReason = new Map<string, { count: number; readonly lines: number[] }>()
+
+  add(line: number, reason: string): void {
+    const key = this.#byReason.size < REASONS_MAX || this.#byReason.has(reason) ? reason : 'other reasons'
+    const entry = this.#byReason.get(key) ?? { count: 0, lines: [] }
+    this.#byReason.set(key, entry)
+    entry.count += 1
+    if (line > (entry.lines[LISTED_LINES_MAX - 1] ?? Number.POSITIVE_INFINITY)) return
+    entry.lines.push(line)
+    entry.lines.sort((a, b) => a - b).splice(LISTED_LINES_MAX)
+  }
+
+  /** The most frequent reason comes first. */
+  get reasons(): DroppedLines[] {
+    return [...this.#byReason].map(([reason, entry]) => ({ reason, ...entry })).sort((a, b) => b.count - a.count)
+  }
+}
+
+/** Returns the error for a file of which nothing can be used, with the most frequent reason. */
+export function noRows(what: string, { reasons: [first] }: LeftOut): EtalonError {
+  const why = first === undefined ? '' : `; the usual reason is: ${first.reason} (line ${first.lines[0]})`
+  return badTable(`no row is ${what}${why}`, 'Check the file, or name its columns with --column NAME=TITLE.')
+}

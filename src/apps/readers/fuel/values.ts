@@ -1,0 +1,84 @@
+import { usage } from '../../../base/errors.js'
+import { type DateOrder, readClock, readDate } from '../table/dates.js'
+import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { badTable, quoted } from '../table/records.js'
+
+/** Columns of numbers and times. What a cell means can depend on the whole column, so they are read at the end. */
+
+/** Returns a function that computes the value for each text once. */
+export function remembering<T>(compute: (text: string) => T): (text: string) => T {
+  const known = new Map<string, T>()
+  return (text) => {
+    const value = known.get(text)
+    if (value !== undefined || known.has(text)) return value as T
+    // A cell is a slice of a piece of its file, and would keep all of that in memory.
+    const copy = Buffer.from(text).toString()
+    const computed = compute(copy)
+    known.set(copy, computed)
+    return computed
+  }
+}
+
+/** A currency before a number, and a currency or unit after it. */
+const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc}%]{1,8}$/gu
+
+/**
+ * Returns the numbers of a column, with NaN for other cells.
+ * @param doubtful how to read `1.234` if no cell proves the decimal mark
+ */
+export function numbersOf(cells: readonly string[], doubtful: 'decimal' | 'thousands'): Float64Array {
+  const bare = (cell: string): string => cell.replace(AROUND_NUMBER, '')
+  // A whole number proves nothing, and most odometers are whole.
+  const isWhole = (cell: string): boolean => /^\d{1,15}$/.test(cell)
+  const others = [...new Set(cells.filter((cell) => !isWhole(cell)))]
+  const mark = decimalMarkOf(others.map(bare))
+  const place = doubtful === 'decimal' ? 0 : -1
+  const numbers = new Map(others.map((cell) => [cell, readingsWith(bare(cell), mark).at(place)]))
+  return Float64Array.from(cells, (cell) => (isWhole(cell) ? Number(cell) : (numbers.get(cell) ?? Number.NaN)))
+}
+
+/** @throws EtalonError `cli/usage` */
+export function dateOrderOption(text: string | undefined): DateOrder | undefined {
+  if (text === undefined || text === 'dmy' || text === 'mdy') return text
+  throw usage(`--dates cannot be ${text}`, 'Use dmy or mdy.')
+}
+
+const DAY_AND_CLOCK = /^(.*?\d)(?:T|,? +)(\d\d?:\d\d.*)$/
+
+/** A column of dates. A time without an offset counts as UTC. */
+export class Times {
+  readonly #days: string[] = []
+  readonly #clocksMs: number[] = []
+  readonly #sameDay = remembering((day) => day)
+  readonly #clockMs = remembering((clock) => readClock(clock) ?? 0)
+
+  /** @param clock the time of day, if it has a column of its own */
+  add(cell: string, clock: string): void {
+    const [, day = cell, ownClock = ''] = DAY_AND_CLOCK.exec(cell) ?? []
+    this.#days.push(this.#sameDay(day))
+    this.#clocksMs.push(this.#clockMs(clock || ownClock))
+  }
+
+  /**
+   * Returns the times, with NaN for cells without a date.
+   * @param order the one that the user has named
+   * @param usual the order of the layout, in case the dates allow both
+   * @throws EtalonError `cli/bad-table`
+   */
+  read(order: DateOrder | undefined, usual: DateOrder | undefined): Float64Array {
+    const chosen = order ?? orderOf([...new Set(this.#days)], usual)
+    const dayMs = remembering((day) => readDate(day, chosen)?.ms ?? Number.NaN)
+    return Float64Array.from(this.#days, (day, i) => dayMs(day) + (this.#clocksMs[i] ?? 0))
+  }
+}
+
+function orderOf(days: readonly string[], usual: DateOrder | undefined): DateOrder {
+  const differing = days.filter((day) => readDate(day, 'dmy')?.ms !== readDate(day, 'mdy')?.ms)
+  const [first] = differing
+  if (first === undefined) return 'dmy'
+  const fits = (order: DateOrder): number => differing.filter((day) => readDate(day, order) !== undefined).length
+  const difference = fits('dmy') - fits('mdy')
+  if (difference !== 0) return difference > 0 ? 'dmy' : 'mdy'
+  if (usual !== undefined) return usual
+  throw badTable(`${quoted(first)} may have the day or the month first`, 'Add --dates dmy or --dates mdy.')
+}

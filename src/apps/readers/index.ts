@@ -1,0 +1,21 @@
+/**
+ * Reads tables from the field: interval data, lists of meters, and logs of tank levels. A reader gives a number only if
+ * the file or an option settles what it means. It runs in Node.
+ * @example
+ * import { readIntervals, tableTextOf } from 'etalon/readers'
+ *
+ * const { energy, notes } = await readIntervals(await tableTextOf(await readFile('load.csv')), { zone: 'Europe/Berlin' })
+ * @module
+ */
+
+export { EtalonError } from '../../base/errors.js'
+export { readIntervals } from './intervals/index.js'
+export type { Intervals } from './intervals/intervals.js'
+export type { IntervalOptions } from './intervals/options.js'
+export type { MarkedValues } from './intervals/statuses.js'
+export type { Unit } from './intervals/units.js'
+export type { Direction } from './intervals/words.js'
+export * from './lists/index.js'
+export type { DroppedLines } from './table/dropped.js'
+export { type PartOptions, tableTextOf } from './table/records.js'
+export * from './tank/index.js'

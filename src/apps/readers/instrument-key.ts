@@ -1,0 +1,88 @@
+import { isAscii } from 'node:buffer'
+import { createPrivateKey, createPublicKey, type KeyObject, sign } from 'node:crypto'
+import { toBase64 } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerText, refuseNewer } from '../../base/file-formats.js'
+import { recordFileText } from '../../metrology/formats/containers/file-text.js'
+import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../../metrology/formats/containers/key-text.js'
+import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
+import { type KeyCurve, type PublicKey, parsePublicKey } from '../../metrology/formats/frozen/public-key.js'
+import { ownScheme } from '../../metrology/rules/pki/signed-record.js'
+import { readSecretText } from '../../node/keys/keystore.js'
+import { certifiedKey } from './lists/certified-key.js'
+import { FILE_BYTES_MAX, readBinaryFile } from './whole-file.js'
+
+/**
+ * Private key of an instrument, from a PEM file. This is for tests and pilots. In the field, the key never leaves the
+ * instrument.
+ */
+export interface InstrumentSigner {
+  readonly publicKey: PublicKey
+  /**
+   * Returns a signature in base64. ECDSA signatures are in DER, with the hash that etalon's formats define for the
+   * curve.
+   */
+  signText(text: string): string
+}
+
+/** @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/invalid` */
+export function readInstrumentSigner(path: string): InstrumentSigner {
+  const key = privateKeyOf(path, readSecretText(path))
+  const spki = createPublicKey(key).export({ type: 'spki', format: 'der' })
+  const publicKey = parsePublicKey(spki.toString('hex'))
+  if (isProblem(publicKey)) throw invalid(path, publicKey.problem)
+  const hash = ownScheme(publicKey.curve)?.hash ?? null
+  return { publicKey, signText: (text) => toBase64(new Uint8Array(sign(hash, Buffer.from(text, 'utf8'), key))) }
+}
+
+function privateKeyOf(path: string, pem: string): KeyObject {
+  try {
+    return createPrivateKey(pem)
+  } catch (error) {
+    throw invalid(path, `not a private key in PEM (${(error as Error).message})`)
+  }
+}
+
+/**
+ * Reads a public key in any form, also that of an X.509 certificate, in DER or as text.
+ * @param curve curve that the key must have
+ * @param pointCurve curve of a key that is only a point, if `curve` is not given
+ * @throws EtalonError `cli/unreadable`, `keys/invalid`
+ */
+export function readInstrumentPublicKey(
+  path: string,
+  curve: KeyCurve | undefined,
+  pointCurve?: KeyCurve | undefined,
+): PublicKey {
+  const bytes = readBinaryFile(path, FILE_BYTES_MAX.record)
+  const text = recordFileText(bytes)
+  refuseNewer(newerText(text, path))
+  const certified = certifiedKey(text.includes('BEGIN CERTIFICATE') ? text : bytes)
+  const read = (form: string): PublicKey | Problem => {
+    const own = parseKeyText(form, curve)
+    const point = isProblem(own) && curve === undefined ? parseKeyText(form, pointCurve) : own
+    return isProblem(point) ? own : point
+  }
+  const key = read(certified ?? text)
+  if (!isProblem(key)) return key
+  // The bytes of a bare point may look like text in an encoding of one byte.
+  const binary = read(bytes.subarray(0, KEY_TEXT_LENGTH_MAX).toString('hex'))
+  if (isProblem(binary) || isAscii(bytes)) throw invalid(path, key.problem)
+  return binary
+}
+
+function invalid(path: string, problem: string): EtalonError {
+  const remedy = 'Use a PEM file written by OpenSSL, with a curve listed in docs/explanation/contracts/pki.md.'
+  return new EtalonError('keys/invalid', `${path}: ${problem}`, { remedy })
+}
+
+/** Returns a signature with SHA-256, as DER in base64. @param owner of the key, for the remedy */
+export function signDer(path: string, text: string, owner: string): string {
+  const pem = readSecretText(path)
+  try {
+    return sign('sha256', Buffer.from(text), createPrivateKey(pem)).toString('base64')
+  } catch (cause) {
+    const remedy = `Use the key of the ${owner}.`
+    throw new EtalonError('keys/invalid', `${path} is not a private key in PEM`, { remedy, cause })
+  }
+}

@@ -1,0 +1,194 @@
+import { exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
+import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
+import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
+import { bareTotals } from './bare-totals.js'
+import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
+import { withoutTableOfDays } from './side-by-side.js'
+import { isCodedTime } from './time-codes.js'
+import { isAnyTime, isTime } from './time-columns.js'
+import { splitUnit, unitIn } from './units.js'
+import { directionsIn, ENERGY, LABELS, says, TIME } from './words.js'
+
+/** Finds the header and the rows of interval data by their times. The other lines are kept, because they are evidence. */
+
+export interface Layout extends Table {
+  /** Lines above the header, comments, and text between the rows. */
+  readonly remarks: readonly Row[]
+}
+
+export const isNumber = (cell: string): boolean => exactReadings(splitUnit(cell).text).length > 0 && !isTime(cell)
+const isValue = (cell: string): boolean => isAnyTime(cell) || isNumber(cell) || isSpreadsheetError(cell)
+const filled = ({ cells }: Row): number => cells.filter((it) => it !== '').length
+
+/** @throws EtalonError `cli/bad-table` */
+export function layoutOf(text: string, notes: string[]): Layout {
+  const all = withoutTableOfDays(rowsOf(text), notes)
+  const head = all.slice(0, HEAD_LINES_MAX)
+  if (all.length === 0) throw badTable('the file is empty', 'Use a table with a header and rows.')
+  if (head.some(({ cells }, i) => cells[0] === '200' && cells.length > 8 && head[i + 1]?.cells[0] === '300')) {
+    throw badTable('the file is in the format NEM12, which is not read', 'Export a table with a header.')
+  }
+  const days = head.find(isDayHeader)
+  const { top, parts } = days === undefined ? headerIn(head) : { top: days, parts: [] }
+  const [filledRows, remarks, dropped]: [Row[], Row[], Dropped[]] = [[], [], []]
+  for (const row of all) {
+    if (row === top || parts.includes(row)) continue
+    const reason = whyNoData(row, top) ?? (isRemark(row) ? 'text without a time' : undefined)
+    if (reason === undefined) filledRows.push(row)
+    else dropped.push({ line: row.line, reason })
+    if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
+  }
+  const totals = bareTotals(filledRows)
+  for (const { line } of totals) dropped.push({ line, reason: 'summary' })
+  const rows = filledRows.filter((row) => !totals.has(row))
+  if (rows.length === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
+  const titles = top === undefined ? 0 : filled(top)
+  const second = remarks.find(
+    (row) =>
+      row.line > (rows[0]?.line ?? 0) &&
+      row.line < (rows.at(-1)?.line ?? 0) &&
+      filled(row) >= titles &&
+      !row.cells[0]?.startsWith('#'),
+  )
+  if (second !== undefined)
+    throw badTable('a second table begins', 'Save each table as a file of its own.', second.line)
+  if (top !== undefined && days === undefined) refuseShifted(top, rows)
+  const width = rows.reduce((most, row) => Math.max(most, widthOf(row)), top === undefined ? 0 : widthOf(top))
+  if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
+  // Short rows and rows of days unfold into more cells than the file has.
+  const slots = days === undefined ? 1 : slotsOf(days.cells).length
+  if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
+    throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
+  const header = Array.from({ length: width }, (_, i) => {
+    const others = parts.filter(({ cells }) => cells[i] !== top?.cells[i])
+    const more = others.flatMap(({ cells }) => cells[i]?.replace(/[()[\]]/g, '') || [])
+    return [top?.cells[i] || `column ${i + 1}`, ...more.map((it) => `(${it})`)].join(' ')
+  })
+  const table = { header, headerLine: top?.line ?? 0, rows, dropped }
+  return { ...(days === undefined ? table : withRowPerInterval(table)), remarks }
+}
+
+/**
+ * Columns of interval data.
+ * @limit columns: `cli/bad-table`
+ */
+const COLUMNS_MAX = 2_000
+/**
+ * Columns of interval data times their rows, with one row for each interval.
+ * @limit cells: `cli/bad-table`
+ */
+const CELLS_MAX = 32_000_000
+
+/** A line that begins with a digit may be a row that was cut off. */
+function isRemark({ cells }: Row): boolean {
+  const [first = ''] = cells
+  if (/^\d/.test(first)) return false
+  return (
+    /^\p{L}.*:$/u.test(first) ||
+    !cells.some(isValue) ||
+    (/^(?:total|summe|gesamt|max|min)/i.test(first) && !cells.some(isTime))
+  )
+}
+
+/** Returns the row with the titles, and the rows next to it that continue them, such as one of units. */
+function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readonly parts: readonly Row[] } {
+  const shapes = head.map(({ cells }) => cells.map((it) => (isAnyTime(it) ? 't' : isNumber(it) ? 'n' : ' ')).join(''))
+  const shape =
+    mostCommon(shapes.filter((it) => it.replaceAll(' ', '').length > 1)) ??
+    mostCommon(shapes.filter((it) => it.trim())) ??
+    ''
+  const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
+  const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
+  // The values of a wide preamble, such as a date and a power, stand alone between its labels and the header.
+  const isPreamble = ([row, next]: readonly Row[]): boolean =>
+    next !== undefined &&
+    isText(next) &&
+    next.cells.some((it, i) => shape[i] === 't' && says(TIME, it)) &&
+    !row?.cells.some((it) => it.includes(':') || isCodedTime(it))
+  const first = shapes.findIndex(
+    (it, i) =>
+      (it === shape || (/t/.test(it) && /n/.test(it) && timesOf(it) === timesOf(shape))) && !isPreamble(head.slice(i)),
+  )
+  const above = first < 0 ? head : head.slice(0, first)
+  const namesTime = (row: Row): boolean =>
+    widthOf(row) > Math.max(1, shape.indexOf('n')) &&
+    !row.cells.some(isTime) &&
+    row.cells.some((it, i) => shape[i] === 't' && says(TIME, it) && !says(LABELS.zone, it))
+  const nearest = above.findLast(isText)
+  const named = above.findLast(namesTime)
+  const continues = (row: Row): boolean =>
+    isText(row) && row.cells.some((it) => unitIn(it) !== undefined || directionsIn(it).length > 0)
+  const top =
+    named !== undefined &&
+    (nearest === undefined || (nearest.line <= named.line + 2 && widthOf(nearest) <= widthOf(named)))
+      ? named
+      : nearest
+  if (top === undefined) return { top, parts: [] }
+  const parts = above.filter((row) => row.line > top.line && continues(row))
+  for (const row of above.slice(0, above.indexOf(top)).reverse()) {
+    const [label = ''] = row.cells
+    const isPerColumn = label === '' || [LABELS.unit, LABELS.direction, LABELS.kind].some((it) => says(it, label))
+    if (continues(row) && namesGroups(row, top)) parts.push(row)
+    else if (widthOf(top) < 3 || widthOf(row) !== widthOf(top) || !isPerColumn) break
+    else if (continues(row)) parts.push({ line: row.line, cells: row.cells.with(0, '') })
+  }
+  return { top, parts }
+}
+
+/** Returns whether a row above the header has the titles of groups of columns, as merged cells have. */
+function namesGroups(row: Row, top: Row): boolean {
+  const [label = ''] = row.cells
+  if (widthOf(row) > widthOf(top) || (label !== '' && !says(TIME, label))) return false
+  return new Set(row.cells.flatMap(directionsIn)).size > 1 || (label !== '' && label === top.cells[0])
+}
+
+/** Of equally common items, it returns the one that occurs last. */
+function mostCommon<T>(items: readonly T[]): T | undefined {
+  const counts = new Map<T | undefined, number>()
+  let best: T | undefined
+  for (const item of items) {
+    counts.set(item, (counts.get(item) ?? 0) + 1)
+    if ((counts.get(item) ?? 0) >= (counts.get(best) ?? 0)) best = item
+  }
+  return best
+}
+
+/** Rows may have more or fewer remarks than the header has titles. A separator within a number or a title shifts cells. */
+function refuseShifted(top: Row, rows: readonly Row[]): void {
+  const width = widthOf(top)
+  const remarkAt = top.cells.findIndex((it) => says(LABELS.remark, it))
+  const long = rows.find((row) => {
+    const { cells } = row
+    const isFraction = (_: unknown, i: number): boolean =>
+      /^\d+$/.test(cells[i] ?? '') && /^-?\d+$/.test(cells[i - 1] ?? '')
+    return widthOf(row) > width ? cells.slice(width).some(isValue) || cells.some(isFraction) : isFraction(row, remarkAt)
+  })
+  if (long !== undefined) {
+    throw badTable(
+      widthOf(long) > width
+        ? `the row is longer than the header (${widthOf(long)} cells, not ${width})`
+        : 'a number seems to continue in the column of remarks',
+      'Give every column a title. Put numbers that contain the separator in quotes, or export with semicolons.',
+      long.line,
+    )
+  }
+  const longest = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0)
+  if (
+    top.cells.slice(longest).some((it) => unitIn(it) !== undefined || says(ENERGY, it) || directionsIn(it).length > 0)
+  ) {
+    throw badTable(
+      `all rows are shorter than the header (${longest} cells, not ${width})`,
+      'Remove the titles that have no column, and put titles that contain the separator in quotes.',
+      rows[0]?.line,
+    )
+  }
+  const needed =
+    mostCommon(
+      rows
+        .slice(0, HEAD_LINES_MAX)
+        .map(({ cells }) => cells.findLastIndex((it) => !isBlank(it) && isValue(it)))
+        .reverse(),
+    ) ?? 0
+  const cut = rows.find(({ cells }) => cells.length <= needed)
+  if (cut !== undefined) throw badTable('the row is incomplete', 'Complete or remove the row.', cut.line)
+}

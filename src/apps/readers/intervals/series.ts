@@ -1,0 +1,76 @@
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { usage } from '../../../base/errors.js'
+import { LightClient } from '../../../client/light-client.js'
+import { readSeries } from '../../../client/series/verdict.js'
+import { decimalOf, parseDecimal } from '../../../metrology/formats/frozen/decimal.js'
+import type { Genesis } from '../../../protocol/types/index.js'
+import { badTable } from '../table/records.js'
+import { instantsOf } from '../table/zones.js'
+import { DIRECTION_NAMES } from './channel.js'
+import { wattHoursOf } from './energies.js'
+import type { Intervals } from './intervals.js'
+import { type IntervalOptions, settingsOf } from './options.js'
+import { refuseCount, refusePartial } from './period.js'
+import { intervalMinutesOf, isoTime, MINUTE_MS, STEP_MINUTES } from './timeline.js'
+import { directionsIn } from './words.js'
+
+/** The signed readings of a series as intervals. */
+
+const OF_TABLES = ['dates', 'decimal', 'timeColumn', 'where', 'unit', 'times', 'values', 'minutes'] as const
+const VERIFY = '`etalon verify` shows its findings and its energy.'
+
+/** Verifies a series, and returns the steps of its register. @throws EtalonError `cli/bad-table`, `cli/usage`, and those of `readSeries` */
+export async function seriesIntervals(text: string, genesis: Genesis, options: IntervalOptions): Promise<Intervals> {
+  const unfit = OF_TABLES.find((name) => options[name] !== undefined)
+  if (unfit !== undefined) throw usage(`--${unfit.replace('C', '-c')} does not apply to a series`, 'Leave it out.')
+  const settings = settingsOf(options)
+  const { zone, column, direction: wanted } = settings
+  const [fromMs, toMs] = [settings.from, settings.until].map((local) => {
+    const [instant, second] = local === undefined || zone === undefined ? [] : instantsOf(local, zone, false)
+    if (local === undefined || (instant !== undefined && second === undefined)) return instant
+    throw usage(
+      '--from and --until need a zone in which each of them occurs once',
+      'Use --zone with a name or an offset.',
+    )
+  })
+  const register = column ?? (wanted === 'export' ? '2.8.0' : undefined)
+  const verdict = await readSeries(new LightClient(genesis, nativeSuite), nativeSuite, text, { fromMs, toMs, register })
+  const { energy } = verdict
+  const findings = [...new Set(verdict.findings.map(({ code }) => code))].join(', ')
+  if (!verdict.complete)
+    throw badTable(`the series is ${verdict.valid ? 'incomplete' : 'not valid'}: ${findings}`, VERIFY)
+  if (energy === null)
+    throw badTable(
+      `no single register fits; the series has ${verdict.registers.map((it) => it.register).join(', ') || 'none'}`,
+      'Choose one with --column.',
+    )
+  if (energy.basis === 'transactions') throw badTable('the series has transactions, and no intervals', VERIFY)
+  if (energy.first === null)
+    throw badTable(`the series does not decide the energy: ${energy.undecided ?? 'it has no interval'}`, VERIFY)
+  const [direction = wanted ?? null] = directionsIn(energy.register)
+  if (direction !== null && direction !== (wanted ?? (column === undefined ? 'import' : direction))) {
+    throw badTable(
+      `the register ${energy.register} has ${DIRECTION_NAMES[direction]}`,
+      `Use --direction ${direction} to read it.`,
+    )
+  }
+  const startMs = energy.first.timeMs
+  const minutes = ((energy.steps[0]?.[0] ?? 0) - startMs) / MINUTE_MS
+  const off = energy.steps.find(
+    ([timeMs], i) => !STEP_MINUTES.includes(minutes) || timeMs !== startMs + (i + 1) * minutes * MINUTE_MS,
+  )
+  if (off !== undefined)
+    throw badTable(`the reading of ${isoTime(off[0])} does not end a regular interval of at most an hour`, VERIFY)
+  refuseCount(energy.steps.length, minutes)
+  refusePartial(startMs, energy.steps.length, minutes)
+  const notes = [
+    `the series of ${verdict.instrument} is valid and complete${findings && `, with the findings ${findings}`}`,
+  ]
+  const values = energy.steps.map(([, kWh]) => ({ line: 0, text: kWh, amount: parseDecimal(kWh) ?? decimalOf(0) }))
+  const energyWattHour = wattHoursOf(values, 'kWh', minutes, settings, notes)
+  return {
+    energy: { startMs, intervalMinutes: intervalMinutesOf(minutes), energyWattHour },
+    ...{ column: energy.register, unit: 'kWh', direction, timeColumns: ['signed time'], times: 'reading' },
+    ...{ marked: [], dropped: [], notes },
+  }
+}

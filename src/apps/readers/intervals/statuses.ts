@@ -1,0 +1,70 @@
+import { memoize } from '../../../base/memoize.js'
+import { byReason } from '../table/dropped.js'
+import { isBlank } from '../table/numbers.js'
+import type { Row } from '../table/records.js'
+import { titleList } from '../table/table.js'
+import { LABELS, NO, type Status, says, statusIn, YES } from './words.js'
+
+/** Values that the file does not mark as measured. They count as they stand in it. */
+export interface MarkedValues {
+  /** `unknown`: the reader does not know what the mark means. */
+  readonly status: 'substitute' | 'missing' | 'unknown'
+  readonly count: number
+  /** The first lines that have the mark. */
+  readonly lines: readonly number[]
+}
+
+const WORST_FIRST = ['missing', 'substitute', 'measured', 'unknown'] as const
+const MARKS = {
+  missing: 'marked as missing or faulty',
+  substitute: 'marked as substitute or estimated',
+  unknown: 'of an unknown status',
+} as const
+
+/** Returns the reader of a column of statuses, of flags such as "Estimated", or of any other text. */
+function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => Status | undefined {
+  const flagged = statusIn(title)
+  const isFlag = flagged === 'missing' || flagged === 'substitute'
+  // Under any title, a column that has only the codes of several statuses is one of statuses.
+  const named = new Set([...texts].map((it) => statusIn(it, true)))
+  const isStatus = isFlag || (named.size > 1 && !named.has('unknown')) || says(LABELS.status, title)
+  return (cell) => {
+    if (isBlank(cell)) return undefined
+    if (flagged !== 'unknown' && says(YES, cell)) return flagged
+    if (flagged !== 'unknown' && says(NO, cell)) return isFlag ? 'measured' : 'unknown'
+    const status = statusIn(cell, isStatus || says(LABELS.remark, title))
+    if (status === 'missing' || status === 'substitute') return status
+    return !isStatus ? undefined : isFlag && status === 'unknown' ? flagged : status
+  }
+}
+
+/** Counts the marked values, and adds a note for each status. */
+export function markedValues(
+  header: readonly string[],
+  rows: readonly Row[],
+  columns: readonly number[],
+  notes: string[],
+): MarkedValues[] {
+  const readers = columns.map((index) => {
+    const read = readerOf(header[index] ?? '', new Set(rows.flatMap(({ cells }) => cells[index] || [])))
+    return { index, read: memoize((cell: string) => read(cell) ?? '') }
+  })
+  const marks = rows.flatMap(({ line, cells }) => {
+    const own = readers.map(({ index, read }) => ({
+      line,
+      text: cells[index] ?? '',
+      reason: read(cells[index] ?? ''),
+    }))
+    return WORST_FIRST.flatMap((status) => own.filter(({ reason }) => reason === status)).slice(0, 1)
+  })
+  return (['substitute', 'missing', 'unknown'] as const).flatMap((status) => {
+    const own = marks.filter(({ reason }) => reason === status)
+    return byReason(own).map(({ count, lines }) => {
+      const texts = titleList([...new Set(own.map(({ text }) => text))].slice(0, 5))
+      notes.push(
+        `the energy includes ${count} ${count === 1 ? 'value' : 'values'} ${MARKS[status]} (${texts}), first in line ${lines[0]}`,
+      )
+      return { status, count, lines }
+    })
+  })
+}

@@ -1,0 +1,130 @@
+import type { Problem } from '../../../metrology/formats/frozen/problem.js'
+import { type DateOrder, dateOrdersOf, readDate } from '../table/dates.js'
+import { type DecimalMark, exactReadings } from '../table/numbers.js'
+import type { PartOptions, Row } from '../table/records.js'
+import type { Dropped } from '../table/table.js'
+import { DAY_MS, type Zone } from '../table/zones.js'
+import { lostValue } from './damage.js'
+import { demandFields, type Field, type ListFile, openList } from './list-file.js'
+import { expandedDate, readListTime } from './times.js'
+
+/** An operator's table of bills: for each one a meter, a period and the billed energy. */
+
+export interface Bill {
+  readonly instrument: string
+  readonly fromMs: number
+  readonly toMs: number
+  /** With its unit, as `parseBilled` reads it. */
+  readonly billed: string
+  readonly register: string | undefined
+  readonly serial: string | undefined
+  readonly user: string | undefined
+}
+
+export interface BillRow extends Row {
+  /** The number of the bill, or else its meter. */
+  readonly name: string
+  readonly bill: Bill | Problem
+}
+
+export interface BillTable extends Pick<ListFile, 'titles' | 'separator'> {
+  readonly count: number
+  rows(): AsyncGenerator<BillRow>
+}
+
+export interface BillTableOptions extends PartOptions {
+  readonly columns: readonly string[] | undefined
+  readonly zone: Zone | undefined
+  /** A date as the end is the first day after the period, and not its last one. */
+  readonly isEndExcluded: boolean
+}
+
+/** How the table writes dates and numbers. Absent where none of its cells shows it. */
+interface Notation {
+  readonly order: DateOrder | undefined
+  readonly mark: DecimalMark | undefined
+}
+
+const NEEDED = ['instrument', 'from', 'end', 'billed'] as const
+const FIELDS = { found: [...NEEDED, 'bill', 'register', 'serial', 'user'] } as const
+const UNIT = /\s*\b(?<![a-z])([km]?wh)[\])]?$|(?<=\d)([km]?wh)$/i
+const UNITS: Readonly<Record<string, string>> = { wh: 'Wh', kwh: 'kWh', mwh: 'MWh' }
+
+/** Reads the table once, to count its rows and learn its notation. @throws EtalonError as `openList` */
+export async function openBills(
+  path: string,
+  options: BillTableOptions,
+  onDropped: (dropped: Dropped) => void,
+): Promise<BillTable> {
+  const list = await openList(path, FIELDS, options.columns, options)
+  demandFields(list, { needs: NEEDED, fields: FIELDS }, {})
+  const cellOf = ({ cells }: Row, field: Field): string => cells[list.columns.get(field) ?? -1] ?? ''
+  const orders = new Set<DateOrder>(['dmy', 'mdy'])
+  const marks = new Set<DecimalMark>(['.', ','])
+  let count = 0
+  for await (const row of list.rows(onDropped)) {
+    count += 1
+    for (const date of [cellOf(row, 'from'), cellOf(row, 'end')])
+      keepPossible(orders, (it) => readDate(date, it) !== undefined)
+    const number = cellOf(row, 'billed').replace(UNIT, '')
+    keepPossible(marks, (it) => exactReadings(number, it).length > 0)
+  }
+  const notation = { order: onlyOne(orders), mark: onlyOne(marks) }
+  const title = list.titles[list.columns.get('billed') ?? -1] ?? ''
+  const billOf = (row: Row): Bill | Problem => {
+    const instrument = cellOf(row, 'instrument')
+    const damage = instrument === '' ? 'is empty' : lostValue(instrument)
+    if (damage !== undefined) return { problem: `the meter ${damage}` }
+    const fromMs = timeOf(cellOf(row, 'from'), false, notation, options.zone)
+    if (typeof fromMs !== 'number') return { problem: `the begin ${fromMs.problem}` }
+    const toMs = timeOf(cellOf(row, 'end'), !options.isEndExcluded, notation, options.zone)
+    if (typeof toMs !== 'number') return { problem: `the end ${toMs.problem}` }
+    if (fromMs >= toMs) return { problem: 'the period ends before it begins' }
+    const billed = amountOf(cellOf(row, 'billed'), unitIn(title) ?? 'kWh', notation)
+    if (typeof billed !== 'string') return billed
+    const [register, serial, user] = (['register', 'serial', 'user'] as const).map((it) => cellOf(row, it) || undefined)
+    return { instrument, fromMs, toMs, billed, register, serial, user }
+  }
+  return {
+    titles: list.titles,
+    separator: list.separator,
+    count,
+    async *rows() {
+      for await (const row of list.rows()) {
+        yield { ...row, name: cellOf(row, 'bill') || cellOf(row, 'instrument'), bill: billOf(row) }
+      }
+    },
+  }
+}
+
+/** Removes the notations in which a cell cannot be read. A cell that none can read shows nothing. */
+function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): void {
+  const impossible = [...notations].filter((it) => !canRead(it))
+  if (impossible.length < notations.size) for (const it of impossible) notations.delete(it)
+}
+
+const onlyOne = <T>(set: ReadonlySet<T>): T | undefined => (set.size === 1 ? [...set][0] : undefined)
+
+function unitIn(text: string): string | undefined {
+  const [, apart, joined] = UNIT.exec(text.replaceAll('_', ' ')) ?? []
+  return UNITS[(apart ?? joined ?? '').toLowerCase()]
+}
+
+/** @param includesDay whether a date without a time stands for the end of its day */
+function timeOf(cell: string, includesDay: boolean, { order }: Notation, zone: Zone | undefined): number | Problem {
+  const text = expandedDate(cell) ?? cell
+  const isAmbiguous = order === undefined && dateOrdersOf([text]).length > 1
+  const moment = isAmbiguous || /^\d\d-\d\d-\d\d(?!\d)/.test(text) ? undefined : readDate(text, order ?? 'dmy')
+  if (moment === undefined) return readListTime(cell, zone)
+  const isWholeDay = includesDay && !moment.iso.includes('T')
+  return readListTime(isWholeDay ? new Date(moment.ms + DAY_MS).toISOString().slice(0, 10) : moment.iso, zone)
+}
+
+function amountOf(cell: string, usualUnit: string, { mark }: Notation): string | Problem {
+  const number = cell.replace(UNIT, '')
+  const unit = unitIn(cell) ?? usualUnit
+  const [exact, other] = exactReadings(number, mark)
+  if (exact === undefined) return { problem: `the billed energy ${lostValue(cell) ?? 'is not a number'}` }
+  // A leading zero says that the point is decimal. Without one, the comparison allows for both meanings.
+  return other === undefined ? `0${exact} ${unit}` : `${number.replace(',', '.')} ${unit}`
+}

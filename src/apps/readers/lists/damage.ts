@@ -1,0 +1,54 @@
+import { isBlank, isSpreadsheetError } from '../table/numbers.js'
+import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
+
+/** What spreadsheets and the clipboard do to cells. The true value is lost then, so no advice says to convert the cell. */
+
+const RESTORE = 'take the value from its source again, into a column of text'
+
+/** Also knows errors that end without a mark, such as `#Н/Д` and `#YOK`, and those of databases. */
+export const isErrorCell = (cell: string): boolean =>
+  isSpreadsheetError(cell) ||
+  /^#(?:#+|\p{Lu}[\p{Lu}/_. ]{2,}|\p{L}+(?:\/0)?[!?]|Error|Fehler|Deleted|Gelöscht)$/u.test(cell)
+
+/** Returns why a cell of any field has lost its value. `12E34` can be a serial number, and no spreadsheet writes it. */
+export function lostValue(cell: string): string | undefined {
+  if (cell === MERGED_NUMBER) return 'is a number that is merged over several rows; write it into each row'
+  if (isErrorCell(cell)) return `is an error of a spreadsheet; ${RESTORE}`
+  const isRounded = /^-?\d+(?:[.,]\d+E[+-]?|E\+)\d+$/i.test(cell)
+  return isRounded ? `is a number that a spreadsheet has rounded; ${RESTORE}` : undefined
+}
+
+export const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu
+
+/** Returns why a text is not what a reader sees. */
+export function hiddenDamage(cell: string): string | undefined {
+  const code = cell.match(INVISIBLE)?.[0]?.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')
+  if (code !== undefined) return `has the invisible character U+${code}; type the value again`
+  return /\uFFFD|[ÂÃ][\u00A1-\u00BF]|\dÂ$|â€|ï»¿/.test(cell) ? `was saved in a wrong encoding; ${RESTORE}` : undefined
+}
+
+const MONTH = '(?:jan|fe[bv]|m[aä]r|mrz|a[pb]r|ma[yi]|ju[nl]|aug|ago|se[pt]|o[cku]t|nov|de[cz])'
+const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
+  [/^\d+[.,]0+$/, 'a number to which a spreadsheet has added decimals'],
+  [/^[1-9]\d{0,2}([.,'’])\d{3}(?:\1\d{3})*(?:[.,]0+)?$/, 'a number with separators of thousands'],
+  [/^(?:[0-3]?\d([./])[0-3]?\d\1(?:19|20)?\d\d|(?:19|20)\d\d-[01]\d-[0-3]\d)(?:[ T][\d:]+)?$/, 'a date'],
+  [new RegExp(String.raw`^(?:\d\d?[-./] ?${MONTH}(?:[- /]\d\d)?|${MONTH}[- /]\d\d)$`, 'i'), 'a date'],
+  [/^(?:[=']|#\p{L}+$|(?:true|false|wahr|falsch|verdadeiro|falso)$)/iu, 'the remainder of a formula'],
+  [/^(?:undefined|-?inf|-?Infinity|<NA>|\(null\)|\\N|\[object Object\])$/, 'a missing value'],
+  [/[\u2010-\u2015\u2212]/, 'a text in which a dash has replaced a hyphen'],
+  [/[\uFF01-\uFF5E]/, 'a text that was typed in full-width characters'],
+]
+
+/** Returns whether a cell is a number with more digits than the 15 that a spreadsheet keeps. */
+export const hasAllDigits = (cell: string): boolean => /^[1-9]\d{14}0*[1-9]\d*$/.test(cell)
+
+/**
+ * Returns why a name seems to be converted. A few true names look the same.
+ * @param keepsDigits whether another cell shows that the column keeps long numbers
+ */
+export function conversionOf(cell: string, keepsDigits: boolean): string | undefined {
+  const isCut = !keepsDigits && /^[1-9]\d{14}0+$/.test(cell)
+  const known = isBlank(cell) ? 'a missing value' : CONVERSIONS.find(([form]) => form.test(cell))?.[1]
+  const what = isCut ? 'a number that a spreadsheet has rounded to 15 digits' : known
+  return what && `looks like ${what}; ${RESTORE}`
+}

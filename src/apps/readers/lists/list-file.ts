@@ -1,0 +1,227 @@
+import { usage } from '../../../base/errors.js'
+import { unmarked } from '../../../metrology/formats/spreadsheet.js'
+import { badTable, HEAD_LINES_MAX, type PartOptions, quoted, type Row } from '../table/records.js'
+import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../table/table.js'
+import { TableFile } from '../table/table-file.js'
+import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
+
+/** A list of instruments: a table whose columns have the names of the options of the single commands. */
+
+/**
+ * Rows of a list of instruments.
+ * @limit rows: `cli/bad-table`, before anything is sent
+ */
+export const LIST_ROWS_MAX = 1_048_576
+/**
+ * Keys of the state that the dry run of a list remembers.
+ * @limit keys: It forgets the older half, and with it what those rows would have changed.
+ */
+export const REHEARSED_KEYS_MAX = 65_536
+
+/** The titles of each field besides its name, as `plainTitle` returns them. */
+const TITLES = {
+  instrument: ['instrument id', 'meter', 'meter id', 'id'],
+  'public-key': ['publickey', 'pubkey', 'key', 'pem'],
+  curve: [],
+  possession: [],
+  record: [],
+  format: [],
+  type: [],
+  operator: [],
+  approval: ['type approval'],
+  serial: ['serial number', 'serial no', 'seriennummer'],
+  seal: ['seals'],
+  usage: ['usages'],
+  'valid-until': [],
+  // Not `number`, which is a running number in many lists.
+  'key-number': [],
+  reason: [],
+  since: [],
+  attest: [],
+  until: [],
+  to: ['new operator'],
+  successor: ['new meter'],
+  at: ['exchanged at'],
+  bill: ['bill number', 'bill id', 'invoice', 'invoice number'],
+  from: ['begin', 'start', 'period from', 'period start'],
+  end: ['to', 'until', 'period to', 'period end'],
+  // Not `amount`, which is the price in many tables.
+  billed: [],
+  register: ['obis'],
+  user: ['card', 'rfid'],
+} as const satisfies Record<string, readonly string[]>
+
+export type Field = keyof typeof TITLES
+
+/** Titles that count if a field has none of those above, as `looseTitle` returns them. Most are German or Portuguese. */
+const OTHER_TITLES: Readonly<Partial<Record<Field, RegExp>>> = {
+  instrument:
+    /^(?:(?:zahler|(?:mess)?gerate?)(?:id|nummer|nr|kennung)?|alterzahler|meter(?:id|number|no)|(?:evse|device|instrument)id|(?:(?:id|numero)do)?medidor|instrumento)$/,
+  'public-key': /^(?:(?:offentl(?:icher)?)?schlussel|chave(?:publica)?|publickey)$/,
+  curve: /^(?:kurve|curva)$/,
+  possession: /^besitznachweis$/,
+  type: /^(?:(?:zahler|gerate)?typ|bauart|tipo)$/,
+  operator: /^(?:(?:messstellen)?betreiber|operador)$/,
+  approval: /^(?:(?:bauart)?zulassung(?:snummer|snr)?|baumusterprufbescheinigung|aprovacao(?:demodelo)?)$/,
+  serial: /^(?:(?:serien|fabrik)(?:nummer|nr)|serial(?:number|no|nr)|n(?:umer)?odeserie)$/,
+  seal: /^(?:plomben?(?:nummer|nr)?|siegel|lacres?)$/,
+  usage: /^schlusselverwendung$/,
+  'valid-until': /^(?:gultigbis|ablaufdatum|valid(?:until|to)|validoate|validade)$/,
+  'key-number': /^schlussel(?:nummer|nr)$/,
+  reason: /^(?:grund|begrundung|motivo)$/,
+  since: /^(?:seit|desde)$/,
+  to: /^(?:neuer(?:messstellen)?betreiber|novooperador)$/,
+  successor: /^(?:neuerzahler|nachfolger|novomedidor)$/,
+  at: /^(?:(?:wechsel|tausch)datum|(?:gewechselt|getauscht)am|datadatroca)$/,
+  bill: /^(?:rechnung(?:snummer|snr)?|(?:numeroda)?(?:fatura|conta))$/,
+  from: /^(?:(?:zeitraum)?von|beginn|de|inicio)$/,
+  end: /^(?:(?:zeitraum)?bis|ende|ate|fim)$/,
+  billed: /^(?:(?:billed|energy|energi[ea]|consumption|verbrauch|consumo)(?:[[(]?[km]?wh[\])]?)?|[km]?wh)$/,
+}
+
+/** Returns a plain title without spaces, without the form of a key, and with `a` for `ae`. */
+const looseTitle = (plain: string): string => plain.replace(/ |\((?:pem|hex|base64)\)|(?<=[ao]|(?<!e)u)e/g, '')
+
+/** Values of the options, for the rows whose cell is empty. Times are ISO 8601. */
+export type Defaults = Readonly<Partial<Record<Field, string | undefined>>>
+
+/** The fields that a command reads. */
+export interface Fields {
+  /** Found by their titles. */
+  readonly found: readonly Field[]
+  /** Read only if `--column` names them. */
+  readonly named?: readonly Field[]
+}
+
+export interface ListFile {
+  readonly path: string
+  readonly separator: string
+  readonly titles: readonly string[]
+  /** Index of the column of each field that the list has. */
+  readonly columns: ReadonlyMap<Field, number>
+  /** Fields whose first rows show that no spreadsheet has rounded their long numbers. */
+  readonly keepsDigits: ReadonlySet<Field>
+  /** Yields the rows below the header. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  rows(onDropped?: (dropped: Dropped) => void): AsyncGenerator<Row>
+}
+
+/**
+ * Opens a list, and finds its header and its columns.
+ * @param mappings values of `--column`
+ * @throws EtalonError `cli/usage`, `cli/unreadable`, `cli/bad-table`
+ */
+export async function openList(
+  path: string,
+  fields: Fields,
+  mappings: readonly string[] = [],
+  options: PartOptions = {},
+): Promise<ListFile> {
+  const given = new Map(mappings.map((mapping) => readMapping(mapping, fields)))
+  const file = await TableFile.open(path, options)
+  const head: Row[] = []
+  for await (const row of file.rows()) if (head.push(row) === HEAD_LINES_MAX) break
+  const header = headerOf(head, fields, given)
+  const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
+  const columns = columnsOf(titles, fields, given)
+  const exact = [...columns].filter(([, i]) => head.some(({ cells }) => hasAllDigits(unmarked(cells[i] ?? ''))))
+  return {
+    path,
+    separator: file.separator,
+    titles,
+    columns,
+    keepsDigits: new Set(exact.map(([field]) => field)),
+    async *rows(onDropped) {
+      let count = 0
+      for await (const row of file.rows()) {
+        if (row.line === header?.line) continue
+        const reason = whyNoRow(row, header, columns)
+        if (reason !== undefined) onDropped?.({ line: row.line, reason })
+        else if (++count > LIST_ROWS_MAX)
+          throw badTable(`the list has more than ${LIST_ROWS_MAX} rows`, 'Split the file.')
+        else yield { line: row.line, cells: row.cells.map(unmarked) }
+      }
+      if (count === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
+    },
+  }
+}
+
+/** A damaged row is no comment, and the row of a meter is no sum, even if its operator is called `total`. */
+function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
+  const reason = whyNoData(row, header)
+  const isDamaged =
+    isErrorCell(row.cells[0] ?? '') && (widthOf(row) > 1 || header === undefined || widthOf(header) === 1)
+  const hasId =
+    (columns.get('operator') === 0 || columns.get('to') === 0) && row.cells[columns.get('instrument') ?? 0] !== ''
+  const hasKey = /\S{32}/.test(row.cells[columns.get('public-key') ?? -1] ?? '')
+  return (reason === 'comment' && isDamaged) || (reason === 'summary' && (hasId || hasKey)) ? undefined : reason
+}
+
+/** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
+export function demandFields(
+  { path, columns, titles }: ListFile,
+  { needs, fields }: { readonly needs: readonly Field[]; readonly fields: Fields },
+  defaults: Defaults,
+): void {
+  const field = needs.find((it) => !columns.has(it) && defaults[it] === undefined)
+  if (field === undefined) return
+  const option = field in defaults ? `, or give all rows one value with --${field}` : ''
+  const remedy = `Name its column with --column ${field}=TITLE${option}.`
+  if (fields.named?.includes(field))
+    throw usage(`${field} is your own statement, so no column gives it unasked`, remedy)
+  throw usage(`${path} has no column ${field}, only ${titleList(titles)}`, remedy)
+}
+
+function readMapping(mapping: string, { found, named = [] }: Fields): readonly [Field, string] {
+  const all = [...found, ...named]
+  const field = all.find((it) => mapping.startsWith(`${it}=`))
+  if (field !== undefined) return [field, mapping.slice(field.length + 1)]
+  throw usage(`--column cannot be ${mapping}`, `Write FIELD=TITLE, with one of these fields: ${all.join(', ')}.`)
+}
+
+/** Returns the indexes of the cells that are titles of a field. Its own name wins over other titles. */
+function matches(cells: readonly string[], field: Field, title: string | undefined): readonly number[] {
+  const plain = cells.map((cell) =>
+    plainTitle(
+      cell
+        .replace(/\s/g, ' ')
+        .replace(INVISIBLE, '')
+        .replace(/^#|[:*]$/g, ''),
+    ),
+  )
+  const among = (names: readonly string[]) => plain.flatMap((it, i) => (names.includes(it) ? [i] : []))
+  if (title !== undefined) return among([plainTitle(title.replace(/^#|[:*]$/g, ''))])
+  const others = plain.filter((it) => OTHER_TITLES[field]?.test(looseTitle(it)))
+  return [[plainTitle(field)], TITLES[field], others].map(among).find((it) => it.length > 0) ?? []
+}
+
+/** Returns the first row with the most titles of fields, or nothing for a bare column of ids. */
+function headerOf(head: readonly Row[], { found }: Fields, given: ReadonlyMap<Field, string>): Row | undefined {
+  const [first] = head
+  if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
+  const has = (row: Row, field: Field) => matches(row.cells, field, given.get(field)).length > 0
+  const scoreOf = (row: Row) => found.filter((field) => has(row, field)).length
+  const [header] = head.filter((row) => has(row, 'instrument')).sort((a, b) => scoreOf(b) - scoreOf(a))
+  if (header !== undefined) return header
+  const widest = head.reduce((best, row) => (widthOf(row) > widthOf(best) ? row : best), first)
+  if (widthOf(widest) === 1 && given.size === 0) return undefined
+  throw badTable(
+    `no column has the title ${quoted(given.get('instrument') ?? 'instrument')}; found ${titleList(widest.cells)}`,
+    'Give every column a title. Name the column of the ids with --column instrument=TITLE.',
+    widest.line,
+  )
+}
+
+function columnsOf(titles: readonly string[], fields: Fields, given: ReadonlyMap<Field, string>): Map<Field, number> {
+  const columns = new Map<Field, number>()
+  for (const field of new Set([...fields.found, ...given.keys()])) {
+    const title = given.get(field)
+    const [index, ...others] = title === '' ? [] : matches(titles, field, title)
+    if (index !== undefined && others.length > 0) {
+      const all = titleList([index, ...others].map((i) => titles[i] ?? ''))
+      throw badTable(`several columns can be the ${field}: ${all}`, `Rename one, or use --column ${field}=TITLE.`)
+    }
+    if (index !== undefined) columns.set(field, index)
+    else if (title) throw usage(`the table has no column ${title}`, `Use one of: ${titleList(titles)}.`)
+  }
+  return columns
+}

@@ -1,0 +1,65 @@
+import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
+
+/** Numbers in cells, with a decimal point or a decimal comma. */
+
+export type DecimalMark = '.' | ','
+
+/**
+ * Cell of a table with a number or a date.
+ * @limit characters: The cell counts as text.
+ */
+export const VALUE_LENGTH_MAX = 64
+
+const NO_VALUE = /^(?:[-–—?∞]*|n\/?a|n\/d|k\.a\.|#n\/[ad]|#nv|nan|null|none|no ?data)$/i
+
+/** Returns whether a cell is empty, has a sign for a missing value such as `-` or `N/A`, or is below a merged number. */
+export const isBlank = (cell: string): boolean => NO_VALUE.test(cell) || cell === MERGED_NUMBER
+
+const SPREADSHEET_ERROR =
+  /^(?:#{3,}|#[¡¿]?\p{Lu}[\p{Lu}\d/_. ]{1,19}[!?]|#N[/.]?[ABDV]|#GETTING_DATA|(?:Err|Fehler): ?\d{3})$/u
+
+/** Returns whether a spreadsheet wrote an error in place of the value, such as `#REF!`, `#WERT!` or `########`. */
+export const isSpreadsheetError = (cell: string): boolean => SPREADSHEET_ERROR.test(cell)
+
+const FORMS = {
+  '.': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[,'\s]\d{3})+)(?:\.\d*)?|\.\d+)(?:e[+-]?\d{1,3})?$/i,
+  ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,
+} as const
+
+/** Returns a number in the notation of programs, with all its digits. */
+function exactWith(cell: string, mark: DecimalMark): string | undefined {
+  if (cell.length > VALUE_LENGTH_MAX || !FORMS[mark].test(cell)) return undefined
+  const plain = cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.')
+  return plain.replace(/(?<!\d)\./, '0.').replace(/\.(?!\d)/, '')
+}
+
+/** Returns the numbers that a cell can mean as exact texts such as `1234.50`. With a mark, there is at most one. */
+export function exactReadings(cell: string, mark?: DecimalMark): string[] {
+  const marks = mark === undefined ? (['.', ','] as const) : [mark]
+  return [...new Set(marks.flatMap((it) => exactWith(cell, it) ?? []))]
+}
+
+function withMark(cell: string, mark: DecimalMark): number | undefined {
+  const value = Number(exactWith(cell, mark))
+  return Number.isFinite(value) ? value : undefined
+}
+
+/** Returns the values that a cell can mean, ascending: none for text, and two for a number such as `1.234`. */
+export function readingsOf(cell: string): number[] {
+  const values = new Set([withMark(cell, '.'), withMark(cell, ',')])
+  return [...values].filter((it) => it !== undefined).sort((a, b) => Math.abs(a) - Math.abs(b))
+}
+
+/** Returns the decimal mark that some cells prove and none contradicts. */
+export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined {
+  const possible = (['.', ','] as const).filter((mark) =>
+    cells.every((cell) => withMark(cell, mark) !== undefined || readingsOf(cell).length === 0),
+  )
+  return possible.length === 1 ? possible[0] : undefined
+}
+
+/** Returns the values that a cell can mean in a column whose decimal mark may be known. */
+export function readingsWith(cell: string, mark: DecimalMark | undefined): number[] {
+  const value = mark === undefined ? undefined : withMark(cell, mark)
+  return value === undefined ? readingsOf(cell) : [value]
+}

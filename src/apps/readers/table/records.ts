@@ -1,0 +1,214 @@
+import { CsvError, parse } from 'csv-parse/sync'
+import { EtalonError } from '../../../base/errors.js'
+import { encodingOf } from '../../../base/file-text.js'
+import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
+import { isWrapperFile } from '../unwrap/file.js'
+import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
+import { unwrap } from '../unwrap/unwrap.js'
+import { readBinaryFile } from '../whole-file.js'
+import { readingsOf } from './numbers.js'
+
+/** From the bytes of a file to rows of cells: encoding, separator and quotes. */
+
+/**
+ * Table, also within a ZIP archive or a workbook, and anything that a pipe gives as a table.
+ * @limit bytes: `cli/unreadable`
+ */
+export const TABLE_BYTES_MAX = 32 * 1_048_576
+/**
+ * Lines of a table.
+ * @limit lines: `cli/bad-table`
+ */
+export const TABLE_LINES_MAX = 500_000
+/**
+ * Line of a table.
+ * @limit characters: `cli/bad-table`
+ */
+export const LINE_LENGTH_MAX = 65_536
+/**
+ * Filled lines at the start of a table that are searched for separator and header.
+ * @limit lines: The header is not found.
+ */
+export const HEAD_LINES_MAX = 100
+
+export interface Row {
+  /** Line of the file on which the row begins, from 1. */
+  readonly line: number
+  /** Cells without the spaces around them. */
+  readonly cells: readonly string[]
+}
+
+export function badTable(why: string, remedy: string, line?: number): EtalonError {
+  return new EtalonError('cli/bad-table', line === undefined ? why : `line ${line}: ${why}`, { remedy })
+}
+
+/** Returns a cell for a message: in quotes, on one line, and short. */
+export const quoted = (cell: string): string => JSON.stringify(cell.length > 60 ? `${cell.slice(0, 60)}…` : cell)
+
+const SPLIT = 'Split the file, or export fewer columns.'
+
+/** Chooses a table in a file that has several. */
+export type PartOptions = {
+  /** Name of a sheet of a workbook, or of a file in a ZIP. It is needed if there are several. */
+  readonly part?: string | undefined
+}
+
+/** Reads a file, or standard input for 0. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+export async function readTableText(path: string | 0, { part }: PartOptions = {}): Promise<string> {
+  const bytesMax = path !== 0 && isWrapperFile(path) ? WRAPPER_BYTES_MAX : TABLE_BYTES_MAX
+  return tableText(await unwrapTable(readBinaryFile(path, bytesMax), nameOf(path), part, TABLE_BYTES_MAX))
+}
+
+/**
+ * Returns the delimited text of a table, which may be a sheet of a workbook (xlsx) or in a ZIP archive. The lines of a
+ * sheet have the numbers of its rows.
+ * @throws EtalonError `cli/bad-table`
+ */
+export async function tableTextOf(bytes: Uint8Array, { part }: PartOptions = {}): Promise<string> {
+  return tableText(await unwrapTable(bytes, 'the file', part, TABLE_BYTES_MAX))
+}
+
+const nameOf = (path: string | 0): string => (path === 0 ? 'standard input' : path)
+
+/** Stands for a line break in a cell of a sheet, so that each row remains one line. */
+const CELL_BREAK = '\u2028'
+
+/** Returns the table in a wrapper, or else the file itself. @throws EtalonError `cli/bad-table` */
+export async function unwrapTable(
+  file: Uint8Array,
+  name: string,
+  part: string | undefined,
+  bytesMax: number,
+): Promise<Uint8Array> {
+  const { bytes } = await unwrap(file, { name, code: 'cli/bad-table', part, bytesMax, cellBreak: CELL_BREAK })
+  const other = wrapperOf(recordFileText(bytes.subarray(0, 512)))
+  if (other !== undefined) throw badTable(`${name}: it is ${other}`, 'Use CSV, xlsx or ZIP.')
+  return bytes
+}
+
+/** Decodes UTF-8, UTF-16 or Windows-1252. */
+export function tableText(bytes: Uint8Array): string {
+  const wide = encodingOfStart(bytes)
+  if (wide !== undefined) return new TextDecoder(wide).decode(bytes)
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    return new TextDecoder('windows-1252').decode(bytes)
+  }
+}
+
+/** Returns the kind of UTF-16 that the first bytes of a file show, with or without a byte order mark. */
+export function encodingOfStart(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
+  const marked = encodingOf(bytes)
+  if (marked !== 'utf-8') return marked
+  if (bytes[1] === 0 && bytes[3] === 0) return 'utf-16le'
+  return bytes[0] === 0 && bytes[2] === 0 ? 'utf-16be' : undefined
+}
+
+export const LINE_BREAK = /\r{0,2}\n|\r/
+
+/** Options of the parser, for a text whose line breaks are `\n`. */
+export const CSV_DIALECT = {
+  record_delimiter: '\n',
+  relax_column_count: true,
+  relax_quotes: true,
+  ltrim: true,
+  skip_empty_lines: true,
+} as const
+
+/** Returns the row of a record that has a filled cell. @param last line on which the record ends */
+export function rowOf(record: readonly string[], last: number): Row | undefined {
+  const cells = record.map((cell) => {
+    const text = cell.trim()
+    return /["\u2028]/.test(text) ? text.replaceAll(CELL_BREAK, '\n').replace(/^"(.*)"$/, '$1') : text
+  })
+  const breaks = record.reduce((count, cell) => (cell.includes('\n') ? count + cell.split('\n').length - 1 : count), 0)
+  return cells.some((cell) => cell !== '') ? { line: last - breaks, cells } : undefined
+}
+
+export const badQuotes = (line: number): EtalonError =>
+  badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
+
+/** Many portals give a web page, or the XML of Excel 2003, the name of a workbook. A title may be `<date>`. */
+const MARKUP =
+  /^\s*(?:<(?:\?xml|!doctype|!--|(?:html|head|meta|body|style|div|table|(?:ss:)?workbook)[\s>])|MIME-Version:)/i
+
+/** Refuses a file that is no delimited text. @throws EtalonError `cli/bad-table` */
+export function refuseBinary(text: string): void {
+  if (text.slice(0, 1_024).includes('\0')) throw badTable('the file is not text', 'Save the table as CSV.')
+  if (MARKUP.test(text.slice(0, 1_024))) {
+    const remedy = 'Open it in a spreadsheet program, and save it as xlsx or CSV.'
+    throw badTable('the file is a web page (HTML) or XML, whatever its name says', remedy)
+  }
+}
+
+/** Returns the rows that have a filled cell. @throws EtalonError `cli/bad-table` */
+export function rowsOf(text: string): Row[] {
+  refuseBinary(text)
+  const lines = text.split(LINE_BREAK, TABLE_LINES_MAX + 2)
+  if (lines.length > TABLE_LINES_MAX + 1) throw badTable(`the file has more than ${TABLE_LINES_MAX} lines`, SPLIT)
+  const long = lines.findIndex((line) => line.length > LINE_LENGTH_MAX)
+  if (long >= 0) throw badTable(`it has more than ${LINE_LENGTH_MAX} characters`, SPLIT, long + 1)
+  const rows: Row[] = []
+  let line = 1
+  try {
+    parse(lines.join('\n'), {
+      ...CSV_DIALECT,
+      delimiter: separatorOf(lines),
+      on_record: (record: string[], { lines: last }) => {
+        const row = rowOf(record, last)
+        if (row !== undefined) rows.push(row)
+        line = last + 1
+        return null
+      },
+    })
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    throw badQuotes(line)
+  }
+  return rows
+}
+
+/** The comma comes last, because it is also a decimal mark. */
+const SEPARATORS = ['\t', ';', '|', ','] as const
+
+const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
+
+/** Returns the separator that most lines and a header have. */
+export function separatorOf(lines: readonly string[]): string {
+  const head = lines
+    .filter((line) => line.trim() !== '')
+    .slice(0, HEAD_LINES_MAX)
+    .join('\n')
+    .replace(QUOTED_CELL, (cell) => cell.slice(1, -1).replace(/[\t;|,\n]/g, '.'))
+    .split('\n')
+  const declared = /^sep=([\t;|,])$/i.exec(head[0] ?? '')?.[1]
+  if (declared !== undefined) return declared
+  const tail = head.slice(head.length >> 1)
+  const common = SEPARATORS.filter((it) => tail.filter((line) => line.includes(it)).length * 2 >= tail.length)
+  const isText = (line: string, separator: string) =>
+    line.split(separator).every((cell) => readingsOf(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
+  const inHeader = common.find((it) => head.some((line) => line.includes(it) && isText(line, it)))
+  if (inHeader !== undefined) return inHeader
+  // A title above lines such as `25,1` is one column with decimal commas.
+  const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => readingsOf(line.trim()).length > 0)
+  return isOneColumn ? ';' : (common[0] ?? ';')
+}
+
+/** Runs a reader, and puts the path before the messages about the file's content. */
+export function naming<Result>(path: string, read: () => Result): Result {
+  try {
+    return read()
+  } catch (error) {
+    return inFile(path)(error)
+  }
+}
+
+/** Returns a handler that throws an error again, with the path before a message about the file's content. */
+export const inFile =
+  (path: string) =>
+  (error: unknown): never => {
+    if (!(error instanceof EtalonError) || !error.code.startsWith('cli/bad-')) throw error
+    if (error.message.startsWith(`${path}: `)) throw error
+    throw new EtalonError(error.code, `${path}: ${error.message}`, error.remedy, { cause: error })
+  }

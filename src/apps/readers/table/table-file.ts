@@ -1,0 +1,196 @@
+import { createReadStream, type Stats, statSync } from 'node:fs'
+import { pipeline, Readable } from 'node:stream'
+import { CsvError, parse } from 'csv-parse'
+import { parse as parseText } from 'csv-parse/sync'
+import { unreadable } from '../../../node/files/bounded-file.js'
+import { isWrapperFile } from '../unwrap/file.js'
+import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
+import { readBinaryFile } from '../whole-file.js'
+import {
+  badQuotes,
+  badTable,
+  CSV_DIALECT,
+  encodingOfStart,
+  LINE_BREAK,
+  LINE_LENGTH_MAX,
+  type PartOptions,
+  type Row,
+  refuseBinary,
+  rowOf,
+  separatorOf,
+  unwrapTable,
+} from './records.js'
+
+/** A table of any size, which is read from its file in pieces as often as needed. Its rows are those of `rowsOf`. */
+
+/** Bytes that are read at once. The first piece shows the separator. */
+const PIECE_BYTES = 256 * 1024
+const LINE_BREAKS = new RegExp(LINE_BREAK, 'g')
+
+export class TableFile {
+  readonly path: string
+  readonly #stats: Stats
+  /** The table of a workbook or a ZIP archive, which stays in memory. */
+  #unwrapped: Uint8Array | undefined
+  #encoding = 'utf-8'
+  #separator = ','
+
+  private constructor(path: string, stats: Stats) {
+    this.path = path
+    this.#stats = stats
+  }
+
+  /** Finds the encoding and the separator. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  static async open(path: string, { part }: PartOptions = {}): Promise<TableFile> {
+    const file = new TableFile(path, statsOf(path))
+    if (part !== undefined || isWrapperFile(path)) {
+      file.#unwrapped = await unwrapTable(readBinaryFile(path, WRAPPER_BYTES_MAX), path, part, WRAPPER_BYTES_MAX)
+    }
+    file.#encoding = await file.#findEncoding()
+    for await (const text of file.#texts()) {
+      refuseBinary(text)
+      file.#separator = separatorOf(text.split('\n'))
+      break
+    }
+    return file
+  }
+
+  get separator(): string {
+    return this.#separator
+  }
+
+  /** Yields the rows that have a filled cell. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  async *rows(): AsyncGenerator<Row> {
+    const texts = this.#texts()
+    let [linesRead, rest] = [0, '']
+    try {
+      for (let next = await texts.next(); next.done !== true; next = await texts.next()) {
+        rest += next.value
+        const lines = rest.split('\n')
+        const unfinished = lines.pop() ?? ''
+        const records = unfinished.length > LINE_LENGTH_MAX ? undefined : recordsOfLines(lines, this.#separator)
+        if (records === undefined) break
+        for (const record of records) {
+          linesRead += 1
+          const row = rowOf(record, linesRead)
+          if (row !== undefined) yield row
+        }
+        rest = unfinished
+      }
+      yield* this.#parsed(startingWith(rest, texts), linesRead)
+    } finally {
+      await texts.return(undefined)
+    }
+  }
+
+  /** Parses the rest of the file, whose rows may span several lines. */
+  async *#parsed(texts: AsyncIterable<string>, linesRead: number): AsyncGenerator<Row> {
+    let line = linesRead + 1
+    const parser = parse({
+      ...CSV_DIALECT,
+      delimiter: this.#separator,
+      max_record_size: LINE_LENGTH_MAX,
+      on_record: (record: string[], { lines }) => {
+        const last = linesRead + lines
+        line = last + 1
+        return (rowOf(record, last) ?? null) as string[] | null
+      },
+    })
+    try {
+      // An error of the source destroys the parser, and so arrives here.
+      yield* pipeline(Readable.from(texts, { highWaterMark: 1 }), parser, () => undefined)
+    } catch (error) {
+      if (!(error instanceof CsvError)) throw error
+      if (error.code !== 'CSV_MAX_RECORD_SIZE') throw badQuotes(line)
+      const why = `the row has more than ${LINE_LENGTH_MAX} characters, or a quote is not closed`
+      throw badTable(why, 'Correct the quotes, or export fewer columns.', line)
+    }
+  }
+
+  async #findEncoding(): Promise<string> {
+    const strict = new TextDecoder('utf-8', { fatal: true })
+    let isFirst = true
+    for await (const bytes of this.#pieces()) {
+      const wide = isFirst ? encodingOfStart(bytes) : undefined
+      if (wide !== undefined) return wide
+      isFirst = false
+      if (!succeeds(() => strict.decode(bytes, { stream: true }))) return 'windows-1252'
+    }
+    return succeeds(() => strict.decode()) ? 'utf-8' : 'windows-1252'
+  }
+
+  /** Yields the text with `\n` for every line break. */
+  async *#texts(): AsyncGenerator<string> {
+    const decoder = new TextDecoder(this.#encoding)
+    let held = ''
+    for await (const bytes of this.#pieces()) {
+      const text = held + decoder.decode(bytes, { stream: true })
+      // The next piece may complete the line break.
+      held = /\r{0,2}$/.exec(text.slice(-2))?.[0] ?? ''
+      yield text.slice(0, text.length - held.length).replace(LINE_BREAKS, '\n')
+    }
+    yield (held + decoder.decode()).replace(LINE_BREAKS, '\n')
+  }
+
+  /** What an earlier pass has checked must still hold, so the file must not change. */
+  async *#pieces(): AsyncGenerator<Uint8Array> {
+    const [path, table] = [this.path, this.#unwrapped]
+    if (table !== undefined) {
+      for (let at = 0; at < table.length; at += PIECE_BYTES) yield table.subarray(at, at + PIECE_BYTES)
+      return
+    }
+    try {
+      for await (const bytes of createReadStream(path, { highWaterMark: PIECE_BYTES })) {
+        const { size, mtimeMs } = statSync(path)
+        if (size !== this.#stats.size || mtimeMs !== this.#stats.mtimeMs)
+          throw new Error('it changed while it was read')
+        yield bytes
+      }
+    } catch (error) {
+      throw unreadable(path, error)
+    }
+  }
+}
+
+/**
+ * Returns a record for each line, or nothing unless each is a whole row. A line without quotes needs no parser, which
+ * would take five times as long.
+ */
+function recordsOfLines(lines: readonly string[], delimiter: string): string[][] | undefined {
+  if (lines.some((line) => line.length > LINE_LENGTH_MAX)) return undefined
+  const quoted = lines.filter((line) => line.includes('"'))
+  let parsed: string[][]
+  try {
+    parsed = parseText(quoted.join('\n'), { ...CSV_DIALECT, delimiter })
+  } catch (error) {
+    if (error instanceof CsvError) return undefined
+    throw error
+  }
+  if (parsed.length !== quoted.length) return undefined
+  parsed.reverse()
+  return lines.map((line) => (line.includes('"') ? (parsed.pop() ?? []) : line.split(delimiter)))
+}
+
+async function* startingWith(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {
+  yield first
+  yield* rest
+}
+
+function statsOf(path: string): Stats {
+  try {
+    const stats = statSync(path)
+    if (stats.isFile()) return stats
+    throw new Error(stats.isDirectory() ? 'it is a folder' : 'it is read twice, so it must be a file and not a pipe')
+  } catch (error) {
+    throw unreadable(path, error)
+  }
+}
+
+function succeeds(attempt: () => unknown): boolean {
+  try {
+    attempt()
+    return true
+  } catch {
+    return false
+  }
+}

@@ -1,0 +1,138 @@
+import { usage } from '../../../base/errors.js'
+import { readDate } from './dates.js'
+import { isSpreadsheetError, readingsOf } from './numbers.js'
+import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
+
+/** Tables as people, spreadsheets and loggers save them. Cells stay text; numbers.ts and dates.ts read them. */
+
+export interface Table {
+  /** Titles of the columns. A table without a header has `column 1`, `column 2` and so on. */
+  readonly header: readonly string[]
+  /** Line of the header, or 0. */
+  readonly headerLine: number
+  /** Rows below the header. None has a filled cell beyond the header. */
+  readonly rows: readonly Row[]
+  /** Filled lines that are neither the header nor rows. */
+  readonly dropped: readonly Dropped[]
+}
+
+export interface Dropped {
+  readonly line: number
+  readonly reason: string
+  /** Cells of an incomplete row. */
+  readonly cells?: readonly string[]
+}
+
+const SUMMARY = /^(?:totals?|sum|summe|gesamt|soma|average|mean|mittelwert|durchschnitt|média):?$/i
+
+/**
+ * Reads a table.
+ * @param isExpected whether a title is one that the caller looks for; tells the header from title rows of its width
+ * @throws EtalonError `cli/bad-table`
+ */
+export function parseTable(text: string, isExpected: (title: string) => boolean): Table {
+  const all = rowsOf(text)
+  const [first] = all
+  if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
+  const top = headerOf(all.slice(0, HEAD_LINES_MAX), isExpected)
+  const header = (top ?? first).cells.slice(0, widthOf(top ?? first))
+  const dropped: Dropped[] = []
+  const rows = all.filter((row) => {
+    const reason = row === top ? undefined : whyNoData(row, top)
+    if (reason !== undefined) dropped.push({ line: row.line, reason })
+    return row !== top && reason === undefined
+  })
+  refuseOtherWidths(rows, header.length)
+  // Loggers cut rows short. The cells of such a row may be cut or shifted, unless only remarks are missing.
+  const needed = rows.reduce(numberWidth, 0)
+  for (const { line, cells } of rows) if (cells.length < needed) dropped.push({ line, reason: 'incomplete row', cells })
+  return {
+    header: top === undefined ? header.map((_, i) => `column ${i + 1}`) : header,
+    headerLine: top?.line ?? 0,
+    rows: rows.filter(({ cells }) => cells.length >= needed),
+    dropped,
+  }
+}
+
+/** Returns a title in lower case, without accents, and with single spaces between its words. */
+export function plainTitle(title: string): string {
+  return title
+    .replace(/([a-z])([A-Z])(?=[a-z])/g, '$1 $2')
+    .normalize('NFKD')
+    .replace(/\p{M}/gu, '')
+    .toLowerCase()
+    .replace(/[\s_.-]+/g, ' ')
+    .trim()
+}
+
+/** Returns some titles for a message. */
+export const titleList = (titles: readonly string[]): string => titles.slice(0, 40).map(quoted).join(', ')
+
+/** Returns the index of the column with a title, or with a number from 1. @throws EtalonError `cli/usage` */
+export function columnNamed(titles: readonly string[], name: string): number {
+  const indexes = (isSame: (title: string) => boolean) => titles.flatMap((title, i) => (isSame(title) ? [i] : []))
+  const exact = indexes((title) => title === name)
+  const named = exact.length > 0 ? exact : indexes((title) => plainTitle(title) === plainTitle(name))
+  if (named.length > 1) {
+    const numbers = named.map((i) => i + 1).join(' or ')
+    throw usage(`the table has several columns ${name}`, `Use the number of the column: ${numbers}.`)
+  }
+  const index = named[0] ?? Number(name) - 1
+  if (titles[index] === undefined) throw usage(`the table has no column ${name}`, `Use one of: ${titleList(titles)}.`)
+  return index
+}
+
+/** Returns the number of cells up to the last filled one. */
+export const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) => cell !== '') + 1
+
+/** Returns the number of cells up to the last number of a row, or `known` if that is more. */
+const numberWidth = (known: number, { cells }: Row): number =>
+  known + cells.slice(known).findLastIndex((cell) => readingsOf(cell).length > 0) + 1
+
+const isValue = (cell: string): boolean =>
+  readingsOf(cell.replace(/%$/, '').trim()).length > 0 || (readDate(cell, 'dmy') ?? readDate(cell, 'mdy')) !== undefined
+
+/** Returns the first row without values that is as wide as the data, preferably one with an expected title. */
+function headerOf(head: readonly Row[], isExpected: (title: string) => boolean): Row | undefined {
+  const data = head.filter(({ cells }) => cells.some(isValue))
+  const widths = (data.length > 0 ? data : head).map(widthOf).sort((a, b) => a - b)
+  const width = widths[widths.length >> 1] ?? 0
+  const scoreOf = (row: Row) =>
+    Math.min(widthOf(row), width) * 4 + (row.cells.some(isExpected) ? 2 : 0) + (row.cells[0]?.startsWith('#') ? 0 : 1)
+  let best: Row | undefined
+  for (const row of head) {
+    if (!data.includes(row) && (best === undefined || scoreOf(row) > scoreOf(best))) best = row
+  }
+  return best
+}
+
+/** Returns why a row that is not the header has no data, or nothing if it has. */
+export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
+  if (line < (header?.line ?? 0)) return 'above the header'
+  const [first = ''] = cells
+  // In a table with several columns, a line that has only `#####` is a rule between comments.
+  const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
+  if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
+  if (SUMMARY.test(first)) return 'summary'
+  return header?.cells.every((title, i) => title === (cells[i] ?? '')) ? 'repeated header' : undefined
+}
+
+function refuseOtherWidths(rows: readonly Row[], width: number): void {
+  const long = rows.find((row) => widthOf(row) > width)
+  if (long !== undefined) {
+    throw badTable(
+      `the row is longer than the header (${widthOf(long)} cells, not ${width})`,
+      'Give every column a title. Put numbers that contain the separator in quotes, or export with semicolons.',
+      long.line,
+    )
+  }
+  const [first] = rows
+  if (first === undefined) throw badTable('the table has no rows below its header', 'Export the file again.')
+  if (rows.every(({ cells }) => cells.length < width)) {
+    throw badTable(
+      `all rows are shorter than the header (${first.cells.length} cells, not ${width})`,
+      'Remove the titles that have no column, and put titles that contain the separator in quotes.',
+      first.line,
+    )
+  }
+}

@@ -1,0 +1,100 @@
+import { usage } from '../../../base/errors.js'
+import { measuredVolume } from '../../../client/index.js'
+import { byReason, type DroppedLines } from '../table/dropped.js'
+import { isVolume, type LevelUnit } from './channels.js'
+import { isJson, parseLists } from './json-levels.js'
+import { FULL_PPM, TANK_LITRES_MAX, type TankLogOptions } from './log.js'
+import { type Measured, measureLevels } from './measure.js'
+import { surveyLog } from './survey.js'
+
+export type { LevelUnit, TankLogOptions }
+
+/** A refuel in a log of tank levels. */
+export interface TankRefuel {
+  /** Time of the first sample after the refuel in ISO 8601, if it is a date with one meaning. */
+  readonly time: string | null
+  /** That time as it is written. */
+  readonly timeText: string | null
+  /** Value for `--rows` of `etalon fuel commit`. */
+  readonly rows: string | null
+  /** Number of samples on the shorter side. */
+  readonly samples: number
+  /** Rise in ppm of the tank. Levels that are volumes need the capacity for it. */
+  readonly risePpm: number | null
+  /** Volume. Levels that are shares of the tank need the capacity for it. */
+  readonly volumeMicrolitre: number | null
+  /** Set if the level falls, the odometer runs or the speed shows driving among the samples. Such a reading is not `stationary`. */
+  readonly moving?: true
+}
+
+/** What a log of tank levels contains. */
+export interface TankLog {
+  /** Title of the column with the level, or `null` for JSON. */
+  readonly column: string | null
+  /** Unit of the levels in the file. */
+  readonly unit: LevelUnit
+  /** Number of levels that were read. */
+  readonly samples: number
+  /** The refuels whose volume is known, the oldest first. */
+  readonly refuels: readonly TankRefuel[]
+  /** Lines without a level, and rises whose volume is not known. */
+  readonly dropped: readonly DroppedLines[]
+  /** Assumptions and corrections. Show them to the user. */
+  readonly notes: readonly string[]
+}
+
+/**
+ * Returns the refuels in a log of tank levels, as `etalon fuel read --json` prints them.
+ * @param text a table (CSV), or JSON with the lists `before` and `after`
+ * @param tankMicrolitre capacity of the tank, from 1 to 2,000 litres
+ * @throws EtalonError `cli/bad-table` or `cli/bad-arguments` for a damaged or ambiguous log, `cli/usage` for a bad option
+ * @example
+ * const { refuels, notes } = readTankLog(text, { dates: 'dmy' }, 50_000_000)
+ */
+export function readTankLog(text: string, options: TankLogOptions = {}, tankMicrolitre?: number): TankLog {
+  if (tankMicrolitre !== undefined && !(tankMicrolitre >= 1e6 && tankMicrolitre <= TANK_LITRES_MAX * 1e6)) {
+    throw usage(`a tank cannot have ${tankMicrolitre} microlitres`, 'Write 50 litres as 50000000.')
+  }
+  if (isJson(text)) {
+    const levels = measureLevels(parseLists(text, options.percent === true), FULL_PPM)
+    const unit = options.percent === true ? '%' : 'ppm'
+    const refuel = { time: null, timeText: null, rows: null, ...amountOf(levels, unit, tankMicrolitre) }
+    const samples = levels.before.length + levels.after.length
+    return {
+      column: null,
+      unit,
+      samples,
+      refuels: refuel.samples > 0 ? [refuel] : [],
+      dropped: [],
+      notes: levels.notes,
+    }
+  }
+  const { column, unit, samples, refuels, dropped, notes } = surveyLog(text, options, tankMicrolitre)
+  const reports = refuels.map((it) => ({
+    time: it.time,
+    timeText: it.timeText,
+    rows: it.rows,
+    ...amountOf(it, unit, tankMicrolitre),
+  }))
+  return { column, unit, samples: samples.length, refuels: reports, dropped: byReason(dropped), notes }
+}
+
+function amountOf(
+  levels: Measured,
+  unit: LevelUnit,
+  tank: number | undefined,
+): Omit<TankRefuel, 'time' | 'timeText' | 'rows'> {
+  // In a tank of one million microlitres, the volume equals the rise in the unit of the levels.
+  const { samples = 0, volumeMicrolitre: rise = 0 } = measuredVolume(levels, FULL_PPM) ?? {}
+  const moving = levels.isMoving ? ({ moving: true } as const) : {}
+  if (isVolume(unit)) {
+    return {
+      samples,
+      risePpm: tank === undefined ? null : Math.round((rise * FULL_PPM) / tank),
+      volumeMicrolitre: rise,
+      ...moving,
+    }
+  }
+  const volume = tank === undefined ? undefined : measuredVolume(levels, tank)
+  return { samples, risePpm: rise, volumeMicrolitre: volume?.volumeMicrolitre ?? null, ...moving }
+}

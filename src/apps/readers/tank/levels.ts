@@ -1,0 +1,67 @@
+import { EtalonError } from '../../../base/errors.js'
+import type { TankLevels } from '../../../client/index.js'
+import { readDate } from '../table/dates.js'
+import { badTable, naming } from '../table/records.js'
+import { isVolume } from './channels.js'
+import { type Chosen, LEAVE_OUT, refuelInRows } from './chosen-rows.js'
+import { isJson, parseLists } from './json-levels.js'
+import { FULL_PPM, type TankLogOptions } from './log.js'
+import { measureLevels } from './measure.js'
+import { surveyLog } from './survey.js'
+
+/** The tank levels of one refuel from a file: lists in JSON, or a table. */
+
+export interface LevelOptions extends TankLogOptions {
+  /** Rows of a table before and after the refuel, such as `1-60,300-360`. */
+  readonly rows?: string | undefined
+}
+
+/**
+ * Returns levels in microlitres if their unit is a volume, and otherwise in ppm of the tank.
+ * @throws EtalonError `cli/bad-arguments`, `cli/bad-table`, `cli/usage`
+ */
+export function readLevels(path: string, text: string, options: LevelOptions): Chosen {
+  return naming(path, () => {
+    if (options.rows === undefined && isJson(text)) {
+      return { ...measureLevels(parseLists(text, options.percent === true), FULL_PPM), unit: 'ppm' }
+    }
+    const levels = options.rows === undefined ? onlyRefuel(text, options) : refuelInRows(text, options.rows, options)
+    return levels.momentsMs?.length ? levels : { ...levels, momentsMs: firstDateIn(text) }
+  })
+}
+
+/** Returns levels in ppm of a tank. @throws EtalonError `cli/bad-arguments` if they do not fit into it */
+export function inTank(path: string, levels: Chosen, tankMicrolitre: number): TankLevels {
+  if (!isVolume(levels.unit)) return levels
+  const inPpm = (level: number) => {
+    if (level <= tankMicrolitre) return Math.round((level * FULL_PPM) / tankMicrolitre)
+    const why = `${path}: the level ${level / 1e6} L is above the tank of ${tankMicrolitre / 1e6} L`
+    throw new EtalonError('cli/bad-arguments', why, { remedy: 'Check the vehicle and the unit of the levels.' })
+  }
+  return { before: levels.before.map(inPpm), after: levels.after.map(inPpm) }
+}
+
+/** Characters at the start of a log in which its date is searched. */
+const HEAD_LENGTH = 2_048
+
+/** Returns what the first date of a log can mean. Apps that count seconds state the start of the trip above the header. */
+function firstDateIn(text: string): number[] {
+  const [date = ''] =
+    /\b(?:\d{4}([-/.])\d\d?\1\d\d?|\d\d?([-/.])\d\d?\2\d{4})(?!\d)/.exec(text.slice(0, HEAD_LENGTH)) ?? []
+  return (['dmy', 'mdy'] as const).flatMap((order) => readDate(date, order)?.ms ?? [])
+}
+
+function onlyRefuel(text: string, options: LevelOptions): Chosen {
+  const { unit, column, notes, refuels, unknown } = surveyLog(text, options)
+  const [[refuel], [dropped]] = [refuels, unknown]
+  if (refuel === undefined && dropped !== undefined) throw badTable(dropped.reason, LEAVE_OUT, dropped.line)
+  // A dropped refuel may be the one at this dispenser.
+  const count = refuels.length + unknown.length
+  if (refuel !== undefined && count === 1) {
+    return { ...refuel, unit, notes: [...notes, `found a refuel in the column ${column}, rows ${refuel.rows}`] }
+  }
+  throw badTable(
+    refuel === undefined ? 'the log shows no refuel' : `the log has ${count} refuels`,
+    'Name the rows before and after the refuel with --rows. `etalon fuel read` shows what the log contains.',
+  )
+}

@@ -1,0 +1,140 @@
+import type { TankLevels } from '../../../client/index.js'
+import { type Evidence, type Refuel, SIDE_SAMPLES_MIN } from './evidence.js'
+import type { Sample } from './log.js'
+import { median, sideLevel, type Way } from './side-level.js'
+
+/** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
+
+/**
+ * Fuel that may have been burnt unseen between the two sides of a refuel. The contract finds shortages from twice as much.
+ * @limit of the refuel: The refuel is dropped.
+ */
+export const UNSEEN_SHARE_MAX = 0.01
+/**
+ * Pause of a log during a refuel, unless a distance shows that the vehicle stood, or all its steps are that long.
+ * @limit ms: The refuel is dropped.
+ */
+export const PAUSE_MS_MAX = 900_000
+/** Distance that a vehicle is taken to drive with a full tank. */
+const RANGE_KM = 600
+/** Distance within one side up to which the vehicle stands at the station. */
+const STANDING_KM = 0.2
+/** Share of the refuel below which the medians are left as they are. */
+const NEGLIGIBLE_SHARE = 0.001
+
+export interface Measured extends TankLevels {
+  /** Difference of the medians of the levels, which are those at the pump. */
+  readonly rise: number
+  /** Two standard errors of the rise. */
+  readonly scatter: number
+  /** Whether the samples show that the vehicle did not stand. */
+  readonly isMoving: boolean
+  readonly notes: readonly string[]
+  /** The moments that the time after the refuel can mean, ms since 1970. */
+  readonly momentsMs?: readonly number[] | undefined
+  /** Why the rise may not be the volume. A user who knows better can overrule a doubt that is not proven. */
+  readonly doubt?: { readonly why: string; readonly isProven: boolean } | undefined
+}
+
+const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
+
+/**
+ * Returns the levels at the pump.
+ * @param levels the oldest first
+ * @param ways those before and after the refuel
+ */
+export function measureLevels(levels: TankLevels, full: number, ways: readonly Way[] = []): Measured {
+  const [before = [], after = []] = [levels.before, levels.after].map((side) => side.filter((it) => it > 0))
+  const low = sideLevel(before.toReversed(), full, ways[0])
+  const high = sideLevel(
+    after.map((it) => -it),
+    full,
+    ways[1],
+  )
+  const [from, to] = [Math.max(1, Math.round(low.level)), Math.round(-high.level)]
+  const plain = median(after) - median(before)
+  const rise = to - from
+  const scatter = 2 * Math.hypot(low.error, high.error)
+  const isNoisy = plain > 0 && scatter > UNSEEN_SHARE_MAX * rise
+  const notes = isNoisy ? [`the levels scatter, so the volume is uncertain by ${percent(scatter / rise)}`] : []
+  if (plain <= 0 || rise - plain <= NEGLIGIBLE_SHARE * rise) {
+    const isDriving = ways.some(({ kilometres, stands }) => kilometres !== undefined || stands === false)
+    return { ...levels, rise: plain, scatter, isMoving: isDriving || (low.sloshes ?? high.sloshes ?? false), notes }
+  }
+  const where = high.level === -median(after) ? 'before' : low.level === median(before) ? 'after' : 'on both sides of'
+  const unseen = (low.step + high.step) / 2 / rise
+  const why = `the level falls by ${percent(unseen)} of the rise from one sample to the next`
+  const top = Math.min(
+    to,
+    after.reduce((highest, it) => Math.max(highest, it), 0),
+  )
+  return {
+    before: before.map(() => from),
+    after: after.map(() => top),
+    rise: top - from,
+    scatter,
+    isMoving: true,
+    notes: [
+      `the level falls ${where} the refuel, so the levels next to it are used; plain medians give ${percent(1 - plain / rise)} less`,
+      ...notes,
+    ],
+    doubt: unseen > UNSEEN_SHARE_MAX ? { why, isProven: false } : undefined,
+  }
+}
+
+/** Returns the levels at the pump, and judges what lies between the two sides. */
+export function measureRefuel(refuel: Refuel, evidence: Evidence): Measured {
+  const measured = measureAcross(refuel, evidence)
+  const sides = [refuel.before, refuel.after]
+  const isBrief = sides.some((side) => side.length < SIDE_SAMPLES_MIN && side.every(evidence.motion.stands))
+  const brief = `a side has fewer than ${SIDE_SAMPLES_MIN} samples at rest, so the fuel may not have settled`
+  const [first] = refuel.after
+  const momentsMs = first && evidence.timeline?.momentsOf(first)
+  return { ...measured, momentsMs, notes: isBrief ? [...measured.notes, brief] : measured.notes }
+}
+
+function measureAcross({ before, after }: Refuel, evidence: Evidence): Measured {
+  const { full, distances, timeline, motion } = evidence
+  const levels = { before: before.map(({ level }) => level), after: after.map(({ level }) => level) }
+  const ways = [before.toReversed(), after].map((side) => wayOf(side, evidence))
+  const measured = measureLevels(levels, full, ways)
+  const [last, next] = [before.at(-1), after[0]]
+  if (last === undefined || next === undefined || measured.rise <= 0) return measured
+  const km = distances?.between(last.line, next.line)
+  const pauseMs = timeline?.longestStepMs(last, next)
+  const isLong = pauseMs !== undefined && pauseMs > PAUSE_MS_MAX
+  const gap = [...(isLong ? [durationText(pauseMs)] : []), ...(km ? [`${Number(km.toFixed(1))} km`] : [])]
+  const why = `${gap.join(' and ')} lie between the levels before and after`
+  const isFar = (way: number): boolean => (way / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
+  if (km !== undefined) return isFar(km) ? { ...measured, doubt: { why, isProven: true } } : measured
+  const speed = Math.max(...[last, next].map((it) => (motion.stands(it) ? 0 : (motion.kmPerHour(it) ?? 0))))
+  // The vehicle is taken to have driven for half of the pause.
+  if (pauseMs !== undefined && isFar((speed * pauseMs) / 2 / 3_600_000)) {
+    const driving = `the vehicle drives at ${Math.round(speed)} km/h next to a pause of ${durationText(pauseMs)}`
+    return { ...measured, doubt: { why: driving, isProven: false } }
+  }
+  if (pauseMs !== undefined && !isLong) return measured
+  const steps = [before, after].flatMap((side) =>
+    side.slice(1).flatMap((it, i) => timeline?.longestStepMs(side[i] ?? it, it) ?? []),
+  )
+  if (isLong && pauseMs > 1.5 * median(steps)) return { ...measured, doubt: { why, isProven: false } }
+  const open = isLong ? why : 'no time or distance shows what lies between the levels before and after'
+  return { ...measured, notes: [...measured.notes, `${open}; the volume is too low if the vehicle drove meanwhile`] }
+}
+
+function wayOf(side: readonly Sample[], { distances, motion }: Evidence): Way {
+  const all = side.flatMap(({ line }) => distances?.at(line) ?? [])
+  const way = all.map((it) => Math.abs(it - (all[0] ?? 0)))
+  const isSteady = way.length === side.length && way.every((it, i) => it >= (way[i - 1] ?? 0))
+  const states = side.map(motion.stands)
+  return {
+    kilometres: isSteady && (way.at(-1) ?? 0) > STANDING_KM ? way : undefined,
+    stands: states.includes(undefined) ? undefined : !states.includes(false),
+  }
+}
+
+function durationText(ms: number): string {
+  const hours = ms / 3_600_000
+  if (hours < 2) return `${Math.round(hours * 60)} minutes`
+  return hours < 48 ? `${Math.round(hours)} hours` : `${Math.round(hours / 24)} days`
+}

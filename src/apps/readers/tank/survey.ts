@@ -1,0 +1,98 @@
+import { usage } from '../../../base/errors.js'
+import { badTable } from '../table/records.js'
+import type { Dropped } from '../table/table.js'
+import { isVolume } from './channels.js'
+import { distancesOf } from './distance.js'
+import type { Evidence, Refuel } from './evidence.js'
+import { trueLog } from './false-levels.js'
+import { findRefuels } from './find-refuels.js'
+import { FULL_PPM, type Log, parseLog, type TankLogOptions } from './log.js'
+import { type Measured, measureRefuel } from './measure.js'
+import { motionOf } from './motion.js'
+import { stuckCheck } from './stuck-sensor.js'
+import { type Timeline, timelineOf } from './timeline.js'
+
+/** The refuels of a whole log, for `fuel read` and for `fuel commit` without `--rows`. */
+
+export interface Survey extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
+  readonly refuels: readonly (Measured & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
+  /** The rises among the dropped lines whose volume is not known. */
+  readonly unknown: readonly Dropped[]
+}
+
+/**
+ * Finds the refuels of a log. One next to a stuck sensor is dropped, or refused if the log has no other.
+ * @throws EtalonError `cli/bad-table`, `cli/bad-arguments`, `cli/usage`
+ */
+export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?: number): Survey {
+  const { dates } = options
+  if (dates !== undefined && dates !== 'dmy' && dates !== 'mdy') {
+    throw usage(`--dates cannot be ${dates}`, 'Use dmy for the day first, or mdy for the month first.')
+  }
+  const whole = parseLog(text, options)
+  const wholeTimeline = timelineOf(whole, dates)
+  const origin = originOf(text)
+  const wholeEvidence = evidenceOf(whole, wholeTimeline, options, tankMicrolitre)
+  const log = trueLog(whole, wholeTimeline.samples, wholeEvidence)
+  // The time of the false samples is a pause.
+  const timeline = log === whole ? wholeTimeline : timelineOf(log, dates)
+  const evidence = { ...wholeEvidence, timeline }
+  const found = findRefuels(timeline.samples, evidence)
+  const checked = found.refuels.map(stuckCheck(log, evidence.distances, origin))
+  const [firstStuck] = checked
+  if (firstStuck !== undefined && !checked.includes(undefined)) throw firstStuck
+  const unknown: Dropped[] = []
+  const refuels = found.refuels.flatMap((refuel, i) => {
+    const [first] = refuel.after
+    if (first === undefined) return []
+    const measured = measureRefuel(refuel, evidence)
+    const doubt = measured.doubt && `rise of unknown volume, because ${measured.doubt.why}`
+    const reason = checked[i] === undefined ? doubt : 'refuel next to a stuck sensor'
+    if (reason === undefined) return { ...measured, ...timeline.timeOf(first), rows: rowsOfRefuel(refuel, origin) }
+    unknown.push({ line: first.line, reason })
+    return []
+  })
+  const unsteady = found.unsteady.map(({ line }) => ({ line, reason: 'rise without steady levels around it' }))
+  const own = refuels.flatMap(({ rows, notes }) => notes.map((note) => `rows ${rows}: ${note}`))
+  const notes = [...log.notes, ...timeline.notes, ...own]
+  return { ...log, dropped: [...log.dropped, ...unsteady, ...unknown], notes, refuels, unknown }
+}
+
+/** @throws EtalonError `cli/bad-table`, `cli/usage` */
+export function evidenceOf(
+  log: Log,
+  timeline: Timeline | undefined,
+  { distance }: TankLogOptions,
+  tankMicrolitre?: number,
+): Evidence {
+  return {
+    full: fullLevel(log, tankMicrolitre),
+    distances: distancesOf(log, distance),
+    timeline,
+    motion: motionOf(log),
+  }
+}
+
+/** Returns the value of `--rows` for a refuel. */
+export function rowsOfRefuel({ before, after }: Refuel, origin: number): string {
+  const sides = [before, after].map((side) => side.map(({ line }) => line - origin))
+  return sides.map((rows) => `${Math.min(...rows)}-${Math.max(...rows)}`).join()
+}
+
+/** Returns the line of row 0, which is the first line that is not empty. */
+export function originOf(text: string): number {
+  return text.slice(0, text.length - text.trimStart().length).split(/\r{0,2}\n|\r/).length
+}
+
+/** Returns the level of a full tank. For litres in a tank of unknown size, this is the highest level. */
+function fullLevel({ unit, samples }: Log, tankMicrolitre: number | undefined): number {
+  if (!isVolume(unit)) return FULL_PPM
+  const full = tankMicrolitre ?? samples.reduce((highest, { level }) => Math.max(highest, level), 0)
+  const over = samples.find(({ level }) => level > full)
+  if (over === undefined) return full
+  throw badTable(
+    `the level ${over.text} ${unit} is above the tank of ${full / 1e6} L`,
+    'Check --tank-litres.',
+    over.line,
+  )
+}

@@ -1,0 +1,57 @@
+import type { FuelReading } from '../../../metrology/rules/fuel/statements.js'
+import { DAY_MS } from '../table/zones.js'
+
+/** What the user must know before a reading is committed. The contract accepts it all the same. */
+
+/**
+ * Time between a refuel and its commitment. It allows for a log in any time zone.
+ * @limit ms: `etalon fuel commit` warns.
+ */
+const REFUEL_AGE_MS_MAX = 48 * 3_600_000
+
+export interface ReadingWarning {
+  /** `old-refuel`, `future-refuel`, or the outcome that `reveal` will have. */
+  readonly reason: 'old-refuel' | 'future-refuel' | 'not-stationary' | 'few-samples' | 'sensor-full' | 'small-volume'
+  readonly message: string
+}
+
+/** The parameters of the contract that decide whether a reading counts. */
+export interface CountingLimits {
+  readonly samplesMin: number
+  readonly levelMaxPpm: number
+  readonly volumeMinMicrolitre: number
+}
+
+/** Warns of a refuel that is not the one that the dispenser has just sold. @param momentsMs what its time can mean */
+export function ageWarnings(momentsMs: readonly number[], nowMs: number): ReadingWarning[] {
+  const [nearest] = momentsMs.toSorted((a, b) => Math.abs(a - nowMs) - Math.abs(b - nowMs))
+  if (nearest === undefined || Math.abs(nearest - nowMs) <= REFUEL_AGE_MS_MAX) return []
+  const days = Math.round(Math.abs(nearest - nowMs) / DAY_MS)
+  const isOld = nearest < nowMs
+  const when = `${new Date(nearest).toISOString().slice(0, 10)}, ${days} days ${isOld ? 'ago' : 'from now'}`
+  const message = `the log dates the refuel to ${when}, but the ledger takes it as a refuel of today; check the file and the clock of the logger`
+  return [{ reason: isOld ? 'old-refuel' : 'future-refuel', message }]
+}
+
+/** Returns each reason in a reading itself for which the contract will not count it. */
+export function countingWarnings(reading: FuelReading, limits: CountingLimits): ReadingWarning[] {
+  const { stationary, samples, levelAfterPpm = 0, volumeMicrolitre } = reading
+  const { samplesMin, levelMaxPpm, volumeMinMicrolitre } = limits
+  const checks = [
+    ['not-stationary', !stationary, 'the vehicle was moving'],
+    [
+      'few-samples',
+      samples < samplesMin,
+      `a side has ${samples} samples, and the contract needs ${samplesMin} samples`,
+    ],
+    ['sensor-full', levelAfterPpm > levelMaxPpm, `the tank is more than ${levelMaxPpm / 10_000} % full afterwards`],
+    [
+      'small-volume',
+      volumeMicrolitre < volumeMinMicrolitre,
+      `the refuel is smaller than ${volumeMinMicrolitre / 1e6} L`,
+    ],
+  ] as const
+  return checks
+    .filter(([, applies]) => applies)
+    .map(([reason, , why]) => ({ reason, message: `the measurement does not count, because ${why}` }))
+}

@@ -1,0 +1,159 @@
+import type { ErrorCode } from '../../../base/error-catalogue.js'
+import { EtalonError } from '../../../base/errors.js'
+import { Budget, beyond, bufferOf, encrypted, type Part, Refusal, WRAPPER_BYTES_MAX } from './part.js'
+import type { SheetOptions } from './sheet.js'
+
+/** Takes one file out of a ZIP archive or a PDF document, or one sheet out of a workbook. Each library loads only for its files. */
+
+/**
+ * Wrappers around a file. A workbook in a ZIP archive has two.
+ * @limit levels: The file is refused.
+ */
+const WRAPPER_DEPTH_MAX = 3
+
+/** A ZIP archive, workbook or PDF document from which one part was read. A verdict says nothing about the rest of it. */
+export interface Wrapper {
+  readonly format: 'zip' | 'xlsx' | 'pdf'
+  /** Name of the file or sheet that was read. */
+  readonly part: string
+  /** What else it has, in words: other parts, and the pages and the signature of a PDF document. */
+  readonly notChecked: readonly string[]
+}
+
+export interface UnwrapOptions extends SheetOptions {
+  /** Name of the file in messages. */
+  readonly name: string
+  /** Code of all errors. */
+  readonly code: ErrorCode
+  /** Name of the part. A slash joins the names in nested wrappers. */
+  readonly part?: string | undefined
+}
+
+export interface Unwrapped {
+  readonly bytes: Uint8Array
+  /** From the outside in. */
+  readonly wrappers: readonly Wrapper[]
+}
+
+/** Returns the format that the first bytes of a file show. `ole` is that of old and of encrypted office documents. */
+export function wrapperFormatOf(bytes: Uint8Array): 'zip' | 'pdf' | 'ole' | undefined {
+  const head = bufferOf(bytes).subarray(0, 64)
+  if (/^504b(?:0304|0506)/.test(head.toString('hex'))) return 'zip'
+  if (head.toString('hex').startsWith('d0cf11e0a1b11ae1')) return 'ole'
+  return head.toString().trimStart().startsWith('%PDF-') ? 'pdf' : undefined
+}
+
+/** Returns the content of a wrapper, and any other file as it is. @throws EtalonError with the code of the options */
+export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<Unwrapped> {
+  const wrappers: Wrapper[] = []
+  const budget = new Budget()
+  let [bytes, wanted] = [file, options.part]
+  try {
+    while (wrapperFormatOf(bytes) !== undefined) {
+      if (bytes.length > WRAPPER_BYTES_MAX) throw beyond(WRAPPER_BYTES_MAX, 'bytes')
+      if (wrappers.length === WRAPPER_DEPTH_MAX) throw beyond(WRAPPER_DEPTH_MAX, 'wrappers around its content')
+      const { format, parts, rest = [] } = await open(bytes, budget, wanted, options)
+      const { part, inner } = choose(parts, wanted, NOUNS[format])
+      bytes = await part.read()
+      if (inner !== undefined && wrapperFormatOf(bytes) === undefined) throw noSuch(parts, wanted, NOUNS[format])
+      const others = parts.filter((it) => it !== part)
+      wrappers.push({ format, part: part.name, notChecked: others.length > 0 ? [...rest, listOf(others)] : rest })
+      wanted = inner
+    }
+    if (wanted !== undefined) throw new Refusal('it is no workbook, ZIP archive or PDF document', 'Leave out --part.')
+    if (wrappers.length > 0 && bytes.length > options.bytesMax) throw beyond(options.bytesMax, 'bytes')
+    return { bytes, wrappers }
+  } catch (cause) {
+    // A library that is not installed says nothing about the file.
+    if ((cause as NodeJS.ErrnoException).code === 'ERR_MODULE_NOT_FOUND') throw cause
+    const damage = `it is damaged or cut off (${(cause as Error).message.slice(0, 200)})`
+    const { message, remedy } = cause instanceof Refusal ? cause : new Refusal(damage, 'Get the file again.')
+    const place = [options.name, ...wrappers.map(({ part }) => part)].join(': ')
+    throw new EtalonError(options.code, `${place}: ${message}`, { remedy, cause })
+  }
+}
+
+interface Opened extends Pick<Wrapper, 'format'> {
+  readonly parts: readonly Part[]
+  /** What it has besides its parts. */
+  readonly rest?: readonly string[]
+}
+
+const otherOffice = (what: string): Refusal =>
+  new Refusal(`it is ${what}, which is not read`, 'Save it as xlsx or CSV.')
+
+/** Office documents in ZIP, by a file that only they have. */
+const OTHER_OFFICE = [
+  ['META-INF/manifest.xml', 'content.xml', 'an OpenDocument file (ods)'],
+  ['[Content_Types].xml', 'xl/workbook.bin', 'a binary workbook (xlsb)'],
+  ['[Content_Types].xml', 'word/document.xml', 'a text document (docx)'],
+] as const
+
+async function open(
+  bytes: Uint8Array,
+  budget: Budget,
+  wanted: string | undefined,
+  options: SheetOptions,
+): Promise<Opened> {
+  const format = wrapperFormatOf(bytes)
+  if (format === 'ole') {
+    if (bufferOf(bytes).includes(Buffer.from('EncryptedPackage', 'utf16le'))) throw encrypted()
+    throw otherOffice('in an old format of office documents (xls)')
+  }
+  if (format === 'pdf') {
+    const { parts, isSigned } = await (await import('./pdf.js')).pdfParts(bytes, budget)
+    if (parts.length === 0) {
+      throw new Refusal(
+        'it is a PDF document without attachments; its pages and any signature of its own are not checked',
+        'Ask its issuer for the data as a file.',
+      )
+    }
+    return { format, parts, rest: ['the visible pages of the PDF', ...(isSigned ? ["the PDF's own signature"] : [])] }
+  }
+  const parts = await (await import('./zip.js')).zipParts(bytes, budget)
+  const has = (name: string): boolean => parts.some((it) => it.name === name)
+  for (const [first, second, what] of OTHER_OFFICE) if (has(first) && has(second)) throw otherOffice(what)
+  if (!has('xl/workbook.xml')) return { format: 'zip', parts }
+  return { format: 'xlsx', parts: await (await import('./workbook.js')).sheetParts(parts, wanted, options) }
+}
+
+const NOUNS = { zip: 'file', xlsx: 'sheet', pdf: 'attachment' } as const
+
+/** Files that come with the data: notes, pictures, keys, schemas, style sheets, and the XML of an electronic invoice. */
+const COMPANION =
+  /(?:^|\/)(?:(?:readme|liesmich)(?:\.\w+)?|(?:factur-x|zugferd-invoice|xrechnung)\.xml)$|public[_-]?key\.\w+$|\.(?:png|jpe?g|svg|pem|pub|crt|cer|xsd|xslt?|css)$/i
+
+/** Returns the part that is meant, and the name that is left for a wrapper within it. */
+function choose(
+  parts: readonly Part[],
+  wanted: string | undefined,
+  noun: string,
+): { readonly part: Part; readonly inner: string | undefined } {
+  if (parts.length === 0) throw new Refusal('it is empty', 'Get the file again.')
+  const exact = parts.filter(({ name }) => name === wanted)
+  const spellingOf = ({ name, aliases = [] }: Part): string | undefined =>
+    [name, ...aliases].find((it) => wanted !== undefined && `${wanted}/`.startsWith(`${it}/`))
+  const [named, twin] = exact.length > 0 ? exact : parts.filter((it) => spellingOf(it) !== undefined)
+  if (twin !== undefined)
+    throw new Refusal(`several ${noun}s have the name ${listOf([twin])}`, 'Save the right one with another program.')
+  if (named !== undefined) return { part: named, inner: wanted?.slice(`${spellingOf(named)}/`.length) || undefined }
+  const [only, other] =
+    noun === 'sheet' || parts.length === 1 ? parts : parts.filter(({ name }) => !COMPANION.test(name))
+  if (only !== undefined && other === undefined) return { part: only, inner: wanted }
+  throw noSuch(parts, wanted, noun)
+}
+
+function noSuch(parts: readonly Part[], wanted: string | undefined, noun: string): Refusal {
+  const found = wanted === undefined ? `${parts.length} ${noun}s:` : `no ${noun} ${JSON.stringify(wanted)}, only`
+  return new Refusal(
+    `it has ${found} ${listOf(parts)}`,
+    'Choose one with --part NAME, or with --part FILE/NAME within a packed file.',
+  )
+}
+
+const NAMES_SHOWN = 20
+
+function listOf(parts: readonly Part[]): string {
+  const names = parts.slice(0, NAMES_SHOWN).map(({ name }) => JSON.stringify(name.slice(0, 200)))
+  return names.join(', ') + (parts.length > NAMES_SHOWN ? ` and ${parts.length - NAMES_SHOWN} more` : '')
+}

@@ -1,0 +1,64 @@
+import { constants } from 'node:buffer'
+import { createHash } from 'node:crypto'
+import type { EtalonError } from '../../base/errors.js'
+import { newerText, refuseNewer } from '../../base/file-formats.js'
+import { fileText } from '../../base/file-text.js'
+import { readBounded, TooLarge, unreadable } from '../../node/files/bounded-file.js'
+import { parseGenesis } from '../../protocol/codec/genesis.js'
+import type { Genesis } from '../../protocol/types/index.js'
+
+const MIB = 1024 * 1024
+
+/** Limits of the files that commands read whole, by their content. */
+export const FILE_BYTES_MAX = {
+  /**
+   * File with a record, container, key, signature, trust anchors, revocation list or schema.
+   * @limit bytes: `cli/unreadable`
+   */
+  record: 16 * MIB,
+  /** The longest string of Node, about 512 MiB. Every export or batch that etalon can write is within it. */
+  text: constants.MAX_STRING_LENGTH,
+  /**
+   * File that is only hashed. A text file, such as an export, may have about 512 MiB.
+   * @limit bytes: `cli/unreadable`
+   */
+  binary: 2048 * MIB - 1,
+} as const
+
+/**
+ * Reads a file named on the command line, in UTF-8 or UTF-16.
+ * @throws EtalonError `cli/unreadable`, and `release/newer` if it is a file of etalon in a newer format
+ */
+export function readTextFile(path: string, bytesMax: number = FILE_BYTES_MAX.text): string {
+  const text = fileText(readBinaryFile(path, bytesMax))
+  refuseNewer(newerText(text, path))
+  return text
+}
+
+/**
+ * Reads a file without decoding it. A file above the limit is refused by its size. A pipe or a device has no size, so
+ * it is read until it passes the limit.
+ * @param path 0 for standard input
+ * @param refusal error for a file above the limit, if its kind has one
+ * @throws EtalonError `cli/unreadable`
+ */
+export function readBinaryFile(
+  path: string | 0,
+  bytesMax: number = FILE_BYTES_MAX.binary,
+  refusal?: (path: string) => EtalonError,
+): Buffer {
+  try {
+    return readBounded(path, bytesMax)
+  } catch (error) {
+    const name = path === 0 ? 'standard input' : path
+    throw error instanceof TooLarge && refusal !== undefined ? refusal(name) : unreadable(name, error)
+  }
+}
+
+/** @throws EtalonError `cli/unreadable`, `genesis/invalid` */
+export function readGenesisFile(path: string): Genesis {
+  return parseGenesis(readTextFile(path))
+}
+
+/** Returns the SHA-256 of a file in hexadecimal. */
+export const hashOfFile = (path: string): string => createHash('sha256').update(readBinaryFile(path)).digest('hex')

@@ -1,0 +1,150 @@
+import type { Place } from '../readers/fuel/places.js'
+import type { Observation } from './observations.js'
+import { huberWeight, MAD_SCALE, median, sumOf } from './statistics.js'
+
+/**
+ * Compares the refuels at each station with the same vehicles' refuels elsewhere, for one product and method. The model is
+ * value = baseline of the vehicle + deviation of the station + habit of the vehicle at that station + noise.
+ */
+
+/** Observations that share a baseline: those of one vehicle. */
+export interface Series {
+  readonly vehicle: string
+  readonly observations: readonly Observation[]
+}
+
+export interface Comparison {
+  readonly place: Place
+  /** ln(delivered / billed), against the fleet's other stations. */
+  readonly deviation: number
+  /** Variance of the deviation from noise and habits. It leaves out the scatter of honest stations. */
+  readonly variance: number
+  readonly refuels: number
+  readonly vehicles: number
+}
+
+/** The refuels of one vehicle at one station. */
+interface Visits {
+  readonly vehicle: Vehicle
+  readonly station: Station
+  readonly values: number[]
+  mean: number
+  /** 1 / variance of the mean. */
+  weight: number
+}
+
+interface Vehicle {
+  readonly name: string
+  readonly visits: Visits[]
+  baseline: number
+  weight: number
+}
+
+interface Station {
+  readonly visits: Visits[]
+  deviation: number
+}
+
+/** Prior standard deviation of stations. It keeps one with few refuels from explaining its own noise. */
+const STATION_PRIOR = 0.04
+/** Refuels at which the noise of a vehicle counts as much as that of the whole fleet. */
+const FLEET_NOISE_REFUELS = 8
+/** No dispenser and sensor agree better. */
+const NOISE_MIN = 0.002
+const REWEIGHTINGS = 4
+const ITERATIONS = 10
+
+type Valuation = (observation: Observation) => number
+
+/** @param habit standard deviation of what one vehicle gets wrong at one station, however often it comes */
+export function compareStations(series: readonly Series[], corrected: Valuation, habit: number): Comparison[] {
+  const stations = new Map<Place, Station>()
+  const vehicles = series.map((it) => vehicleOf(it, corrected, stations))
+  for (let round = 0; round < REWEIGHTINGS; round++) {
+    reweigh(vehicles, habit)
+    for (let i = 0; i < ITERATIONS; i++) {
+      for (const station of stations.values()) fitStation(station)
+      for (const vehicle of vehicles) fitBaseline(vehicle)
+    }
+  }
+  return [...stations].map(([place, station]) => ({ place, ...compared(station) }))
+}
+
+function vehicleOf(
+  { vehicle: name, observations }: Series,
+  corrected: Valuation,
+  stations: Map<Place, Station>,
+): Vehicle {
+  const vehicle: Vehicle = { name, visits: [], baseline: median(observations.map(corrected)), weight: 0 }
+  for (const observation of observations) {
+    const { place } = observation
+    const value = corrected(observation)
+    const station = stations.get(place) ?? { visits: [], deviation: 0 }
+    stations.set(place, station)
+    // Vehicles are added one after another, so the visits of this one are the last of the station.
+    const last = station.visits.at(-1)
+    if (last?.vehicle === vehicle) last.values.push(value)
+    else {
+      const visits: Visits = { vehicle, station, values: [value], mean: 0, weight: 0 }
+      station.visits.push(visits)
+      vehicle.visits.push(visits)
+    }
+  }
+  return vehicle
+}
+
+/** Estimates the noise of each vehicle from the last fit, and gives outliers less weight. */
+function reweigh(vehicles: readonly Vehicle[], habit: number): void {
+  const noises = vehicles.map(({ visits, baseline }) => {
+    const residuals = visits.flatMap(({ values, station }) =>
+      values.map((it) => Math.abs(it - baseline - station.deviation)),
+    )
+    const count = residuals.length
+    return { count, variance: ((MAD_SCALE * median(residuals)) ** 2 * count) / (count - 1) }
+  })
+  const fleetVariance = Math.max(NOISE_MIN ** 2, median(noises.map(({ variance }) => variance)))
+  for (const [i, { visits, baseline }] of vehicles.entries()) {
+    const { count = 0, variance: own = 0 } = noises[i] ?? {}
+    const variance = (count * own + FLEET_NOISE_REFUELS * fleetVariance) / (count + FLEET_NOISE_REFUELS)
+    for (const it of visits) {
+      const weightOf = (value: number): number => huberWeight(value - baseline - it.station.deviation, variance)
+      const total = sumOf(it.values, weightOf)
+      it.mean = sumOf(it.values, (value) => value * weightOf(value)) / total
+      it.weight = 1 / (variance / total + habit ** 2)
+    }
+  }
+}
+
+function fitStation(station: Station): void {
+  const weight = sumOf(station.visits, (it) => it.weight) + 1 / STATION_PRIOR ** 2
+  station.deviation = sumOf(station.visits, (it) => it.weight * (it.mean - it.vehicle.baseline)) / weight
+}
+
+function fitBaseline(vehicle: Vehicle): void {
+  vehicle.weight = sumOf(vehicle.visits, (it) => it.weight)
+  vehicle.baseline = sumOf(vehicle.visits, (it) => it.weight * (it.mean - it.station.deviation)) / vehicle.weight
+}
+
+/** Averages over the vehicles how their refuels at a station differ from those elsewhere. */
+function compared({ visits, deviation: fitted }: Station): Omit<Comparison, 'place'> {
+  const differences = visits.map(({ vehicle, mean, weight }) => {
+    const otherWeight = vehicle.weight - weight
+    const elsewhere = (vehicle.baseline * vehicle.weight - (mean - fitted) * weight) / otherWeight
+    return { value: mean - elsewhere, variance: 1 / weight + 1 / otherWeight }
+  })
+  type Difference = (typeof differences)[number]
+  let deviation = median(differences.map(({ value }) => value))
+  const weightOf = ({ value, variance }: Difference): number => huberWeight(value - deviation, variance) / variance
+  for (let i = 0; i < ITERATIONS; i++) {
+    deviation = sumOf(differences, (it) => it.value * weightOf(it)) / sumOf(differences, weightOf)
+  }
+  // If the vehicles disagree more than their noise explains, the variance grows by the square of the Birge ratio.
+  const chiSquare = sumOf(differences, (it) => (it.value - deviation) ** 2 * weightOf(it))
+  const inflation = Math.max(1, chiSquare / Math.max(1, differences.length - 1))
+  return {
+    deviation,
+    variance: inflation / sumOf(differences, weightOf),
+    refuels: sumOf(visits, ({ values }) => values.length),
+    vehicles: new Set(visits.map(({ vehicle }) => vehicle.name)).size,
+  }
+}

@@ -1,0 +1,61 @@
+import { writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import type { Scene } from '../demo/stage.js'
+import { type InventedFleet, inventStations, registerText, statementLines } from '../demo/statements.js'
+import { readRegister } from '../readers/fuel/register.js'
+import { listStations, planImport } from './listings.js'
+import { prepareReport, submitReport } from './report.js'
+import { defaultPathOf, keepReport } from './report-file.js'
+
+export const DEMO_REGION = 'exampleton'
+/** Files in the folder of the network. Each fleet has its statement in the folder of its organization. */
+export const DEMO_REGISTER = 'stations.csv'
+export const DEMO_STATEMENT = 'statement.csv'
+
+const STATIONS = 24
+/** One station keeps this share of what it bills. */
+const SHORT_STATION = '1004'
+const SHORTAGE = 0.1
+const MONTHS = 6
+
+/** Organizations of the demo whose cars form a fleet, and what their statements show. */
+const FLEETS: readonly Pick<InventedFleet, 'name' | 'method' | 'noise' | 'habit'>[] = [
+  { name: 'maker', method: 'level', noise: 0.04, habit: 0.004 },
+  { name: 'notified', method: 'counter', noise: 0.07, habit: 0.004 },
+  { name: 'nmi', method: 'odometer', noise: 0.12, habit: 0.02 },
+]
+
+const silent = (): void => undefined
+
+/** An authority lists the stations of a town, and three fleets find the one that delivers too little. */
+export const surveyScene: Scene = {
+  name: 'surveys',
+  mark: `fuel/registers/${DEMO_REGION}`,
+  async play({ random, folder, clientOf, step }) {
+    const settings = await clientOf('nmi').query('fuel', 'parameters', {})
+    if (!('surveys' in settings))
+      throw new Error('there is no survey, because the network runs fuel 1.0.0; --fresh starts over')
+    const month = await step('month', () => monthNumber(new Date().toISOString()))
+    const period = { fromMs: monthStartMs(month - MONTHS), untilMs: monthStartMs(month) }
+    const stations = inventStations(random, STATIONS, 0.004)
+    await step('register', async () => {
+      const path = join(folder, DEMO_REGISTER)
+      writeFileSync(path, registerText(stations))
+      const { added } = planImport((await readRegister(path)).entries, [])
+      await listStations(clientOf('utility'), DEMO_REGION, added, silent)
+    })
+    for (const fleet of FLEETS) {
+      const shortage: InventedFleet['shortage'] = ({ id }) => (id === SHORT_STATION ? SHORTAGE : 0)
+      const lines = [...statementLines(random, stations, { ...fleet, ...period, vehicles: 40, refuels: 24, shortage })]
+      await step(fleet.name, async () => {
+        const at = (file: string): string => join(folder, fleet.name, file)
+        writeFileSync(at(DEMO_STATEMENT), lines.join(''))
+        const client = clientOf(fleet.name)
+        const options = { organization: fleet.name, region: DEMO_REGION, matches: at('fuel-matches.csv') }
+        const prepared = await prepareReport(client, [at(DEMO_STATEMENT)], options)
+        await submitReport(client, keepReport(at(defaultPathOf(prepared.report)), prepared.report), prepared, silent)
+      })
+    }
+  },
+}

@@ -1,0 +1,99 @@
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient, VerifiedReceipt } from '../../client/index.js'
+import { LISTED_STATIONS_MAX } from '../../contracts/fuel/v1-1/list.js'
+import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
+import type { SurveyRules } from '../../contracts/fuel/v1-1/settings.js'
+import { remedyOf } from '../../contracts/remedies.js'
+import type { Say } from '../progress.js'
+import { plainNumber } from '../readers/fuel/places.js'
+import type { RegisterEntry } from '../readers/fuel/register.js'
+
+/** The ledger's list of a region's stations: reading it, and bringing it up to date with a register. */
+
+/** @throws EtalonError `runtime/unknown-method` if the network has not switched to a version with surveys */
+export async function surveyRules(client: EtalonClient): Promise<SurveyRules> {
+  const { surveys } = (await client.query('fuel', 'parameters', {})) as { readonly surveys?: SurveyRules }
+  if (surveys !== undefined) return surveys
+  const remedy = 'Have its organizations switch to fuel 1.1.0, as docs/how-to/upgrade.md describes.'
+  throw EtalonError.reported('runtime/unknown-method', 'the network runs fuel 1.0.0, which has no surveys', remedy)
+}
+
+/** @throws EtalonError `fuel/unknown-register` */
+export async function readListings(client: EtalonClient, region: string): Promise<StationListing[]> {
+  const listings: StationListing[] = []
+  for (;;) {
+    const after = listings.at(-1)?.station
+    const { stations } = await client.query(
+      'fuel',
+      'listedStations',
+      after === undefined ? { region } : { region, after },
+    )
+    if (stations.length === 0) return listings
+    listings.push(...stations)
+  }
+}
+
+/** Returns the id that a station has in its register. */
+export const registerId = ({ station }: StationListing): string => station.slice(station.indexOf('/') + 1)
+
+type Change = RegisterEntry & { readonly closed: boolean }
+
+export interface ImportPlan {
+  readonly added: readonly Change[]
+  readonly updated: readonly Change[]
+  readonly unchanged: number
+  /** Open stations of the ledger that the register lacks, as the changes that would close them. */
+  readonly missing: readonly Change[]
+}
+
+const FIELDS = ['name', 'address', 'city', 'area', 'taxId'] as const
+
+/** Compares a register with the ledger's list. An id that has lost its leading zeros is still the same station. */
+export function planImport(entries: readonly RegisterEntry[], listings: readonly StationListing[]): ImportPlan {
+  const rest = new Map(listings.map((listing) => [plainNumber(registerId(listing)), listing]))
+  const added: Change[] = []
+  const updated: Change[] = []
+  for (const entry of entries) {
+    const listed = rest.get(plainNumber(entry.id))
+    rest.delete(plainNumber(entry.id))
+    if (listed === undefined) added.push({ ...entry, closed: false })
+    else if (listed.closed || FIELDS.some((field) => listed[field] !== entry[field])) {
+      updated.push({ ...entry, id: registerId(listed), closed: false })
+    }
+  }
+  const missing = [...rest.values()].flatMap((listing) => {
+    const { station: _, closed, ...fields } = listing
+    return closed ? [] : [{ ...fields, id: registerId(listing), closed: true }]
+  })
+  return { added, updated, unchanged: entries.length - added.length - updated.length, missing }
+}
+
+/** @throws EtalonError with the contract's code if it refused the call */
+export function resultOf<Result>(receipt: VerifiedReceipt<Result>): Result {
+  if (receipt.status === 'done') return receipt.result
+  throw EtalonError.reported(receipt.code, receipt.detail, remedyOf(receipt.code) ?? 'See `etalon contracts fuel`.')
+}
+
+/** Calls that wait for their receipts at once. More would make the blocks long, and delay other clients. */
+const CALLS_AT_ONCE = 4
+
+/** Submits changes of the list. After a failure, a new plan has only those that are still missing. */
+export async function listStations(
+  client: EtalonClient,
+  region: string,
+  changes: readonly Change[],
+  say: Say,
+): Promise<void> {
+  const step = CALLS_AT_ONCE * LISTED_STATIONS_MAX
+  for (let done = 0; done < changes.length; done += step) {
+    const calls = chunks(changes.slice(done, done + step), LISTED_STATIONS_MAX)
+    const receipts = await Promise.all(
+      calls.map((stations) => client.submit('fuel', 'listStations', { region, stations })),
+    )
+    for (const receipt of receipts) resultOf(receipt)
+    say(`${Math.min(done + step, changes.length)} of ${changes.length} stations are on the ledger`)
+  }
+}
+
+export const chunks = <T>(items: readonly T[], size: number): T[][] =>
+  Array.from({ length: Math.ceil(items.length / size) }, (_, i) => items.slice(i * size, (i + 1) * size))

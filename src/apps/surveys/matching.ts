@@ -1,0 +1,85 @@
+import type { StationListing } from '../../contracts/fuel/v1-1/records.js'
+import { plainText } from '../readers/fuel/columns.js'
+import { type Place, plainNumber } from '../readers/fuel/places.js'
+import { registerId } from './listings.js'
+import { groupBy } from './statistics.js'
+
+/** Finds the stations of a statement in an authority's list. A wrong match accuses the wrong owner, so it never guesses. */
+
+const ABBREVIATIONS = new Map([
+  ['avenida', 'av'],
+  ['avenue', 'av'],
+  ['ave', 'av'],
+  ['rua', 'r'],
+  ['rodovia', 'rod'],
+  ['street', 'st'],
+  ['road', 'rd'],
+])
+
+/** Words of names that tell no station from another. */
+const COMMON_WORDS =
+  /^(?:.{0,2}|auto|postos?|ltda|eireli|comercio|combustive(?:l|is)|derivados|petroleo|stazione|servi\w+|srl|station|tankstelle|gmbh|inc|llc|gas|fuel|oil|the|und|and|d[ao]s)$/
+
+/** Shorter numbers are also used as placeholders. */
+const TAX_ID_LENGTH_MIN = 8
+/** A word that more stations of a city have suggests none of them. */
+const WORD_STATIONS_MAX = 50
+/** Stations that are suggested for one without a match. */
+const CANDIDATES_MAX = 3
+
+const wordsOf = (text: string): string[] =>
+  plainText(text)
+    .split(' ')
+    .map((word) => ABBREVIATIONS.get(word) ?? word)
+
+const addressKey = ({ address, city }: Place | StationListing): string =>
+  `${wordsOf(address).join(' ')}|${plainText(city)}`
+
+const cityWords = ({ name, address, city }: Place | StationListing): string[] =>
+  [...new Set(wordsOf(`${name} ${address}`))]
+    .filter((word) => /\d/.test(word) || !COMMON_WORDS.test(word))
+    .map((word) => `${word}|${plainText(city)}`)
+
+export class Matcher {
+  readonly #byTaxId: ReadonlyMap<string, readonly StationListing[]>
+  readonly #byAddress: ReadonlyMap<string, readonly StationListing[]>
+  readonly #byWord: ReadonlyMap<string, readonly { readonly listing: StationListing }[]>
+
+  constructor(listings: readonly StationListing[]) {
+    const open = listings.filter(({ closed }) => !closed)
+    this.#byTaxId = groupBy(open, ({ taxId }) => plainNumber(taxId))
+    this.#byAddress = groupBy(open, addressKey)
+    const words = open.flatMap((listing) => cityWords(listing).map((word) => ({ word, listing })))
+    this.#byWord = groupBy(words, ({ word }) => word)
+  }
+
+  /**
+   * Returns the only station with the same tax number, or else the only one at the same address if it also has the same
+   * id or a word of the name. An id alone proves nothing, because issuers and registers number stations differently.
+   */
+  find(place: Place): StationListing | undefined {
+    const taxId = plainNumber(place.taxId)
+    const [taxed, twin] = (taxId.length >= TAX_ID_LENGTH_MIN ? this.#byTaxId.get(taxId) : undefined) ?? []
+    if (taxed !== undefined && twin === undefined) return taxed
+    const [listing, neighbour] = this.#byAddress.get(addressKey(place)) ?? []
+    if (listing === undefined || neighbour !== undefined || place.address === '' || place.city === '') return undefined
+    if (taxId !== '' && listing.taxId !== '' && taxId !== plainNumber(listing.taxId)) return undefined
+    if (plainNumber(place.id) === plainNumber(registerId(listing))) return listing
+    // A highway without a number or kilometre can have many stations, of which the list may lack some.
+    if (!/\d/.test(place.address) || /\bs ?n ?c?$/.test(plainText(place.address))) return undefined
+    const listedWords = wordsOf(listing.name)
+    return wordsOf(place.name).some((word) => !COMMON_WORDS.test(word) && listedWords.includes(word))
+      ? listing
+      : undefined
+  }
+
+  /** Returns the stations of the same city that share most words with a place, for a person to choose from. */
+  candidates(place: Place): StationListing[] {
+    const hits = cityWords(place).flatMap((word) => {
+      const sharing = this.#byWord.get(word) ?? []
+      return sharing.length > WORD_STATIONS_MAX ? [] : sharing
+    })
+    const sorted = [...groupBy(hits, ({ listing }) => listing)].sort(([, a], [, b]) => b.length - a.length)
+    return sorted.slice(0, CANDIDATES_MAX).map(([listing]) => listing)
+  }
+}

@@ -1,0 +1,110 @@
+import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import type { Place } from '../readers/fuel/places.js'
+import type { Refuel } from '../readers/fuel/statement.js'
+
+/** From the refuels of one vehicle to what each says about the volume that was delivered. */
+
+export interface Observation {
+  readonly refuel: Refuel
+  readonly place: Place
+  readonly product: FuelProduct
+  readonly method: SurveyMethod
+  /** Level sensors stop rising before the tank is full, so refuels that fill it are compared only with each other. */
+  readonly isSaturated: boolean
+  /** ln(what the vehicle measured / billed volume) */
+  readonly value: number
+}
+
+export const leaveOut = ({ file, line }: Refuel, reason: string): void => file.leftOut.add(line, reason)
+
+/** Rows of one vehicle, station and product that are at most this far apart are one refuel. */
+const SAME_REFUEL_MS = 30 * 60_000
+/** A level counts as full from this share of the vehicle's highest one. */
+const FULL_SHARE = 0.95
+
+const orZero = (value: number): number => (Number.isNaN(value) ? 0 : value)
+
+/** Sorts by time. The other keys make the result independent of the order of files and rows. */
+const inOrder = (a: Refuel, b: Refuel): number =>
+  a.timeMs - b.timeMs || orZero(a.odometer) - orZero(b.odometer) || orZero(b.litres) - orZero(a.litres)
+
+/** Drops the rows that overlapping exports repeat, and adds up a refuel that was paid in parts or corrected. */
+function distinct(rows: readonly Refuel[]): Refuel[] {
+  const refuels: Refuel[] = []
+  let previous: Refuel | undefined
+  for (const row of rows.toSorted(inOrder)) {
+    const last = refuels.at(-1)
+    if (previous !== undefined && inOrder(previous, row) === 0 && previous.product === row.product) {
+      leaveOut(row, 'repeats another row')
+    } else if (last !== undefined && isSameRefuel(last, row)) {
+      leaveOut(row, 'added to the refuel just before it')
+      const rise = last.rise === row.rise ? row.rise : last.rise + row.rise
+      refuels[refuels.length - 1] = {
+        ...last,
+        litres: last.litres + row.litres,
+        isRound: row.isRound,
+        rise,
+        level: row.level,
+      }
+    } else refuels.push(row)
+    previous = row
+  }
+  return refuels
+}
+
+/** A statement without times of day has the same time for a whole day, so the odometer must agree too. */
+const isSameRefuel = (a: Refuel, b: Refuel): boolean =>
+  a.place === b.place &&
+  a.product === b.product &&
+  b.timeMs - a.timeMs <= SAME_REFUEL_MS &&
+  !(Math.abs(b.odometer - a.odometer) > 1)
+
+/** Drivers type 0, 1 or 999999 to get past the terminal. */
+const isReading = (value: number): boolean => value > 1 && !/^9{5,}$/.test(String(value))
+
+/** Returns how far odometer or counter rose from one full tank to the next, or why that is not known. */
+function usedSince(before: Refuel | undefined, refuel: Refuel, method: 'odometer' | 'counter'): number | string {
+  if (!isReading(refuel[method])) return `no ${method}`
+  if (before === undefined) return 'first refuel of the vehicle'
+  if (!isReading(before[method])) return `no ${method} at the refuel before`
+  if (refuel[method] <= before[method]) return `the ${method} does not rise`
+  if (before.product !== refuel.product) return 'first refuel after a change of product'
+  if (refuel.isRound) return 'round volume or amount, so probably no full tank'
+  return before.isRound ? 'follows a round volume or amount' : refuel[method] - before[method]
+}
+
+/** Returns the methods for which the file of a refuel has columns. */
+function methodsOf({ file: { columns } }: Refuel): SurveyMethod[] {
+  const methods: SurveyMethod[] = 'level-after' in columns || 'measured' in columns ? ['level'] : []
+  return [...methods, ...(['counter', 'odometer'] as const).filter((it) => it in columns)]
+}
+
+/**
+ * Returns an observation for each refuel of a vehicle and each method that can judge it.
+ * @param isInPeriod a refuel before the period still tells when the tank was last full
+ */
+export function observe(rows: readonly Refuel[], isInPeriod: (timeMs: number) => boolean): Observation[] {
+  const refuels = distinct(rows)
+  const fullLevel = FULL_SHARE * refuels.reduce((highest, { level }) => Math.max(highest, orZero(level)), 0)
+  return refuels.flatMap((refuel, i) => {
+    const { place, product, litres } = refuel
+    const none = (reason: string): Observation[] => {
+      leaveOut(refuel, reason)
+      return []
+    }
+    if (!isInPeriod(refuel.timeMs)) return none('outside the period')
+    if (product === 'gas') return none('gas is not sold by the litre')
+    if (!(litres > 0.01)) return none('no volume')
+    if (place === undefined) return none('no station')
+    const observations: Observation[] = []
+    let reason = 'the level does not rise'
+    for (const method of methodsOf(refuel)) {
+      const measured = method === 'level' ? refuel.rise : usedSince(refuels[i - 1], refuel, method)
+      const isSaturated = method === 'level' && refuel.level >= fullLevel
+      if (typeof measured === 'string') reason = measured
+      else if (measured > 0)
+        observations.push({ refuel, place, product, method, isSaturated, value: Math.log(measured / litres) })
+    }
+    return observations.length > 0 ? observations : none(reason)
+  })
+}

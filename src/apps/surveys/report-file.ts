@@ -1,0 +1,74 @@
+import { createHash, randomBytes } from 'node:crypto'
+import { existsSync } from 'node:fs'
+import { type Static, Type } from 'typebox'
+import { EtalonError } from '../../base/errors.js'
+import { encodeCanonical } from '../../contracts/engine/canonical.js'
+import { MONTH_PATTERN } from '../../contracts/fuel/v1-1/months.js'
+import { readDocument } from '../../node/files/json-document.js'
+import { writeNewJson } from '../../node/files/new-file.js'
+
+/**
+ * The file that a fleet keeps of each report. With it and the statement, an inspector repeats the calculation. The id of
+ * the report on the ledger is its hash, so the fleet cannot change either of them later.
+ */
+
+const Texts = Type.Array(Type.String())
+const Month = Type.String({ pattern: MONTH_PATTERN })
+const CLOSED = { additionalProperties: false }
+
+const ReportFile = Type.Object(
+  {
+    format: Type.Literal('etalon-fuel-report-1'),
+    organization: Type.String(),
+    region: Type.String(),
+    from: Month,
+    to: Month,
+    calculation: Type.Integer(),
+    /** SHA-256 of each file of the statement. */
+    files: Texts,
+    /** Options with which the files were read. */
+    options: Type.Object(
+      {
+        column: Type.Optional(Texts),
+        product: Type.Optional(Texts),
+        dates: Type.Optional(Type.String()),
+        part: Type.Optional(Type.String()),
+      },
+      CLOSED,
+    ),
+    /** Pairs of the key of a station in the statement, and its id on the ledger. */
+    matches: Type.Array(Type.Tuple([Type.String(), Type.String()])),
+    /** Keeps others from testing guesses of the statement against the id. It is empty until the file is written. */
+    salt: Type.String(),
+  },
+  CLOSED,
+)
+
+export type ReportFile = Static<typeof ReportFile>
+
+const notAReport = (path: string, detail: string): EtalonError =>
+  new EtalonError('cli/bad-arguments', `${path} is no file of \`etalon fuel report\`: ${detail}`, {
+    remedy: 'Name the file that the fleet got when it submitted the report.',
+  })
+
+/** @throws EtalonError `cli/unreadable`, `cli/bad-arguments`, `release/newer` */
+export const readReportFile = (path: string): ReportFile => readDocument(path, ReportFile, notAReport)
+
+export const surveyIdOf = (report: ReportFile): string =>
+  createHash('sha256').update(encodeCanonical(report)).digest('hex')
+
+/** Returns a name that is the same whenever the same report is prepared. */
+export const defaultPathOf = (report: ReportFile): string =>
+  `fuel-report-${report.to}-${surveyIdOf(report).slice(0, 8)}.json`
+
+/**
+ * Writes a report with a new salt. If the file has the same report already, it is kept, so that a repeated command continues.
+ * @throws EtalonError `cli/exists`
+ */
+export function keepReport(path: string, unsalted: ReportFile): ReportFile {
+  const kept = existsSync(path) ? readReportFile(path) : undefined
+  if (kept !== undefined && surveyIdOf({ ...kept, salt: '' }) === surveyIdOf(unsalted)) return kept
+  const report = { ...unsalted, salt: randomBytes(32).toString('hex') }
+  writeNewJson(path, report)
+  return report
+}

@@ -1,0 +1,85 @@
+import { placeLabel } from '../readers/fuel/places.js'
+import type { StatementFile } from '../readers/fuel/statement.js'
+import { droppedFields } from '../readers/table/dropped.js'
+import { counted, oddsText, type Row } from '../verify/fuel/report.js'
+import { deviationText } from '../verify/fuel/station-report.js'
+import type { Period } from './period.js'
+import type { StationResult, Survey } from './survey.js'
+
+/** A survey as JSON and in words. The terminal and the page say the same. */
+
+export const resultJson = ({ place, ...result }: StationResult) => ({
+  station: placeLabel(place),
+  name: place.name,
+  address: place.address,
+  city: place.city,
+  ...result,
+})
+
+export const filesJson = (files: readonly StatementFile[]) =>
+  files.map(({ path, columns, leftOut }) => ({ file: path, columns, dropped: leftOut.reasons }))
+
+/** Returns the shortage that the statement could show at its best-known station, and at the median one. */
+export function sensitivityOf({ results }: Survey): { bestPpm: number | null; medianPpm: number | null } {
+  const known = results.flatMap(({ detectablePpm }) => detectablePpm ?? []).sort((a, b) => a - b)
+  return { bestPpm: known[0] ?? null, medianPpm: known[Math.floor(results.length / 2)] ?? null }
+}
+
+const percent = (ppm: number | null): string =>
+  ppm === null ? 'over 50 %' : `${Number((ppm / 10_000).toPrecision(2))} %`
+
+export function headline({ results }: Survey): string {
+  if (results.length === 0) return 'No station can be judged: none has three vehicles that also refuel elsewhere.'
+  const stations = new Set(results.map(({ place }) => place)).size
+  const leads = new Set(results.filter(({ verdict }) => verdict === 'lead').map(({ place }) => place)).size
+  if (leads === 0) return `None of ${counted(stations, 'station')} shows a shortage beyond chance.`
+  return `${leads} of ${counted(stations, 'station')} ${leads === 1 ? 'shows' : 'show'} a shortage beyond chance.`
+}
+
+export function summaryRows(survey: Survey, { from, to }: Period): Row[] {
+  const { bestPpm, medianPpm } = sensitivityOf(survey)
+  const scatters = Object.entries(survey.scatterPpm).map(([method, ppm]) => `${percent(ppm)} by ${method}`)
+  const compared: Row = [
+    'compared',
+    `${counted(survey.refuels, 'refuel')} of ${counted(survey.vehicles, 'vehicle')}, ${from} to ${to}`,
+  ]
+  if (survey.results.length === 0) return [compared]
+  return [
+    compared,
+    [
+      'could show',
+      `a shortage of ${percent(bestPpm)} at the best-known station, and of ${percent(medianPpm)} at a typical one`,
+    ],
+    ['scatter', `honest stations differ by ${scatters.join(', and ')}`],
+  ]
+}
+
+export const placeText = ({ place }: Pick<StationResult, 'place'>): string =>
+  [...new Set([placeLabel(place), place.name, place.address, place.city])].filter((it) => it !== '').join(', ')
+
+/** Returns a table with its titles. */
+export const resultRows = (results: readonly StationResult[]): string[][] => [
+  ['verdict', 'deviation', 'odds', 'could show', 'product', 'method', 'refuels', 'vehicles', 'station'],
+  ...results.map((it) => [
+    it.verdict,
+    deviationText(it),
+    oddsText(it.evidenceMilli),
+    percent(it.detectablePpm),
+    it.product,
+    it.method,
+    String(it.refuels),
+    String(it.vehicles),
+    placeText(it),
+  ]),
+]
+
+/** Says which columns of a file were read, and which rows were left out. */
+export function fileRows({ columns, leftOut }: Pick<StatementFile, 'columns' | 'leftOut'>): Row[] {
+  const titles = Object.entries(columns).map(([role, title]) => `${role}=${title}`)
+  return [['columns', titles.join(', ')], ...droppedFields(leftOut.reasons).map(([, text]): Row => ['left out', text])]
+}
+
+export const NOT_PROVEN = [
+  'A lead says where to inspect, and proves no fraud. A driver who charges more to the card than the vehicle got gives the same sign. By odometer or counter, so do poor fuel and an attendant who tops up; by odometer also a hilly route.',
+  '"Inconclusive" clears no station. A smaller shortage than "could show" usually stays hidden, and so does fraud at one dispenser of several.',
+] as const

@@ -1,0 +1,180 @@
+import { evidenceOf, lnMilli } from '../../contracts/fuel/v1-1/judge.js'
+import { monthNumber, monthStartMs } from '../../contracts/fuel/v1-1/months.js'
+import type { FuelProduct, SurveyMethod } from '../../contracts/fuel/v1-1/records.js'
+import { RESULT_PPM_MAX, RESULT_VEHICLES_MIN } from '../../contracts/fuel/v1-1/report.js'
+import { SURVEY_RULES } from '../../contracts/fuel/v1-1/settings.js'
+import { type Place, placeKey } from '../readers/fuel/places.js'
+import type { Refuel } from '../readers/fuel/statement.js'
+import { type Comparison, compareStations, type Series } from './comparison.js'
+import { leaveOut, type Observation, observe } from './observations.js'
+import type { Period } from './period.js'
+import { seasonOf } from './seasons.js'
+import { centreOf, groupBy, MAD_SCALE, median, scatterOf, sumOf } from './statistics.js'
+
+/** A fleet's survey of the stations in its own statement. */
+
+/** Version of the calculation, which a report names. A change of any result needs a new one, and the old one must stay. */
+export const CALCULATION = 1
+
+export interface StationResult {
+  readonly place: Place
+  readonly product: FuelProduct
+  readonly method: SurveyMethod
+  readonly deviationPpm: number
+  readonly uncertaintyPpm: number
+  readonly refuels: number
+  readonly vehicles: number
+  readonly evidenceMilli: number
+  readonly verdict: 'lead' | 'inconclusive'
+  /** Share of the billed volume whose lack would make a lead four times in five, or `null` if not even half of it would. */
+  readonly detectablePpm: number | null
+}
+
+export interface Survey {
+  /** The strongest sign of a shortage comes first. */
+  readonly results: readonly StationResult[]
+  /** Refuels that were compared. */
+  readonly refuels: number
+  readonly vehicles: number
+  /** How much honest stations differ beyond their noise, for each method that was used. */
+  readonly scatterPpm: Readonly<Partial<Record<SurveyMethod, number>>>
+}
+
+/**
+ * `scatter` is the usual standard deviation of honest stations, and of a vehicle's habits at one. A refuel that differs
+ * from the vehicle's median by more than the factor `implausible` has a typing error, or follows one that the files lack.
+ */
+const METHODS: Readonly<Record<SurveyMethod, { readonly scatter: number; readonly implausible: number }>> = {
+  level: { scatter: 0.005, implausible: 3 },
+  counter: { scatter: 0.01, implausible: 1.75 },
+  odometer: { scatter: 0.025, implausible: 1.75 },
+}
+const PLAUSIBLE_DEVIATIONS = 4
+/** Fewest refuels from which a vehicle gets a baseline. */
+const BASELINE_REFUELS_MIN = 3
+
+/** Surveys the stations at which at least three vehicles can be compared. Each file learns which of its rows were left out. */
+export function surveyRefuels(refuels: readonly Refuel[], period: Period): Survey {
+  const fromMs = monthStartMs(monthNumber(period.from))
+  const untilMs = monthStartMs(monthNumber(period.to) + 1)
+  const isInPeriod = (timeMs: number): boolean => timeMs >= fromMs && timeMs < untilMs
+  const byVehicle = [...groupBy(refuels, ({ vehicle }) => vehicle)].sort(([a], [b]) => (a < b ? -1 : 1))
+  const series = byVehicle.map(([, rows]) => seriesOf(observe(rows, isInPeriod)))
+  const scatterPpm: Partial<Record<SurveyMethod, number>> = {}
+  const results: StationResult[] = []
+  for (const [method, ofMethod] of groupBy(series.flat(), (it) => it.method)) {
+    const { scatter, comparisons } = compareWith(method, ofMethod)
+    scatterPpm[method] = toPpm(scatter)
+    for (const it of comparisons) results.push(resultOf(it, method))
+  }
+  return {
+    results: mostSensitive(results).sort(byEvidence),
+    refuels: sumOf(series, (ofVehicle) => refuelsOf(ofVehicle).size),
+    vehicles: series.filter((ofVehicle) => ofVehicle.length > 0).length,
+    scatterPpm,
+  }
+}
+
+type Comparable = Series & Pick<Observation, 'method' | 'product'>
+
+const refuelsOf = (series: readonly Comparable[]): Set<Refuel> =>
+  new Set(series.flatMap((it) => it.observations.map(({ refuel }) => refuel)))
+
+/** Divides the observations of a vehicle into those that share a baseline, and keeps what can be compared. */
+function seriesOf(all: readonly Observation[]): Comparable[] {
+  const series: Comparable[] = []
+  const reasons = new Map<Refuel, string>()
+  for (const group of groupBy(all, (it) => `${it.method} ${it.product} ${it.isSaturated}`).values()) {
+    const { method, product, refuel } = group[0] as Observation
+    const isPlausible = plausibility(group, METHODS[method].implausible)
+    const observations = group.filter(isPlausible)
+    const isUsable =
+      observations.length >= BASELINE_REFUELS_MIN && new Set(observations.map(({ place }) => place)).size > 1
+    if (isUsable) series.push({ vehicle: refuel.vehicle, method, product, observations })
+    for (const it of group) {
+      if (!isPlausible(it)) reasons.set(it.refuel, `the ${method} does not fit the volume at all`)
+      else if (!isUsable) reasons.set(it.refuel, 'the vehicle has too few refuels at other stations')
+    }
+  }
+  const used = refuelsOf(series)
+  for (const [refuel, reason] of reasons) if (!used.has(refuel)) leaveOut(refuel, reason)
+  return series
+}
+
+/** The limit grows with the noise. Otherwise it would cut off ordinary refuels, and with them a part of any shortage. */
+function plausibility(group: readonly Observation[], factor: number): (observation: Observation) => boolean {
+  const middle = median(group.map(({ value }) => value))
+  const noise = MAD_SCALE * median(group.map(({ value }) => Math.abs(value - middle)))
+  const limit = Math.max(Math.log(factor), PLAUSIBLE_DEVIATIONS * noise)
+  return ({ value }) => Math.abs(value - middle) <= limit
+}
+
+type OfProduct = Comparison & { readonly product: FuelProduct }
+
+/** Compares each product by itself, and estimates one scatter from all. The variances include the scatter. */
+function compareWith(method: SurveyMethod, series: readonly Comparable[]) {
+  const usual = METHODS[method].scatter
+  const products = [...groupBy(series, ({ product }) => product)].map(([product, ofProduct]) => {
+    const season = method === 'odometer' ? seasonOf(ofProduct.map((it) => it.observations)) : () => 0
+    const known = compareStations(ofProduct, (it) => it.value - season(it), usual).filter(
+      ({ vehicles }) => vehicles >= RESULT_VEHICLES_MIN,
+    )
+    const centre = centreOf(known, usual)
+    return known.map((it): OfProduct => ({ ...it, product, deviation: it.deviation - centre }))
+  })
+  const scatter = scatterOf(products.flat(), usual)
+  const comparisons = products.flatMap((known) => {
+    // The variance of a median is pi / 2 times that of a mean.
+    const ofCentre = Math.PI / 2 / sumOf(known, ({ variance }) => 1 / (variance + scatter ** 2))
+    return known.map((it) => ({ ...it, variance: it.variance + scatter ** 2 + ofCentre }))
+  })
+  return { scatter, comparisons }
+}
+
+/** Rounds to 0.01 %, so that the last digits of floating point cannot change a report. */
+const toPpm = (value: number): number =>
+  Math.max(-RESULT_PPM_MAX, Math.min(RESULT_PPM_MAX, Math.round(value * 1e4) * 100)) + 0
+
+const ODDS_MILLI = lnMilli(SURVEY_RULES.odds)
+
+function resultOf({ deviation, variance, ...counts }: OfProduct, method: SurveyMethod): StationResult {
+  const estimate = { deviationPpm: toPpm(deviation), uncertaintyPpm: toPpm(Math.sqrt(variance)) }
+  const marginPpm = SURVEY_RULES.marginsPpm[method]
+  const evidenceMilli = evidenceOf(estimate, marginPpm)
+  const verdict = evidenceMilli >= ODDS_MILLI ? 'lead' : 'inconclusive'
+  return {
+    ...counts,
+    ...estimate,
+    method,
+    evidenceMilli,
+    verdict,
+    detectablePpm: detectable(estimate.uncertaintyPpm, marginPpm),
+  }
+}
+
+/**
+ * Standard deviations by which a shortage must pass the threshold to be found four times in five. The normal distribution
+ * would need 0.84, but a shortage also lowers the centre of a small statement.
+ */
+const FOUR_OF_FIVE = 1.3
+
+function detectable(uncertaintyPpm: number, marginPpm: number): number | null {
+  let [low, high] = [0, RESULT_PPM_MAX]
+  while (high - low > 500) {
+    const middle = Math.round((low + high) / 2)
+    if (evidenceOf({ deviationPpm: -middle, uncertaintyPpm }, marginPpm) >= ODDS_MILLI) high = middle
+    else low = middle
+  }
+  const share = 1 - Math.exp(-(high + FOUR_OF_FIVE * uncertaintyPpm) / 1e6)
+  return share > 0.5 ? null : Math.round(share * 1_000) * 1_000
+}
+
+/** Keeps one method for each station and product. The choice must not depend on the deviation that it found. */
+function mostSensitive(results: readonly StationResult[]): StationResult[] {
+  const blindPpm = (it: StationResult): number => SURVEY_RULES.marginsPpm[it.method] + 3 * it.uncertaintyPpm
+  const groups = groupBy(results, ({ place, product }) => `${product} ${placeKey(place)}`)
+  return [...groups.values()].map((group) => group.reduce((best, it) => (blindPpm(it) < blindPpm(best) ? it : best)))
+}
+
+const byEvidence = (a: StationResult, b: StationResult): number =>
+  b.evidenceMilli - a.evidenceMilli || a.deviationPpm - b.deviationPpm

@@ -1,0 +1,70 @@
+import { existsSync, mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError, usage } from '../../base/errors.js'
+import { replaceFile } from '../../node/files/replace-file.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import { encodeRecord } from '../verify/age/record.js'
+import type { StampFolder } from './folder.js'
+import { recordsOf } from './rounds.js'
+
+/**
+ * Returns the files that prove the age of some headers, by their names. Each authority's record has its own copy of the
+ * stamped file, so that an expert can take any pair by itself.
+ * @param onDamage receives the error of each file that cannot be used
+ * @throws EtalonError `timestamp/not-stamped`
+ */
+export function attachments(
+  folder: StampFolder,
+  headers: ReadonlyMap<Digest, Height>,
+  onDamage: (error: EtalonError) => void,
+): Record<string, Buffer> {
+  const files: Record<string, Buffer> = {}
+  const missing = new Map(headers)
+  const heights = [...headers.values()]
+  const stamped = new Set<Height>()
+  for (const [number, round] of folder.rounds.all(onDamage)) {
+    for (const [index, part] of round.segments.entries()) {
+      if (!heights.some((it) => part.from <= it && it <= part.to)) continue
+      try {
+        const segment = folder.segments.read(part.number)
+        for (const [i, { file, chains }] of recordsOf(round, index, segment).entries()) {
+          const { hash = '', height = 0 } = segment.blocks[i] ?? {}
+          if (heights.includes(height)) stamped.add(height)
+          if (!headers.has(hash)) continue
+          const name = `block-${height}-${hash.slice(0, 8)}-round-${number}.json`
+          Object.assign(files, { [name]: file, [`${name}.ers`]: encodeRecord(chains) })
+          missing.delete(hash)
+        }
+      } catch (error) {
+        if (!(error instanceof EtalonError)) throw error
+        onDamage(error)
+      }
+    }
+  }
+  const [height] = missing.values()
+  if (height === undefined) return files
+  if (!stamped.has(height))
+    throw new EtalonError(
+      'timestamp/not-stamped',
+      `the file rests on block ${height}, which has no time stamp in ${folder.path}`,
+    )
+  throw new EtalonError(
+    'timestamp/not-stamped',
+    `the file rests on another block ${height} than the one that was stamped`,
+    {
+      remedy:
+        'Unless a recovery of the network replaced that block, the file is forged with stolen keys. Tell the organizations.',
+    },
+  )
+}
+
+/** Returns the paths. @throws EtalonError `cli/usage` if one exists with other content */
+export function writeAttachments(out: string, files: Readonly<Record<string, Uint8Array>>): readonly string[] {
+  const entries = Object.entries(files).map(([name, bytes]) => [join(out, name), bytes] as const)
+  const [other] = entries.find(([name, bytes]) => existsSync(name) && !readFileSync(name).equals(bytes)) ?? []
+  if (other !== undefined)
+    throw usage(`${other} exists with other content`, 'After a renewal, write into a new folder.')
+  mkdirSync(out, { recursive: true })
+  for (const [name, bytes] of entries) replaceFile(name, bytes, 0o666)
+  return entries.map(([name]) => name)
+}

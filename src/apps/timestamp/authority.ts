@@ -1,0 +1,70 @@
+import { randomBytes } from 'node:crypto'
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema'
+import { MessageImprint, PKIStatus, PKIStatusInfo, TimeStampReq } from '@peculiar/asn1-tsp'
+import { AlgorithmIdentifier } from '@peculiar/asn1-x509'
+import { EtalonError, usage } from '../../base/errors.js'
+import { timeText } from '../../base/time-text.js'
+import { HASH_IDS, type HashName } from '../verify/age/hash-tree.js'
+import { CLOCK_SKEW_MS_MAX } from '../verify/age/record-age.js'
+import { damageOf, openToken, readToken } from '../verify/age/token.js'
+import { bytesOf, membersOf, parse } from '../verify/x509/der.js'
+import { download } from './download.js'
+import type { Embedder } from './embed.js'
+import type { StoredStamp } from './folder.js'
+
+/** A time stamping authority that speaks RFC 3161 over HTTP. */
+export class Authority {
+  /** Its address without the password and the query, which may be secret. */
+  readonly name: string
+  readonly #url: string
+  readonly #headers: Record<string, string> = { 'content-type': 'application/timestamp-query' }
+
+  /** @throws EtalonError `cli/usage` */
+  constructor(address: string) {
+    const url = URL.canParse(address) ? new URL(address) : undefined
+    if (url === undefined || !/^https?:$/.test(url.protocol) || /%(?![\da-f]{2})/i.test(url.username + url.password)) {
+      throw usage(
+        '--tsa is no address of HTTP',
+        'Write it like https://USER:PASSWORD@HOST/PATH, with % codes for special characters.',
+      )
+    }
+    this.name = url.origin + url.pathname
+    this.#url = this.name + url.search
+    const login = `${url.username}:${url.password}`.replace(/%(..)/g, (_, hex) =>
+      Buffer.from(hex, 'hex').toString('latin1'),
+    )
+    if (login !== ':') this.#headers.authorization = `Basic ${Buffer.from(login, 'latin1').toString('base64')}`
+  }
+
+  /** Has a hash stamped, checks the answer, and embeds what validates it. @throws EtalonError `timestamp/no-stamp` */
+  async stamp(hash: HashName, root: Buffer, embedder: Embedder): Promise<StoredStamp> {
+    try {
+      const { token, timeMs } = await this.#ask(hash, root)
+      const { bytes, expiresMs, distrust } = await embedder.complete(token)
+      const flaw = distrust ?? damageOf(readToken(bytes))
+      if (flaw !== undefined) throw new Error(flaw)
+      return { authority: this.name, timeMs, expiresMs, path: [], token: bytes.toString('base64') }
+    } catch (error) {
+      throw new EtalonError('timestamp/no-stamp', `${this.name} gave no usable time stamp: ${(error as Error).message}`)
+    }
+  }
+
+  async #ask(hash: HashName, root: Buffer): Promise<{ readonly token: Buffer; readonly timeMs: number }> {
+    // The first byte makes the integer positive, and its encoding the shortest.
+    const nonce = Uint8Array.of(1, ...randomBytes(7))
+    const hashAlgorithm = new AlgorithmIdentifier({ algorithm: HASH_IDS[hash] })
+    const messageImprint = new MessageImprint({ hashAlgorithm, hashedMessage: new OctetString(root) })
+    const body = AsnConvert.serialize(new TimeStampReq({ messageImprint, nonce: nonce.buffer, certReq: true }))
+    const [info, answer] = membersOf(parse(await download(this.#url, { headers: this.#headers, body })))
+    const { status, statusString = [] } = AsnConvert.parse(bytesOf(info), PKIStatusInfo)
+    if (status > PKIStatus.grantedWithMods || answer === undefined)
+      throw new Error(`it refused with status ${status} ${statusString.join(' ').slice(0, 200)}`.trim())
+    const opened = openToken(bytesOf(answer))
+    const token = opened.embedding(opened)
+    const { timeMs, covers, nonce: echoed } = readToken(token)
+    if (!covers(hash, root) || !echoed?.equals(nonce)) throw new Error('it answered another request')
+    if (Math.abs(timeMs - Date.now()) > CLOCK_SKEW_MS_MAX)
+      throw new Error(`its time is ${timeText(timeMs)}, and that of this machine ${timeText(Date.now())}`)
+    return { token, timeMs }
+  }
+}

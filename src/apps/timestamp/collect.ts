@@ -1,0 +1,93 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import { readViewLink, type ViewLinkDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { Height, ViewId } from '../../protocol/types/index.js'
+import { type FinalHeader, finalHeader, readFinal } from '../verify/age/stamped-file.js'
+import type { StampFolder } from './folder.js'
+
+/** Keeps the header and the certificate of each final block. Replicas hold different certificates, and prune them. */
+
+/** Verified blocks. */
+export interface Network {
+  /** `doubt` is set if a replica that did not answer may have older blocks. */
+  range(): Promise<{ readonly oldest: Height; readonly finalized: Height; readonly doubt?: EtalonError }>
+  blocks(from: Height, to: Height): AsyncIterable<ProvenBlockDocument>
+  /** Returns the links from one view to a later one that a returned block belongs to. */
+  links(after: ViewId, to: ViewId): readonly ViewLinkDocument[]
+}
+
+const SEGMENT_BLOCKS = 2_048
+
+/**
+ * Adds the blocks that are final now. What it has read before an error is kept.
+ * @param stamped number of the last segment that must not change
+ * @throws EtalonError those of the network, and `timestamp/forked`
+ */
+export async function collect(folder: StampFolder, network: Network, stamped: number, logger: Logger): Promise<void> {
+  let number = Math.max(folder.segments.last(), stamped)
+  // The blocks of a damaged segment at the end are read again, into a new one.
+  const [readable, open] = folder.segments.newest(number)
+  const last = open?.blocks.at(-1)
+  const { oldest, finalized, doubt } = await network.range()
+  if (finalized === 0) return
+  const links = await linksUpTo(network, finalized)
+  // The replicas that answered are behind.
+  if (links.length < (last?.certificate.view ?? 0)) return
+  const next = nextHeight(last, links, logger)
+  if (oldest > next && doubt !== undefined) {
+    throw new EtalonError('client/unreachable', doubt.message, {
+      remedy: 'Wait for that replica, or leave out its --url to do without those blocks.',
+    })
+  }
+  const from = Math.max(next, oldest)
+  if (from > next) logger.error({ from: next, to: from - 1 }, 'skipped blocks that all replicas have pruned')
+  const skipped = (open?.skipped ?? 0) + from - next
+  let previous = from - 1 === last?.height ? last.hash : undefined
+  const continues =
+    previous !== undefined && readable === number && number > stamped && (open?.blocks.length ?? 0) < SEGMENT_BLOCKS
+  let blocks = continues ? [...(open?.blocks ?? [])] : []
+  if (!continues) number += 1
+  try {
+    for await (const block of network.blocks(from, finalized)) {
+      const [sealed, finality] = readFinal(block.proof)
+      // A recovery has happened meanwhile. The next call finds its base.
+      if (finality.certificate.view > links.length) break
+      if (previous !== undefined && sealed.header.previous !== previous) {
+        throw new EtalonError(
+          'timestamp/forked',
+          `block ${block.height} does not build on the block ${previous} in the folder`,
+        )
+      }
+      previous = sealed.hash
+      if (blocks.push(finalHeader(block.network, sealed, finality)) < SEGMENT_BLOCKS) continue
+      folder.segments.write(number, { links, blocks, skipped })
+      logger.info({ height: block.height, finalized }, 'kept headers')
+      number += 1
+      blocks = []
+    }
+  } finally {
+    if (blocks.length > 0 && blocks.at(-1) !== last) folder.segments.write(number, { links, blocks, skipped })
+  }
+}
+
+/** Returns the links to the view of a block. They are written anew, because a replica can add members to its JSON. */
+async function linksUpTo(network: Network, height: Height): Promise<readonly ViewLinkDocument[]> {
+  for await (const { proof } of network.blocks(height, height)) {
+    return network
+      .links(0, proof.certificate.view)
+      .flatMap((it) => readViewLink(nativeSuite.sha256, it) ?? [])
+      .map(viewLinkDocument)
+  }
+  return []
+}
+
+/** A recovery gives the heights above its base to new blocks. Those that it left behind stay in the folder. */
+function nextHeight(last: FinalHeader | undefined, links: readonly ViewLinkDocument[], logger: Logger): Height {
+  if (last === undefined) return 1
+  const recoveries = links.slice(last.certificate.view).filter(({ recovery }) => recovery !== undefined)
+  const base = Math.min(last.height, ...recoveries.map((it) => readFinal(it)[0].header.height))
+  if (base < last.height) logger.warn({ from: base + 1, to: last.height }, 'a recovery left blocks behind')
+  return base + 1
+}

@@ -1,0 +1,166 @@
+import { existsSync, mkdirSync, opendirSync, readdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { gunzipSync, gzipSync } from 'node:zlib'
+import { EtalonError } from '../../base/errors.js'
+import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { replaceFile } from '../../node/files/replace-file.js'
+import { canonicalText, parseGenesis } from '../../protocol/codec/genesis.js'
+import type { ViewLinkDocument } from '../../protocol/codec/view-links.js'
+import type { Genesis, Height } from '../../protocol/types/index.js'
+import type { HashName } from '../verify/age/hash-tree.js'
+import type { FinalHeader } from '../verify/age/stamped-file.js'
+
+/**
+ * The folder of `etalon timestamp`. Each file is replaced atomically and is right by itself, so a kill loses no more than
+ * one step, and others can read the folder while it is written. The checksum of gzip shows damage.
+ */
+
+/** Consecutive blocks. The newest segment grows until it is full or stamped, and no other one ever changes. */
+export interface Segment {
+  readonly links: readonly ViewLinkDocument[]
+  readonly blocks: readonly FinalHeader[]
+  /** Blocks before these that the replicas had pruned before they were read. */
+  readonly skipped: number
+}
+
+/** A token, and the path from what it covers of one round to the hash in it. Bytes are in base64. */
+export interface StoredStamp {
+  readonly authority: string
+  readonly timeMs: number
+  /** The first certificate of its chain expires then. */
+  readonly expiresMs: number
+  readonly path: readonly string[]
+  readonly token: string
+}
+
+/** The segments that one authority stamped at once, with all renewals. */
+export interface Round {
+  readonly segments: readonly { readonly number: number; readonly from: Height; readonly to: Height }[]
+  /** `roots` has the root of each segment. */
+  readonly chains: readonly {
+    readonly hash: HashName
+    readonly roots: readonly string[]
+    readonly stamps: readonly StoredStamp[]
+  }[]
+}
+
+const FORMAT = 'etalon-timestamps-1'
+const MANIFEST = 'timestamps.json'
+
+export const damaged = (what: string): EtalonError => new EtalonError('timestamp/damaged', what)
+
+/** Files that are numbered from 1. */
+class Shelf<Content> {
+  readonly path: string
+
+  constructor(path: string) {
+    this.path = path
+  }
+
+  #pathOf(number: number): string {
+    return join(this.path, `${String(number).padStart(8, '0')}.json.gz`)
+  }
+
+  /** Returns the highest number, or 0. */
+  last(): number {
+    const folder = opendirSync(this.path)
+    let last = 0
+    for (let entry = folder.readSync(); entry !== null; entry = folder.readSync()) {
+      last = Math.max(last, Number(/^(\d{8})\.json\.gz$/.exec(entry.name)?.[1] ?? 0))
+    }
+    folder.closeSync()
+    return last
+  }
+
+  /** @throws EtalonError `timestamp/damaged` */
+  read(number: number): Content {
+    try {
+      return JSON.parse(gunzipSync(readFileSync(this.#pathOf(number))).toString()) as Content
+    } catch (error) {
+      throw damaged(`cannot read ${this.#pathOf(number)}: ${(error as Error).message}`)
+    }
+  }
+
+  tryRead(number: number, onDamage: (error: EtalonError) => void): Content | undefined {
+    try {
+      return this.read(number)
+    } catch (error) {
+      return void onDamage(error as EtalonError)
+    }
+  }
+
+  /** Yields each file with its number. One that is damaged must not keep the others from being renewed or used. */
+  *all(onDamage: (error: EtalonError) => void): Generator<readonly [number, Content]> {
+    for (let number = 1, last = this.last(); number <= last; number++) {
+      const content = this.tryRead(number, onDamage)
+      if (content !== undefined) yield [number, content]
+    }
+  }
+
+  /** Returns the newest file up to a number that can be read, with its own number, or 0. */
+  newest(upTo: number): readonly [number, Content?] {
+    for (let number = upTo; number > 0; number--) {
+      const content = this.tryRead(number, () => undefined)
+      if (content !== undefined) return [number, content]
+    }
+    return [0]
+  }
+
+  write(number: number, content: Content): void {
+    replaceFile(this.#pathOf(number), gzipSync(JSON.stringify(content)), 0o666)
+  }
+}
+
+export class StampFolder {
+  readonly path: string
+  readonly genesis: Genesis
+  readonly segments: Shelf<Segment>
+  readonly rounds: Shelf<Round>
+
+  /**
+   * @param genesis creates the folder if it is missing or empty
+   * @throws EtalonError `timestamp/other-folder`, `timestamp/damaged`, `release/newer`
+   */
+  constructor(path: string, genesis?: Genesis) {
+    this.path = path
+    this.segments = new Shelf(join(path, 'segments'))
+    this.rounds = new Shelf(join(path, 'rounds'))
+    const manifest = join(path, MANIFEST)
+    if (!existsSync(manifest)) {
+      const isEmpty =
+        !existsSync(path) || readdirSync(path).every((it) => it === 'lost+found' || it.startsWith(MANIFEST))
+      if (genesis === undefined || !isEmpty)
+        throw new EtalonError('timestamp/other-folder', `${path} is no folder of \`etalon timestamp\``)
+      mkdirSync(path, { recursive: true })
+      replaceFile(manifest, `${JSON.stringify({ format: FORMAT, genesis }, undefined, 2)}\n`, 0o666)
+    }
+    this.genesis = genesisIn(manifest)
+    if (genesis !== undefined && canonicalText(genesis) !== canonicalText(this.genesis)) {
+      throw new EtalonError('timestamp/other-folder', `${path} has the time stamps of another network`)
+    }
+    for (const shelf of [this.segments, this.rounds]) mkdirSync(shelf.path, { recursive: true })
+  }
+
+  /**
+   * Makes this process the only writer. An empty LevelDB holds the lock, because the system releases it after a kill.
+   * @throws EtalonError `timestamp/locked`
+   */
+  async lock(): Promise<{ close(): Promise<void> }> {
+    const lock = new (await import('level')).Level(join(this.path, 'lock'))
+    await lock.open().catch(({ cause }: { readonly cause?: Error }) => {
+      throw new EtalonError('timestamp/locked', `cannot lock ${this.path}: ${cause?.message}`)
+    })
+    return lock
+  }
+}
+
+function genesisIn(manifest: string): Genesis {
+  try {
+    const document = JSON.parse(readFileSync(manifest, 'utf8')) as { readonly genesis?: unknown }
+    refuseNewer(newerFormat(document, manifest))
+    return parseGenesis(JSON.stringify(document.genesis))
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'release/newer') throw error
+    throw damaged(`cannot read ${manifest}: ${(error as Error).message}`)
+  }
+}

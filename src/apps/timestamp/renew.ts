@@ -1,0 +1,140 @@
+import { setImmediate as yieldToEvents } from 'node:timers/promises'
+import { EtalonError } from '../../base/errors.js'
+import { timeText } from '../../base/time-text.js'
+import type { Logger } from '../../protocol/ports.js'
+import { type HashName, HashTree, nodeOf } from '../verify/age/hash-tree.js'
+import { renewedHashes, STAMPS_MAX } from '../verify/age/record.js'
+import type { Authority } from './authority.js'
+import type { Embedder } from './embed.js'
+import type { Round, StampFolder, StoredStamp } from './folder.js'
+import { decoded, encoded, newestStamp, recordsOf, stampsOf, treeOver } from './rounds.js'
+
+/** Renews the stamps of many rounds with one request (RFC 4998, section 5.2). */
+
+/** `due` renews what expires soon, `all` everything, and `rehash` hashes all files again with SHA-512. */
+export type Renewal = 'due' | 'all' | 'rehash'
+
+/** Until this time before the expiry, a renewal waits for a revocation list that cannot be downloaded, ms. */
+const LAST_CALL_MS = 7 * 86_400_000
+
+/** No renewal is due before this time: an authority whose certificates are short-lived has no newer one right after a stamp. */
+export const halfLifeMs = ({ timeMs, expiresMs }: Prepared['old']): number => (timeMs + expiresMs) / 2
+
+export interface RenewalModules {
+  readonly folder: StampFolder
+  /** In the order in which they are asked. */
+  readonly authorities: readonly Authority[]
+  readonly embedder: Embedder
+  readonly logger: Logger
+  /** Receives the error of each round that is left out. */
+  readonly onFailure: (error: unknown) => void
+}
+
+interface Prepared {
+  readonly number: number
+  readonly leaf: Buffer
+  /** The roots of the segments, if a new chain begins. */
+  readonly roots: readonly string[] | undefined
+  readonly old: Pick<StoredStamp, 'timeMs' | 'expiresMs'>
+}
+
+/**
+ * After a kill, each round has the new stamp or is still due.
+ * @param hash that of the newest chain of these rounds, or of the new one
+ * @returns the number of renewed rounds
+ * @throws EtalonError `timestamp/no-stamp`
+ */
+export async function renew(
+  numbers: readonly number[],
+  hash: HashName,
+  kind: Renewal,
+  modules: RenewalModules,
+): Promise<number> {
+  const { folder, logger, onFailure } = modules
+  const prepared: Prepared[] = []
+  for (const number of numbers) await prepare(number, hash, kind, modules).then((it) => prepared.push(it), onFailure)
+  if (prepared.length === 0) return 0
+  const tree = new HashTree(
+    hash,
+    prepared.map(({ leaf }) => leaf),
+  )
+  const helps = ({ timeMs, expiresMs }: StoredStamp, { old }: Prepared): boolean =>
+    timeMs >= old.timeMs && (kind !== 'due' || expiresMs > old.expiresMs)
+  const stamp = await firstStamp(hash, tree.root, (it) => prepared.some((round) => helps(it, round)), modules)
+  let rounds = 0
+  for (const [i, it] of prepared.entries()) {
+    if (!helps(stamp, it)) continue
+    const own = { ...stamp, path: tree.pathOf(i).map(encoded) }
+    const round = folder.rounds.read(it.number)
+    const chains = it.roots === undefined ? round.chains : [...round.chains, { hash, roots: it.roots, stamps: [] }]
+    folder.rounds.write(
+      it.number,
+      withStamps({ ...round, chains }, (all) => [...all, own]),
+    )
+    rounds += 1
+    await yieldToEvents()
+  }
+  logger.info({ rounds, hash, authority: stamp.authority, expires: timeText(stamp.expiresMs) }, 'renewed time stamps')
+  const left = prepared.filter((it) => !helps(stamp, it) && (kind !== 'due' || halfLifeMs(it.old) <= Date.now()))
+  if (left.length > 0)
+    onFailure(new EtalonError('timestamp/no-stamp', `the new time stamp does not prolong ${left.length} rounds`))
+  return rounds
+}
+
+const withStamps = (round: Round, change: (stamps: readonly StoredStamp[]) => readonly StoredStamp[]): Round => ({
+  ...round,
+  chains: round.chains.map((it) => (it === round.chains.at(-1) ? { ...it, stamps: change(it.stamps) } : it)),
+})
+
+/** Embeds current revocation lists in the newest token, which the renewal then freezes. */
+async function prepare(
+  number: number,
+  hash: HashName,
+  kind: Renewal,
+  { folder, embedder, logger }: RenewalModules,
+): Promise<Prepared> {
+  await yieldToEvents()
+  const stored = folder.rounds.read(number)
+  if (stampsOf(stored).length >= STAMPS_MAX)
+    throw new EtalonError('timestamp/no-stamp', `a round has ${STAMPS_MAX} time stamps, which is the limit`)
+  const { token, ...old } = newestStamp(stored)
+  const { bytes, awaitsList, distrust } = await embedder.complete(decoded(token))
+  if (awaitsList && kind === 'due' && old.expiresMs - Date.now() > LAST_CALL_MS) {
+    throw new EtalonError(
+      'timestamp/no-list',
+      `the renewal of the stamps of ${old.authority} waits for a revocation list`,
+    )
+  }
+  if (distrust !== undefined)
+    logger.error(
+      { round: number, why: distrust },
+      'found a time stamp that is not trusted; its renewal may prove only its own time',
+    )
+  const round = withStamps(stored, (all) => all.with(-1, { ...old, token: encoded(bytes) }))
+  if (encoded(bytes) !== token) folder.rounds.write(number, round)
+  if (kind !== 'rehash') {
+    const tokens = (round.chains.at(-1)?.stamps ?? []).map((it) => ({ token: decoded(it.token) }))
+    return { number, old, roots: undefined, leaf: nodeOf(hash, renewedHashes(hash, tokens)) }
+  }
+  const roots = round.segments.map((it, i) => treeOver(hash, recordsOf(round, i, folder.segments.read(it.number))).root)
+  return { number, old, roots: roots.map(encoded), leaf: new HashTree(hash, roots).root }
+}
+
+async function firstStamp(
+  hash: HashName,
+  root: Buffer,
+  helps: (stamp: StoredStamp) => boolean,
+  { authorities, embedder }: RenewalModules,
+): Promise<StoredStamp> {
+  const causes: string[] = []
+  for (const authority of authorities) {
+    const stamp = await authority.stamp(hash, root, embedder).catch(({ message }: Error) => message)
+    if (typeof stamp !== 'string' && helps(stamp)) return stamp
+    causes.push(
+      typeof stamp === 'string'
+        ? stamp
+        : `the stamp of ${authority.name} prolongs nothing: it is of ${timeText(stamp.timeMs)}, and expires at ${timeText(stamp.expiresMs)}`,
+    )
+  }
+  throw new EtalonError('timestamp/no-stamp', `no authority renewed the time stamps: ${causes.join('; ')}`)
+}

@@ -1,0 +1,229 @@
+import { setTimeout as pause, setImmediate as yieldToEvents } from 'node:timers/promises'
+import { timeText } from '../../base/time-text.js'
+import type { Logger } from '../../protocol/ports.js'
+import { type HashName, HashTree } from '../verify/age/hash-tree.js'
+import type { TrustStore } from '../verify/x509/trust.js'
+import type { Authority } from './authority.js'
+import { collect, type Network } from './collect.js'
+import { Embedder } from './embed.js'
+import type { Round, StampFolder } from './folder.js'
+import { storedLacks } from './lacks.js'
+import { type Renewal, renew } from './renew.js'
+import { encoded, newestStamp, stampsOf, treeOver, unstamped } from './rounds.js'
+import { renewalDueMs, type Summary, summarize } from './summary.js'
+
+/** Decides when blocks are stamped and stamps are renewed. A task that fails does not hold up the others. */
+
+export interface StamperOptions {
+  readonly authorities: readonly Authority[]
+  /** Returns the trust anchors and revocation lists that the operator gives. Their files may change. */
+  readonly trust: () => TrustStore
+  /** Time between two stamps of an authority, ms. */
+  readonly everyMs: number
+  /** Time before the expiry of a stamp at which it is renewed, ms. */
+  readonly renewBeforeMs: number
+}
+
+/**
+ * Segments, of up to 2,048 blocks each, under one time stamp.
+ * @limit segments: A longer history takes several requests.
+ */
+const ROUND_SEGMENTS_MAX = 2_048
+/** The pause after a failed request. It doubles up to `everyMs`, because authorities charge for their answers. */
+const RETRY_MS = 60_000
+/** With a longer pause, a renewal could miss the last days of a stamp. */
+const RETRY_MS_MAX = 86_400_000
+/** Time between two looks at the network, ms. Replicas that prune must keep their blocks for longer. */
+const FOLLOW_MS = 60_000
+
+export class Stamper {
+  readonly options: StamperOptions
+  /** The last error of each task that fails: `network`, `renewal`, `folder`, or the name of an authority. */
+  readonly failures = new Map<string, Error>()
+  /** Why the newest stamp of an authority, or the last renewal, lacks a chain or a revocation list. */
+  readonly lacks: Map<string, readonly string[]>
+  /** Time since which each authority has blocks to stamp. */
+  readonly #waitingSinceMs = new Map<string, number>()
+  readonly #retries = new Map<string, { readonly atMs: number; readonly pauseMs: number }>()
+  /** Segments that could not be read. Each pass tries them again. */
+  readonly #damaged = new Set<number>()
+  readonly #folder: StampFolder
+  readonly #logger: Logger
+  readonly counts = { stamped: 0, renewed: 0 }
+  summary: Summary
+  kept = { segment: 0, height: 0, skipped: 0 }
+
+  constructor(options: StamperOptions, folder: StampFolder, logger: Logger) {
+    this.options = options
+    this.#folder = folder
+    this.#logger = logger
+    this.summary = this.#summarize()
+    const names = options.authorities.map(({ name }) => name)
+    this.lacks = storedLacks(folder, names, options.trust().anchors)
+  }
+
+  /** Makes passes until the process ends. */
+  async follow(network: Network): Promise<never> {
+    for (;;) await Promise.all([this.pass(network, false), pause(Math.min(FOLLOW_MS, this.options.everyMs))])
+  }
+
+  /** Keeps the new blocks, and does what is due. @param now stamps them whatever the time of the last stamp */
+  async pass(network: Network, now: boolean): Promise<void> {
+    await this.#attempt('network', async () => {
+      this.#lookAtSegments()
+      await collect(this.#folder, network, this.summary.sealed, this.#logger).finally(() => this.#lookAtSegments())
+    })
+    if (this.failures.has('folder') || this.#damaged.size > 0) this.summary = this.#summarize()
+    const mayTry = (task: string): boolean => now || (this.#retries.get(task)?.atMs ?? 0) <= Date.now()
+    for (const authority of this.options.authorities) {
+      const { name } = authority
+      if (this.#unstamped(name).length === 0) {
+        this.#waitingSinceMs.delete(name)
+        continue
+      }
+      if (!this.#waitingSinceMs.has(name)) this.#waitingSinceMs.set(name, Date.now())
+      if (now || (this.dueMs(name) <= Date.now() && mayTry(name)))
+        await this.#request(name, (embedder) => this.#stamp(authority, embedder))
+    }
+    const isDue = this.summary.renewalDueMs <= Date.now() || this.failures.has('renewal')
+    if (isDue && mayTry('renewal')) await this.renew('due', false)
+  }
+
+  /** Returns the time at which the next stamp of an authority is due, or infinity if it has stamped all blocks. */
+  dueMs(name: string): number {
+    const last = this.summary.stamped.get(name)
+    return Math.max(
+      last === undefined ? 0 : last.timeMs + this.options.everyMs,
+      this.#waitingSinceMs.get(name) ?? Number.POSITIVE_INFINITY,
+    )
+  }
+
+  /**
+   * Each authority renews the rounds that it began if it can, so that their records stay independent.
+   * @param early also asks an authority whose stamps are all in the first half of their life
+   */
+  renew(kind: Renewal, early = true): Promise<void> {
+    return this.#request('renewal', async (embedder) => {
+      const errors: unknown[] = []
+      const onFailure = (error: unknown): void => void errors.push(error)
+      const { authorities: all, renewBeforeMs } = this.options
+      const groups = new Map<
+        string,
+        { readonly hash: HashName; readonly own: Authority | undefined; readonly numbers: number[]; isDue: boolean }
+      >()
+      for (const [number, round] of this.#folder.rounds.all(() => undefined)) {
+        const { expiresMs } = newestStamp(round)
+        const old = round.chains.at(-1)?.hash ?? 'sha256'
+        if (kind === 'due' ? expiresMs - renewBeforeMs > Date.now() : kind === 'rehash' && old === 'sha512') continue
+        const hash = kind === 'rehash' ? 'sha512' : old
+        const [own = all[0]] = stampsOf(round).flatMap((it) => all.filter(({ name }) => name === it.authority))
+        const group = groups.get(`${hash} ${own?.name}`) ?? { hash, own, numbers: [], isDue: early }
+        groups.set(`${hash} ${own?.name}`, group)
+        group.numbers.push(number)
+        group.isDue ||= renewalDueMs(round, renewBeforeMs) <= Date.now()
+      }
+      for (const { hash, own, numbers, isDue } of groups.values()) {
+        if (!isDue) continue
+        const authorities = all.toSorted((a, b) => Number(b === own) - Number(a === own))
+        const modules = { folder: this.#folder, logger: this.#logger, authorities, embedder, onFailure }
+        this.counts.renewed += (await renew(numbers, hash, kind, modules).catch(onFailure)) ?? 0
+      }
+      if (errors.length > 0) throw errors[0]
+    })
+  }
+
+  /** Returns the segments that an authority has yet to stamp, except the damaged ones. */
+  #unstamped(name: string): number[] {
+    const { segment = 0, gaps = [] } = this.summary.stamped.get(name) ?? {}
+    const newer = Array.from({ length: this.kept.segment - segment }, (_, i) => segment + 1 + i)
+    return [...gaps, ...newer].filter((it) => !this.#damaged.has(it))
+  }
+
+  async #stamp(authority: Authority, embedder: Embedder): Promise<void> {
+    const { hash } = this.summary
+    const numbers = this.#unstamped(authority.name)
+    while (numbers.length > 0) {
+      const segments: Round['segments'][number][] = []
+      const roots: Buffer[] = []
+      for (const number of numbers.splice(0, ROUND_SEGMENTS_MAX)) {
+        const segment = this.#folder.segments.tryRead(number, () => this.#damaged.add(number))
+        if (segment === undefined) continue
+        segments.push({ number, from: segment.blocks[0]?.height ?? 0, to: segment.blocks.at(-1)?.height ?? 0 })
+        roots.push(treeOver(hash, unstamped(segment)).root)
+        await yieldToEvents()
+      }
+      if (segments.length === 0) continue
+      const stamp = await authority.stamp(hash, new HashTree(hash, roots).root, embedder)
+      this.#folder.rounds.write(this.#folder.rounds.last() + 1, {
+        segments,
+        chains: [{ hash, roots: roots.map(encoded), stamps: [stamp] }],
+      })
+      this.counts.stamped += 1
+      this.#logger.info(
+        {
+          authority: authority.name,
+          from: segments[0]?.from,
+          to: segments.at(-1)?.to,
+          expires: timeText(stamp.expiresMs),
+        },
+        'stamped blocks',
+      )
+    }
+    this.#waitingSinceMs.delete(authority.name)
+  }
+
+  /** Runs a task that asks authorities and changes rounds. */
+  async #request(task: string, run: (embedder: Embedder) => Promise<void>): Promise<void> {
+    await this.#attempt(task, async () => {
+      const embedder = new Embedder(this.options.trust())
+      const written = (): number => this.counts.stamped + this.counts.renewed
+      const before = written()
+      await run(embedder).finally(() => {
+        // Without a new stamp, the last one still lacks what it lacked.
+        if (written() > before || embedder.lacks.size > 0) this.lacks.set(task, [...embedder.lacks])
+        for (const why of embedder.lacks) this.#logger.warn({ task, why }, 'found no revocation data for a time stamp')
+      })
+    })
+    this.summary = this.#summarize()
+    const pauseMs = Math.min(2 * (this.#retries.get(task)?.pauseMs ?? RETRY_MS / 2), this.options.everyMs, RETRY_MS_MAX)
+    if (this.failures.has(task)) this.#retries.set(task, { pauseMs, atMs: Date.now() + pauseMs })
+    else this.#retries.delete(task)
+  }
+
+  async #attempt(task: string, run: () => Promise<void>): Promise<void> {
+    try {
+      await run()
+      this.#succeed(task)
+    } catch (error) {
+      this.#fail(task, error as Error)
+    }
+  }
+
+  #succeed(task: string): void {
+    if (this.failures.delete(task)) this.#logger.info({ task }, 'succeeded again')
+  }
+
+  #fail(task: string, error: Error & { readonly code?: string; readonly remedy?: string }): void {
+    const { code, message, remedy } = error
+    if (this.failures.get(task)?.message !== message) this.#logger.error({ task, code, why: message, remedy }, 'failed')
+    this.failures.set(task, error)
+  }
+
+  #lookAtSegments(): void {
+    const highest = Math.max(this.#folder.segments.last(), this.summary.sealed)
+    const [segment, last] = this.#folder.segments.newest(highest)
+    for (let number = segment + 1; number <= highest; number++) this.#damaged.add(number)
+    this.kept = { segment, height: last?.blocks.at(-1)?.height ?? 0, skipped: last?.skipped ?? 0 }
+  }
+
+  #summarize(): Summary {
+    const errors: Error[] = []
+    const onDamage = (error: Error): void => void errors.push(error)
+    const summary = summarize(this.#folder, this.options.renewBeforeMs, onDamage)
+    for (const number of this.#damaged)
+      if (this.#folder.segments.tryRead(number, onDamage)) this.#damaged.delete(number)
+    if (errors[0] === undefined) this.#succeed('folder')
+    else this.#fail('folder', errors[0])
+    return summary
+  }
+}

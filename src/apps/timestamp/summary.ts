@@ -1,0 +1,56 @@
+import type { Height } from '../../protocol/types/index.js'
+import type { HashName } from '../verify/age/hash-tree.js'
+import type { Round, StampFolder, StoredStamp } from './folder.js'
+import { halfLifeMs } from './renew.js'
+import { newestStamp, stampsOf } from './rounds.js'
+
+/** What the rounds in a folder add up to. */
+export interface Summary {
+  /** By the authority that began the rounds. */
+  readonly stamped: Map<string, Progress>
+  /** The last segment that must not change. */
+  sealed: number
+  /** New rounds use SHA-512 once any round does. */
+  hash: HashName
+  /** The earliest of all rounds, or infinity. */
+  expiresMs: number
+  renewalDueMs: number
+}
+
+/** The last segment that an authority has stamped, its last block, and the time of that stamp. */
+interface Progress {
+  readonly segment: number
+  readonly height: Height
+  readonly timeMs: number
+  /** Earlier segments without a stamp, because they or their rounds were damaged. */
+  readonly gaps: Set<number>
+}
+
+export function renewalDueMs(round: Round, renewBeforeMs: number): number {
+  const stamp = newestStamp(round)
+  return Math.max(stamp.expiresMs - renewBeforeMs, halfLifeMs(stamp))
+}
+
+export function summarize(folder: StampFolder, renewBeforeMs: number, onDamage: (error: Error) => void): Summary {
+  const never = Number.POSITIVE_INFINITY
+  const summary: Summary = { stamped: new Map(), sealed: 0, hash: 'sha256', expiresMs: never, renewalDueMs: never }
+  const rounds = folder.rounds.all((error) => {
+    // A round that cannot be read may cover any segment.
+    summary.sealed = Math.max(summary.sealed, folder.segments.last())
+    onDamage(error)
+  })
+  for (const [, round] of rounds) {
+    const { authority, timeMs } = stampsOf(round)[0] as StoredStamp
+    for (const { number, to } of round.segments) {
+      const { segment = 0, gaps = new Set<number>() } = summary.stamped.get(authority) ?? {}
+      for (let gap = segment + 1; gap < number; gap++) gaps.add(gap)
+      gaps.delete(number)
+      if (number > segment) summary.stamped.set(authority, { segment: number, height: to, timeMs, gaps })
+      summary.sealed = Math.max(summary.sealed, number)
+    }
+    if (round.chains.some(({ hash }) => hash === 'sha512')) summary.hash = 'sha512'
+    summary.expiresMs = Math.min(summary.expiresMs, newestStamp(round).expiresMs)
+    summary.renewalDueMs = Math.min(summary.renewalDueMs, renewalDueMs(round, renewBeforeMs))
+  }
+  return summary
+}

@@ -1,0 +1,100 @@
+import { timeText } from '../../../base/time-text.js'
+import type { TrustReport } from '../x509/report.js'
+import { judgeTrust, type TrustStore } from '../x509/trust.js'
+import { digest } from './hash-tree.js'
+import { decodeRecord, leafOf, renewedHashes, rootOf } from './record.js'
+import { damageOf, readToken, type Token } from './token.js'
+
+/** What an evidence record proves about the age of its file (RFC 4998, section 5.3). */
+
+/**
+ * Time by which the clock of an authority may differ from that of this machine.
+ * @limit ms: Its answer is refused, and a time stamp that lies further in the future is not valid.
+ */
+export const CLOCK_SKEW_MS_MAX = 600_000
+
+export interface RecordAge {
+  readonly timeMs: number
+  readonly authority: string
+  /** Why a revocation cannot be ruled out, for each stamp on which the time rests. */
+  readonly unchecked: readonly string[]
+  /** Why an earlier stamp of the record does not count. */
+  readonly lapse: string | undefined
+}
+
+/** Judges the signer of a token at a time, also by the lists in the token. */
+export const trustOf = (
+  { signer, certificates, lists, latestMs }: Token,
+  { anchors, revocationLists }: TrustStore,
+  atMs: number,
+): TrustReport =>
+  judgeTrust(
+    signer.x509,
+    certificates,
+    { anchors, revocationLists: [...revocationLists, ...lists] },
+    { claimedMs: undefined, provenMs: atMs, stampedMs: latestMs },
+    'time-stamps',
+  )
+
+/** A token with the hash of its bytes. */
+type KnownToken = Token & { readonly id: string }
+
+/** Verifies records. Those of one day share their tokens, so it remembers them. */
+export class RecordVerifier {
+  readonly #tokens = new Map<string, Token>()
+  readonly #nowMs = Date.now()
+
+  /** Returns the tokens, the oldest first, if each covers the file or what precedes it. @throws Error */
+  tokensOf(file: Uint8Array, record: Uint8Array): readonly KnownToken[] {
+    const chains = decodeRecord(record)
+    const tokens: KnownToken[] = []
+    for (const [c, { hash, stamps }] of chains.entries()) {
+      for (const [s, { tree, token: bytes }] of stamps.entries()) {
+        const id = digest('sha512', bytes).toString('base64')
+        const token = this.#tokens.get(id) ?? readToken(bytes)
+        const damage = this.#tokens.has(id) ? undefined : damageOf(token)
+        if (damage !== undefined) throw new Error(damage)
+        this.#tokens.set(id, token)
+        const root = rootOf(
+          hash,
+          s === 0 ? [leafOf(hash, file, chains.slice(0, c))] : renewedHashes(hash, stamps.slice(0, s)),
+          tree,
+        )
+        const stamp = `the time stamp of ${timeText(token.timeMs)}`
+        if (root === undefined || !token.covers(hash, root))
+          throw new Error(`${stamp} does not cover ${tokens.length === 0 ? 'the file' : 'what it renews'}`)
+        if (token.timeMs < (tokens.at(-1)?.timeMs ?? 0))
+          throw new Error(`${stamp} is older than the one that it renews`)
+        if (token.timeMs > this.#nowMs + CLOCK_SKEW_MS_MAX) throw new Error(`${stamp} lies in the future`)
+        tokens.push({ ...token, id })
+      }
+    }
+    return tokens
+  }
+
+  /**
+   * The newest stamp must be trusted now, and each earlier one at the time of the next. After a late renewal, the record
+   * still proves the time of that renewal.
+   * @throws Error if not even the newest stamp counts
+   */
+  ageOf(tokens: readonly Token[], { anchors, revocationLists }: TrustStore): RecordAge {
+    const store = { anchors, revocationLists: [...revocationLists, ...tokens.flatMap(({ lists }) => lists)] }
+    let age: RecordAge | undefined
+    for (const token of tokens.toReversed()) {
+      const { state, why, revocation, revocationWhy } = trustOf(
+        token,
+        store,
+        age?.timeMs ?? Math.max(this.#nowMs, token.timeMs),
+      )
+      if (state !== 'trusted') {
+        const when = age === undefined ? 'is not trusted today, and has no renewal' : 'was not trusted at its renewal'
+        const lapse = `the time stamp of ${timeText(token.timeMs)} ${when}: ${revocation === 'revoked' ? revocationWhy : why}`
+        if (age === undefined) throw new Error(lapse)
+        return { ...age, lapse }
+      }
+      const unchecked = [...(age?.unchecked ?? []), ...(revocation === 'not-checked' ? [revocationWhy] : [])]
+      age = { timeMs: token.latestMs, authority: token.signer.name, unchecked, lapse: undefined }
+    }
+    return age as RecordAge
+  }
+}

@@ -1,0 +1,79 @@
+import { fromBase64, toBase64, toHex } from '../../../base/bytes.js'
+import { nativeSuite } from '../../../base/crypto/native.js'
+import { newerFormat, refuseNewer } from '../../../base/file-formats.js'
+import { timeText } from '../../../base/time-text.js'
+import { isEachView, LightClient } from '../../../client/light-client.js'
+import { decodeHeader } from '../../../protocol/codec/block.js'
+import {
+  type FinalityDocument,
+  finalityDocument,
+  readFinalityDocument,
+  readViewLink,
+  type ViewLinkDocument,
+  viewLinkDocument,
+} from '../../../protocol/codec/view-links.js'
+import type { Finality, Genesis, SealedHeader } from '../../../protocol/types/index.js'
+
+/**
+ * The file that is stamped for a block. It has the certificate and the links, because anyone could have an invented
+ * header stamped today, and sign it once the keys are broken.
+ */
+
+const FORMAT = 'etalon-stamped-header-1'
+const { sha256 } = nativeSuite
+
+/** A stamped file without its links, which many blocks share. */
+export interface FinalHeader extends FinalityDocument {
+  readonly format: typeof FORMAT
+  readonly network: string
+  readonly height: number
+  readonly time: string
+  readonly hash: string
+  readonly header: string
+}
+
+export function finalHeader(network: string, { header, hash, bytes }: SealedHeader, finality: Finality): FinalHeader {
+  return {
+    format: FORMAT,
+    network,
+    height: header.height,
+    time: timeText(header.timeMs),
+    hash,
+    header: toBase64(bytes),
+    ...finalityDocument(finality),
+  }
+}
+
+/** Stamps cover these bytes, so the result must never change. @param links those to view 1, view 2, and so on */
+export const stampedFile = (block: FinalHeader, links: readonly ViewLinkDocument[]): Buffer =>
+  Buffer.from(`${JSON.stringify({ ...block, views: links.slice(0, block.certificate.view) })}\n`)
+
+/** Decodes a header and its proof, without verifying them. @throws Error */
+export function readFinal(document: FinalityDocument & { readonly header: string }): readonly [SealedHeader, Finality] {
+  const sealed = decodeHeader(sha256, fromBase64(document.header) ?? new Uint8Array())
+  const finality = sealed && readFinalityDocument(sha256, document, sealed)
+  if (sealed === undefined || finality === undefined) throw new Error('the file has no header of a block')
+  return [sealed, finality]
+}
+
+/** Returns the header that a stamped file proves final by itself. @throws Error, EtalonError `release/newer` */
+export function readStampedFile(genesis: Genesis, bytes: Uint8Array): SealedHeader {
+  const document = JSON.parse(Buffer.from(bytes).toString()) as FinalHeader & {
+    readonly views: readonly ViewLinkDocument[]
+  }
+  refuseNewer(newerFormat(document, 'a stamped file'))
+  // A view that another file proves may have been forged after this file was stamped.
+  const light = new LightClient(genesis, nativeSuite)
+  if (document?.format !== FORMAT || document.network !== toHex(light.networkId))
+    throw new Error('the file is no stamped header of this network')
+  const [sealed, finality] = readFinal(document)
+  const links = document.views.flatMap((it) => readViewLink(sha256, it) ?? [])
+  const isExact =
+    isEachView(links) &&
+    stampedFile(finalHeader(document.network, sealed, finality), links.map(viewLinkDocument)).equals(bytes)
+  const problem = isExact
+    ? (light.follow(links) ?? light.headerProblem(sealed, finality))
+    : 'its members do not fit together'
+  if (problem !== undefined) throw new Error(`the file proves no final block: ${problem}`)
+  return sealed
+}

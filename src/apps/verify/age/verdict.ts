@@ -1,0 +1,117 @@
+import { EtalonError } from '../../../base/errors.js'
+import { timeText } from '../../../base/time-text.js'
+import type { Digest, Genesis, Height } from '../../../protocol/types/index.js'
+import type { TrustStore } from '../x509/trust.js'
+import { type RecordAge, RecordVerifier } from './record-age.js'
+import type { Age } from './report.js'
+import { readStampedFile } from './stamped-file.js'
+
+/** The verdict on the age of a file of evidence, from the time stamps of the headers on which it rests. */
+
+/**
+ * Evidence records for one file of evidence.
+ * @limit records: `proof/too-large`
+ */
+export const RECORDS_MAX = 20_000
+
+export interface AgeQuestion {
+  readonly genesis: Genesis
+  /** The headers on which the proofs of the file rest. */
+  readonly headers: ReadonlyMap<Digest, Height>
+  /** The files of `etalon timestamp attach`, by their names. */
+  readonly files: Readonly<Record<string, Uint8Array>>
+  readonly trust: TrustStore | undefined
+  readonly distrustAfterMs: number | undefined
+}
+
+/** @throws EtalonError `proof/bad-time-stamp`, `proof/not-stamped-in-time`, `proof/too-large`, `release/newer` */
+export function judgeAge(question: AgeQuestion): Age {
+  const { headers, distrustAfterMs, trust } = question
+  const { stamped, faults } = readRecords(question)
+  const notes = new Set(faults)
+  const blocks = [...headers]
+    .sort((a, b) => a[1] - b[1])
+    .map(([hash, height]) => {
+      const others = stamped.get(height) ?? []
+      const [best] = others.filter((it) => it.hash === hash).sort((a, b) => (a.age?.timeMs ?? 0) - (b.age?.timeMs ?? 0))
+      if (best === undefined && faults.length > 0)
+        throw new EtalonError('proof/bad-time-stamp', `block ${height} has no valid time stamp; ${faults[0]}`)
+      if (best === undefined && others.length > 0)
+        throw new EtalonError(
+          'proof/bad-time-stamp',
+          `the stamped block ${height} is not the one on which the file rests`,
+        )
+      if (best === undefined) notes.add(`block ${height} has no time stamp`)
+      if (others.some((it) => it.hash !== hash))
+        notes.add(`another block ${height} is stamped too: one of them is forged, or a recovery replaced it`)
+      if (best?.age?.lapse !== undefined) notes.add(best.age.lapse)
+      return { height, hash, age: best?.age }
+    })
+  const late = blocks.find(
+    ({ age }) => distrustAfterMs !== undefined && !(age !== undefined && age.timeMs <= distrustAfterMs),
+  )
+  if (late !== undefined) {
+    const earliest = late.age === undefined ? '' : `; its earliest one is of ${timeText(late.age.timeMs)}`
+    throw new EtalonError(
+      'proof/not-stamped-in-time',
+      `block ${late.height} has no time stamp from before ${timeText(distrustAfterMs ?? 0)}${earliest}`,
+    )
+  }
+  if (trust === undefined)
+    notes.add('the authorities were not checked, because no trust anchors were given (--tsa-trust)')
+  const ages = blocks.flatMap(({ age }) => age ?? [])
+  const isProven = ages.length > 0 && ages.length === blocks.length
+  const unchecked = ages.flatMap((it) => it.unchecked)
+  return {
+    existedBy: isProven ? timeText(Math.max(...ages.map(({ timeMs }) => timeMs))) : null,
+    timestamps: {
+      blocks: blocks.map(({ age, ...block }) => ({
+        ...block,
+        existedBy: age ? timeText(age.timeMs) : null,
+        authority: age?.authority ?? null,
+      })),
+      revocation: isProven && unchecked.length === 0 ? 'not-revoked' : 'unknown',
+      notes: [...new Set([...notes, ...unchecked])],
+    },
+  }
+}
+
+interface Stamped {
+  readonly hash: Digest
+  /** Unknown without trust anchors. */
+  readonly age: RecordAge | undefined
+}
+
+function readRecords({ genesis, files, trust }: AgeQuestion): {
+  readonly stamped: ReadonlyMap<Height, readonly Stamped[]>
+  readonly faults: readonly string[]
+} {
+  const records = Object.keys(files).filter((name) => /\.ers$/i.test(name))
+  if (records.length > RECORDS_MAX)
+    throw new EtalonError('proof/too-large', `there are more than ${RECORDS_MAX} evidence records`, {
+      remedy: 'Use evidence for a shorter period, with a folder of its own.',
+    })
+  const verifier = new RecordVerifier()
+  const ages = new Map<string, RecordAge | undefined>()
+  const stamped = new Map<Height, Stamped[]>()
+  const faults: string[] = []
+  for (const name of records) {
+    try {
+      const file = files[name.slice(0, -4)]
+      if (file === undefined) throw new Error('the stamped file beside it is missing')
+      if (file[0] !== 0x7b || file.indexOf(0x0a) !== file.length - 1 || file.includes(0x0d)) {
+        throw new Error('the stamped file has other line breaks or another encoding than it was written with')
+      }
+      const { hash, header } = readStampedFile(genesis, file)
+      const tokens = verifier.tokensOf(file, files[name] as Uint8Array)
+      const ids = tokens.map(({ id }) => id).join()
+      const age = ages.get(ids) ?? (trust && verifier.ageOf(tokens, trust))
+      ages.set(ids, age)
+      stamped.set(header.height, [...(stamped.get(header.height) ?? []), { hash, age }])
+    } catch (error) {
+      if (error instanceof EtalonError) throw error
+      faults.push(`${name}: ${(error as Error).message}`)
+    }
+  }
+  return { stamped, faults }
+}

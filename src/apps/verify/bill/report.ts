@@ -1,0 +1,187 @@
+import type { SeriesEnergy } from '../../../client/series/energy.js'
+import type { Period, SeriesFinding, SeriesFindingCode } from '../../../client/series/findings.js'
+import type { SeriesSum } from '../../../client/series/sum.js'
+import type { SeriesVerdict } from '../../../client/series/verdict.js'
+import { findingText, weightOf } from './finding-text.js'
+import { billText, type Outcome, rangeText, sentenceOf } from './sentence.js'
+import type { Wording } from './wording.js'
+
+/** The verdict on a series in words. The command, its page and the verification page all show these texts. */
+
+type Row = readonly [label: string, text: string]
+
+export interface BillReport {
+  /** `open`: nothing is contradicted, but something is incomplete or undecided. */
+  readonly tone: 'good' | 'bad' | 'open'
+  /** The verdict in one sentence. */
+  readonly sentence: string
+  /** What the findings mean for the energy, if there are any. */
+  readonly note: string | undefined
+  /** The period, the energy and the bill. */
+  readonly summary: readonly Row[]
+  /** What the reader can do about a bill that is not confirmed. */
+  readonly advice: readonly string[]
+}
+
+export interface SeriesReport extends BillReport {
+  /** The meter, and the readings that count. */
+  readonly details: readonly Row[]
+  /** The code is `null` in a last row that counts the findings which are left out. */
+  readonly findings: readonly (readonly [code: SeriesFindingCode | null, text: string])[]
+  readonly notProven: readonly string[]
+}
+
+export function seriesReport(verdict: SeriesVerdict, wording: Wording): SeriesReport {
+  const { energy, bill, findings, instrument, serial, ofSession } = verdict
+  const codes = new Set(findings.map(({ code }) => code))
+  const isPart = codes.has('installed') || codes.has('exchanged')
+  const outcome = { ...verdict, kWh: energy?.kWh ?? null, basis: energy?.basis ?? 'register', codes, isPart }
+  const session = ofSession && energy?.first && energy.last && { fromMs: energy.first.timeMs, toMs: energy.last.timeMs }
+  return {
+    ...overall(outcome, wording),
+    note: noteOf(outcome, wording),
+    summary: [
+      [wording.text(session ? 'session' : 'period'), periodText(session || verdict, wording)],
+      [wording.text('signedEnergy'), energyText(verdict, wording)],
+      ...rangeRows(verdict, wording),
+      ...billRows(outcome, wording),
+    ],
+    details: [
+      [wording.text('meter'), serial === null ? instrument : wording.text('withSerial', { id: instrument, serial })],
+      [wording.text('operator'), verdict.archive.organization],
+      [wording.text('records'), wording.text('inThisFile', { count: verdict.records })],
+      ...(energy === null ? [] : readingRows(energy, ofSession, wording)),
+    ],
+    findings: findingRows(findings, wording),
+    notProven: [
+      wording.text('notMeasuring'),
+      wording.text('notSigner') +
+        (energy?.last && energy.basis === 'register' ? ` ${wording.text('compareDisplay')}` : ''),
+      wording.text('notFinal', { time: wording.moment(verdict.archive.closedMs) }),
+      ...(energy?.basis === 'transactions' ? [wording.text('notYours')] : []),
+      ...(bill === null ? [] : [wording.text('notPrice')]),
+    ],
+  }
+}
+
+/** Reports on the sum of several series. Each of them has a report of its own. */
+export function sumReport(sum: SeriesSum, wording: Wording): BillReport {
+  const { series, kWh, bill, missing } = sum
+  const codes = new Set(series.flatMap(({ findings }) => findings.map(({ code }) => code)))
+  const hasSessions = series.every(({ energy }) => energy?.basis === 'transactions')
+  const outcome = {
+    ...sum,
+    ofSession: false,
+    basis: hasSessions ? 'transactions' : 'register',
+    codes,
+    isPart: false,
+  } as const
+  const signed = kWh && wording.text('inSeries', { energy: wording.kWh(kWh), count: series.length })
+  const summary: Row[] = [
+    [wording.text('period'), periodText(sum, wording)],
+    [wording.text('signedEnergy'), signed ?? wording.text('notDecided')],
+  ]
+  if (bill?.leastKWh) summary.push([wording.text('trueEnergy'), rangeText(bill, wording)])
+  const note = missing.length === 0 ? undefined : wording.text('addFile', { meters: missing.join(', ') })
+  return { ...overall(outcome, wording), note, summary: [...summary, ...billRows(outcome, wording)] }
+}
+
+const overall = (outcome: Outcome, wording: Wording): Pick<BillReport, 'tone' | 'sentence' | 'advice'> => ({
+  tone: toneOf(outcome),
+  sentence: sentenceOf(outcome, wording),
+  advice: adviceOf(outcome).map((key) => wording.text(key)),
+})
+
+const periodText = ({ fromMs, toMs }: Period, wording: Wording): string =>
+  wording.text('fromUntil', { from: wording.moment(fromMs), to: wording.moment(toMs), zone: wording.zone.name })
+
+const billRows = ({ bill, kWh }: Outcome, wording: Wording): readonly Row[] =>
+  bill === null ? [] : [[wording.text('bill'), billText(bill, kWh, wording)]]
+
+/**
+ * Findings with the same code that the text and the pages of a series list.
+ * @limit findings: The others are only counted. `--json` has all.
+ */
+export const SERIES_FINDINGS_LISTED_MAX = 10
+
+function findingRows(findings: readonly SeriesFinding[], wording: Wording): SeriesReport['findings'] {
+  const counts = new Map<SeriesFindingCode, number>()
+  const rows = findings.flatMap((it) => {
+    const count = (counts.get(it.code) ?? 0) + 1
+    counts.set(it.code, count)
+    if (count > SERIES_FINDINGS_LISTED_MAX) return []
+    return [[it.code, `${findingText(it, wording)} ${wording.text(weightOf(it.code))}`] as const]
+  })
+  const count = findings.length - rows.length
+  return count === 0 ? rows : [...rows, [null, wording.text('notListed', { count })]]
+}
+
+function toneOf({ valid, complete, kWh, bill, codes, isPart }: Outcome): BillReport['tone'] {
+  if (!valid || bill?.verdict === 'differs') return 'bad'
+  const isBillOpen = bill !== null && (bill.verdict === 'undecided' || isPart || codes.has('several-users'))
+  return complete && kWh !== null && !isBillOpen && !codes.has('verification-expired') ? 'good' : 'open'
+}
+
+function adviceOf({
+  valid,
+  complete,
+  ofSession,
+  kWh,
+  basis,
+  bill,
+}: Outcome): readonly Parameters<Wording['text']>[0][] {
+  if (!valid) return ['askNewFile', 'askAuthority']
+  const isUnconfirmed = !complete || (bill !== null && bill.verdict !== 'matches')
+  const mayBeOneSession = basis === 'transactions' && kWh !== null && !ofSession && isUnconfirmed
+  const first = mayBeOneSession ? (['askSession'] as const) : []
+  if (bill === null || bill.verdict === 'matches') return first
+  return [...first, bill.verdict === 'differs' ? 'askCorrection' : 'askNewFile', 'askAuthority']
+}
+
+function noteOf({ complete, kWh, basis, codes }: Outcome, wording: Wording): string | undefined {
+  if ([...codes].every((code) => weightOf(code) === 'harmless')) return undefined
+  const read = wording.text('readFindings')
+  if (complete || kWh === null) return read
+  if (basis === 'register') return `${wording.text('stillFixed')} ${read}`
+  const usual = codes.has('record-hidden') ? `${wording.text('usualAtStation')} ` : ''
+  return `${usual}${wording.text('onlyShown')} ${read}`
+}
+
+function energyText({ energy, registers, findings }: SeriesVerdict, wording: Wording): string {
+  if (energy?.kWh) return wording.kWh(energy.kWh)
+  const because = (cause: string): string => `${wording.text('notDecided')} ${cause}`
+  if (energy === null) {
+    const listed = registers.map(({ register, kWh }) => `${register || '?'} (${wording.kWh(kWh ?? '?')})`)
+    return because(wording.text(listed.length === 0 ? 'noReading' : 'nameRegister', { list: listed.join(', ') }))
+  }
+  if (energy.undecided === 'counter-gap') return because(wording.text('gapAtBoundary'))
+  const cause = findings.find(
+    ({ code, register = energy.register }) => code === energy.undecided && register === energy.register,
+  )
+  return because(cause === undefined ? wording.text('noBoundary') : findingText(cause, wording))
+}
+
+/** Gives the range if it says more than the signed energy, with what would narrow it. */
+function rangeRows({ energy, findings, complete, ofSession }: SeriesVerdict, wording: Wording): readonly Row[] {
+  const range = energy?.range
+  if (!range || (range.leastKWh === '0' && range.mostKWh === null)) return []
+  const label = wording.text('trueEnergy')
+  const meters = findings.flatMap(({ instrument }) => instrument ?? []).join(', ')
+  if (meters !== '')
+    return [[label, `${rangeText({ ...range, mostKWh: null }, wording)}. ${wording.text('addFile', { meters })}`]]
+  if (range.leastKWh === energy.kWh && range.mostKWh === energy.kWh) return []
+  const ofSessions = complete ? 'onBoundary' : 'mayBeMissing'
+  const cause = ofSession ? 'mayBeLonger' : energy.basis === 'register' ? 'offBoundary' : ofSessions
+  return [[label, `${rangeText(range, wording)}. ${wording.text(cause)}`]]
+}
+
+function readingRows(energy: SeriesEnergy, ofSession: boolean, wording: Wording): readonly Row[] {
+  const { register, basis, first, last, steps } = energy
+  const rows: Row[] = register === '' ? [] : [[wording.text('register'), register]]
+  if (first === null || last === null) return rows
+  const rule = wording.text(basis === 'register' ? 'increase' : 'endsInPeriod', { count: steps.length })
+  if (!ofSession) rows.push([wording.text('whatCounts'), rule])
+  const reading = ({ kWh, timeMs }: typeof first): string =>
+    wording.text('readingOn', { energy: wording.kWh(kWh), time: wording.moment(timeMs) })
+  return [...rows, [wording.text('firstReading'), reading(first)], [wording.text('lastReading'), reading(last)]]
+}

@@ -1,0 +1,72 @@
+import type { BillVerdict } from '../../../client/series/bill.js'
+import type { SeriesFindingCode } from '../../../client/series/findings.js'
+import type { SeriesVerdict } from '../../../client/series/verdict.js'
+import type { Wording } from './wording.js'
+
+/** The sentences that state a verdict on a bill. */
+
+/** What a verdict on one series and that on several have in common. */
+export interface Outcome extends Pick<SeriesVerdict, 'valid' | 'complete' | 'ofSession' | 'bill'> {
+  readonly kWh: string | null
+  readonly basis: 'register' | 'transactions'
+  readonly codes: ReadonlySet<SeriesFindingCode>
+  /** The energy is only that of the part of the period in which the meter was in place. */
+  readonly isPart: boolean
+}
+
+export function sentenceOf(outcome: Outcome, wording: Wording): string {
+  const { valid, complete, ofSession, kWh, bill, codes } = outcome
+  if (!valid)
+    return wording.text(codes.has('bad-signature') || codes.has('not-checked') ? 'badSignatures' : 'notEntitled')
+  if (kWh === null) return withoutEnergy(outcome, wording)
+  const values = {
+    billed: wording.kWh(bill?.billedKWh ?? ''),
+    shown: wording.text(outcome.basis === 'transactions' && !ofSession ? 'transactions' : 'readings'),
+    energy: outcome.isPart ? wording.text('ofPart', { energy: wording.kWh(kWh) }) : wording.kWh(kWh),
+  }
+  if (bill?.verdict === 'undecided') return `${wording.text('undecided', values)} ${undecidedText(bill, wording)}`
+  const differs = bill?.verdict === 'differs'
+  if (ofSession)
+    return wording.text(bill === null ? 'sessionHas' : differs ? 'sessionDiffers' : 'sessionMatches', values)
+  const start = wording.text(bill === null ? 'addsUp' : differs ? 'differs' : 'matches', values)
+  if (complete) return start + (differs ? '.' : wording.text('andComplete'))
+  const cause = codes.has('record-hidden') ? wording.text('hides') : ''
+  return `${start}${wording.text(differs ? 'andIncomplete' : 'butIncomplete')}${cause}.`
+}
+
+function withoutEnergy({ complete, bill }: Outcome, wording: Wording): string {
+  const billed = wording.kWh(bill?.billedKWh ?? '')
+  if (bill?.verdict === 'differs') return wording.text('differsFromRange', { billed, range: rangeText(bill, wording) })
+  const result = wording.text(bill === null ? 'noEnergy' : 'unchecked', { billed })
+  return wording.text(complete ? 'completeBut' : 'incompleteAnd', { result })
+}
+
+export function rangeText({ leastKWh, mostKWh }: Pick<BillVerdict, 'leastKWh' | 'mostKWh'>, wording: Wording): string {
+  const least = leastKWh ?? '0'
+  if (mostKWh === null) return wording.text('atLeast', { energy: wording.kWh(least) })
+  if (least === mostKWh) return wording.kWh(least)
+  return wording.text('between', { least: wording.number(least), most: wording.kWh(mostKWh) })
+}
+
+/** Says why a bill that is not the signed energy may still be right. */
+export function undecidedText(bill: BillVerdict, wording: Wording): string {
+  const { billedKWh, leastKWh, mostKWh } = bill
+  if (leastKWh === null || (leastKWh === '0' && mostKWh === null)) return wording.text('noLimits')
+  // Only an amount that may have separated thousands is undecided far below the range.
+  if (Number(billedKWh) * 100 < Number(leastKWh)) return wording.text('thousands')
+  const range = rangeText(bill, wording)
+  return wording.text('trueEnergyIs', {
+    range: leastKWh === mostKWh ? wording.text('exactly', { energy: range }) : range,
+  })
+}
+
+/** Says how a billed amount relates to the signed energy. */
+export function billText(bill: BillVerdict, signedKWh: string | null, wording: Wording): string {
+  const { verdict, differenceKWh } = bill
+  const billed = wording.kWh(bill.billedKWh)
+  if (differenceKWh === null) return wording.text(signedKWh === null ? 'billUnchecked' : 'billPossible', { billed })
+  if (verdict === 'matches') return wording.text(differenceKWh === '0' ? 'billExact' : 'billRounded', { billed })
+  const energy = wording.kWh(differenceKWh.replace('-', ''))
+  const amount = signedKWh === null ? wording.text('atLeast', { energy }) : energy
+  return wording.text(differenceKWh.startsWith('-') ? 'billLess' : 'billMore', { billed, amount })
+}

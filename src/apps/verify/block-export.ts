@@ -1,0 +1,117 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { withoutMark } from '../../base/file-text.js'
+import { blockProblem } from '../../client/block-document.js'
+import type { LightClient, ViewLinkDocument } from '../../client/index.js'
+import { isFormat2 } from '../../protocol/codec/format-2.js'
+import type { ProvenBlockDocument } from '../../protocol/codec/proven-block.js'
+import { readViewLink } from '../../protocol/codec/view-links.js'
+import type { Height } from '../../protocol/types/index.js'
+import type { ArchiveCheck, StateLine, UnprovenLine } from '../ledger-format-2/archive.js'
+
+/** Verifies the JSON lines of `etalon export`. */
+
+export type BlockLine = Omit<ProvenBlockDocument, 'format'> & {
+  readonly format: 'etalon-block-1' | 'etalon-archived-block-1'
+}
+
+/** A line that proves the next view. It stands before the first block that needs it. */
+export interface LinkLine {
+  readonly format: 'etalon-view-1'
+  readonly link: ViewLinkDocument
+}
+
+/** The verdict on a file of `etalon export`. */
+export interface ExportSummary {
+  readonly valid: boolean
+  readonly from?: Height
+  readonly to?: Height
+  readonly transactions: number
+  /** Only of the format-2 release: the state in the file, or `null` if it has none. */
+  readonly state?: { readonly height: Height; readonly keys: number } | null
+  /** The first problem. All blocks before it are valid. */
+  readonly problem?: string
+}
+
+/**
+ * @param readLines returns the lines. They are read twice, because a later link may be a recovery that left blocks behind
+ * @param name name of the file in messages
+ * @throws EtalonError `release/newer`
+ */
+export async function verifyExport(
+  light: LightClient,
+  readLines: () => AsyncIterable<string> | Iterable<string>,
+  name: string,
+): Promise<ExportSummary> {
+  for await (const text of readLines()) if (text.includes('"etalon-view-1"')) light.learnLinks([text])
+  const archive = isFormat2(light.genesis)
+    ? new (await import('../ledger-format-2/archive.js')).ArchiveCheck(light)
+    : undefined
+  let range: { readonly from: Height; readonly to: Height } | undefined
+  let transactions = 0
+  let number = 0
+  const summary = (problem: string | undefined): ExportSummary => ({
+    valid: problem === undefined,
+    ...range,
+    transactions,
+    ...(archive === undefined ? {} : { state: archive.state ?? null }),
+    ...(problem === undefined ? {} : { problem }),
+  })
+  for await (const text of readLines()) {
+    number += 1
+    if (text.trim() === '') continue
+    const line = parsed(text)
+    refuseNewer(newerFormat(line, `line ${number} of ${name}`))
+    const height = range === undefined ? Number((line as BlockLine | undefined)?.height) : range.to + 1
+    const problem = lineProblem(light, archive, line, height)
+    if (problem !== undefined) return summary(`line ${number}: ${problem}`)
+    if (line?.format !== 'etalon-block-1' && line?.format !== 'etalon-archived-block-1') continue
+    range = { from: range?.from ?? height, to: height }
+    transactions += line.transactions.length
+  }
+  return summary(range === undefined ? 'the file contains no block' : archive?.endOfStateProblem())
+}
+
+type Line = BlockLine | LinkLine | StateLine | UnprovenLine | undefined
+
+/** @param height of the next block */
+function lineProblem(
+  light: LightClient,
+  archive: ArchiveCheck | undefined,
+  line: Line,
+  height: Height,
+): string | undefined {
+  if (line?.format === 'etalon-unproven-1') return 'no quorum signed it, so nothing proves it'
+  if (archive !== undefined && line?.format === 'etalon-archived-state-1') return archive.stateProblem(line)
+  const before = archive?.endOfStateProblem()
+  if (before !== undefined) return before
+  if (line?.format === 'etalon-view-1') return linksProblem(light, [line.link])
+  return archive === undefined
+    ? blockProblem(light, nativeSuite.sha256, line, height)
+    : archive.blockProblem(line, height)
+}
+
+/** Adds links to further views. Returns the problem of the first invalid one. */
+export function linksProblem(light: LightClient, documents: readonly ViewLinkDocument[]): string | undefined {
+  try {
+    return light.follow(
+      documents.map((document) => {
+        const link = readViewLink(nativeSuite.sha256, document)
+        if (link === undefined) throw new Error('malformed')
+        return link
+      }),
+    )
+  } catch {
+    return 'a link to a view cannot be read'
+  }
+}
+
+/** The cast is unchecked. `lineProblem` verifies the content. Each of several concatenated files may have a mark. */
+function parsed(text: string): Line {
+  try {
+    return (parseExactJson(withoutMark(text)) ?? undefined) as Line
+  } catch {
+    return undefined
+  }
+}

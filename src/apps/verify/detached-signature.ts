@@ -1,0 +1,16 @@
+import { fromHex } from '../../base/bytes.js'
+import { looseSignature, signatureFromDer } from '../../base/crypto/ecdsa.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { verifyRsa } from '../../base/crypto/rsa.js'
+import type { PublicKey } from '../../metrology/formats/frozen/public-key.js'
+
+export const HASHES = ['sha256', 'sha384', 'sha512'] as const
+type Hash = (typeof HASHES)[number]
+
+export function isSignedBy({ key, curve }: PublicKey, hash: Hash, bytes: Uint8Array, signature: Uint8Array): boolean {
+  const point = fromHex(key) ?? new Uint8Array()
+  if (curve === 'ed25519') return nativeSuite.verifyEd25519(point, bytes, signature)
+  if (curve === 'rsa') return verifyRsa({ curve, hash }, point, bytes, signature)
+  const compact = signatureFromDer(curve, signature) ?? looseSignature(curve, signature)
+  return compact !== undefined && nativeSuite.verifyEcdsa({ curve, hash, encoding: 'compact' }, point, bytes, compact)
+}

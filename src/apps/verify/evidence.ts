@@ -1,0 +1,98 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { defined } from '../../base/defined.js'
+import { EtalonError } from '../../base/errors.js'
+import { fileText, withoutMark } from '../../base/file-text.js'
+import { LightClient } from '../../client/index.js'
+import { parseKeyText } from '../../metrology/formats/containers/key-text.js'
+import { isProblem } from '../../metrology/formats/frozen/problem.js'
+import { WRAPPER_BYTES_MAX } from '../readers/unwrap/part.js'
+import { unwrap, type Wrapper } from '../readers/unwrap/unwrap.js'
+import { NotingClient } from './age/noting-client.js'
+import type { Age } from './age/report.js'
+import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
+import { type EvidenceKind, KINDS, kindOf } from './kind.js'
+import { checkOptions } from './options.js'
+import { verifyProven } from './proven.js'
+import { verifyRecords } from './record-file.js'
+import type { GivenKey } from './records.js'
+import type { NamedBytes, TrustStore } from './x509/trust.js'
+
+/**
+ * Finds out what a file is, and verifies it without a network. Rely on the file only if `valid` is true. A file that
+ * cannot be read, or whose proof fails, has no content to report, and causes an error. `valid` says nothing about a bill:
+ * see `complete`, `bill` and `chargeDetails`. Of a ZIP archive or a PDF document, it covers only one part: see `wrappers`.
+ * @param file content of the file. Pass the bytes of a certificate, because its hash covers its encoding.
+ * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `verify/bad-option`, `release/newer`,
+ * `keys/invalid`, `log/not-proven`, and the codes of `receipt/`, `proof/` and `dcc/`
+ * @example
+ * const genesis = parseGenesis(await readFile('genesis.json', 'utf8'))
+ * const verdict = await verifyEvidence(await readFile('receipt.json'), { genesis })
+ * if (verdict.kind === 'receipt' && verdict.valid) console.log(verdict.transaction, verdict.time)
+ * @example
+ * const verdict = await verifyEvidence(await readFile('certificate.xml'), { trust: [await readFile('anchors.pem')] })
+ * if (verdict.kind === 'certificate' && verdict.valid) console.log(verdict.certificate.identifier)
+ * @example
+ * const verdict = await verifyEvidence(await readFile('session.xml'), { publicKey: await readFile('meter.pem', 'utf8') })
+ * if (verdict.kind === 'records' && verdict.valid) console.log(verdict.records.flatMap(({ readings }) => readings))
+ * @example
+ * const verdict = await verifyEvidence(await readFile('march.json'), { genesis, billed: '30 kWh' })
+ * if (verdict.kind === 'series') console.log(verdict.complete, verdict.energy?.kWh, verdict.bill?.verdict)
+ */
+export async function verifyEvidence(
+  file: Uint8Array | string,
+  options: EvidenceOptions = {},
+): Promise<EvidenceVerdict & Partial<Age> & { readonly wrappers?: readonly Wrapper[] }> {
+  const { part, ...others } = options
+  const { bytes, wrappers } = await unwrap(bytesOf(file), {
+    name: 'the file',
+    code: 'receipt/not-a-receipt',
+    part,
+    bytesMax: WRAPPER_BYTES_MAX,
+  })
+  const verdict = await verifyKind(await kindOf(bytes, wrappers.at(-1)?.part ?? 'the file'), bytes, others)
+  return wrappers.length === 0 ? verdict : { ...verdict, wrappers }
+}
+
+async function verifyKind(kind: EvidenceKind, bytes: Uint8Array, options: EvidenceOptions): Promise<EvidenceVerdict> {
+  const spell = (name: string): string => `the option ${name}`
+  const given = Object.keys(defined(options)).map((name) => [name, spell(name)] as const)
+  const asksAge = checkOptions(KINDS[kind], given, spell)
+  if (kind === 'records') return { kind, ...verifyRecords(bytes, givenKey(options), options.billed) }
+  if (kind === 'certificate') {
+    // Only certificates and time stamps need the parsers of XML and ASN.1, which are large.
+    const { verifyCertificate } = await import('./dcc/verdict.js')
+    return { kind, ...verifyCertificate(bytes, await trustOf('trust', options)) }
+  }
+  const { genesis, timestamps, distrustAfterMs } = options
+  if (genesis === undefined) throw badOption(`${KINDS[kind].name} needs the option genesis`)
+  if (!asksAge) return await verifyProven(new LightClient(genesis, nativeSuite), kind, fileText(bytes), options)
+  if (distrustAfterMs !== undefined && !Number.isFinite(distrustAfterMs))
+    throw badOption('the option distrustAfterMs is no time in milliseconds')
+  const light = new NotingClient(genesis, nativeSuite)
+  const verdict = await verifyProven(light, kind, fileText(bytes), options)
+  const { judgeAge } = await import('./age/verdict.js')
+  const trust = await trustOf('tsaTrust', options)
+  return {
+    ...verdict,
+    ...judgeAge({ genesis, headers: light.headers, files: timestamps ?? {}, trust, distrustAfterMs }),
+  }
+}
+
+const trustOf = async (name: 'trust' | 'tsaTrust', options: EvidenceOptions): Promise<TrustStore | undefined> =>
+  (await import('./x509/trust.js')).trustStoreOf(named(name, options[name]), named('crl', options.crl))
+
+function givenKey({ publicKey, curve }: EvidenceOptions): GivenKey | undefined {
+  if (publicKey === undefined) return undefined
+  return (pointCurve) => {
+    const own = parseKeyText(withoutMark(publicKey), curve)
+    const key = isProblem(own) && curve === undefined ? parseKeyText(withoutMark(publicKey), pointCurve) : own
+    if (!isProblem(key)) return key
+    throw new EtalonError('keys/invalid', `the public key: ${key.problem}`, { remedy: 'Pass the key in PEM.' })
+  }
+}
+
+const bytesOf = (file: Uint8Array | string): Uint8Array =>
+  typeof file === 'string' ? new TextEncoder().encode(file) : file
+
+const named = (option: string, files: EvidenceOptions['trust']): readonly NamedBytes[] | undefined =>
+  files?.map((file, i) => ({ name: `${option}[${i}]`, bytes: bytesOf(file) }))

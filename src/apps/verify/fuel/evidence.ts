@@ -1,0 +1,70 @@
+import type { CryptoSuite } from '../../../base/crypto/suite.js'
+import { blockTimeOf, type ProvenState } from '../../../client/state-file.js'
+import type { DispenserFinding, FindingsRecord } from '../../../contracts/fuel/records.js'
+import { judgeStation } from '../../../contracts/fuel/v1-1/judge.js'
+import type { JudgedStation } from '../../../contracts/fuel/v1-1/queries.js'
+import type { StationEvidence, SurveyResult } from '../../../contracts/fuel/v1-1/records.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
+
+/** What a file of `etalon fuel verdict --out` proves. It is a state file. */
+
+export type StationWithResults = JudgedStation & { readonly results: readonly SurveyResult[] }
+
+/** The verdict in a proof of the state of the contract fuel, at the time of its block. */
+export type FuelEvidence = { readonly timeMs: TimeMs } & (
+  | {
+      readonly kind: 'station'
+      readonly station: string
+      /** `null` if nobody has surveyed or inspected the station. */
+      readonly judged: StationWithResults | null
+    }
+  | {
+      readonly kind: 'dispensers'
+      readonly region: string
+      /** The dispenser that was asked for, or `null` if the file does not mark one. */
+      readonly dispenser: string | null
+      readonly findings: readonly DispenserFinding[]
+    }
+)
+
+const STATION_KEY = /^fuel\/station-evidence\/([\w.:-]+\/[\w.:-]+)$/
+const FINDINGS_KEY = /^fuel\/findings\/([\w.:-]+)\/\d+$/
+
+/**
+ * Marks the dispenser at a position among the findings of a state file, from 0. Every release refuses a state file with
+ * a further member, so the mark is white space: one tab per position at the end. It only selects what is shown first.
+ */
+export const withMark = (file: string, position: number): string => `${file.trimEnd()}${'\t'.repeat(position + 1)}\n`
+
+/** Returns -1 for a file without a mark. */
+const markedPosition = (file: string): number => file.slice(file.trimEnd().length).split('\t').length - 2
+
+/**
+ * Returns the verdict in a state file, or `undefined` if its key is of another kind.
+ * @param file the text that `readStateFile` has verified
+ */
+export function fuelEvidenceOf(
+  sha256: CryptoSuite['sha256'],
+  { key, value }: ProvenState,
+  file: string,
+): FuelEvidence | undefined {
+  const station = STATION_KEY.exec(key)?.[1]
+  if (station !== undefined) {
+    const timeMs = blockTimeOf(sha256, file)
+    const judged = value === undefined ? null : judgedAt(value as StationEvidence, timeMs)
+    return { kind: 'station', timeMs, station, judged }
+  }
+  const region = FINDINGS_KEY.exec(key)?.[1]
+  if (region === undefined || value === undefined) return undefined
+  const { findings } = value as FindingsRecord
+  const timeMs = blockTimeOf(sha256, file)
+  const dispenser = findings[markedPosition(file)]?.dispenser ?? null
+  return { kind: 'dispensers', timeMs, region, dispenser, findings: findings.filter((it) => it !== null) }
+}
+
+function judgedAt(evidence: StationEvidence, timeMs: TimeMs): StationWithResults {
+  const { listing, inspection, earlier, results } = evidence
+  const finding = judgeStation(evidence, timeMs)
+  const stationVerdict = finding?.stationVerdict ?? 'inconclusive'
+  return { ...listing, stationVerdict, finding, inspection, earlier, results }
+}

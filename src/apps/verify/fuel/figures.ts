@@ -1,0 +1,27 @@
+import { type Judged, standingOf } from '../../../contracts/fuel/v1-1/judge.js'
+import type { TimeMs } from '../../../protocol/types/index.js'
+
+/** The figures that people read. The commands and the dashboard show the same ones. */
+
+/** Odds beyond this say more about the model than about the station. */
+export const ODDS_MAX = 1_000_000
+
+/**
+ * Returns the larger side of the odds with two digits. It is rounded down, so it reaches no threshold that the evidence
+ * misses.
+ * @param evidenceMilli natural logarithm of the odds, in thousandths
+ */
+export function roundedOdds(evidenceMilli: number): number {
+  const odds = Math.min(Math.exp(Math.abs(evidenceMilli) / 1_000), ODDS_MAX)
+  const step = 10 ** (Math.floor(Math.log10(odds)) - 1)
+  return Math.floor(odds / step) * step
+}
+
+/** Returns delivered / billed - 1. The ledger has the logarithm of that ratio, which would overstate a large shortage. */
+export const deviationOf = (deviationPpm: number): number => Math.expm1(deviationPpm / 1e6)
+
+/** Returns the time at which the first result expires that counts. One for another product can change the verdict too. */
+export function holdsUntilMs(station: Pick<Judged, 'results' | 'inspection'>, timeMs: TimeMs): TimeMs {
+  const counting = station.results.filter((it) => standingOf(it, station, timeMs) === 'counts')
+  return Math.min(...counting.map(({ untilMs }) => untilMs))
+}

@@ -1,0 +1,22 @@
+import { toHex } from '../../../base/bytes.js'
+import type { LightClient } from '../../../client/light-client.js'
+import { fields, html, list, section, table, webPage } from '../page.js'
+import type { FuelReport } from './report.js'
+
+/** Returns the verdict on a station or a dispenser as a page to print. */
+export function fuelPage(report: FuelReport, { genesis, networkId }: LightClient): string {
+  const { subject, tone, sentence, summary, notProven } = report
+  const { title, rows } = report.table
+  return webPage(`Evidence on ${subject}`, [
+    `<section class="${tone}"><h1>${html(sentence).replaceAll(' %', '&nbsp;%')}</h1></section>`,
+    `<section class="compact">${fields(summary)}</section>`,
+    rows.length < 2 ? '' : section(title, table(rows)),
+    section('What is not proven', list(notProven)),
+    section(
+      'Check it yourself',
+      `<p>This page is no proof: anyone can write such a page. The proof is the file that it was made from. Get the genesis file of the network from somebody you trust, and run:</p>
+<p><code>etalon verify FILE --genesis genesis.json</code></p>
+${fields([['Network', `${genesis.network}, id ${toHex(networkId)}`]])}`,
+    ),
+  ])
+}

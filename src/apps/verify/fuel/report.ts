@@ -1,0 +1,30 @@
+import { timeText } from '../../../base/time-text.js'
+import { ODDS_MAX, roundedOdds } from './figures.js'
+
+/** A verdict of the contract fuel in words. A terminal and a page show the same ones. */
+
+export type Row = readonly [label: string, text: string]
+
+export interface FuelReport {
+  /** Id of the station or the dispenser, or of the region of several dispensers. */
+  readonly subject: string
+  readonly tone: 'good' | 'open' | 'bad'
+  readonly sentence: string
+  readonly summary: readonly Row[]
+  /** The first row has the titles. It is not shown without further rows. */
+  readonly table: { readonly title: string; readonly rows: readonly (readonly string[])[] }
+  readonly notProven: readonly string[]
+}
+
+/** @example oddsText(7_000) // '1,000 to 1' */
+export function oddsText(evidenceMilli: number): string {
+  const odds = roundedOdds(evidenceMilli)
+  const number = odds.toLocaleString('en')
+  const text = odds === ODDS_MAX ? `over ${number}` : number
+  return evidenceMilli < 0 ? `1 to ${text}` : `${text} to 1`
+}
+
+export const dayText = (timeMs: number): string => timeText(timeMs).slice(0, 10)
+
+/** @example counted(1, 'vehicle') // '1 vehicle' */
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`

@@ -1,0 +1,119 @@
+import { standingOf } from '../../../contracts/fuel/v1-1/judge.js'
+import type {
+  EarlierFinding,
+  StationFinding,
+  StationInspection,
+  StationListing,
+  SurveyResult,
+} from '../../../contracts/fuel/v1-1/records.js'
+import type { StationWithResults } from './evidence.js'
+import { deviationOf, holdsUntilMs } from './figures.js'
+import { counted, dayText, type FuelReport, oddsText, type Row } from './report.js'
+
+/** The verdict on a listed station in words. */
+
+const percent = (ratio: number): string => `${(100 * ratio).toFixed(1)} %`
+
+/** @example deviationText({ deviationPpm: -105_361, uncertaintyPpm: 10_000 }) // '-10.0 % +/- 1.0 %' */
+export const deviationText = (it: Pick<SurveyResult, 'deviationPpm' | 'uncertaintyPpm'>): string =>
+  `${percent(deviationOf(it.deviationPpm))} +/- ${percent(it.uncertaintyPpm / 1e6)}`
+
+export const coverageText = ({ organizations, vehicles, refuels }: StationFinding): string =>
+  `${counted(organizations, 'organization')}, ${vehicles} vehicles, ${refuels} refuels`
+
+export function listingText({ name, address, city, area, closed }: StationListing): string {
+  const parts = [name, address, city, area].filter((it) => it !== '')
+  return `${parts.join(', ')}${closed ? ' (closed)' : ''}`
+}
+
+export const accuserText = ({ strongest: { organization, deviationPpm, evidenceMilli } }: StationFinding): string =>
+  `only ${organization} accuses it, with ${percent(deviationOf(deviationPpm))} and odds of ${oddsText(evidenceMilli)}`
+
+const inspectionText = ({ passed, at, inspector, organization }: StationInspection): string =>
+  `${passed ? 'passed' : 'failed'} on ${dayText(at.timeMs)}, inspected by ${inspector} of ${organization}`
+
+export function earlierText({ finding, inspection }: EarlierFinding): string {
+  const accuser = finding.loneAccuser === null ? '' : `, only by ${finding.loneAccuser}`
+  const found = `${finding.stationVerdict} (${finding.product}, ${deviationText(finding)}${accuser})`
+  return `${found} before it ${inspectionText(inspection)}`
+}
+
+function sentenceOf({ station, name, finding, earlier }: StationWithResults): string {
+  const subject = `The station ${station} (${name})`
+  if (finding?.stationVerdict === 'suspect') {
+    const shortage = percent(-deviationOf(finding.deviationPpm))
+    return `${subject} is SUSPECT: fleets report about ${shortage} less ${finding.product} than it billed.`
+  }
+  if (finding?.stationVerdict === 'lead') {
+    const basis = finding.loneAccuser === null ? 'too weak for a suspicion' : `from ${finding.loneAccuser} alone`
+    return `${subject} is a LEAD: there is evidence that it delivers too little ${finding.product}, but it is ${basis}.`
+  }
+  const why = finding === null ? 'no result of a fleet counts' : 'the results do not show a shortage'
+  const before = earlier === null ? '' : ` Its verdict before an inspection was ${earlier.finding.stationVerdict}.`
+  return `${subject} is inconclusive: ${why}.${before}`
+}
+
+function findingRows(finding: StationFinding): readonly Row[] {
+  const odds = `odds of ${oddsText(finding.evidenceMilli)} for a shortage, without the strongest accusation`
+  const isMeasured = finding.measuredMilli === finding.evidenceMilli
+  return [
+    ['deviation', `${deviationText(finding)} of ${finding.product}, the median of the results`],
+    ['evidence', isMeasured ? odds : `${odds}; ${oddsText(finding.measuredMilli)} without odometers`],
+    ...(finding.loneAccuser === null ? [] : [['accuser', accuserText(finding)] as const]),
+    ['coverage', coverageText(finding)],
+  ]
+}
+
+const STANDINGS = { counts: 'yes', expired: 'no: expired', 'before-inspection': 'no: began before inspection' } as const
+const TITLES = ['organization', 'product', 'method', 'period', 'deviation', 'odds', 'vehicles', 'refuels', 'counts']
+
+const NOT_PROVEN = [
+  'That anybody cheats. A survey says where to inspect, and proves no fraud.',
+  "That the fleets' figures are right. Drivers who charge more than they fill in, poor fuel or hilly routes can look like a shortage.",
+  'How probable a shortage is. The odds say how much better it explains the results than correct measure does.',
+  'That the station is honest, if it is inconclusive. One short dispenser of several, or fraud on some days, is easily missed.',
+]
+
+/** @param timeMs the time at which the station was judged */
+export function stationReport(judged: StationWithResults, timeMs: number): FuelReport {
+  const { station, stationVerdict, finding, inspection, earlier, results } = judged
+  const summary: Row[] = [['station', listingText(judged)]]
+  if (finding !== null) {
+    const until = dayText(holdsUntilMs(judged, timeMs))
+    summary.push(...findingRows(finding))
+    summary.push(['holds until', `${until}, when a result expires, or until the next report, withdrawal or inspection`])
+  }
+  summary.push(['last inspection', inspection === null ? 'none' : inspectionText(inspection)])
+  if (inspection?.note) summary.push(['its note', inspection.note])
+  if (earlier !== null) summary.push(['earlier', earlierText(earlier)])
+  const rows = results
+    .toSorted((a, b) => b.evidenceMilli - a.evidenceMilli)
+    .map((it) => [
+      it.organization,
+      it.product,
+      it.method,
+      `${it.from} to ${it.to}`,
+      deviationText(it),
+      oddsText(it.evidenceMilli),
+      String(it.vehicles),
+      String(it.refuels),
+      STANDINGS[standingOf(it, judged, timeMs)],
+    ])
+  return {
+    subject: station,
+    tone: stationVerdict === 'suspect' ? 'bad' : 'open',
+    sentence: sentenceOf(judged),
+    summary,
+    table: { title: 'Result of each organization', rows: [TITLES, ...rows] },
+    notProven: NOT_PROVEN,
+  }
+}
+
+export const noEvidenceReport = (station: string): FuelReport => ({
+  subject: station,
+  tone: 'open',
+  sentence: `The station ${station} is inconclusive: nobody has surveyed or inspected it.`,
+  summary: [],
+  table: { title: '', rows: [] },
+  notProven: ['That the station is honest, or that an authority has listed it.'],
+})

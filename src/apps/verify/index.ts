@@ -1,0 +1,27 @@
+/**
+ * Verifies files of evidence without a network: receipts, proofs, exports, signed meter records, their series, and
+ * calibration certificates. It runs in Node, and takes the content of a file, so it opens no file either.
+ * @example
+ * import { verifyEvidence } from 'etalon/verify'
+ *
+ * const { kind, valid } = await verifyEvidence(await readFile('certificate.xml'))
+ * @module
+ */
+
+export { EtalonError } from '../../base/errors.js'
+export type { BillVerdict, SeriesEnergy, SeriesFinding, SeriesVerdict } from '../../client/index.js'
+export type { Reading } from '../../metrology/formats/frozen/reading.js'
+export { parseGenesis } from '../../protocol/codec/genesis.js'
+export type { Wrapper } from '../readers/unwrap/unwrap.js'
+export type { Age } from './age/report.js'
+export type { ChargeDetailVerdict, RecordsBill, StatedTime } from './bill/records-bill.js'
+export type { ExportSummary } from './block-export.js'
+export type { Certificate } from './dcc/certificate.js'
+export { verifyEvidence } from './evidence.js'
+export type { FuelEvidence, StationWithResults } from './fuel/evidence.js'
+export type { CertificateVerdict, EvidenceOptions, EvidenceVerdict } from './interface.js'
+export type { AnchoredVerdicts, ReceiptVerdict } from './receipt.js'
+export type { ReceiptSummary, RecoverySummary } from './receipt-summary.js'
+export type { RecordsVerdict } from './record-file.js'
+export type { OfflineVerdict } from './records.js'
+export type { SignatureReport, TrustReport, ValidSignature } from './x509/report.js'

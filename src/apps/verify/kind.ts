@@ -1,0 +1,155 @@
+import { toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerFormat, refuseNewer } from '../../base/file-formats.js'
+import { fileText } from '../../base/file-text.js'
+
+/** Finds out from its content what a file is. Nothing is verified here, and the name of the file does not count. */
+
+/** The kinds of files of evidence. */
+export type EvidenceKind =
+  | 'receipt'
+  | 'state'
+  | 'batch-record'
+  | 'fleet-record'
+  | 'log-export'
+  | 'block-export'
+  | 'records'
+  | 'certificate'
+  | 'series'
+
+type OptionName =
+  | 'genesis'
+  | 'proof'
+  | 'publicKey'
+  | 'curve'
+  | 'trust'
+  | 'crl'
+  | 'billed'
+  | 'fromMs'
+  | 'toMs'
+  | 'register'
+  | 'serial'
+  | 'session'
+  | 'offsetAt'
+  | (typeof AGE)[number]
+
+/** The options for time stamps. */
+const AGE = ['timestamps', 'tsaTrust', 'crl', 'distrustAfterMs'] as const
+
+/** Each kind in words, and the options that apply to it. */
+export const KINDS: Readonly<Record<EvidenceKind, { readonly name: string; readonly options: readonly OptionName[] }>> =
+  {
+    receipt: { name: 'a receipt', options: ['genesis', 'proof', ...AGE] },
+    state: { name: 'a proof of the state', options: ['genesis', ...AGE] },
+    'batch-record': { name: 'a record of a batch', options: ['genesis', 'proof', ...AGE] },
+    'fleet-record': { name: 'a record of a fleet batch', options: ['genesis', 'proof', ...AGE] },
+    series: {
+      name: 'a series of meter records',
+      options: ['genesis', 'proof', 'billed', 'fromMs', 'toMs', 'register', 'serial', 'session', 'offsetAt', ...AGE],
+    },
+    'log-export': { name: 'an export of the logbook', options: ['genesis', ...AGE] },
+    'block-export': { name: 'an export of blocks', options: ['genesis'] },
+    records: { name: 'a file of signed meter records', options: ['publicKey', 'curve', 'billed'] },
+    certificate: { name: 'a calibration certificate', options: ['trust', 'crl'] },
+  }
+
+const BY_FORMAT = new Map<unknown, EvidenceKind>([
+  ['etalon-receipt-1', 'receipt'],
+  ['etalon-state-1', 'state'],
+  ['etalon-batch-record-1', 'batch-record'],
+  ['etalon-fleet-record-1', 'fleet-record'],
+  ['etalon-series-1', 'series'],
+  ['etalon-log-export-1', 'log-export'],
+])
+
+/** Bytes at the start of a file that show an export of blocks, and most series and certificates. */
+export const HEAD_BYTES = 64 * 1024
+
+/**
+ * Returns the kind of a file.
+ * @param name name of the file in messages
+ * @throws EtalonError `receipt/not-a-receipt` for a file of no known kind, `release/newer`
+ */
+export async function kindOf(bytes: Uint8Array, name: string): Promise<EvidenceKind> {
+  const early = kindOfHead(bytes)
+  if (early !== undefined) return early
+  const text = fileText(bytes)
+  if (rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
+  const document = parsed(text)
+  refuseNewer(newerFormat(document, name))
+  const kind = BY_FORMAT.get(document?.format)
+  if (kind !== undefined) return kind
+  if (beginsExport(text)) return 'block-export'
+  const own = OWN_FORMAT.exec(text.slice(0, HEAD_BYTES))?.[1]
+  if (own !== undefined && document === undefined) throw unknownKind(name, `it names ${own}, but is not valid JSON`)
+  if (own !== undefined && own === document?.format) throw unknownKind(name, `it has the format ${own}`)
+  if (text.trim() === '') throw unknownKind(name, 'it is empty')
+  // Only these files need the readers of all formats of records.
+  const { recordsProblem } = await import('./record-file.js')
+  const problem = recordsProblem(bytes, name)
+  if (problem === undefined) return 'records'
+  throw unknownKind(name, problem)
+}
+
+/** Returns the kind of a file if its first bytes show it, so that a caller can choose how to read the rest. */
+export function kindOfHead(bytes: Uint8Array): 'block-export' | 'certificate' | 'series' | undefined {
+  const head = bytes.subarray(0, HEAD_BYTES)
+  if (SIGNED_DATA.test(toHex(head.subarray(0, 20)))) return 'certificate'
+  // XML may be in UTF-16 without a byte order mark.
+  const text = fileText(head).replaceAll('\0', '')
+  if (PEM_CONTAINER.test(text) || rootOf(text) === CERTIFICATE_ROOT) return 'certificate'
+  if (beginsSeries(text)) return 'series'
+  return beginsExport(text) ? 'block-export' : undefined
+}
+
+/** A tool that sorts members puts the long list of closings before the format. */
+function beginsSeries(text: string): boolean {
+  if (!SERIES_MEMBER.test(text)) return false
+  return OWN_FORMAT.exec(text)?.[1]?.startsWith('etalon-series-') ?? CLOSINGS.test(text)
+}
+
+const SERIES_MEMBER = /^\s*\{\s*"(?:format|instrument|fromMs|toMs|states|start|closings)"/
+const CLOSINGS = /"closings"\s*:\s*\[\s*\{\s*"(?:root|timeMs|proof|entries)"/
+
+function beginsExport(text: string): boolean {
+  const [line = ''] = text.trimStart().split(/[\r\n]/, 1)
+  if (!line.startsWith('{')) return false
+  // A block may be longer than the head. Its own format comes before any that its transactions contain.
+  const format = parsed(line)?.format ?? OWN_FORMAT.exec(line)?.[1]
+  return typeof format === 'string' && EXPORT_LINE.test(format)
+}
+
+/** A sequence that begins with the identifier of signed data (RFC 5652). */
+const SIGNED_DATA = /^30(?:..){1,5}06092a864886f70d010702/
+const PEM_CONTAINER = /^\s*-----BEGIN (?:PKCS7|CMS)-----/
+const CERTIFICATE_ROOT = 'digitalCalibrationCertificate'
+const OWN_FORMAT = /"format"\s*:\s*"(etalon-[a-z-]{1,32}-\d{1,9})"/
+const EXPORT_LINE = /^etalon-(?:block|view|archived-block|archived-state|unproven)-\d+$/
+
+/** Returns the local name of the root element of an XML text, as its tag or its document type states it. */
+function rootOf(text: string): string | undefined {
+  if (!text.trimStart().startsWith('<')) return undefined
+  for (let at = text.indexOf('<'); at !== -1; at = text.indexOf('<', at)) {
+    const closing = text.startsWith('<!--', at) ? '-->' : text.startsWith('<?', at) ? '?>' : undefined
+    if (closing === undefined) return ROOT.exec(text.slice(at, at + 256))?.[1]
+    at = text.indexOf(closing, at + 2)
+    if (at === -1) break
+  }
+  return undefined
+}
+
+const ROOT = /^<(?:!DOCTYPE\s+)?(?:[^\s<>:]+:)?([^\s<>:/[]+)/
+
+function parsed(text: string): { readonly format?: unknown } | undefined {
+  try {
+    return JSON.parse(text) ?? {}
+  } catch {
+    return undefined
+  }
+}
+
+function unknownKind(name: string, cause: string): EtalonError {
+  const names = Object.values(KINDS).map((kind) => kind.name)
+  const remedy = `Pass ${names.slice(0, -1).join(', ')}, or ${names.at(-1)}.`
+  return new EtalonError('receipt/not-a-receipt', `${name} is of no known kind: ${cause}`, { remedy })
+}

@@ -1,0 +1,255 @@
+import { toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import type { ContractsInForce, Runtime } from '../../contracts/index.js'
+import {
+  batchStatement,
+  clientSignature,
+  finalityProblem,
+  foreignVouching,
+  isRecovery,
+  isSignedBy,
+  isValidSignature,
+  NO_PLACE,
+  openBody,
+  type RecoveryChecks,
+  recoveryProblem,
+  selectTransactions,
+  takeInOrder,
+  transactionTree,
+} from '../../protocol/chain/index.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import { networkIdOf } from '../../protocol/codec/genesis.js'
+import type { CarriedBatch } from '../../protocol/codec/transaction.js'
+import type { StateReader } from '../../protocol/ports.js'
+import type {
+  BlockHeader,
+  BlockRecord,
+  Digest,
+  FinalityCertificate,
+  Genesis,
+  Height,
+  LanePlace,
+  ProposalBounds,
+  ReplicaId,
+  TimeMs,
+  Transaction,
+  ViewId,
+  ViewLink,
+} from '../../protocol/types/index.js'
+import { type FirstStage, ViewSchedule } from '../../replica/index.js'
+import { Replay, type SelectedBlock } from './replay.js'
+
+const { sha256 } = nativeSuite
+
+/**
+ * Checks of a ledger that need the keys and rules of the network: certificates with their signatures, and the bodies of
+ * blocks. Blocks must come in ascending order.
+ */
+export class LedgerAudit {
+  readonly networkId: Uint8Array
+  /** Blocks with their own certificate. */
+  certified = 0
+  /** A header names contracts that the runtime lacks. From that block on, the checks that need them are left out. */
+  lacksContracts = false
+  readonly #genesis: Genesis
+  readonly #genesisHash: Digest
+  readonly #views: ViewSchedule
+  readonly #runtime: Runtime
+  readonly #replay: Replay | undefined
+  /** Executed transactions that are still valid, by the time of their expiry. They must not be executed again. */
+  readonly #seen = new Map<Digest, TimeMs>()
+  /** Position of the last batch of each lane. */
+  readonly #heads = new Map<ReplicaId, LanePlace>()
+  #state: StateReader = { get: () => undefined }
+  #timeMs: TimeMs
+  /** For a pruned chain: the end of the time in which transactions of missing blocks may still be valid. */
+  #blindUntilMs: TimeMs | undefined
+  #first = true
+
+  /**
+   * @param genesisHash hash of the header at height 0 that follows from the genesis document
+   * @param runtime computes the costs of transactions
+   * @param replays whether all blocks are executed again
+   */
+  constructor(genesis: Genesis, genesisHash: Digest, runtime: Runtime, replays = false) {
+    this.networkId = networkIdOf(sha256, genesis)
+    this.#genesis = genesis
+    this.#genesisHash = genesisHash
+    this.#views = new ViewSchedule(sha256, genesis)
+    this.#runtime = runtime
+    this.#replay = replays ? new Replay(runtime) : undefined
+    this.#timeMs = genesis.createdMs
+  }
+
+  /** Reads the views from the state. Headers that name other views are rejected. */
+  useState(state: StateReader): void {
+    this.#state = state
+    this.#views.load(state, 1)
+  }
+
+  /** Reads the recoveries of the ledger (rule T3), after the state. @returns the first problem */
+  recoveriesProblem(links: readonly ViewLink[]): string | undefined {
+    this.#views.load(this.#state, 1, links)
+    for (const link of links.filter(isRecovery)) {
+      const old = this.#views.byId(link.view.id - 1)
+      const problem = old === undefined ? undefined : recoveryProblem(link, old, this.#recoveryChecks(link.view.id))
+      if (problem !== undefined) return `the recovery that begins view ${link.view.id}: ${problem}`
+    }
+    return undefined
+  }
+
+  #recoveryChecks(view: ViewId): RecoveryChecks {
+    return {
+      networkId: this.networkId,
+      suite: nativeSuite,
+      isKnownKey: (key) => this.#views.isKnownKey(key, view),
+      certificateProblem: (certificate) => this.#problemOf(certificate),
+    }
+  }
+
+  /** Returns the problem of a certificate or its signatures. */
+  certificateProblem(certificate: FinalityCertificate): string | undefined {
+    this.certified += 1
+    return this.#problemOf(certificate)
+  }
+
+  #problemOf(certificate: FinalityCertificate): string | undefined {
+    const members = this.#views.at(certificate.cid)
+    const problem = finalityProblem(certificate, members, { networkId: this.networkId, suite: nativeSuite })
+    return problem && `the certificate: ${problem}`
+  }
+
+  /** Returns the problem of a body, as far as header and receipts follow from it. */
+  bodyProblem(record: BlockRecord, receipts: readonly Uint8Array[]): string | undefined {
+    const block = this.#selected(record, receipts)
+    return typeof block === 'object' ? this.#replay?.problem(block) : block
+  }
+
+  /** The same, with workers for the transactions that are executed again. */
+  async bodyProblemInStages(
+    record: BlockRecord,
+    receipts: readonly Uint8Array[],
+    firstStage: FirstStage,
+  ): Promise<string | undefined> {
+    const block = this.#selected(record, receipts)
+    return typeof block === 'object' ? await this.#replay?.problemInStages(block, firstStage) : block
+  }
+
+  /** Returns the problem of a body, else its transactions if they can be executed again. */
+  #selected(record: BlockRecord, receipts: readonly Uint8Array[]): SelectedBlock | string | undefined {
+    const { header } = record.sealed
+    const inUse = this.#contractsOf(header)
+    if (inUse !== undefined && header.height === 1 && header.previous !== this.#genesisHash) {
+      return `the chain begins with block ${header.previous}, the genesis yields ${this.#genesisHash}`
+    }
+    if (header.view !== this.#views.namedBy(header.height)) return 'the header names another view'
+    this.#begin(record)
+    const opened = this.#open(record)
+    if ('problem' in opened) return opened.problem
+    const timeMs = Math.max(this.#timeMs, opened.timestampMs)
+    this.#timeMs = timeMs
+    if (header.timeMs !== timeMs) return `the time is ${header.timeMs}, not ${timeMs}`
+    if (inUse === undefined) return undefined
+    const blind = this.#blindUntilMs !== undefined && timeMs <= this.#blindUntilMs
+    const candidates = blind ? receipted(opened.transactions, receipts) : opened.transactions
+    const inForce = this.#views.at(header.height)
+    const transactions = this.#select(candidates, timeMs, inForce.bounds, inUse)
+    const root = toHex(transactionTree(sha256, transactions).root)
+    if (root !== header.transactionRoot) return `the transactions have root ${root}, not ${header.transactionRoot}`
+    const differs = transactions.findIndex(({ id }, i) => receiptOf(receipts[i]) !== id)
+    if (differs >= 0) return `receipt ${differs} does not belong to transaction ${transactions[differs]?.id}`
+    if (this.#blindUntilMs !== undefined) return undefined
+    return { header, transactions, receipts, inForce }
+  }
+
+  #contractsOf({ height, contracts }: BlockHeader): ContractsInForce | undefined {
+    try {
+      const inForce = this.#runtime.inForce(height, this.#state)
+      this.lacksContracts ||= inForce.hash !== contracts
+      return this.lacksContracts ? undefined : inForce
+    } catch (error) {
+      if (!(error instanceof EtalonError && error.code === 'runtime/contract-missing')) throw error
+      this.lacksContracts = true
+      return undefined
+    }
+  }
+
+  /**
+   * Accepts the time of the first block of a pruned chain. For one dedup window, it also accepts the block's record of
+   * earlier transactions.
+   */
+  #begin({ sealed }: BlockRecord): void {
+    const { height, timeMs } = sealed.header
+    if (this.#first && height > 1) {
+      this.#timeMs = timeMs
+      this.#blindUntilMs = timeMs + this.#genesis.parameters.dedupWindowMs
+    }
+    this.#first = false
+  }
+
+  #open(record: BlockRecord) {
+    const opened = openBody({ networkId: this.networkId, sha256 }, record)
+    if ('problem' in opened) return opened
+    const { value, batches } = opened
+    for (const [i, batch] of batches.entries()) {
+      const problem = this.#batchProblem(record.sealed.header.height, batch)
+      if (problem !== undefined) return { problem: `batch ${i}: ${problem}` }
+    }
+    // The lane heads below the first block of a pruned chain are unknown.
+    const headOf = () => (this.#blindUntilMs === undefined ? NO_PLACE : undefined)
+    const taken = takeInOrder(
+      batches.map(({ batch }) => batch),
+      this.#heads,
+      headOf,
+    )
+    return { timestampMs: value.timestampMs, transactions: taken.flatMap(({ transactions }) => transactions) }
+  }
+
+  /**
+   * Checks the signature of the replica that made the batch, and the signatures of clients that it does not vouch for.
+   */
+  #batchProblem(height: Height, { batch, view, signature }: CarriedBatch): string | undefined {
+    const { members } = this.#views.at(height)
+    const statement = batchStatement(this.networkId, view, batch.digest)
+    if (!isSignedBy(nativeSuite, members, batch.lane, statement, signature))
+      return `not signed by replica ${batch.lane}`
+    const wrong =
+      foreignVouching(batch, members.get(batch.lane)?.info.organization) ??
+      batch.transactions.find((transaction) => {
+        const job = clientSignature(transaction)
+        return job !== undefined && !isValidSignature(nativeSuite, job)
+      })
+    return wrong && `transaction ${wrong.id} has no valid signature`
+  }
+
+  /** Returns the transactions that execution selects, and remembers them until they expire. */
+  #select(
+    candidates: readonly Transaction[],
+    timeMs: TimeMs,
+    { costMax }: ProposalBounds,
+    { costOf }: ContractsInForce,
+  ): readonly Transaction[] {
+    for (const [id, validUntilMs] of this.#seen) if (validUntilMs < timeMs) this.#seen.delete(id)
+    const { transactions } = selectTransactions(candidates, {
+      timeMs,
+      dedupWindowMs: this.#genesis.parameters.dedupWindowMs,
+      costMax,
+      costOf,
+      isExecuted: (id) => this.#seen.has(id),
+    })
+    for (const { id, validUntilMs } of transactions) this.#seen.set(id, validUntilMs)
+    return transactions
+  }
+}
+
+/**
+ * Returns the transactions with a receipt. The others were skipped, perhaps as duplicates of transactions in a pruned
+ * block.
+ */
+function receipted(transactions: readonly Transaction[], receipts: readonly Uint8Array[]): readonly Transaction[] {
+  const ids = new Set(receipts.map(receiptOf))
+  return transactions.filter(({ id }) => ids.has(id))
+}
+
+const receiptOf = (bytes: Uint8Array | undefined): Digest | undefined => bytes && decodeReceipt(bytes)?.transaction

@@ -1,0 +1,30 @@
+import { EtalonError } from '../../base/errors.js'
+import { badOption } from './interface.js'
+
+const remedy = 'Add that option, or omit this one.'
+
+/**
+ * Refuses an option that would have no effect, because its user would believe in a check that was not made.
+ * @param given each option by its name in `EvidenceOptions`, and as its user wrote it
+ * @param spell returns such a name as the user would write it
+ * @returns whether the options ask for the age of the file
+ * @throws EtalonError `verify/bad-option`
+ */
+export function checkOptions(
+  file: { readonly name: string; readonly options: readonly string[] },
+  given: readonly (readonly [name: string, written: string])[],
+  spell: (name: string) => string,
+): boolean {
+  const other = given.find(([name]) => !file.options.includes(name))
+  if (other !== undefined) throw badOption(`${other[1]} does not apply to ${file.name}`)
+  const written = (...names: readonly string[]) => given.find(([name]) => names.includes(name))?.[1]
+  const demand = (option: string | undefined, needed: string): void => {
+    if (option !== undefined && !written(needed))
+      throw new EtalonError('verify/bad-option', `${option} needs ${spell(needed)}`, { remedy })
+  }
+  const asksAge = written('timestamps', 'distrustAfterMs') !== undefined
+  demand(written('curve'), 'publicKey')
+  if (!asksAge && file.options.includes('timestamps')) demand(written('crl', 'tsaTrust'), 'timestamps')
+  if (written('timestamps')) demand(written('distrustAfterMs', 'crl'), 'tsaTrust')
+  return asksAge
+}

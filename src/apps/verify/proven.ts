@@ -1,0 +1,76 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { defined } from '../../base/defined.js'
+import { usage } from '../../base/errors.js'
+import { fileText } from '../../base/file-text.js'
+import { outcomeOf } from '../../client/batch-record.js'
+import { type LightClient, readBatchRecord, readFleetRecord, readSeries, readStateFile } from '../../client/index.js'
+import type { Digest, Genesis, Height } from '../../protocol/types/index.js'
+import { NotingClient } from './age/noting-client.js'
+import { verifyExport } from './block-export.js'
+import { fuelEvidenceOf } from './fuel/evidence.js'
+import { badOption, type EvidenceOptions, type EvidenceVerdict } from './interface.js'
+import type { EvidenceKind } from './kind.js'
+import { verifyLogExport } from './log-export.js'
+import { verifyReceipt } from './receipt.js'
+
+/**
+ * Verifies a file, and returns the headers on which its verdict rests.
+ * @param proof as in `EvidenceOptions`
+ * @throws EtalonError as `verifyEvidence`, and `cli/usage` for a kind of file that takes no time stamps
+ */
+export async function headersOf(
+  { kind, bytes }: { readonly kind: EvidenceKind | 'ledger'; readonly bytes?: Uint8Array | undefined },
+  genesis: Genesis,
+  proof: string | undefined,
+): Promise<ReadonlyMap<Digest, Height>> {
+  if (
+    bytes === undefined ||
+    kind === 'ledger' ||
+    kind === 'records' ||
+    kind === 'certificate' ||
+    kind === 'block-export'
+  ) {
+    throw usage(
+      'this kind of file takes no time stamps',
+      'Pass a receipt, a proof, a series, or an export of the logbook.',
+    )
+  }
+  const light = new NotingClient(genesis, nativeSuite)
+  await verifyProven(light, kind, fileText(bytes), { proof })
+  return light.headers
+}
+
+/** Verifies a file that a network has signed. */
+export async function verifyProven(
+  light: LightClient,
+  kind: Exclude<EvidenceKind, 'records' | 'certificate'>,
+  text: string,
+  options: EvidenceOptions,
+): Promise<EvidenceVerdict> {
+  const { proof } = options
+  switch (kind) {
+    case 'receipt': {
+      const verdict = verifyReceipt(light, text, proof === undefined ? undefined : { name: 'the proof', text: proof })
+      if (proof === undefined || verdict.verdicts !== undefined) return { kind, ...verdict }
+      throw badOption('the option proof applies only to the receipt of an anchored record')
+    }
+    case 'state': {
+      const state = readStateFile(light, nativeSuite.sha256, text)
+      return { kind, valid: true, ...state, ...defined({ fuel: fuelEvidenceOf(nativeSuite.sha256, state, text) }) }
+    }
+    case 'batch-record': {
+      const verdict = readBatchRecord(light, nativeSuite, text, proof)
+      return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
+    }
+    case 'fleet-record': {
+      const verdict = readFleetRecord(light, nativeSuite, text, proof)
+      return { kind, valid: outcomeOf(verdict) === 'valid', ...verdict }
+    }
+    case 'series':
+      return { kind, ...(await readSeries(light, nativeSuite, text, options)) }
+    case 'log-export':
+      return { kind, valid: true, ...verifyLogExport(light, text) }
+    case 'block-export':
+      return { kind, ...(await verifyExport(light, () => text.split(/\r\n?|\n/), 'the file')) }
+  }
+}

@@ -1,0 +1,69 @@
+import { fromUtf8, toHex } from '../../base/bytes.js'
+import type { ProvenReceipt } from '../../client/index.js'
+import type { Genesis, ViewLink } from '../../protocol/types/index.js'
+
+/** Contents of a proven receipt for scripts. The names are stable. */
+export interface ReceiptSummary {
+  readonly network: string
+  readonly networkId: string
+  readonly transaction: string
+  readonly status: 'done' | 'refused'
+  readonly code: string
+  readonly detail: string
+  readonly result: unknown
+  readonly events: readonly { readonly name: string; readonly data: unknown }[]
+  readonly height: number
+  /** Height of the signed block: the block of the transaction, or a later one. */
+  readonly signedHeight: number
+  readonly time: string
+  readonly signers: readonly { readonly replica: number; readonly organization: string }[]
+  /** Number of replicas in the view that signed. */
+  readonly replicas: number
+  /** Views up to that one that began with a recovery. */
+  readonly recoveries: readonly RecoverySummary[]
+}
+
+/** A recovery with which a view began. */
+export interface RecoverySummary {
+  readonly view: number
+  /** Highest height that was certified before the recovery. */
+  readonly height: number
+  readonly time: string
+  readonly reason: string
+  readonly organizations: readonly string[]
+}
+
+export function summarize(genesis: Genesis, networkId: Uint8Array, proven: ProvenReceipt): ReceiptSummary {
+  const { receipt, sealed, finality } = proven
+  const { certificate } = finality
+  const view = proven.views?.find((link) => link.view.id === certificate.view)?.view
+  const { replicas } = view ?? genesis
+  const organizations = new Map(replicas.map(({ id, organization }) => [id, organization]))
+  return {
+    network: genesis.network,
+    networkId: toHex(networkId),
+    transaction: receipt.transaction,
+    status: receipt.status,
+    code: receipt.code,
+    detail: receipt.detail,
+    result: readJson(receipt.result),
+    events: receipt.events.map(({ name, data }) => ({ name, data: readJson(data) })),
+    height: sealed.header.height,
+    signedHeight: sealed.header.height + finality.headers.length,
+    time: new Date(sealed.header.timeMs).toISOString(),
+    signers: certificate.signatures.map(({ replica }) => ({ replica, organization: organizations.get(replica) ?? '' })),
+    replicas: replicas.length,
+    recoveries: (proven.views ?? []).flatMap(recoverySummary),
+  }
+}
+
+function recoverySummary({ view, sealed, recovery }: ViewLink): readonly RecoverySummary[] {
+  if (recovery === undefined) return []
+  const { reason, timeMs, signatures } = recovery
+  const organizations = signatures.map(({ organization }) => organization)
+  return [{ view: view.id, height: sealed.header.height, time: new Date(timeMs).toISOString(), reason, organizations }]
+}
+
+function readJson(bytes: Uint8Array): unknown {
+  return bytes.length === 0 ? null : JSON.parse(fromUtf8(bytes) ?? 'null')
+}

@@ -1,0 +1,93 @@
+import { toHex } from '../../base/bytes.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { judgeAnchored, type LightClient, type ProvenState, readStateFile } from '../../client/index.js'
+import type { LegalVerdict } from '../../metrology/rules/pki/record-verdict.js'
+import type { Height } from '../../protocol/types/index.js'
+import { type ReceiptSummary, summarize } from './receipt-summary.js'
+
+/** The verdict on a proven receipt. */
+export interface ReceiptVerdict extends ReceiptSummary {
+  /** `false`: the transaction anchored a record, and it is not proven that the key was entitled to sign it. */
+  readonly valid: boolean
+  /** White space or the order of keys differs from what a replica writes. */
+  readonly reformatted: boolean
+  /** Present if the transaction anchored a single record. */
+  readonly verdicts?: AnchoredVerdicts
+}
+
+/** The verdicts on an anchored record. */
+export interface AnchoredVerdicts {
+  /** Number of the key among those of the instrument. */
+  readonly key: number
+  readonly cryptographic: { readonly verdict: string }
+  readonly legal: LegalVerdict
+  /** Later events, such as a revocation, are unknown. */
+  readonly knownAtHeight: number
+  readonly quality: { readonly findings: readonly string[] }
+}
+
+/** The text of a file, and its name in messages. */
+export interface NamedText {
+  readonly name: string
+  readonly text: string
+}
+
+/**
+ * Verifies a receipt. The network judged the key of an anchored record by the events known at that height.
+ * @param proof newer state file of the instrument, which may include a later revocation. It concerns only a receipt
+ * with `verdicts`.
+ * @throws EtalonError `receipt/other-network`, `receipt/not-proven`, and those of `readInstrumentState`
+ */
+export function verifyReceipt(light: LightClient, text: string, proof?: NamedText): ReceiptVerdict {
+  light.learnLinks([text, proof?.text])
+  const read = light.readReceipt(text)
+  if ('problem' in read) throw notProven(text, toHex(light.networkId), read.problem)
+  const summary = summarize(light.genesis, light.networkId, read.proven)
+  const verdicts = anchoredVerdicts(summary, light, proof)
+  const valid = verdicts === undefined || verdicts.legal.verdict === 'entitled'
+  return { valid, ...summary, reformatted: read.isReformatted, ...(verdicts === undefined ? {} : { verdicts }) }
+}
+
+function anchoredVerdicts(
+  summary: ReceiptSummary,
+  light: LightClient,
+  proof: NamedText | undefined,
+): AnchoredVerdicts | undefined {
+  const event = summary.events.find(({ name }) => name === 'pki/anchored')
+  if (event === undefined) return undefined
+  const { key } = event.data as { readonly key: number }
+  const { legal, cryptographic, quality } = summary.result as AnchoredVerdicts
+  const judged = { key, cryptographic, quality }
+  if (proof === undefined) {
+    const known = { ...legal, usages: ['measure'], invalidSinceMs: null } as const
+    return { ...judged, legal: known, knownAtHeight: summary.height }
+  }
+  const state = readInstrumentState(light, proof, summary.height)
+  const current = judgeAnchored(state, { ...summary, timeMs: Date.parse(summary.time) })
+  return { ...judged, legal: current ?? legal, knownAtHeight: state.height }
+}
+
+/**
+ * Reads a file of `etalon meter proof` that is to judge an anchored record. An older one lacks events such as a
+ * suspension, so it could make a record valid that is not.
+ * @param anchored height of the record
+ * @throws EtalonError `proof/too-old`, and those of `readStateFile`
+ */
+export function readInstrumentState(light: LightClient, { name, text }: NamedText, anchored: Height): ProvenState {
+  const state = readStateFile(light, nativeSuite.sha256, text)
+  if (state.height >= anchored) return state
+  const message = `${name} is of height ${state.height}, and the record was anchored later, at height ${anchored}`
+  throw new EtalonError('proof/too-old', message)
+}
+
+/** @param text a JSON object, as `kindOf` has found */
+function notProven(text: string, networkId: string, problem: string): EtalonError {
+  const { network } = JSON.parse(text) as { readonly network?: unknown }
+  if (network === networkId) return new EtalonError('receipt/not-proven', problem)
+  const named = typeof network === 'string' ? network.slice(0, 128) : '(none)'
+  return new EtalonError(
+    'receipt/other-network',
+    `the receipt belongs to network ${named}, the genesis to ${networkId}`,
+  )
+}

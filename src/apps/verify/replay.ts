@@ -1,0 +1,67 @@
+import { equalBytes } from '../../base/bytes.js'
+import type { Execution, Runtime } from '../../contracts/index.js'
+import { encodeReceipt } from '../../protocol/codec/block.js'
+import type { StateChange, StateReader } from '../../protocol/ports.js'
+import type { BlockHeader, Transaction } from '../../protocol/types/index.js'
+import { type FirstStage, recoveryChanges, type ViewInForce } from '../../replica/index.js'
+
+/** A block whose transactions follow from its body. */
+export interface SelectedBlock {
+  readonly header: BlockHeader
+  readonly transactions: readonly Transaction[]
+  readonly receipts: readonly Uint8Array[]
+  readonly inForce: ViewInForce
+}
+
+/** Executes the blocks of a ledger again, in order, and compares the receipts. It keeps the whole state in memory. */
+export class Replay {
+  readonly #runtime: Runtime
+  readonly #state = new Map<string, Uint8Array>()
+
+  constructor(runtime: Runtime) {
+    this.#runtime = runtime
+    this.#apply(runtime.genesisState())
+  }
+
+  problem(block: SelectedBlock): string | undefined {
+    return this.#compare(block, this.#runtime.execute(block.header, block.transactions, this.#begin(block)))
+  }
+
+  /** The same in two stages, as a replica executes. */
+  async problemInStages(block: SelectedBlock, firstStage: FirstStage): Promise<string | undefined> {
+    const { header, transactions } = block
+    const state = this.#begin(block)
+    firstStage.begin(transactions, state, header.height)
+    const waitFor = firstStage.waiter()
+    const steps = this.#runtime.execution(header, transactions, state)
+    for (let index = 0; ; index++) {
+      await waitFor(transactions[index])
+      const step = steps.next()
+      if (step.done === true) return this.#compare(block, step.value)
+    }
+  }
+
+  /** Returns the state before the transactions of a block. */
+  #begin({ header, inForce: { from, recovery, bounds } }: SelectedBlock): StateReader {
+    const state: StateReader = { get: (key) => this.#state.get(key) }
+    if (recovery !== undefined && from === header.height) this.#apply(recoveryChanges(state, recovery, bounds))
+    return state
+  }
+
+  #compare({ header, transactions, receipts }: SelectedBlock, execution: Execution): string | undefined {
+    if (header.contracts !== execution.contractSet) return 'executed with a contract set that this version lacks'
+    this.#apply(execution.changes)
+    const differs = execution.receipts.findIndex((receipt, i) => {
+      const stored = receipts[i]
+      return stored === undefined || !equalBytes(encodeReceipt(receipt), stored)
+    })
+    return differs < 0 ? undefined : `executed again, transaction ${transactions[differs]?.id} has another receipt`
+  }
+
+  #apply(changes: readonly StateChange[]): void {
+    for (const { key, value } of changes) {
+      if (value === undefined) this.#state.delete(key)
+      else this.#state.set(key, value)
+    }
+  }
+}

@@ -1,0 +1,158 @@
+import { createHash, timingSafeEqual, verify, X509Certificate } from 'node:crypto'
+import { type Attribute, ContentInfo, SignedData, type SignerInfo } from '@peculiar/asn1-cms'
+import { AsnConvert } from '@peculiar/asn1-schema'
+import { Time } from '@peculiar/asn1-x509'
+import { fromBER, ObjectIdentifier, OctetString, Sequence } from 'asn1js'
+import { compareBytes } from '../../../base/bytes.js'
+import { EtalonError } from '../../../base/errors.js'
+import { DIGESTS, signatureSchemeOf } from './algorithms.js'
+import { bytesOf, der, membersOf, TAG } from './der.js'
+import type { SignatureFinding } from './report.js'
+import { type CertificateDigest, selectSigner } from './signer.js'
+
+/** Files in a signed container (CMS, RFC 5652), with the ending .p7m. The container holds the whole file. */
+
+const SIGNED_DATA = '1.2.840.113549.1.7.2'
+const MESSAGE_DIGEST = '1.2.840.113549.1.9.4'
+const SIGNING_TIME = '1.2.840.113549.1.9.5'
+/** The attributes signingCertificate and signingCertificateV2 (RFC 5035), each with its default hash. */
+const SIGNING_CERTIFICATES = new Map([
+  ['1.2.840.113549.1.9.16.2.12', 'sha1'],
+  ['1.2.840.113549.1.9.16.2.47', 'sha256'],
+])
+const SHA_1 = '1.3.14.3.2.26'
+
+export interface SignedContainer {
+  readonly content: Uint8Array
+  readonly signature: SignatureFinding
+}
+
+/**
+ * Opens a container, DER or PEM, and verifies its signature.
+ * @returns `undefined` if the file is no container
+ * @throws EtalonError `dcc/bad-container`
+ */
+export function openContainer(file: Uint8Array): SignedContainer | undefined {
+  const head = Buffer.from(file.subarray(0, 64)).toString('latin1')
+  const isPem = /^\s*-----BEGIN (?:PKCS7|CMS)-----/.test(head)
+  if (file[0] !== 0x30 && !isPem) return undefined
+  const body = /-----BEGIN [A-Z0-9]+-----([^-]*)-----END/.exec(isPem ? Buffer.from(file).toString('latin1') : '')
+  try {
+    return openSigned(isPem ? Buffer.from(body?.[1] ?? '', 'base64') : file)
+  } catch (error) {
+    throw new EtalonError('dcc/bad-container', `the signed container cannot be read: ${(error as Error).message}`)
+  }
+}
+
+/** @throws Error if the container cannot be read */
+export function openSigned(bytes: Uint8Array): SignedContainer {
+  const { contentType, content: body } = AsnConvert.parse(bytes, ContentInfo)
+  if (contentType !== SIGNED_DATA) throw new Error('it contains no signed data')
+  const { encapContentInfo, signerInfos } = AsnConvert.parse(body, SignedData)
+  const { single, any } = encapContentInfo.eContent ?? {}
+  const content = single === undefined ? octetsOf(any) : new Uint8Array(single.buffer)
+  if (content === undefined) throw new Error('it does not contain the signed file')
+  const [signer] = signerInfos
+  if (signer === undefined) return { content, signature: { state: 'none' } }
+  if (signerInfos.length > 1) {
+    return { content, signature: { state: 'unsupported', why: 'there is more than one signature' } }
+  }
+  return { content, signature: verifySigner(signer, content, certificatesOf(body)) }
+}
+
+/**
+ * Returns the certificates of a "certs-only" message (RFC 5280, section 4.2.2.1). A signed file has none to offer, so that
+ * nobody makes its signer a trust anchor by mistake.
+ * @returns `undefined` if the bytes are no container
+ * @throws Error if the container cannot be read
+ */
+export function bundledCertificates(bytes: Uint8Array): readonly X509Certificate[] | undefined {
+  const [type, content] = membersOf(fromBER(bytes).result)
+  if (!(type instanceof ObjectIdentifier) || type.getValue() !== SIGNED_DATA) return undefined
+  const [signedData] = membersOf(content)
+  const signers = membersOf(membersOf(signedData).at(-1))
+  return signers.length === 0 ? certificatesOf(bytesOf(signedData)) : []
+}
+
+/** Returns the certificates with their own bytes, because a new encoding can have another digest. */
+function certificatesOf(signedData: ArrayBuffer | Uint8Array): readonly X509Certificate[] {
+  // They are the member with the context-specific tag 0.
+  const set = membersOf(fromBER(signedData).result).find(
+    ({ idBlock }) => idBlock.tagClass === 3 && idBlock.tagNumber === 0,
+  )
+  return membersOf(set).flatMap((it) => (it instanceof Sequence ? [new X509Certificate(it.valueBeforeDecodeView)] : []))
+}
+
+/** Returns the digest of the first certificate that an attribute names, which is that of the signer (RFC 5035, section 5.4). */
+function namedCertificate(value: ArrayBuffer, byDefault: string): CertificateDigest {
+  const [certificates] = membersOf(fromBER(value).result)
+  const [first, second] = membersOf(membersOf(certificates)[0])
+  const [algorithm] = membersOf(first)
+  const stated = algorithm instanceof ObjectIdentifier ? algorithm.getValue() : undefined
+  const digest = stated === undefined ? first : second
+  return {
+    hash: stated === undefined ? byDefault : stated === SHA_1 ? 'sha1' : DIGESTS[stated],
+    digest: new Uint8Array(digest instanceof OctetString ? digest.getValue() : new ArrayBuffer(0)),
+  }
+}
+
+/** Joins the parts of an octet string, which BER allows. */
+function octetsOf(ber: ArrayBuffer | undefined): Uint8Array | undefined {
+  const { result } = fromBER(ber ?? new ArrayBuffer(0))
+  return result instanceof OctetString ? new Uint8Array(result.getValue()) : undefined
+}
+
+function verifySigner(
+  { digestAlgorithm, signatureAlgorithm, signedAttrs, signature }: SignerInfo,
+  content: Uint8Array,
+  certificates: readonly X509Certificate[],
+): SignatureFinding {
+  const hash = DIGESTS[digestAlgorithm.algorithm]
+  const scheme = hash === undefined ? undefined : signatureSchemeOf(signatureAlgorithm, hash)
+  if (hash === undefined || scheme === undefined) {
+    return { state: 'unsupported', why: `the algorithm ${signatureAlgorithm.algorithm}` }
+  }
+  if (certificates.length === 0) return { state: 'unsupported', why: 'it contains no X.509 certificate of the signer' }
+  const digest = attributeOf(signedAttrs, MESSAGE_DIGEST)
+  if (signedAttrs !== undefined && !isDigest(digest, createHash(hash).update(content).digest())) {
+    return { state: 'invalid', why: 'the digest does not match the content' }
+  }
+  const signed = signedAttrs === undefined ? content : encodeSet(signedAttrs)
+  const candidates = certificates.filter((certificate) => {
+    try {
+      return verify(
+        scheme.hash,
+        signed,
+        { key: certificate.publicKey, ...scheme.options },
+        Buffer.from(signature.buffer),
+      )
+    } catch {
+      // The key of this certificate has another type.
+      return false
+    }
+  })
+  if (candidates.length === 0) return { state: 'invalid', why: 'the signature does not match the content' }
+  const named = (signedAttrs ?? []).flatMap(({ attrType, attrValues }) => {
+    const hash = SIGNING_CERTIFICATES.get(attrType)
+    return hash === undefined ? [] : attrValues.map((value) => [namedCertificate(value, hash)])
+  })
+  const selected = selectSigner(candidates, named)
+  if ('state' in selected) return selected
+  const time = attributeOf(signedAttrs, SIGNING_TIME)
+  const signingMs = time === undefined ? undefined : AsnConvert.parse(time, Time).getTime().getTime()
+  return { state: 'valid', ...selected, certificates, algorithm: signatureAlgorithm.algorithm, signingMs }
+}
+
+export const attributeOf = (attributes: readonly Attribute[] | undefined, type: string): ArrayBuffer | undefined =>
+  attributes?.find(({ attrType }) => attrType === type)?.attrValues[0]
+
+function isDigest(encoded: ArrayBuffer | undefined, digest: Buffer): boolean {
+  const stated = octetsOf(encoded)
+  return stated?.length === digest.length && timingSafeEqual(stated, digest)
+}
+
+/** The signature covers the attributes as a SET OF in DER, whose members are sorted (RFC 5652, section 5.4). */
+function encodeSet(attributes: readonly Attribute[]): Buffer {
+  const members = attributes.map((it) => new Uint8Array(AsnConvert.serialize(it))).sort(compareBytes)
+  return der(TAG.set, members)
+}

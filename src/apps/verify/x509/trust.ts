@@ -1,0 +1,121 @@
+import { X509Certificate } from 'node:crypto'
+import { EtalonError } from '../../../base/errors.js'
+import { fileText } from '../../../base/file-text.js'
+import { type Chain, chainFlawOf, findChains, type Purpose } from './chain.js'
+import { bundledCertificates } from './cms.js'
+import type { TrustReport } from './report.js'
+import { isSignerRevoked, revocationOf } from './revocation.js'
+import { parseRevocationList, type RevocationList } from './revocation-list.js'
+import { profileOf } from './x509.js'
+
+export { oneLine } from './x509.js'
+
+/** Decides whether the signer of a certificate is trusted, from trust anchors and revocation lists (RFC 5280). */
+
+export interface TrustStore {
+  readonly anchors: readonly X509Certificate[]
+  readonly revocationLists: readonly RevocationList[]
+}
+
+/** When a signature was made, as far as known. */
+export interface SigningTime {
+  /** Stated by the signer. Anyone who has the key can state any time. */
+  readonly claimedMs: number | undefined
+  /** The signature existed at this time: now, or the time at which the network registered the file. */
+  readonly provenMs: number
+  /** Only for a time stamp: the time that it states, plus its accuracy. */
+  readonly stampedMs?: number
+}
+
+const PEM = /-----BEGIN ([A-Z0-9 ]+)-----([^-]*)-----END \1-----/g
+
+/** Returns the DER documents of a PEM file with one of the labels, or the file itself if it is DER. */
+function documentsOf(file: Uint8Array, ...labels: readonly string[]): readonly Buffer[] {
+  if (file[0] === 0x30) return [Buffer.from(file)]
+  return [...fileText(file).matchAll(PEM)]
+    .filter(([, name = '']) => labels.includes(name))
+    .map(([, , body = '']) => Buffer.from(body, 'base64'))
+}
+
+/** Reads trust anchors or other certificates, PEM or DER, also from a .p7c file. @throws EtalonError `dcc/bad-trust-file` */
+export function readCertificates(path: string, file: Uint8Array): readonly X509Certificate[] {
+  try {
+    const found = documentsOf(file, 'CERTIFICATE', 'PKCS7', 'CMS').flatMap(
+      (der) => bundledCertificates(der) ?? new X509Certificate(der),
+    )
+    if (found.length > 0) return found
+  } catch {
+    // The file is damaged, and is rejected below.
+  }
+  throw new EtalonError('dcc/bad-trust-file', `${path} contains no X.509 certificate`)
+}
+
+/** Reads certificate revocation lists, PEM or DER. @throws EtalonError `dcc/bad-trust-file` */
+export function readRevocationLists(path: string, file: Uint8Array): readonly RevocationList[] {
+  let cause = ''
+  try {
+    const found = documentsOf(file, 'X509 CRL', 'CRL').map((der) => parseRevocationList(der))
+    if (found.length > 0) return found
+  } catch (error) {
+    cause = ` that can be read: ${(error as Error).message}`
+  }
+  throw new EtalonError('dcc/bad-trust-file', `${path} contains no certificate revocation list${cause}`)
+}
+
+/** The bytes of a file, and its name in messages. */
+export interface NamedBytes {
+  readonly name: string
+  readonly bytes: Uint8Array
+}
+
+/** Reads trust anchors and revocation lists, if there are any. @throws EtalonError `dcc/bad-trust-file` */
+export function trustStoreOf(
+  anchors: readonly NamedBytes[] | undefined,
+  lists: readonly NamedBytes[] | undefined,
+): TrustStore | undefined {
+  if (anchors === undefined && lists === undefined) return undefined
+  return {
+    anchors: (anchors ?? []).flatMap(({ name, bytes }) => readCertificates(name, bytes)),
+    revocationLists: (lists ?? []).flatMap(({ name, bytes }) => readRevocationLists(name, bytes)),
+  }
+}
+
+/** Judges every chain from the signer to an anchor, and reports the best one. */
+export function judgeTrust(
+  signer: X509Certificate,
+  others: readonly X509Certificate[],
+  { anchors, revocationLists }: TrustStore,
+  { claimedMs, provenMs, stampedMs }: SigningTime,
+  purpose: Purpose = 'documents',
+): TrustReport {
+  const atMs = Math.min(claimedMs ?? provenMs, provenMs)
+  const at = new Date(atMs).toISOString()
+  const withoutChain = (why: string): TrustReport => {
+    return { state: 'not-trusted', why, at, revocation: 'not-checked', revocationWhy: 'there is no chain to check' }
+  }
+  const profile = profileOf(signer)
+  if (profile === undefined) return withoutChain('the certificate of the signer is damaged')
+  const times = { atMs: provenMs, nowMs: Math.max(Date.now(), provenMs), stampedMs }
+  const judge = (chain: Chain): TrustReport => {
+    const anchor = chain.at(-1)?.name ?? ''
+    const { state: revocation, why: revocationWhy } = revocationOf(chain, revocationLists, times)
+    const flaw = chainFlawOf(chain, atMs, purpose) ?? (revocation === 'revoked' ? REVOKED : undefined)
+    const state = flaw === undefined ? 'trusted' : 'not-trusted'
+    return { state, why: flaw ?? `the chain leads to ${anchor}`, anchor, at, revocation, revocationWhy }
+  }
+  const { chains, limit } = findChains(profile, others, anchors)
+  // Another chain can avoid a revoked CA, but it cannot undo the revocation of the signer.
+  const revoked = chains.find((chain) => isSignerRevoked(chain, revocationLists, times))
+  if (revoked !== undefined) return judge(revoked)
+  const [best] = chains.map(judge).sort((a, b) => rankOf(a) - rankOf(b))
+  const within = limit === undefined ? '' : ` within the limit of ${limit}`
+  return best ?? withoutChain(`no chain leads to a trust anchor${within}`)
+}
+
+const REVOKED = 'a certificate of the chain is revoked'
+
+/** Lower is better. Among chains that are not trusted, a revoked one tells the most. */
+function rankOf({ state, revocation }: TrustReport): number {
+  if (state === 'trusted') return revocation === 'not-revoked' ? 0 : 1
+  return revocation === 'revoked' ? 2 : 3
+}

@@ -1,0 +1,58 @@
+import { sha256, sha384, sha512 } from '@noble/hashes/sha2.js'
+import { concatBytes, equalBytes, fromHex, toHex } from '../bytes.js'
+import { fromDigits, modPow, toDigits } from './paillier.js'
+
+/**
+ * RSA signatures of instruments: RSASSA-PKCS1-v1_5 (RFC 8017, section 8.2.2) with the exponent 65537. There is one
+ * implementation for nodes and browsers, because one power modulo 4096 bits takes about 1 ms.
+ */
+
+export interface RsaScheme {
+  readonly curve: 'rsa'
+  readonly hash: 'sha256' | 'sha384' | 'sha512'
+}
+
+/**
+ * Shortest RSA modulus of an instrument: 2,048 bits.
+ * @limit bytes: The key is refused.
+ */
+export const RSA_BYTES_MIN = 256
+/**
+ * Longest RSA modulus of an instrument: 4,096 bits.
+ * @limit bytes: The key is refused.
+ */
+export const RSA_BYTES_MAX = 512
+
+const EXPONENT = 65_537n
+
+const hex = (text: string): Uint8Array => fromHex(text) as Uint8Array
+
+/** Hash function, and DER of DigestInfo up to the digest (RFC 8017, section 9.2). */
+const HASHES = {
+  sha256: [sha256, hex('3031300d060960864801650304020105000420')],
+  sha384: [sha384, hex('3041300d060960864801650304020205000430')],
+  sha512: [sha512, hex('3051300d060960864801650304020305000440')],
+} as const
+
+/** Returns whether bytes are a modulus that is accepted: odd, without leading zeros, 2048 to 4096 bits. */
+export function isRsaModulus(bytes: Uint8Array): boolean {
+  const isSized = bytes.length >= RSA_BYTES_MIN && bytes.length <= RSA_BYTES_MAX
+  return isSized && (bytes[0] as number) >= 0x80 && (bytes[bytes.length - 1] as number) % 2 === 1
+}
+
+/** The whole encoding is compared, so no padding and no second form of the digest is accepted. Never throws. */
+export function verifyRsa(
+  { hash }: RsaScheme,
+  modulus: Uint8Array,
+  message: Uint8Array,
+  signature: Uint8Array,
+): boolean {
+  if (!isRsaModulus(modulus) || signature.length !== modulus.length) return false
+  const [n, s] = [fromDigits(toHex(modulus)), fromDigits(toHex(signature))]
+  if (s >= n) return false
+  const [digest, info] = HASHES[hash]
+  const end = concatBytes(Uint8Array.of(0), info, digest(message))
+  const padding = new Uint8Array(modulus.length - end.length - 2).fill(0xff)
+  const opened = fromHex(toDigits(modPow(s, EXPONENT, n), 2 * modulus.length)) as Uint8Array
+  return equalBytes(opened, concatBytes(Uint8Array.of(0, 1), padding, end))
+}

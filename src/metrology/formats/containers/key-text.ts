@@ -1,0 +1,44 @@
+import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
+import { isProblem, type Problem } from '../frozen/problem.js'
+import { type KeyCurve, type PublicKey, parsePublicKey } from '../frozen/public-key.js'
+
+/**
+ * Public key with its separators and the text around it.
+ * @limit characters: The key is not read.
+ */
+export const KEY_TEXT_LENGTH_MAX = 16_384
+
+/**
+ * Reads a public key as people copy it from a label, a portal or a message. Beyond the forms of `parsePublicKey`, these
+ * are hexadecimal with separators or `0x`, a key in quotes or after a label, PEM within other text, and the text of a
+ * key that was encoded in base64 once more. Never throws.
+ * @param curve required for a bare point; if the form names the curve itself, both must match
+ */
+export function parseKeyText(text: string, curve?: KeyCurve): PublicKey | Problem {
+  const exact = parsePublicKey(text, curve)
+  if (!isProblem(exact) || text.length > KEY_TEXT_LENGTH_MAX) return exact
+  if (text.includes('PRIVATE KEY-----')) return { problem: 'it is a private key; pass its public key' }
+  const blocks = text.replaceAll(/\\[rn]/g, '\n').match(PEM) ?? []
+  if (blocks.length > 1) return { problem: `it has ${blocks.length} keys; keep only that of the meter` }
+  const plain = plainKey(blocks[0] ?? text)
+  const key = parsePublicKey(plain, curve)
+  const inner = isProblem(key) ? innerText(plain) : undefined
+  return inner === undefined ? key : parsePublicKey(plainKey(inner), curve)
+}
+
+const PEM = /-----BEGIN PUBLIC KEY-----[^-]*-----END PUBLIC KEY-----/g
+const LABEL = /^(?:[a-z]+[ _-]){0,2}(?:public|pub)?(?:key|schlüssel)\s*[:=]|^pub:|^öffentlicher schlüssel\s*:/i
+const QUOTED = /^(["'])(.*)\1$/s
+
+function plainKey(text: string): string {
+  const bare = text.trim().replace(LABEL, '').trim().replace(QUOTED, '$2')
+  const digits = bare.replaceAll(/\b0x|[\s:,-]/gi, '')
+  return /^[\da-f]+$/i.test(digits) ? digits : bare.replaceAll(/[^\S\n]/g, ' ')
+}
+
+/** Returns the printable text that base64 encodes. */
+function innerText(encoded: string): string | undefined {
+  const bytes = fromBase64(encoded.replaceAll(/\s/g, ''))
+  const text = bytes && fromUtf8(bytes)
+  return text !== undefined && /^[ -~\s]+$/.test(text) ? text : undefined
+}

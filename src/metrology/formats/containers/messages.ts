@@ -1,0 +1,79 @@
+import { fromBase64, fromUtf8 } from '../../../base/bytes.js'
+import type { Problem } from '../frozen/problem.js'
+import { chargeDetailOf } from './charge-detail.js'
+import { chargeItRecord } from './charge-it.js'
+import { type Content, type Found, guess, unnamed } from './found.js'
+import { joinedOcmf } from './split-ocmf.js'
+
+/**
+ * Messages of charging stations and operators in JSON, with signed records anywhere in them: `signedMeterData` of OCPP
+ * 2.0.1 and 2.1, samples with the format `SignedData` of OCPP 1.6, which contain a record or a text of the former, and
+ * `signed_data` of OCPI 2.2.1 (Open Charge Alliance, "Signed Meter Values in OCPP"; OCPI, "SignedData class"). In other
+ * JSON, any string may be a record.
+ */
+
+/**
+ * Nesting of a message in JSON. In known messages, a record lies at most seven levels deep.
+ * @limit levels: Deeper records are not found.
+ */
+export const MESSAGE_DEPTH_MAX = 16
+
+type Members = Readonly<Record<string, unknown>>
+
+export const messageRecords = (message: unknown): Found => recordsIn(message, 0, undefined)
+
+/** @param outerKey key that the nearest enclosing object states */
+function* recordsIn(value: unknown, depth: number, outerKey: string | undefined): Found {
+  if (typeof value === 'string') yield* guess(value, outerKey)
+  if (typeof value !== 'object' || value === null || depth > MESSAGE_DEPTH_MAX) return
+  const key = (Array.isArray(value) ? undefined : statedKey(value as Members)) ?? outerKey
+  const records = recordsOf(value as Members, key)
+  const chargeDetail = chargeDetailOf(value as Members)
+  for (const found of records ?? recordsInEach(Object.values(value), depth + 1, key)) {
+    yield chargeDetail === undefined ? found : { chargeDetail, ...found }
+  }
+}
+
+function* recordsInEach(values: readonly unknown[], depth: number, key: string | undefined): Found {
+  for (const value of values) yield* recordsIn(value, depth, key)
+}
+
+/** Returns the records of an object that names them as such, or `undefined`. */
+function recordsOf(members: Members, publicKey: string | undefined): Found | undefined {
+  const { signedMeterData, encodingMethod, format, value, instrument, message } = members
+  const { signed_values: values, encoding_method: encoding } = members
+  if (typeof signedMeterData === 'string') return [{ format: nameOf(encodingMethod), text: signedMeterData, publicKey }]
+  if (format === 'SignedData' && typeof value === 'string') return [unnamed(value, publicKey)]
+  // A line that `etalon meter sign` prints.
+  if (typeof instrument === 'string' && typeof format === 'string' && typeof message === 'string') {
+    return [{ format: nameOf(format), text: message, publicKey }]
+  }
+  if (!Array.isArray(values)) return chargeItRecord(members)
+  return values.map((item: Members | null): Content | Problem => {
+    const text = joinedOcmf(textOf(item?.plain_data), textOf(item?.signed_data), publicKey)
+    return typeof text === 'string' ? { format: nameOf(encoding), text, publicKey } : text
+  })
+}
+
+const textOf = (value: unknown): string => (typeof value === 'string' ? value : '')
+const nameOf = (format: unknown): string => textOf(format).toLowerCase()
+
+const KEY_NAME = /^(?:meter[_-]?)?(?:pub(?:lic)?[_-]?)?key$/i
+/** Length of the shortest key, a compressed point of 25 bytes in base64. */
+const KEY_LENGTH_MIN = 34
+
+function statedKey(members: Members): string | undefined {
+  const isKey = (value: unknown): value is string => typeof value === 'string' && value.length >= KEY_LENGTH_MIN
+  const named = Object.keys(members).filter((name) => KEY_NAME.test(name))
+  // A member that is only called `key` may be any identifier.
+  const names = [...named.filter((name) => /pub/i.test(name)), ...named]
+  const key = names.map((name) => members[name]).find(isKey)
+  return key === undefined ? undefined : unwrapped(key)
+}
+
+/** OCPP encodes the text of the key in base64 once more. */
+function unwrapped(key: string): string {
+  const bytes = fromBase64(key)
+  const text = bytes && fromUtf8(bytes)
+  return text !== undefined && /^oca:|^-----/.test(text) ? text : key
+}

@@ -1,0 +1,66 @@
+import { toHex } from '../../../../base/bytes.js'
+import { fromBase32 } from '../binary-text.js'
+import { dlmsUnit, scaledValue } from '../dlms.js'
+import { formatObis, isAccumulating, parseObis } from '../obis.js'
+import { isProblem, type Problem } from '../problem.js'
+import type { Reading } from '../reading.js'
+import { compactSeal, type MeterFormat, type MeterRecord, PLAIN_RECORD } from './record.js'
+
+/**
+ * Records of Alfen charging stations: `AP;type;version;key;data;signature`, the last three in base32. The signature
+ * covers the 82 bytes of the data, with secp192r1 and SHA-256. Layout and scheme are those of the S.A.F.E. transparency
+ * software (github.com/SAFE-eV/transparenzsoftware, format/alfen). The type (begin, end) stands outside of the signed
+ * data, so it is not read.
+ */
+export const ALFEN: MeterFormat = { recognises: (text) => text.trimStart().startsWith('AP;'), read }
+
+const DATA_LENGTH = 82
+const SIGNATURE_LENGTH = 48
+const VERSION = '3'
+
+/** Bits of the status that make a reading unfit for billing: errors of the meter's memory, the adapter and their link. */
+const ERROR_BITS = [1, 2, 16, 26, 30, 31].reduce((mask, bit) => mask | (1 << bit), 0)
+
+function read(text: string): MeterRecord | Problem {
+  const [, , version, key = '', data = '', seal = '', ...rest] = text.trim().split(';')
+  if (rest.some((part) => part !== ''))
+    return { problem: 'a record of Alfen has six parts with semicolons between them' }
+  const [point, bytes, signature] = [key, data, seal].map(fromBase32)
+  if (bytes?.length !== DATA_LENGTH) return { problem: `the signed data are not ${DATA_LENGTH} bytes in base32` }
+  if (signature?.length !== SIGNATURE_LENGTH) {
+    return { problem: `the signature is not ${SIGNATURE_LENGTH} bytes in base32` }
+  }
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const { reading, notes } = readingOf(bytes, view)
+  return {
+    ...PLAIN_RECORD,
+    seals: [compactSeal('secp192r1', bytes, signature)],
+    publicKey: point === undefined ? undefined : toHex(point),
+    counter: view.getUint32(78, true),
+    serials: [toHex(bytes.subarray(0, 10)), toHex(bytes.subarray(16, 26))],
+    readings: [reading],
+    notes,
+    isVersionKnown: version === VERSION,
+  }
+}
+
+function readingOf(
+  bytes: Uint8Array,
+  view: DataView,
+): { readonly reading: Reading; readonly notes: readonly string[] } {
+  const obis = parseObis(toHex(bytes.subarray(38, 44)))
+  const value = scaledValue(view.getBigInt64(46, true), view.getInt8(45))
+  const reading: Reading = {
+    timeMs: view.getUint32(34, true) * 1_000,
+    // The format does not say whether the clock was set.
+    clock: 'informative',
+    reason: undefined,
+    value,
+    obis: isProblem(obis) ? undefined : formatObis(obis),
+    accumulating: !isProblem(obis) && isAccumulating(obis),
+    unit: dlmsUnit(view.getUint8(44)),
+    meter: (view.getInt32(26, true) & ERROR_BITS) === 0 ? 'G' : 'E',
+    errors: '',
+  }
+  return { reading, notes: value === undefined ? ['the power of ten of the value is out of range'] : [] }
+}

@@ -1,0 +1,155 @@
+import { toHex } from '../../../../base/bytes.js'
+import { dlmsUnit, scaledValue } from '../dlms.js'
+import { formatObis, parseObis } from '../obis.js'
+import { isProblem } from '../problem.js'
+import type { Reading } from '../reading.js'
+import { countsUp, type Seal } from './record.js'
+
+/**
+ * The 320 bytes that EDL40 meters sign (FNN, "Lastenheft EDL", customer identification). SML files and XML records
+ * contain their fields, and the receiver puts them together. Layout and scheme are those of the S.A.F.E. transparency
+ * software (github.com/SAFE-eV/transparenzsoftware, format/sml), and agree with those of Chargy
+ * (github.com/OpenChargingCloud/ChargyCore.TS, documentation/EDL40).
+ *
+ * Readings are taken from these bytes, so nothing is shown that the signature does not cover. Only the difference of
+ * the signed local time to UTC comes from the record.
+ */
+export const EDL40_LENGTH = 320
+
+export interface Edl40Fields {
+  readonly serverId: Uint8Array
+  /** Seconds since 1970 in local time. */
+  readonly localSeconds: number
+  readonly status: number
+  readonly secondsIndex: number
+  readonly pagination: number
+  readonly unit: number
+  readonly scaler: number
+  readonly value: bigint
+  /** Last two bytes of the signature: the index of the calibration log. */
+  readonly log: Uint8Array
+  /** At most 128 bytes. */
+  readonly customer: Uint8Array
+  readonly customerLocalSeconds: number
+  /** Of meters that compensate for the resistance of the cable. */
+  readonly compensation?: Compensation | undefined
+}
+
+export interface Compensation {
+  readonly measured: bigint
+  readonly compensated: bigint
+  readonly resistance: number
+  readonly duration: number
+  readonly price: number
+}
+
+export const SERVER_ID_LENGTH = 10
+export const CUSTOMER_LENGTH = 128
+/** 1-0:1.17.0*255, the signed register. */
+const SIGNED_REGISTER = Uint8Array.of(1, 0, 1, 17, 0, 255)
+
+/** Puts the signed bytes together. All numbers are little-endian but the price. */
+export function edl40Bytes(fields: Edl40Fields): Uint8Array {
+  const bytes = new Uint8Array(EDL40_LENGTH)
+  const view = new DataView(bytes.buffer)
+  bytes.set(fields.serverId, 0)
+  view.setUint32(10, fields.localSeconds, true)
+  view.setUint8(14, fields.status)
+  view.setUint32(15, fields.secondsIndex, true)
+  view.setUint32(19, fields.pagination, true)
+  bytes.set(SIGNED_REGISTER, 23)
+  view.setUint8(29, fields.unit)
+  view.setInt8(30, fields.scaler)
+  view.setBigUint64(31, fields.value, true)
+  bytes.set(fields.log, 39)
+  bytes.set(fields.customer, 41)
+  view.setUint32(169, fields.customerLocalSeconds, true)
+  if (fields.compensation === undefined) return bytes
+  const { measured, compensated, resistance, duration, price } = fields.compensation
+  view.setBigUint64(173, measured, true)
+  view.setBigUint64(181, compensated, true)
+  view.setUint16(189, resistance, true)
+  view.setUint32(191, duration, true)
+  view.setUint16(195, price)
+  return bytes
+}
+
+export interface Edl40Content {
+  readonly serials: readonly string[]
+  readonly pagination: number
+  readonly reading: Reading
+}
+
+/** Reads the signed bytes. @param offsetSeconds difference of the local time to UTC, which is not signed */
+export function readEdl40(bytes: Uint8Array, offsetSeconds: number, reason?: 'B' | 'E'): Edl40Content {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
+  const register = { obis: bytes.subarray(23, 29), unit: view.getUint8(29), scaler: view.getInt8(30) }
+  // A compensated value replaces the measured one for billing.
+  const compensated = view.getBigUint64(181, true)
+  return {
+    serials: serialsOf(bytes.subarray(0, SERVER_ID_LENGTH)),
+    pagination: view.getUint32(19, true),
+    reading: registerReading({
+      ...register,
+      ...localTime(view.getUint32(10, true), offsetSeconds),
+      value: compensated === 0n ? view.getBigUint64(31, true) : compensated,
+      reason,
+    }),
+  }
+}
+
+/** Returns the times of a reading whose signature covers only the local time. */
+export const localTime = (localSeconds: number, offsetSeconds: number) => ({
+  timeMs: (localSeconds - offsetSeconds) * 1_000,
+  localMs: localSeconds * 1_000,
+})
+
+interface RegisterValue {
+  readonly obis: Uint8Array
+  readonly unit: number
+  readonly scaler: number
+  readonly value: bigint
+  readonly timeMs: number | undefined
+  readonly localMs?: number
+  readonly reason: string | undefined
+}
+
+/** Builds a reading of a register of a meter that states neither its clock nor, in a public way, its state. */
+export function registerReading({ obis: code, unit, scaler, value, reason, ...time }: RegisterValue): Reading {
+  const obis = parseObis(toHex(code))
+  return {
+    ...time,
+    clock: time.timeMs === undefined ? 'unknown' : 'informative',
+    reason,
+    value: scaledValue(value, scaler),
+    obis: isProblem(obis) ? undefined : formatObis(obis),
+    accumulating: !isProblem(obis) && countsUp(obis),
+    unit: dlmsUnit(unit),
+    meter: 'unread',
+    errors: '',
+  }
+}
+
+/** Splits r || s from the index of the log that follows it. The length shows the curve. */
+export function edl40Seal(bytes: Uint8Array, signature: Uint8Array): Seal {
+  const length = signature.length >= 64 ? 64 : 48
+  return {
+    bytes,
+    signature: signature.length === length + 2 ? signature.subarray(0, length) : signature,
+    scheme: { curve: length === 64 ? 'p256' : 'secp192r1', hash: 'sha256', encoding: 'compact' },
+  }
+}
+
+/**
+ * Returns a device number in hexadecimal, and as it is printed on the meter (DIN 43863-5): medium, manufacturer, block,
+ * and eight digits, such as `1EMH0006008367`.
+ */
+export function serialsOf(serverId: Uint8Array): readonly string[] {
+  const hexadecimal = toHex(serverId)
+  if (serverId.length !== SERVER_ID_LENGTH) return [hexadecimal]
+  const [, medium = 0, a = 0, b = 0, c = 0, block = 0] = serverId
+  const maker = String.fromCharCode(a, b, c)
+  const digits = `${Number.parseInt(hexadecimal.slice(12), 16)}`.padStart(8, '0')
+  if (!/^[A-Z]{3}$/.test(maker) || digits.length !== 8) return [hexadecimal]
+  return [hexadecimal, `${medium}${maker}${toHex(Uint8Array.of(block)).toUpperCase()}${digits}`]
+}

@@ -1,0 +1,43 @@
+import { utf8 } from '../../../../base/bytes.js'
+import { parseOcmf } from '../ocmf.js'
+import { type OcmfDialect, PLAIN_OCMF } from '../ocmf-readings.js'
+import { isProblem, type Problem } from '../problem.js'
+import type { MeterFormat, MeterRecord } from './record.js'
+
+/** Stations also sign durations, power, current and voltage, for which the format has no units. */
+export const FIELD_OCMF: OcmfDialect = {
+  ...PLAIN_OCMF,
+  units: {
+    ...PLAIN_OCMF.units,
+    sec: '\\second',
+    s: '\\second',
+    W: '\\watt',
+    kW: '\\kilo\\watt',
+    A: '\\ampere',
+    V: '\\volt',
+  },
+}
+
+/** Open Charge Metering Format. ../ocmf.ts describes it. */
+export const OCMF: MeterFormat = {
+  recognises: (text) => text.trimStart().startsWith('OCMF|'),
+  read: (text) => readOcmf(text, FIELD_OCMF),
+}
+
+export function readOcmf(text: string, dialect: OcmfDialect): MeterRecord | Problem {
+  const record = parseOcmf(text, dialect)
+  if (isProblem(record)) return record
+  const { payload, signature, scheme, context, gatewaySerial, meterSerial, isDer } = record
+  const { counter, readings, notes, isVersionKnown } = record
+  return {
+    seals: [{ bytes: utf8(payload), signature, scheme }],
+    publicKey: undefined,
+    stream: `ocmf-${context}`,
+    counter,
+    serials: [gatewaySerial, meterSerial].filter((serial) => serial !== undefined),
+    readings,
+    notes,
+    isVersionKnown,
+    isStrict: isDer,
+  }
+}

@@ -1,0 +1,83 @@
+import type { EcdsaCurve } from '../../../../base/crypto/curve-names.js'
+import { type EcdsaScheme, looseSignature, signatureFromDer } from '../../../../base/crypto/ecdsa.js'
+import type { RsaScheme } from '../../../../base/crypto/rsa.js'
+import { isAccumulating, type Obis } from '../obis.js'
+import type { Problem } from '../problem.js'
+import type { Reading } from '../reading.js'
+
+/** The common form of signed meter records. Each file of this folder reads one format. */
+export interface MeterFormat {
+  /** Returns quickly whether a text has the form of this format. */
+  readonly recognises: (text: string) => boolean
+  /** Reads a record. Never throws. */
+  readonly read: (text: string) => MeterRecord | Problem
+}
+
+/** Formats of this folder, by the name that commands use. */
+export type MeterFormatName = 'ocmf' | 'alfen' | 'pcdf' | 'sml' | 'mennekes' | 'signed-meter-value'
+
+/** A signature with the exact bytes that it covers. */
+export interface Seal {
+  readonly bytes: Uint8Array
+  /** `undefined`: it cannot be decoded. */
+  readonly signature: Uint8Array | undefined
+  /** `undefined`: Ed25519. */
+  readonly scheme: EcdsaScheme | RsaScheme | undefined
+}
+
+/** Independent counters of an instrument. OCMF has one for transactions and one for other records. */
+export type CounterStream = 'record' | 'ocmf-T' | 'ocmf-F'
+
+export interface MeterRecord {
+  /** All signatures of the record. Formats with a signature for begin and end have two, and both must be good. */
+  readonly seals: readonly Seal[]
+  /** Why no signature can be checked. Absent if `seals` contains one. */
+  readonly unchecked?: string | undefined
+  /** Public key in the record, in a form that `parsePublicKey` reads. Anyone can have written it. */
+  readonly publicKey: string | undefined
+  readonly stream: CounterStream
+  readonly counter: number | undefined
+  /** Counter of the first reading, if each reading has its own. `counter` is that of the last one. */
+  readonly firstCounter?: number
+  /** Whether the counter counts transactions. A record then holds a whole one, or its state so far. */
+  readonly countsTransactions?: boolean
+  /** Serial numbers in the record. `undefined`: the format has none. */
+  readonly serials: readonly string[] | undefined
+  readonly readings: readonly Reading[]
+  /** The parts that cannot be interpreted, one sentence each without a full stop. */
+  readonly notes: readonly string[]
+  /** Whether the major version of the format is known. */
+  readonly isVersionKnown: boolean
+  /** Whether the signature has the encoding that the format requires. */
+  readonly isStrict: boolean
+}
+
+/**
+ * Signed record: the maximum of `signedMeterData` in OCPP 2.1.
+ * @limit characters: `runtime/invalid-arguments`
+ */
+export const RECORD_LENGTH_MAX = 32_768
+
+/** Fields that most records have in common. */
+export const PLAIN_RECORD = { stream: 'record', notes: [], isVersionKnown: true, isStrict: true } as const
+
+/**
+ * Finds the encoding of a signature for which the format requires DER. Some instruments write r || s, or integers with
+ * missing or additional zeros. A signature in no known form counts as DER, and is malformed.
+ */
+export function derSeal(
+  { curve, hash }: Pick<EcdsaScheme, 'curve' | 'hash'>,
+  signature: Uint8Array,
+): { readonly scheme: EcdsaScheme; readonly signature: Uint8Array; readonly isDer: boolean } {
+  const loose = signatureFromDer(curve, signature) === undefined ? looseSignature(curve, signature) : undefined
+  if (loose === undefined) return { scheme: { curve, hash, encoding: 'der' }, signature, isDer: true }
+  return { scheme: { curve, hash, encoding: 'compact' }, signature: loose, isDer: false }
+}
+
+/** Returns the seal of a signature r || s over SHA-256. */
+export function compactSeal(curve: EcdsaCurve, bytes: Uint8Array, signature: Uint8Array): Seal {
+  return { bytes, signature, scheme: { curve, hash: 'sha256', encoding: 'compact' } }
+}
+
+/** Returns whether a register only counts up. Signed registers of energy have D = 17 in some meters instead of 8. */
+export const countsUp = (obis: Obis): boolean => isAccumulating(obis.d === 17 ? { ...obis, d: 8 } : obis)

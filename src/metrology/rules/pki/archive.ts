@@ -1,0 +1,53 @@
+import { fromHex, toHex, utf8 } from '../../../base/bytes.js'
+import { hashParts } from '../../../base/crypto/hash-parts.js'
+import type { CryptoSuite } from '../../../base/crypto/suite.js'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
+
+/** What the ledger knows of the archives in which gateways keep records. docs/explanation/series.md explains them. */
+
+/** An archive of an organization. Only one is current at any time. */
+export type ArchiveRecord = {
+  readonly organization: string
+  /** Numbers start at 1. */
+  readonly archive: number
+  /** Chosen by the gateway, which recognizes its archive by it. */
+  readonly id: Digest
+  readonly opened: { readonly height: Height; readonly timeMs: TimeMs }
+  /** `null`: it is the current one. */
+  readonly ended: ArchiveRecord['opened'] | null
+  /** Its newest closing. */
+  readonly last: Pick<ClosingRecord, 'closing' | 'root' | 'digest' | 'height' | 'timeMs'> | null
+}
+
+/** A closing: the root over the chains of all instruments in an archive. */
+export type ClosingRecord = {
+  readonly organization: string
+  readonly archive: number
+  /** Time of the block that opened the archive. */
+  readonly openedMs: TimeMs
+  /** Numbers start at 1 in each archive. */
+  readonly closing: number
+  readonly root: Digest
+  /** Covers the roots and times of this closing and all earlier ones of its archive. */
+  readonly digest: Digest
+  /** Its block. */
+  readonly height: Height
+  readonly timeMs: TimeMs
+}
+
+/** The digest before the first closing, and the link of a chain without entries. */
+export const NO_DIGEST: Digest = '0'.repeat(64)
+
+const CLOSING_TAG = utf8('etalon/closing/1\0')
+
+/** Returns the digest of a closing. @param previous digest of the closing before it */
+export function closingDigest(sha256: CryptoSuite['sha256'], previous: Digest, root: Digest, timeMs: TimeMs): Digest {
+  return toHex(hashParts(sha256, CLOSING_TAG, fromHex(previous + root) ?? new Uint8Array(), u64(timeMs)))
+}
+
+/** Encodes a count in eight bytes, big-endian. */
+export function u64(count: number): Uint8Array {
+  const bytes = new Uint8Array(8)
+  for (let at = 7, rest = count; rest > 0; at--, rest = Math.floor(rest / 256)) bytes[at] = rest % 256
+  return bytes
+}

@@ -1,0 +1,50 @@
+import type { TimeMs } from '../../../protocol/types/index.js'
+import { ZONES } from './findings/times.js'
+import type { InstrumentRecord } from './key-status.js'
+import { judgeKey, type LegalVerdict, type RecordJudgement } from './record-verdict.js'
+
+/** The legal verdict on a record that may sign the local time without its zone. */
+
+/** A legal verdict with the reason why it is undecided. */
+export interface BatchLegalVerdict extends LegalVerdict {
+  /**
+   * Why it is undecided. `proof-too-old`: the state of the instrument was read before the batch was anchored.
+   * `zone-not-signed`: the key was entitled only at some of the possible times.
+   */
+  readonly undecided?: 'proof-too-old' | 'zone-not-signed'
+  /** First and last time at which the record can have been made, if its zone is not signed. `timeMs` is `null` then. */
+  readonly possibleMs?: readonly [TimeMs, TimeMs]
+}
+
+/**
+ * Judges the key of a record at the time of the record. If the zone is not signed, anyone can have changed it to move the
+ * record out of a suspension. The key must then have been entitled at every possible time.
+ * @param anchoredMs time of the block that contains the record, which cannot be newer
+ */
+export const judgeInAllZones = (
+  keys: InstrumentRecord,
+  judged: Omit<RecordJudgement, 'cryptographic'>,
+  anchoredMs: TimeMs | undefined,
+): BatchLegalVerdict => judgeLocalTime(keys, judged, judged.signed.readings.at(-1)?.localMs, anchoredMs)
+
+/** Judges as `judgeInAllZones`. @param localMs the signed local time; `undefined` if the zone is signed */
+export function judgeLocalTime(
+  keys: InstrumentRecord,
+  { key, legal }: Pick<RecordJudgement, 'key' | 'legal'>,
+  localMs: number | undefined,
+  anchoredMs: TimeMs | undefined,
+): BatchLegalVerdict {
+  if (localMs === undefined) return legal
+  const firstMs = localMs - ZONES.east
+  const lastMs = Math.max(firstMs, Math.min(localMs - ZONES.west, anchoredMs ?? Number.POSITIVE_INFINITY))
+  // The status changes only at these times.
+  const changes = [...keys.history.map(({ sinceMs }) => sinceMs), key.validUntilMs ?? firstMs]
+  const verdicts = [firstMs, ...changes.filter((timeMs) => timeMs > firstMs && timeMs <= lastMs)].map((timeMs) =>
+    judgeKey(keys, key, { timeMs, anchoredMs, knownAtHeight: legal.knownAtHeight ?? undefined }),
+  )
+  const possible = { timeMs: null, possibleMs: [firstMs, lastMs] } as const
+  const against = verdicts.find(({ verdict }) => verdict !== 'entitled')
+  if (against === undefined) return { ...legal, verdict: 'entitled', status: 'active', ...possible }
+  if (verdicts.every(({ verdict }) => verdict !== 'entitled')) return { ...against, ...possible }
+  return { ...against, verdict: 'undecided', undecided: 'zone-not-signed', ...possible }
+}

@@ -1,0 +1,218 @@
+import type { Height, TimeMs } from '../../../protocol/types/index.js'
+import type { KeyCurve } from '../../formats/frozen/public-key.js'
+
+/**
+ * The record of an instrument, and the status of its keys at any time. The contract and clients use the same functions:
+ * with a state proof of the record, anyone can tell offline whether a key was entitled to sign.
+ *
+ * Every event has two times: when it takes effect (`sinceMs`), and when the network learned of it (`height`, and
+ * `timeMs` of the block). A status is queried for a point on both axes (bitemporal; Snodgrass, "Developing
+ * Time-Oriented Database Applications in SQL", 2000, chapter 10).
+ */
+
+/**
+ * What a key may sign. `measure`: measuring records. The others: software, configuration, and certificates for
+ * connections.
+ */
+export const KEY_USAGES = ['measure', 'software', 'config', 'tls'] as const
+/** What a key may sign. */
+export type KeyUsage = (typeof KEY_USAGES)[number]
+
+export const PKI_EVENTS = [
+  'proposed',
+  'endorsed',
+  'activated',
+  'suspended',
+  'resumed',
+  'revoked',
+  'retired',
+  'seal-broken',
+  'seal-renewed',
+  'verified',
+  'transferred',
+  'exchanged',
+  'installed',
+  'corrected',
+] as const
+/** Event in the life of an instrument or of one of its keys. */
+export type PkiEvent = (typeof PKI_EVENTS)[number]
+
+/** An event in the life of an instrument or of one of its keys. */
+export type HistoryEntry = {
+  readonly event: PkiEvent
+  /** Number of the key. `null`: the instrument with all its keys. */
+  readonly key: number | null
+  /** Organization that caused the event. */
+  readonly by: string
+  readonly height: Height
+  readonly timeMs: TimeMs
+  /** Time at which it takes effect, at or before `timeMs`. Only the retirement by an exchange can be 1 ms later. */
+  readonly sinceMs: TimeMs
+  /** Reason for people. May be empty. */
+  readonly reason: string
+  /** `verified`: the end of the period of verification that begins at `sinceMs`. */
+  readonly untilMs?: TimeMs
+  /** `transferred`: the operator before and after. `sinceMs` is the time of the block. */
+  readonly from?: string
+  readonly to?: string
+  /** `exchanged`: the instrument that took the place of this one at `sinceMs`. */
+  readonly successor?: string
+  /** `installed`: the instrument whose place this one took at `sinceMs`. */
+  readonly predecessor?: string
+  /** `corrected`, without a key: the serial number after and before. */
+  readonly serial?: string
+  readonly previousSerial?: string | null
+  /** `corrected`, with a key: the time in the endorsement of `by` before. `sinceMs` is the new one. */
+  readonly previousSinceMs?: TimeMs
+  /** `corrected`, with a key that was active: since when it was, before the correction. */
+  readonly previousActiveMs?: TimeMs
+}
+
+/**
+ * How it is known that the instrument has the private key. `proof`: it signed the text of etalon. `record`: it signed a
+ * record in its own format. `instrument` and `register`: an authority read the key off the instrument, or took it from a
+ * public register. `none`: not known yet, so the key cannot become active.
+ */
+export const KEY_POSSESSIONS = ['none', 'proof', 'record', 'instrument', 'register'] as const
+/** How it is known that the instrument has the private key. */
+export type KeyPossession = (typeof KEY_POSSESSIONS)[number]
+
+/** A key of an instrument. */
+export type InstrumentKey = {
+  /** Numbers start at 1 in the order of the proposals and are never reused. */
+  readonly number: number
+  readonly algorithm: 'ecdsa' | 'ed25519'
+  readonly curve: KeyCurve
+  /** Uncompressed point, or the 32 bytes of an Ed25519 key, in hexadecimal. */
+  readonly key: string
+  readonly usages: readonly KeyUsage[]
+  /** Time at which it expires. `null`: never. */
+  readonly validUntilMs: TimeMs | null
+  /** Number of the key that it replaced. `null` if it was proposed. */
+  readonly replaces: number | null
+  readonly possession: KeyPossession
+}
+
+/** An instrument with its keys and their history. */
+export type InstrumentRecord = {
+  readonly instrument: string
+  readonly type: string
+  /** Id of the type approval under which it was proposed. `null`: none. */
+  readonly approval: string | null
+  /** Serial number that its records contain. `null`: none. */
+  readonly serial: string | null
+  /** Organization that proposed it. */
+  readonly organization: string
+  /** Organization that operates it. It may anchor records whose counter is not signed. */
+  readonly operator: string
+  /** Numbers of its current seals. */
+  readonly seals: readonly string[]
+  readonly keys: readonly InstrumentKey[]
+  /** Events in the order of their blocks. */
+  readonly history: readonly HistoryEntry[]
+}
+
+/**
+ * `unknown`: not proposed yet. `proposed`: too few endorsements. `active`: entitled to sign. `suspended` and
+ * `seal-broken`: temporarily not entitled. `expired`, `retired`, `revoked`: no longer entitled. If several apply, the
+ * first in the order revoked, retired, proposed, expired, suspended, seal-broken wins.
+ */
+export type KeyStatus =
+  | 'unknown'
+  | 'proposed'
+  | 'active'
+  | 'suspended'
+  | 'seal-broken'
+  | 'expired'
+  | 'retired'
+  | 'revoked'
+
+/** Selects everything that is in the record. */
+export const NOW_KNOWN: Height = Number.MAX_SAFE_INTEGER
+
+/**
+ * Returns the status of a key at a time, as it was known at a height.
+ * @param timeMs time for which the status is determined
+ * @param knownAtHeight only events up to this height count; a record that was read at height h contains none above it
+ */
+export function statusAt(
+  record: InstrumentRecord,
+  keyNumber: number,
+  timeMs: TimeMs,
+  knownAtHeight: Height = NOW_KNOWN,
+): KeyStatus {
+  const key = keyOf(record, keyNumber)
+  return key === undefined ? 'unknown' : judge(record, key, timeMs, knownAtHeight, key.validUntilMs)
+}
+
+/** Returns the status of a key as it was known at a height, without regard to a clock. It ignores expiry. */
+export function standingOf(record: InstrumentRecord, keyNumber: number, knownAtHeight: Height = NOW_KNOWN): KeyStatus {
+  const key = keyOf(record, keyNumber)
+  return key === undefined ? 'unknown' : judge(record, key, Number.MAX_SAFE_INTEGER, knownAtHeight, null)
+}
+
+function judge(
+  { history }: InstrumentRecord,
+  { number, usages }: InstrumentKey,
+  timeMs: TimeMs,
+  knownAtHeight: Height,
+  validUntilMs: TimeMs | null,
+): KeyStatus {
+  // A correction can move the activation in the record, and keeps the time that was known before it.
+  const later = history.find((it) => it.height > knownAtHeight && it.key === number && 'previousActiveMs' in it)
+  const sinceOf = ({ event, sinceMs }: HistoryEntry) =>
+    event === 'activated' ? (later?.previousActiveMs ?? sinceMs) : sinceMs
+  const holding = history.filter((entry) => entry.height <= knownAtHeight && sinceOf(entry) <= timeMs)
+  const has = (event: PkiEvent) => holding.some((entry) => entry.event === event && entry.key === number)
+  // An authority can attest that a key was in use before its proposal.
+  if (!has('proposed') && !has('activated')) return 'unknown'
+  if (has('revoked')) return 'revoked'
+  if (has('retired')) return 'retired'
+  if (!has('activated')) return 'proposed'
+  if (validUntilMs !== null && timeMs >= validUntilMs) return 'expired'
+  if (isSuspended(holding, null) || isSuspended(holding, number)) return 'suspended'
+  return usages.includes('measure') && isSealBroken(holding) ? 'seal-broken' : 'active'
+}
+
+/** Returns whether the key is suspended by its last event. `null` stands for the instrument as a whole. */
+export const isSuspended = (history: readonly HistoryEntry[], key: number | null): boolean =>
+  lastOf(history, key, 'suspended', 'resumed') === 'suspended'
+
+export const isSealBroken = (history: readonly HistoryEntry[]): boolean =>
+  lastOf(history, null, 'seal-broken', 'seal-renewed') === 'seal-broken'
+
+/** Returns which of two events was recorded last. An end cancels everything that was recorded before it. */
+function lastOf(history: readonly HistoryEntry[], key: number | null, ...events: readonly PkiEvent[]) {
+  return history.findLast((entry) => entry.key === key && events.includes(entry.event))?.event
+}
+
+export function keyOf(record: InstrumentRecord, number: number): InstrumentKey | undefined {
+  return record.keys[number - 1]
+}
+
+/**
+ * Returns the number of the default key: the newest one with the usage that is not revoked or retired, else the newest
+ * one with the usage, else the newest one.
+ */
+export function defaultKey(record: InstrumentRecord, usage: KeyUsage = 'measure'): number {
+  const candidates = record.keys.filter(({ usages }) => usages.includes(usage))
+  const alive = candidates.findLast(({ number }) => !isOver(standingOf(record, number)))
+  return (alive ?? candidates.at(-1) ?? record.keys.at(-1))?.number ?? 0
+}
+
+/** Returns whether the status is permanent, so that no event can change it. */
+export const isOver = (status: KeyStatus): boolean => status === 'revoked' || status === 'retired'
+
+/**
+ * Returns the time since which a key is invalid, as it was known at a height. A later revocation may only set an
+ * earlier time.
+ */
+export function invalidSinceMs(
+  { history }: InstrumentRecord,
+  keyNumber: number,
+  knownAtHeight: Height = NOW_KNOWN,
+): TimeMs | undefined {
+  return history.findLast(
+    ({ event, key, height }) => event === 'revoked' && key === keyNumber && height <= knownAtHeight,
+  )?.sinceMs
+}

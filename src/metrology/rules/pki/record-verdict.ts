@@ -1,0 +1,118 @@
+import type { CryptoSuite } from '../../../base/crypto/suite.js'
+import type { Height, TimeMs } from '../../../protocol/types/index.js'
+import { isProblem, type Problem } from '../../formats/frozen/problem.js'
+import {
+  defaultKey,
+  type InstrumentKey,
+  type InstrumentRecord,
+  invalidSinceMs,
+  type KeyStatus,
+  type KeyUsage,
+  keyOf,
+  NOW_KNOWN,
+  standingOf,
+  statusAt,
+} from './key-status.js'
+import {
+  type CryptographicVerdict,
+  checkRecord,
+  type RecordInput,
+  type RecordReader,
+  readRecord,
+  type SignedRecord,
+} from './signed-record.js'
+
+/**
+ * The cryptographic and the legal verdict on a record, by the keys of its instrument. The contract and offline checks
+ * use the same functions.
+ */
+
+export interface LegalVerdict {
+  /** `undecided`: the evidence shows neither, such as for a local time whose zone is not signed. */
+  readonly verdict: 'entitled' | 'not-entitled' | 'undecided'
+  readonly status: KeyStatus
+  readonly usages: readonly KeyUsage[]
+  /** Time at which the key is judged. `null`: judged by the current status. */
+  readonly timeMs: TimeMs | null
+  /** `null`: according to current knowledge. */
+  readonly knownAtHeight: Height | null
+  readonly invalidSinceMs: TimeMs | null
+}
+
+export interface RecordJudgement {
+  readonly key: InstrumentKey
+  readonly signed: SignedRecord
+  readonly cryptographic: CryptographicVerdict
+  readonly legal: LegalVerdict
+}
+
+export interface RecordQuestion {
+  /** Number of the key. By default the key that made the signature. */
+  readonly number?: number | undefined
+  /** Time at which to judge the key, for records without a trustworthy time. */
+  readonly timeMs?: TimeMs | undefined
+  /** Time of the block that contains the record. */
+  readonly anchoredMs?: TimeMs | undefined
+  /** Height up to which events count. */
+  readonly knownAtHeight?: Height | undefined
+}
+
+/** Returns the time at which the key must have been entitled: the signed time of the record, if its clock was set. */
+export function judgedTime({ timeMs, clock }: SignedRecord): TimeMs | undefined {
+  return clock === 'unknown' ? undefined : timeMs
+}
+
+/**
+ * Judges a record by the keys of its instrument. Prefers the key that made the signature, then the default key.
+ * @param read reader of the formats that count
+ * @returns a problem if the record cannot be read, or the instrument has no such key
+ */
+export function judgeRecord(
+  crypto: CryptoSuite,
+  record: InstrumentRecord,
+  input: RecordInput,
+  question: RecordQuestion = {},
+  read: RecordReader = readRecord,
+): RecordJudgement | Problem {
+  const { number } = question
+  const candidates = number === undefined ? [...record.keys].reverse() : [keyOf(record, number)]
+  const tried = candidates
+    .filter((key) => key !== undefined)
+    .map((key) => ({ key, ...tryKey(crypto, key, read(key.curve, input)) }))
+  const chosen =
+    tried.find(({ cryptographic }) => cryptographic === 'good') ??
+    tried.find(({ key }) => key.number === defaultKey(record)) ??
+    tried[0]
+  if (chosen === undefined) return { problem: `${record.instrument} has no key ${number ?? ''}`.trim() }
+  const { key, signed, cryptographic } = chosen
+  if (isProblem(signed)) return signed
+  const timeMs = judgedTime(signed) ?? question.timeMs ?? question.anchoredMs
+  return { key, signed, cryptographic, legal: judgeKey(record, key, { ...question, timeMs }) }
+}
+
+function tryKey(crypto: CryptoSuite, key: InstrumentKey, signed: SignedRecord | Problem) {
+  return { signed, cryptographic: isProblem(signed) ? ('malformed' as const) : checkRecord(crypto, key, signed) }
+}
+
+/** Judges a key at the time of a record. */
+export function judgeKey(
+  record: InstrumentRecord,
+  { number, usages }: InstrumentKey,
+  { timeMs, anchoredMs, knownAtHeight = NOW_KNOWN }: Omit<RecordQuestion, 'number'>,
+): LegalVerdict {
+  // The owner of a stolen key can state any time, so a record counts only if it was anchored before the revocation.
+  const isLate = anchoredMs !== undefined && statusAt(record, number, anchoredMs, knownAtHeight) === 'revoked'
+  const status = isLate
+    ? 'revoked'
+    : timeMs === undefined
+      ? standingOf(record, number, knownAtHeight)
+      : statusAt(record, number, timeMs, knownAtHeight)
+  return {
+    verdict: status === 'active' && usages.includes('measure') ? 'entitled' : 'not-entitled',
+    status,
+    usages,
+    timeMs: timeMs ?? null,
+    knownAtHeight: knownAtHeight === NOW_KNOWN ? null : knownAtHeight,
+    invalidSinceMs: invalidSinceMs(record, number, knownAtHeight) ?? null,
+  }
+}

@@ -1,0 +1,215 @@
+import type { IncomingMessage, Server } from 'node:http'
+import type { Socket } from 'node:net'
+import { type WebSocket, WebSocketServer } from 'ws'
+import {
+  CHANNEL_MESSAGE_BYTES_MAX,
+  type ChannelBlock,
+  type ChannelReceipt,
+  type ChannelRefusal,
+  decodeChannelRequest,
+  encodeChannelAnswer,
+} from '../../protocol/codec/channel.js'
+import type { ViewId, ViewLink } from '../../protocol/types/index.js'
+import { type FinalBlock, type Outcome, viewLinks } from '../../replica/index.js'
+import { AddressQuota } from './address-quota.js'
+import { type ApiModules, clientNamed, clientOf } from './modules.js'
+import { ProblemError } from './problems.js'
+import type { TrustedProxies } from './proxies.js'
+
+/**
+ * Pending transactions of one channel.
+ * @limit transactions: `replica/busy`
+ */
+export const CHANNEL_PENDING_MAX = 16_384
+/**
+ * Answers that the client of a channel has not read.
+ * @limit bytes: The replica stops reading from the channel.
+ */
+const UNREAD_BYTES_MAX = 8 * 1024 * 1024
+/**
+ * Channels of one address. All addresses together have twice as many.
+ * @limit channels: Status 503.
+ */
+export const CHANNELS_MAX = 256
+export const CHANNEL_PING_MS = 10_000
+/**
+ * Pings in a row that the client of a channel leaves unanswered.
+ * @limit pings: The channel is closed.
+ */
+export const MISSED_PINGS_MAX = 2
+const RESUME_CHECK_MS = 20
+const RETRY_AFTER_MS = 250
+
+/** The streaming channel: many transactions in flight on one connection, with answers grouped by block. */
+export function channelServer(server: Server, modules: ApiModules, proxies: TrustedProxies): { close(): void } {
+  const quota = new AddressQuota(2 * CHANNELS_MAX)
+  const sockets = new WebSocketServer({
+    noServer: true,
+    maxPayload: CHANNEL_MESSAGE_BYTES_MAX,
+    perMessageDeflate: false,
+  })
+  const upgrade = (request: IncomingMessage, socket: Socket, head: Buffer): void => {
+    const refuse = (status: string): void => {
+      // After the upgrade nothing else listens for errors, and a lost client must not cause an uncaught one.
+      socket.on('error', () => socket.destroy())
+      socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () => socket.destroy())
+    }
+    if (request.url !== '/v1/channel') {
+      refuse('404 Not Found')
+      return
+    }
+    const address = proxies.clientOf(request)
+    if (!quota.take(address, 1)) {
+      refuse('503 Service Unavailable')
+      return
+    }
+    socket.once('close', () => quota.release(address, 1))
+    try {
+      const { authorization } = request.headers
+      const submitter = clientOf(modules, authorization)
+      sockets.handleUpgrade(request, socket, head, (webSocket) => {
+        dropWhenSilent(webSocket, socket)
+        new ServerChannel(webSocket, modules, submitter, authorization)
+      })
+    } catch (error) {
+      refuse(error instanceof ProblemError ? '401 Unauthorized' : '500 Internal Server Error')
+    }
+  }
+  server.on('upgrade', upgrade)
+  return {
+    close() {
+      server.off('upgrade', upgrade)
+      for (const client of sockets.clients) client.terminate()
+      sockets.close()
+    },
+  }
+}
+
+/** Pings a client, and ends its channel if it has vanished. The pings also keep proxies and firewalls from closing it. */
+function dropWhenSilent(webSocket: WebSocket, socket: Socket): void {
+  let received = socket.bytesRead
+  let unread = 0
+  let missed = 0
+  const timer = setInterval(() => {
+    // On a slow link, a ping or its answer waits behind large messages. Progress in either direction counts as well.
+    if (socket.bytesRead > received || webSocket.bufferedAmount < unread) missed = 0
+    if (missed >= MISSED_PINGS_MAX) return webSocket.terminate()
+    received = socket.bytesRead
+    unread = webSocket.bufferedAmount
+    missed += 1
+    webSocket.ping()
+  }, CHANNEL_PING_MS)
+  webSocket.once('close', () => clearInterval(timer))
+}
+
+class ServerChannel {
+  readonly #socket: WebSocket
+  readonly #modules: ApiModules
+  readonly #submitter: { readonly client?: string }
+  readonly #authorization: string | undefined
+  #receipts = new Map<FinalBlock, ChannelReceipt[]>()
+  #refusals: ChannelRefusal[] = []
+  #pending = 0
+  #viewSent: ViewId = 0
+  #flushing = false
+
+  constructor(socket: WebSocket, modules: ApiModules, submitter: { readonly client?: string }, authorization?: string) {
+    this.#socket = socket
+    this.#modules = modules
+    this.#submitter = submitter
+    this.#authorization = authorization
+    socket.binaryType = 'nodebuffer'
+    socket.on('message', (data, isBinary) => this.#onMessage(isBinary && Buffer.isBuffer(data) ? data : undefined))
+    socket.on('error', () => socket.terminate())
+  }
+
+  #onMessage(data: Buffer | undefined): void {
+    // A reload may have revoked the token.
+    if (clientNamed(this.#modules, this.#authorization) !== this.#submitter.client) {
+      this.#socket.close(1008, 'the bearer token is no longer known here')
+      return
+    }
+    const submissions = data && decodeChannelRequest(data)
+    if (submissions === undefined) {
+      this.#socket.close(1007, 'not a request of this channel')
+      return
+    }
+    // Browsers cannot send pings, so a client checks the connection with an empty request.
+    if (submissions.length === 0) {
+      this.#flushSoon()
+      return
+    }
+    const room = CHANNEL_PENDING_MAX - this.#pending
+    const refs = submissions.map(({ ref }) => ref)
+    for (const ref of refs.slice(room)) {
+      const detail = `at most ${CHANNEL_PENDING_MAX} transactions under way on one channel`
+      this.#refuse({ ref, code: 'replica/busy', detail, retryAfterMs: RETRY_AFTER_MS })
+    }
+    const transactions = submissions.slice(0, room).map(({ transaction }) => transaction)
+    this.#pending += transactions.length
+    this.#modules.replica.submitAll(transactions, this.#submitter, (outcome, position) =>
+      this.#onOutcome(refs[position] as number, outcome),
+    )
+  }
+
+  #onOutcome(ref: number, outcome: Outcome): void {
+    this.#pending -= 1
+    if (outcome.kind === 'refused') {
+      const { code, detail, retryAfterMs = 0 } = outcome
+      this.#refuse({ ref, code, detail, retryAfterMs })
+      return
+    }
+    const { block, index } = outcome
+    const receipts = this.#receipts.get(block) ?? []
+    receipts.push({ ref, index, receipt: block.receipts[index] as Uint8Array, path: block.receiptTree.path(index) })
+    this.#receipts.set(block, receipts)
+    this.#flushSoon()
+  }
+
+  #refuse(refusal: ChannelRefusal): void {
+    this.#refusals.push(refusal)
+    this.#flushSoon()
+  }
+
+  #flushSoon(): void {
+    if (this.#flushing) return
+    this.#flushing = true
+    setImmediate(() => this.#flush())
+  }
+
+  #flush(): void {
+    this.#flushing = false
+    if (this.#socket.readyState !== this.#socket.OPEN) return
+    const blocks: ChannelBlock[] = [...this.#receipts].map(([{ sealed, finality }, receipts]) => ({
+      sealed,
+      finality,
+      receipts,
+    }))
+    const refusals = this.#refusals
+    this.#receipts = new Map()
+    this.#refusals = []
+    this.#socket.send(encodeChannelAnswer({ blocks, refusals, ...this.#newViews(blocks) }))
+    if (this.#socket.bufferedAmount > UNREAD_BYTES_MAX) this.#holdBack()
+  }
+
+  /** A client starts with the genesis view. Every later view is proven to it once. */
+  #newViews(blocks: readonly ChannelBlock[]): { readonly views?: readonly ViewLink[] } {
+    const newest = blocks.reduce((id, { finality }) => Math.max(id, finality.certificate.view), 0)
+    if (newest <= this.#viewSent) return {}
+    const { context, ledger } = this.#modules
+    const views = viewLinks(context, ledger, newest, this.#viewSent)
+    this.#viewSent = newest
+    return { views }
+  }
+
+  /** Stops reading until the client has read its answers. */
+  #holdBack(): void {
+    if (this.#socket.isPaused) return
+    this.#socket.pause()
+    const check = setInterval(() => {
+      if (this.#socket.bufferedAmount > UNREAD_BYTES_MAX / 2 && this.#socket.readyState === this.#socket.OPEN) return
+      clearInterval(check)
+      this.#socket.resume()
+    }, RESUME_CHECK_MS)
+  }
+}

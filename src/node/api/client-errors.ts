@@ -1,0 +1,28 @@
+import { STATUS_CODES } from 'node:http'
+import type { Socket } from 'node:net'
+import type { ErrorCode } from '../../base/error-catalogue.js'
+import { problem } from './problems.js'
+
+/** Codes of Node for requests that do not reach the routes. All others are requests that are not HTTP. */
+const CODES: Readonly<Record<string, readonly [code: ErrorCode, detail: string]>> = {
+  ERR_HTTP_REQUEST_TIMEOUT: ['api/request-timeout', 'the request did not arrive in time'],
+  HPE_HEADER_OVERFLOW: ['api/too-large', 'the headers of the request are too long'],
+}
+
+/** Answers a request that is too slow or malformed, and closes its connection. */
+export function answerClientError(error: { readonly code?: string }, socket: Socket): void {
+  if (!socket.writable || error.code === 'ECONNRESET') {
+    socket.destroy()
+    return
+  }
+  const [code, detail] = CODES[error.code ?? ''] ?? ['api/invalid-request', 'the request is not valid HTTP']
+  const document = problem(code, detail)
+  const body = JSON.stringify(document)
+  const head = [
+    `HTTP/1.1 ${document.status} ${STATUS_CODES[document.status]}`,
+    'content-type: application/problem+json',
+    `content-length: ${Buffer.byteLength(body)}`,
+    'connection: close',
+  ]
+  socket.end(`${head.join('\r\n')}\r\n\r\n${body}`, () => socket.destroy())
+}

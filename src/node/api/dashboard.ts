@@ -1,0 +1,61 @@
+import { existsSync, readdirSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { fileURLToPath } from 'node:url'
+import send from '@fastify/send'
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
+import { compiledFile } from '../../base/compiled-file.js'
+import { ProblemError } from './problems.js'
+
+/** The built pages. */
+const FOLDER = fileURLToPath(compiledFile('dashboard'))
+const ASSETS = join(FOLDER, 'assets')
+
+/** The pages load nothing from other origins and cannot be embedded. */
+const POLICY = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self' 'unsafe-inline'",
+  "img-src 'self' data:",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+].join('; ')
+
+/** The verification page is one file, which also works without a server. It contacts nobody. */
+const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
+
+/** Serves the dashboard under `/`, and returns its routes. Its addresses are relative, so a proxy may add a prefix. */
+export function dashboardRoutes(app: FastifyInstance): readonly string[] {
+  // Some tests run this module from the sources, where nothing is built.
+  if (!existsSync(ASSETS)) return []
+  const hidden = { schema: { hide: true } }
+  app.get('/docs', hidden, (_, reply) => reply.redirect('./#/api'))
+  const files = new Map([['/', 'index.html']])
+  for (const entry of readdirSync(FOLDER, { recursive: true, withFileTypes: true })) {
+    const path = relative(FOLDER, join(entry.parentPath, entry.name))
+    if (entry.isFile()) files.set(`/${path}`, path)
+  }
+  // One route for each file, so that no path of a request reaches the file system.
+  for (const [url, path] of files) {
+    app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
+  }
+  return ['/docs', ...files.keys()]
+}
+
+async function sendFile(path: string, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
+  const file = await send(request.raw, path, { root: FOLDER, cacheControl: false })
+  if (file.type === 'error')
+    throw file.statusCode === 404 ? new ProblemError('api/not-found', `GET /${path}`) : file.metadata.error
+  return reply
+    .code(file.statusCode)
+    .headers({
+      ...file.headers,
+      // Only assets have a name that changes with their content.
+      'cache-control': path.startsWith('assets/') ? 'public, max-age=31536000, immutable' : 'no-cache',
+      'content-security-policy': path === 'verify.html' ? POLICY_ALONE : POLICY,
+      'x-content-type-options': 'nosniff',
+      'referrer-policy': 'no-referrer',
+    })
+    .send(file.stream)
+}

@@ -1,0 +1,262 @@
+import type { ServerResponse } from 'node:http'
+import type { FastifyInstance } from 'fastify'
+import Type from 'typebox'
+import { fromUtf8, toHex } from '../../base/bytes.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import type { Height } from '../../protocol/types/index.js'
+import { type FinalBlock, loadFinalBlock } from '../../replica/index.js'
+import type { ApiModules, RouteModules } from './modules.js'
+import { ProblemError } from './problems.js'
+import { isStillReader } from './readers.js'
+import { StreamPlaces } from './stream-places.js'
+
+/**
+ * Event streams of one address. All addresses together have twice as many.
+ * @limit streams: The oldest stream is cut, or `replica/busy` if all are new.
+ */
+export const EVENT_STREAMS_MAX = 256
+/**
+ * Unread events of one stream.
+ * @limit bytes: A stream that then reads nothing is cut. It can resume with `Last-Event-ID`.
+ */
+export const EVENT_BACKLOG_BYTES_MAX = 256 * 1024
+/**
+ * Unread events of all streams.
+ * @limit bytes: The stream with the most unread bytes is cut.
+ */
+export const EVENT_BACKLOGS_BYTES_MAX = 64 * 1024 * 1024
+/** Maximum number of encoded blocks that are kept for other listeners. */
+const RECENT_MESSAGES_MAX = 16
+export const HEARTBEAT_MS = 15_000
+/** Heartbeats after which a new listener may take the place of a stream, if no other place is free. */
+export const PROTECTED_HEARTBEATS_MAX = 2
+/** A final block may not be in the ledger yet. Delay before the next look-up, ms. */
+const RECHECK_MS = 10
+/** Time for which a replay reads blocks before it lets the replica work, ms. */
+const REPLAY_TURN_MS = 5
+
+interface Filter {
+  readonly contract?: string
+  readonly from?: string
+}
+
+/**
+ * Server-sent events: one message per final block that matches the listener's filter. The id of a message is its
+ * height with the network, so a listener that reconnects resumes where it stopped. A heartbeat is an id without data,
+ * which a listener notes without an event. So it does not read blocks again that did not match.
+ */
+export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
+  const places = new StreamPlaces(2 * EVENT_STREAMS_MAX)
+  const messages = new Messages(modules)
+  app.get<{ Querystring: Filter }>(
+    '/v1/events',
+    {
+      schema: {
+        summary: 'Streams final blocks with their events (server-sent events)',
+        querystring: Type.Object({
+          contract: Type.Optional(
+            Type.String({
+              maxLength: 64,
+              description: 'return only blocks with events of this contract, and only these events',
+            }),
+          ),
+          from: Type.Optional(
+            Type.String({
+              pattern: '^[0-9]{1,15}$',
+              description: 'height of the first block; the next final one by default',
+            }),
+          ),
+        }),
+      },
+    },
+    (request, reply) => {
+      const { raw } = reply
+      // The listener may have left while it was identified. Then no event `close` would free its place.
+      if (request.socket.destroyed) return void reply.hijack()
+      if (!places.take(raw, request.ip)) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
+      reply.hijack()
+      // Hooks have set headers on the reply, such as those of CORS.
+      for (const [name, value] of Object.entries(reply.getHeaders()))
+        if (value !== undefined) raw.setHeader(name, value)
+      raw.writeHead(200, {
+        'content-type': 'text/event-stream',
+        'cache-control': 'no-store',
+        connection: 'keep-alive',
+        // Otherwise nginx holds the events back until its buffer is full.
+        'x-accel-buffering': 'no',
+      })
+      // Sends the headers at once, so that the listener knows it is connected before the first event.
+      raw.flushHeaders()
+      const { contract, from } = request.query
+      const start = messages.startOf(request.headers['last-event-id'], from)
+      const following = follow(modules, start, raw, (height, block) => {
+        const message = messages.at(height, contract, block)
+        if (message === undefined) return false
+        if (message.length > 0) raw.write(message)
+        if (raw.writableLength > EVENT_BACKLOG_BYTES_MAX) closeSlowest(places.streams())
+        return true
+      })
+      let stalled = false
+      let heartbeats = 0
+      const heartbeat = setInterval(() => {
+        const isRevoked = modules.reads === 'members' && !isStillReader(modules, request)
+        if (isRevoked || (stalled && following.isPaused())) raw.destroy()
+        else raw.write(`${messages.idOf(following.position())}\n`)
+        stalled = following.isPaused()
+        heartbeats += 1
+        if (heartbeats === PROTECTED_HEARTBEATS_MAX) places.allowReplacing(raw)
+      }, HEARTBEAT_MS)
+      raw.on('close', () => {
+        clearInterval(heartbeat)
+        following.stop()
+      })
+    },
+  )
+}
+
+/** Bounds the memory that listeners hold together. */
+function closeSlowest(streams: Iterable<ServerResponse>): void {
+  let unread = 0
+  let slowest: ServerResponse | undefined
+  for (const stream of streams) {
+    unread += stream.writableLength
+    if (stream.writableLength > (slowest?.writableLength ?? 0)) slowest = stream
+  }
+  if (unread > EVENT_BACKLOGS_BYTES_MAX) slowest?.destroy()
+}
+
+/** Start of a stream: its first height, and an optional notice to the listener. */
+interface Start {
+  readonly from?: number
+  /** An event that is sent first. */
+  readonly notice?: string
+}
+
+/** Encodes every block once for all listeners with the same filter. */
+class Messages {
+  readonly #modules: ApiModules
+  readonly #recent = new Map<string, Buffer>()
+
+  constructor(modules: ApiModules) {
+    this.#modules = modules
+  }
+
+  get #network(): string {
+    return toHex(this.#modules.context.networkId.subarray(0, 4))
+  }
+
+  /**
+   * Returns where a listener resumes. `Last-Event-ID` takes precedence over `from`, because a browser repeats the
+   * original address.
+   */
+  startOf(lastEventId: unknown, from: string | undefined): Start {
+    const { finalized } = this.#modules.replica.status()
+    const [, height, network = this.#network] = /^([0-9]{1,15})(?:@([0-9a-f]{8}))?$/.exec(`${lastEventId}`) ?? []
+    if (network !== this.#network) return { notice: eventOf('other-network', { from: finalized + 1 }) }
+    const first = height === undefined ? (from === undefined ? undefined : Number(from)) : Number(height) + 1
+    if (first === undefined) return {}
+    if (first <= finalized + 1) return { from: first }
+    return { from: first, notice: eventOf('ahead', { from: first, finalized }) }
+  }
+
+  idOf(height: Height): string {
+    return `id: ${height}@${this.#network}\n`
+  }
+
+  /** Returns nothing if the block is not in the ledger yet, and an empty message if it does not match. */
+  at(height: Height, contract: string | undefined, given: FinalBlock | undefined): Buffer | undefined {
+    const key = `${height} ${contract ?? ''}`
+    const known = this.#recent.get(key)
+    if (known !== undefined) return known
+    const { ledger, context } = this.#modules
+    const block = given ?? loadFinalBlock(ledger, context.sha256, height)
+    if (block === undefined) return undefined
+    const content = contentOf(block, contract)
+    const isMatch = contract === undefined || content.transactions.length > 0
+    const message = Buffer.from(isMatch ? `${this.idOf(height)}${eventOf('block', content)}` : '')
+    this.#recent.set(key, message)
+    const [oldest] = this.#recent.keys()
+    if (this.#recent.size > RECENT_MESSAGES_MAX && oldest !== undefined) this.#recent.delete(oldest)
+    return message
+  }
+}
+
+const eventOf = (name: string, data: object): string => `event: ${name}\ndata: ${JSON.stringify(data)}\n\n`
+
+/**
+ * Replays from a height and then follows, each block once and in order. Loads nothing more while the listener has many
+ * unread bytes.
+ */
+function follow(
+  modules: ApiModules,
+  { from, notice }: Start,
+  raw: ServerResponse,
+  write: (height: Height, block?: FinalBlock) => boolean,
+): { readonly stop: () => void; readonly isPaused: () => boolean; readonly position: () => Height } {
+  const { ledger, replica } = modules
+  if (notice !== undefined) raw.write(notice)
+  /** Height of the newest final block, which may be written slightly later. */
+  let newest = replica.status().finalized
+  // The genesis has no events.
+  let next = Math.max(1, from ?? newest + 1)
+  let paused = false
+  let recheck: ReturnType<typeof setTimeout> | undefined
+  const isFull = (): boolean => {
+    if (raw.writableLength <= EVENT_BACKLOG_BYTES_MAX) return false
+    paused = true
+    raw.once('drain', () => {
+      paused = false
+      catchUp()
+    })
+    return true
+  }
+  const catchUp = (): void => {
+    clearTimeout(recheck)
+    const oldest = ledger.oldest()
+    if (next < oldest) {
+      raw.write(eventOf('pruned', { from: next, to: oldest - 1 }))
+      next = oldest
+    }
+    const endMs = performance.now() + REPLAY_TURN_MS
+    while (next <= newest && !paused && !raw.destroyed && !isFull()) {
+      const isWritten = write(next)
+      if (isWritten) next += 1
+      else replica.flush()
+      if (!isWritten || performance.now() > endMs) {
+        recheck = setTimeout(catchUp, isWritten ? 0 : RECHECK_MS)
+        return
+      }
+    }
+  }
+  const end = replica.onFinal((block) => {
+    newest = block.sealed.header.height
+    if (newest === next && !paused && !isFull()) {
+      next += 1
+      write(newest, block)
+    } else catchUp()
+  })
+  setImmediate(catchUp)
+  const stop = () => {
+    clearTimeout(recheck)
+    end()
+  }
+  return { stop, isPaused: () => paused, position: () => next - 1 }
+}
+
+function contentOf({ sealed, finality, receipts }: FinalBlock, contract: string | undefined) {
+  const transactions = receipts.flatMap((bytes) => {
+    const receipt = decodeReceipt(bytes)
+    if (receipt === undefined) return []
+    const events = receipt.events
+      .filter(
+        ({ name }) => contract === undefined || name.startsWith(`${contract}/`) || name.startsWith(`${contract}.`),
+      )
+      .map(({ name, data }) => ({ name, data: JSON.parse(fromUtf8(data) ?? 'null') as unknown }))
+    if (contract !== undefined && events.length === 0) return []
+    return [{ id: receipt.transaction, status: receipt.status, code: receipt.code, events }]
+  })
+  const { height, timeMs } = sealed.header
+  const { view, regency, signatures } = finality.certificate
+  const signers = signatures.map(({ replica }) => replica)
+  return { height, timeMs, hash: sealed.hash, view, regency, signers, transactions }
+}

@@ -1,0 +1,77 @@
+import type { FastifyInstance } from 'fastify'
+import { quorumOf } from '../../protocol/types/quorum.js'
+import { STATUS_MS_MAX } from '../../replica/index.js'
+import type { ApiModules } from './modules.js'
+
+/** Routes that supervisors and load balancers poll. */
+export const PROBES: readonly string[] = ['/v1/health', '/v1/live', '/v1/ready']
+
+/** Answers whether the replica should be restarted, and whether it should get clients. */
+export function healthRoutes(app: FastifyInstance, modules: ApiModules): void {
+  app.get(
+    '/v1/live',
+    { schema: { summary: 'Returns 200 unless the replica has halted, whatever the network does; otherwise 503' } },
+    async (_request, reply) => {
+      const { health, problem } = modules.replica.status()
+      return health === 'halted' ? reply.code(503).send({ live: false, reason: problem }) : { live: true }
+    },
+  )
+
+  app.get(
+    '/v1/ready',
+    { schema: { summary: 'Returns 200 while the replica can serve clients, otherwise 503 with the reason' } },
+    async (_request, reply) => {
+      const { healthy, health, problem, advice, voting, votesNeeded } = healthOf(modules)
+      if (healthy) return { ready: true }
+      const fact = health === 'running' ? `${voting} of ${votesNeeded} needed replicas vote.` : `It is ${health}.`
+      return reply.code(503).send({ ready: false, reason: problem ?? advice ?? fact })
+    },
+  )
+
+  app.get(
+    '/v1/health',
+    {
+      schema: {
+        summary:
+          'Returns 200 while the replica works, is not far behind, and sees enough voting replicas for a quorum, otherwise 503',
+      },
+    },
+    async (_request, reply) => {
+      const answer = healthOf(modules)
+      return reply.code(answer.healthy ? 200 : 503).send(answer)
+    },
+  )
+}
+
+function healthOf({ replica, context }: ApiModules) {
+  const { health, problem, connected } = replica.status()
+  const { voting, needed, silent, ...more } = replica.network()
+  const behind = blocksBehind(replica)
+  // Within the window, a replica still votes on the open heights.
+  const isFarBehind = behind > context.genesis.parameters.window
+  const advice =
+    more.advice ?? (isFarBehind ? `This replica catches up: it is ${behind} blocks behind the others.` : undefined)
+  return {
+    healthy: health === 'running' && problem === undefined && more.quorum === 'present' && advice === undefined,
+    health,
+    problem,
+    connected: connected.length,
+    needed: needed - 1,
+    voting,
+    votesNeeded: needed,
+    silent,
+    behind,
+    ...more,
+    advice,
+  }
+}
+
+/** Returns how many final blocks this replica lacks. Only a height that f + 1 peers report counts, since f may lie. */
+export function blocksBehind(replica: Pick<ApiModules['replica'], 'peers' | 'status'>): number {
+  const peers = replica.peers()
+  const heights = peers
+    .map(({ finalized = 0, silentForMs = 0 }) => (silentForMs > STATUS_MS_MAX ? 0 : finalized))
+    .sort((a, b) => b - a)
+  const confirmed = heights[quorumOf(peers.length + 1).f] ?? 0
+  return Math.max(0, confirmed - replica.status().finalized)
+}

@@ -1,0 +1,145 @@
+import type { Ledger } from '../../protocol/ports.js'
+import type { Height } from '../../protocol/types/index.js'
+import type { Replica } from '../../replica/index.js'
+import { ProblemError } from './problems.js'
+
+/**
+ * Reads that wait for a height.
+ * @limit reads: `replica/busy`
+ */
+export const WAITING_READS_MAX = 4_096
+/**
+ * Time for which a read waits for a height.
+ * @limit ms: `read/behind` or `state/not-final`
+ */
+const FINAL_WAIT_MS = 5_000
+/** Maximum number of reads answered per turn of the event loop, so that votes and blocks get their turn in between. */
+const RELEASED_PER_TURN_MAX = 32
+const RETRY_AFTER_MS = 1_000
+
+/**
+ * A final block may not be written yet, and a speculative one may be rolled back. Delay before both are checked again,
+ * ms.
+ */
+const RECHECK_MS = 5
+
+interface Waiting {
+  readonly height: Height
+  /** Also resolves when this replica no longer has anything executed at that height. */
+  readonly speculative: boolean
+  readonly release: () => void
+}
+
+/**
+ * Holds reads until a height is final and readable. Waiting reads never block the ordering of transactions: their
+ * number is bounded, and only a few are released per turn.
+ */
+export class HeightGate {
+  readonly #replica: Pick<Replica, 'flush' | 'status'>
+  readonly #ledger: Pick<Ledger, 'tip'>
+  readonly #waiting = new Set<Waiting>()
+  #released: (() => void)[] = []
+  #scheduled = false
+  #recheck: ReturnType<typeof setTimeout> | undefined
+  readonly #end: () => void
+
+  constructor(replica: Pick<Replica, 'flush' | 'onFinal' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+    this.#replica = replica
+    this.#ledger = ledger
+    this.#end = replica.onFinal(() => this.#open())
+  }
+
+  /** Number of waiting reads. */
+  get size(): number {
+    return this.#waiting.size + this.#released.length
+  }
+
+  /**
+   * Resolves when the height is final.
+   * @param code of the error on timeout
+   * @throws ProblemError with that code, or `replica/busy`
+   */
+  async reached(height: Height, code: 'state/not-final' | 'read/behind'): Promise<void> {
+    await this.#wait(height, code, false)
+  }
+
+  /**
+   * Resolves when every height known to be final is readable, because receipts leave slightly earlier. @throws
+   * ProblemError as `reached`
+   */
+  async written(): Promise<void> {
+    await this.#wait(this.#replica.status().finalized, 'read/behind', false)
+  }
+
+  /**
+   * Resolves when everything executed at the time of the call is final or rolled back.
+   * @throws ProblemError `state/not-final`, or `replica/busy`
+   */
+  async settled(): Promise<void> {
+    await this.#wait(this.#replica.status().executed, 'state/not-final', true)
+  }
+
+  async #wait(height: Height, code: 'state/not-final' | 'read/behind', speculative: boolean): Promise<void> {
+    if (this.#height() >= height) return
+    if (this.size >= WAITING_READS_MAX) throw new ProblemError('replica/busy', 'too many reads wait', RETRY_AFTER_MS)
+    await new Promise<void>((resolve, reject) => {
+      const waiting: Waiting = {
+        height,
+        speculative,
+        release: () => {
+          clearTimeout(timer)
+          resolve()
+        },
+      }
+      const timer = setTimeout(() => {
+        this.#waiting.delete(waiting)
+        reject(new ProblemError(code, `height ${height} is not final here yet, ${this.#height()} is`, RETRY_AFTER_MS))
+      }, FINAL_WAIT_MS)
+      this.#waiting.add(waiting)
+      this.#openSoon()
+    })
+  }
+
+  #height(): Height {
+    return this.#ledger.tip().header.height
+  }
+
+  #openSoon(): void {
+    this.#replica.flush()
+    this.#recheck ??= setTimeout(() => {
+      this.#recheck = undefined
+      this.#open()
+      if (this.#waiting.size > 0) this.#openSoon()
+    }, RECHECK_MS)
+  }
+
+  #open(): void {
+    if (this.#waiting.size === 0) return
+    const height = this.#height()
+    const { executed } = this.#replica.status()
+    for (const waiting of this.#waiting) {
+      if ((waiting.speculative ? Math.min(waiting.height, executed) : waiting.height) > height) continue
+      this.#waiting.delete(waiting)
+      this.#released.push(waiting.release)
+    }
+    if (this.#released.length > 0) this.#releaseSoon()
+  }
+
+  #releaseSoon(): void {
+    if (this.#scheduled) return
+    this.#scheduled = true
+    setImmediate(() => {
+      this.#scheduled = false
+      for (const release of this.#released.splice(0, RELEASED_PER_TURN_MAX)) release()
+      if (this.#released.length > 0) this.#releaseSoon()
+    })
+  }
+
+  close(): void {
+    this.#end()
+    clearTimeout(this.#recheck)
+    for (const { release } of this.#waiting) this.#released.push(release)
+    this.#waiting.clear()
+    for (const release of this.#released.splice(0)) release()
+  }
+}

@@ -1,0 +1,111 @@
+import type { Histogram, Registry } from 'prom-client'
+import Type from 'typebox'
+import type { Runtime } from '../../contracts/index.js'
+import type { Ledger, Logger } from '../../protocol/ports.js'
+import { REPLICA_CLIENT } from '../../protocol/types/index.js'
+import type { Replica, ReplicaContext } from '../../replica/index.js'
+import type { HeightGate } from './height-gate.js'
+import { ProblemError } from './problems.js'
+import type { TlsFiles } from './tls-certificate.js'
+
+/** The parts of a node that the API exposes. */
+export interface ApiModules {
+  readonly replica: Pick<
+    Replica,
+    'submitAll' | 'flush' | 'status' | 'peers' | 'releases' | 'network' | 'onFinal' | 'evidence' | 'snapshots'
+  >
+  readonly context: ReplicaContext
+  readonly ledger: Ledger
+  readonly runtime: Runtime
+  readonly logger: Logger
+  /** All counters by name. */
+  readonly counters: () => Iterable<readonly [string, number]>
+  /** Returns the client name that a bearer token belongs to. */
+  readonly authenticate: (token: string) => string | undefined
+  /** Returns the requests per second of a client, if it has a quota of its own. */
+  readonly quotaOf?: (client: string) => number | undefined
+  /** Calls back for every block that this replica has written, with the times of its phases. */
+  readonly onWritten?: (listener: (times: BlockTimes) => void) => void
+}
+
+/** When a block reached each phase in this replica, by a monotonic clock, ms. */
+export interface BlockTimes {
+  /** Absent, like `executed`, for a block that came from a peer. */
+  readonly executing?: number
+  readonly executed?: number
+  readonly final?: number
+  /** Time at which it was in the ledger. */
+  readonly written: number
+}
+
+export interface ApiOptions {
+  readonly host: string
+  /** 0 picks a free port. */
+  readonly port: number
+  /** Open connections of clients. One address has half of them at most. */
+  readonly connectionsMax?: number
+  /** Serves HTTPS with these files. */
+  readonly tls?: TlsFiles | undefined
+  /** Origins of web pages that may read answers, such as `https://example.org`. None by default. */
+  readonly origins?: readonly string[] | undefined
+  /** Requests per second of a client without a quota of its own. */
+  readonly requestsPerSecond?: number | undefined
+  /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. */
+  readonly trustedProxies?: readonly string[] | undefined
+  /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+  readonly reads?: 'open' | 'members' | undefined
+  /** Time in which a whole request must arrive, ms; 30 s by default. */
+  readonly requestMs?: number | undefined
+}
+
+/** Metrics of a replica. */
+export interface Metrics {
+  readonly registry: Registry
+  /** Time from the submission of a transaction to its outcome. */
+  readonly submissions: Histogram<'outcome'>
+}
+
+/** The parts that routes use: the node, and the gate where reads wait. */
+export interface RouteModules extends ApiModules {
+  readonly gate: HeightGate
+  readonly metrics: Metrics
+  readonly reads?: ApiOptions['reads']
+}
+
+/** Query parameter `minHeight`: the read waits until this height is final. */
+export const MinHeight = Type.Object({
+  minHeight: Type.Optional(
+    Type.String({
+      pattern: '^[0-9]{1,15}$',
+      description: 'wait until this height is final here, for a few seconds at most',
+    }),
+  ),
+})
+
+export interface MinHeightQuery {
+  readonly minHeight?: string
+}
+
+/** Lets a client read its own writes, made at this replica or another. @throws ProblemError `read/behind` */
+export async function atLeast({ gate }: RouteModules, { minHeight }: MinHeightQuery): Promise<void> {
+  await gate.written()
+  if (minHeight !== undefined) await gate.reached(Number(minHeight), 'read/behind')
+}
+
+/** Returns the client of an `Authorization` header. The scheme may have any case (RFC 9110, section 11.1). */
+export function clientNamed({ authenticate }: ApiModules, authorization: string | undefined): string | undefined {
+  const token = /^Bearer +([A-Za-z0-9._~+/-]+=*)$/i.exec(authorization ?? '')?.[1]
+  return token === undefined ? undefined : authenticate(token)
+}
+
+/**
+ * Returns the client that a request comes from, by its bearer token. A wrong token is an error; a missing one is not.
+ */
+export function clientOf(modules: ApiModules, authorization: string | undefined): { readonly client?: string } {
+  if (authorization === undefined) return {}
+  const client = clientNamed(modules, authorization)
+  // An embedding application may name clients freely, but only the replica may use the replica's own name.
+  if (client === undefined || client === REPLICA_CLIENT)
+    throw new ProblemError('api/unauthorized', 'the bearer token is not known here')
+  return { client }
+}

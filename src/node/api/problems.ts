@@ -1,0 +1,62 @@
+import { ERRORS, type ErrorCode, type ErrorEntry } from '../../base/error-catalogue.js'
+import type { RefusalEntry } from '../../contracts/index.js'
+
+/** A problem document (RFC 9457) with a stable code and a remedy. docs/reference/errors.md lists all codes. */
+export interface Problem {
+  readonly type: string
+  readonly title: string
+  readonly status: number
+  readonly code: string
+  readonly detail: string
+  readonly remedy: string
+  readonly retryAfterMs?: number
+}
+
+const CATALOGUE: Readonly<Record<string, ErrorEntry | undefined>> = ERRORS
+
+/** For codes of a contract that this release does not have. */
+const UNKNOWN: ErrorEntry = {
+  title: 'The contract refused the transaction',
+  remedy: 'See the documentation of the contract.',
+}
+
+const CONTRACT_STATUS = 422
+const IDENTITY_STATUS = 403
+
+/** Builds the problem document of an error of the API. */
+export const problem = (code: ErrorCode, detail: string): Problem => reportedProblem(code, detail)
+
+/**
+ * Builds the problem document of a code that the replica or a contract reported.
+ * @param refusal the entry of the contract if it refused the call
+ */
+export function reportedProblem(code: string, detail: string, retryAfterMs?: number, refusal?: RefusalEntry): Problem {
+  const { title, remedy, status = CONTRACT_STATUS }: ErrorEntry = CATALOGUE[code] ?? refusal ?? UNKNOWN
+  return {
+    type: `urn:etalon:problem:${code}`,
+    title,
+    status: code.startsWith('identity/') ? IDENTITY_STATUS : status,
+    code,
+    detail,
+    remedy,
+    ...(retryAfterMs === undefined ? {} : { retryAfterMs }),
+  }
+}
+
+/** Thrown by a route and rendered by the error handler. */
+export class ProblemError extends Error {
+  override readonly name = 'ProblemError'
+  readonly code: string
+  readonly retryAfterMs: number | undefined
+
+  constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
+    super(detail)
+    this.code = code
+    this.retryAfterMs = retryAfterMs
+  }
+
+  /** A refusal that the replica or a contract reported. */
+  static reported({ code, detail, retryAfterMs }: Pick<Problem, 'code' | 'detail' | 'retryAfterMs'>): ProblemError {
+    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code })
+  }
+}

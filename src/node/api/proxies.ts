@@ -1,0 +1,34 @@
+import type { IncomingMessage } from 'node:http'
+import { isIP } from 'node:net'
+import proxyAddr from '@fastify/proxy-addr'
+import { EtalonError } from '../../base/errors.js'
+
+/** The reverse proxies whose header `X-Forwarded-For` names the client. */
+export class TrustedProxies {
+  readonly isEmpty: boolean
+  readonly includes: (address: string) => boolean
+
+  /** @throws EtalonError `config/invalid` */
+  constructor(proxies: readonly string[] = []) {
+    const wrong = proxies.find((it) => !isRange(it))
+    if (wrong !== undefined) {
+      throw new EtalonError('config/invalid', `api.trustedProxies: ${wrong} is neither an IP address nor a range`, {
+        remedy: 'Write the address of the proxy, such as 127.0.0.1, or a range, such as 10.0.0.0/8.',
+      })
+    }
+    const isTrusted = proxyAddr.compile([...proxies])
+    this.isEmpty = proxies.length === 0
+    this.includes = (address) => isTrusted(address, 0)
+  }
+
+  /** Returns the address of the client: the last one on the way of the request that is not a trusted proxy. */
+  clientOf(request: IncomingMessage): string {
+    return proxyAddr(request, this.includes)
+  }
+}
+
+function isRange(text: string): boolean {
+  const [, address = '', bits = '1'] = /^([\d.:a-f]+)(?:\/([1-9]\d*))?$/i.exec(text) ?? []
+  const version = isIP(address)
+  return version !== 0 && Number(bits) <= (version === 4 ? 32 : 128)
+}

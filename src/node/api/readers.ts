@@ -1,0 +1,108 @@
+import type { FastifyRequest } from 'fastify'
+import { fromHex, fromUtf8 } from '../../base/bytes.js'
+import { IDENTITY, type KeyRecord, memberKeys } from '../../contracts/identity/records.js'
+import { isValidSignature } from '../../protocol/chain/index.js'
+import { parseSignedRead, readStatement, type SignedRead } from '../../protocol/codec/signed-read.js'
+import { expulsionOf } from '../../replica/index.js'
+import { atLeast, clientOf, type RouteModules } from './modules.js'
+import { ProblemError } from './problems.js'
+
+/**
+ * Validity of the signature of a read.
+ * @limit ms: `api/unauthorized`
+ */
+export const SIGNED_READ_MS_MAX = 120_000
+
+/**
+ * Identifies a reader by its bearer token, or by its signature of the request.
+ * @param paths what the reader may have signed
+ * @returns the organization of the reader
+ * @throws ProblemError `api/unauthorized`, or `read/behind`
+ */
+export async function requireReader(
+  modules: RouteModules,
+  request: FastifyRequest,
+  paths = signedPaths(request),
+): Promise<string> {
+  const { authorization = '' } = request.headers
+  const read = parseSignedRead(authorization)
+  if (read !== undefined) {
+    verify(modules, read, paths)
+    // The member may have been enrolled in the block that it waits for.
+    const { minHeight = '' } = request.query as { readonly minHeight?: string }
+    await atLeast(modules, /^[0-9]{1,15}$/.test(minHeight) ? { minHeight } : {})
+  }
+  return organizationOf(modules, authorization)
+}
+
+/**
+ * Lets only members and clients of the replica's own organization read on.
+ * @throws ProblemError `api/unauthorized`
+ */
+export async function requireOwnReader(modules: RouteModules, request: FastifyRequest, path: string): Promise<void> {
+  const { organization } = modules.context
+  if ((await requireReader(modules, request, [path, ...signedPaths(request)])) !== organization) {
+    throw refusal(`the key is not one of ${organization}, whose replica this is`)
+  }
+}
+
+/** Returns whether the token or key of a request that `requireReader` has accepted is still valid. */
+export function isStillReader(modules: RouteModules, { headers }: FastifyRequest): boolean {
+  try {
+    organizationOf(modules, headers.authorization ?? '')
+    return true
+  } catch {
+    return false
+  }
+}
+
+/** Returns the organization that a token or key belongs to now. It does not verify the signature. */
+function organizationOf(modules: RouteModules, authorization: string): string {
+  const { context, ledger } = modules
+  const read = parseSignedRead(authorization)
+  if (read === undefined) {
+    if (/^Bearer /i.test(authorization) && clientOf(modules, authorization).client !== undefined) {
+      return context.organization
+    }
+    throw refusal('this read needs a bearer token or the signature of a member')
+  }
+  const key = keyRecord(modules, read.publicKey)
+  if (key === undefined || key.keyType !== read.keyType) throw refusal('the key is not that of a member')
+  if (key.retired) throw refusal('the key is retired')
+  // An expelled organization still reads what its own replica holds.
+  if (key.organization !== context.organization && expulsionOf(ledger, key.organization) !== undefined) {
+    throw refusal('the organization of the key was expelled')
+  }
+  return key.organization
+}
+
+function verify({ context, replica }: RouteModules, read: SignedRead, paths: readonly string[]): void {
+  const { keyType, signature, validUntilMs } = read
+  const leftMs = validUntilMs - replica.status().timeMs
+  if (leftMs <= 0 || leftMs > SIGNED_READ_MS_MAX) {
+    throw refusal(`the signature is not valid at this time, or for longer than ${SIGNED_READ_MS_MAX / 1_000} s`)
+  }
+  const publicKey = fromHex(read.publicKey) ?? new Uint8Array()
+  const isSigned = (path: string): boolean => {
+    const message = readStatement(context.networkId, path, validUntilMs)
+    return isValidSignature(context.suite, { keyType, publicKey, message, signature })
+  }
+  if (![...new Set(paths)].some(isSigned)) throw refusal(`the signature does not match the key and ${paths[0]}`)
+}
+
+/**
+ * Returns the path with its query as it arrived, and as the SDK writes it. A proxy that removes a prefix may decode the
+ * path, such as `%2F` in a state key. Both forms name the same resource.
+ */
+function signedPaths({ url, params, routeOptions }: FastifyRequest): readonly string[] {
+  const values = params as Readonly<Record<string, string>>
+  const path = (routeOptions.url ?? '').replace(/:(\w+)|\*/g, (_, name = '*') => encodeURIComponent(values[name] ?? ''))
+  return [url, url.includes('?') ? `${path}${url.slice(url.indexOf('?'))}` : path]
+}
+
+const refusal = (detail: string): ProblemError => new ProblemError('api/unauthorized', detail)
+
+function keyRecord({ ledger }: RouteModules, publicKey: string): KeyRecord | undefined {
+  const text = fromUtf8(ledger.get(`${IDENTITY}/${memberKeys.key(publicKey)}`) ?? new Uint8Array())
+  return text === undefined || text === '' ? undefined : (JSON.parse(text) as KeyRecord)
+}

@@ -1,0 +1,246 @@
+import type { FastifyInstance } from 'fastify'
+import Type from 'typebox'
+import { fromUtf8, toBase64, toHex } from '../../base/bytes.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import { provenBlockDocument } from '../../protocol/codec/proven-block.js'
+import { finalityDocument, viewLinkDocument } from '../../protocol/codec/view-links.js'
+import { loadFinalBlock, viewLinks } from '../../replica/index.js'
+import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
+import { ProblemError } from './problems.js'
+import { isUnchanged } from './unchanged.js'
+
+/**
+ * View links in one answer.
+ * @limit links: Request the rest with `after`.
+ */
+const LINKS_MAX = 100
+/**
+ * Entries of the state in one answer.
+ * @limit entries: Request the rest with `after`.
+ */
+const ENTRIES_MAX = 100
+/**
+ * Key of the state in a request.
+ * @limit characters: `api/invalid-request`
+ */
+const KEY_LENGTH_MAX = 512
+
+/** Blocks, state with proof, queries, and descriptions of the network. */
+export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
+  const { context, ledger, runtime } = modules
+  blockRoute(app, modules)
+  provenBlockRoute(app, modules)
+  entriesRoute(app, modules)
+
+  app.get<{ Params: { '*': string }; Querystring: MinHeightQuery & { readonly settled?: 'true' } }>(
+    '/v1/state/*',
+    {
+      schema: {
+        summary: 'Returns the value of a state key, or its absence, with a proof',
+        querystring: Type.Object({
+          ...MinHeight.properties,
+          settled: Type.Optional(
+            Type.Literal('true', {
+              description:
+                'wait until every block executed here is final, for a few seconds at most; used by quorum reads',
+            }),
+          ),
+        }),
+      },
+    },
+    async ({ params, query }) => {
+      await atLeast(modules, query)
+      // A block that this replica has accepted may already be acknowledged elsewhere. Quorum reads depend on this.
+      if (query.settled === 'true') await modules.gate.settled()
+      return stateDocument(modules, params['*'])
+    },
+  )
+
+  app.post<{ Params: { contract: string; query: string }; Body: unknown; Querystring: MinHeightQuery }>(
+    '/v1/query/:contract/:query',
+    {
+      schema: {
+        summary: 'Runs a query of a contract; the body contains its arguments as JSON',
+        params: Type.Object({ contract: Type.String({ maxLength: 64 }), query: Type.String({ maxLength: 64 }) }),
+        querystring: MinHeight,
+      },
+    },
+    async ({ params, body, query }) => {
+      await atLeast(modules, query)
+      const { height } = ledger.tip().header
+      const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
+      if (!answer.ok) throw ProblemError.reported(answer)
+      return { height, value: answer.value }
+    },
+  )
+
+  app.get(
+    '/v1/contracts',
+    { schema: { summary: 'Describes all contracts: methods, queries, schemas, roles and refusal codes' } },
+    async () => runtime.describe(modules.replica.releases().contractVersions.filter(({ inForce }) => inForce)),
+  )
+  app.get(
+    '/v1/genesis',
+    { schema: { summary: 'Returns the genesis document of the network' } },
+    async () => context.genesis,
+  )
+  app.get<{ Querystring: { after?: string } }>(
+    '/v1/views',
+    {
+      schema: {
+        summary:
+          'Returns the links from view to view; the previous view or a recovery signed by administrators proves each of them',
+        querystring: Type.Object({
+          after: Type.Optional(
+            Type.String({ pattern: '^[0-9]{1,9}$', description: 'return only links after this view' }),
+          ),
+        }),
+      },
+    },
+    async ({ query }) => {
+      const { view } = context.views.current
+      const links = viewLinks(context, ledger, view.id, Number(query.after ?? 0))
+      return { view: view.id, links: links.slice(0, LINKS_MAX).map(viewLinkDocument) }
+    },
+  )
+  app.get('/v1/evidence', { schema: { summary: 'Returns contradicting messages that replicas signed' } }, async () => ({
+    evidence: modules.replica.evidence().map(({ replica, reason, messages }) => ({
+      replica,
+      reason,
+      messages: messages.map(toBase64),
+    })),
+  }))
+}
+
+function blockRoute(app: FastifyInstance, modules: RouteModules): void {
+  const { context, ledger } = modules
+  app.get<{ Params: { height: string } }>(
+    '/v1/blocks/:height',
+    {
+      schema: {
+        summary: 'Returns a final block: header, certificate and the status of each transaction',
+        params: Type.Object({
+          height: Type.String({ pattern: '^(latest|[0-9]{1,15})$', description: 'a height or `latest`' }),
+        }),
+      },
+    },
+    async (request, reply) => {
+      const { params } = request
+      await modules.gate.written()
+      const height = params.height === 'latest' ? ledger.tip().header.height : Number(params.height)
+      refusePruned(modules, height)
+      const block = loadFinalBlock(ledger, context.sha256, height)
+      if (height === 0)
+        throw new ProblemError('block/unknown', 'blocks begin at height 1; GET /v1/genesis comes before it')
+      if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${params.height}`)
+      const { sealed, finality, receipts } = block
+      if (params.height !== 'latest' && isUnchanged(request, reply, sealed.hash)) return reply.send()
+      return {
+        hash: sealed.hash,
+        ...sealed.header,
+        proof: { header: toBase64(sealed.bytes), ...finalityDocument(finality) },
+        receipts: receipts.map((bytes) => {
+          const receipt = decodeReceipt(bytes)
+          return { transaction: receipt?.transaction, status: receipt?.status, code: receipt?.code }
+        }),
+      }
+    },
+  )
+}
+
+/** What `etalon events` and `etalon export` read. */
+function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
+  const { context, ledger } = modules
+  app.get<{ Params: { height: string }; Querystring: MinHeightQuery }>(
+    '/v1/blocks/:height/receipts',
+    {
+      schema: {
+        summary: 'Returns a final block with all its receipts, their events, and a proof',
+        params: Type.Object({ height: Type.String({ pattern: '^[0-9]{1,15}$', description: 'a height' }) }),
+        querystring: MinHeight,
+      },
+    },
+    async (request, reply) => {
+      await atLeast(modules, request.query)
+      const height = Number(request.params.height)
+      refusePruned(modules, height)
+      const block = loadFinalBlock(ledger, context.sha256, height)
+      if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${height}`)
+      if (isUnchanged(request, reply, block.sealed.hash)) return reply.send()
+      return provenBlockDocument(context.networkId, block)
+    },
+  )
+}
+
+interface EntriesQuery extends MinHeightQuery {
+  readonly prefix: string
+  readonly after?: string
+  readonly limit?: string
+}
+
+const EntriesQuerySchema = Type.Object({
+  ...MinHeight.properties,
+  prefix: Type.String({
+    pattern: '^[a-z0-9][a-z0-9._-]*/',
+    maxLength: KEY_LENGTH_MAX,
+    description: 'start of the keys, with the name of the contract, such as `fuel/regions/`',
+  }),
+  after: Type.Optional(Type.String({ maxLength: KEY_LENGTH_MAX, description: 'last key of the previous page' })),
+  limit: Type.Optional(
+    Type.String({ pattern: '^([1-9][0-9]?|100)$', description: 'number of entries, 1 to 100; 100 by default' }),
+  ),
+})
+
+/** Lists what `/v1/state/{key}` proves one by one. */
+function entriesRoute(app: FastifyInstance, modules: RouteModules): void {
+  const { ledger } = modules
+  app.get<{ Querystring: EntriesQuery }>(
+    '/v1/entries',
+    {
+      schema: {
+        summary: 'Lists keys of the state with their values, in ascending order and without proofs',
+        querystring: EntriesQuerySchema,
+      },
+    },
+    async ({ query }) => {
+      await atLeast(modules, query)
+      const { prefix, after, limit = ENTRIES_MAX } = query
+      const { height } = ledger.tip().header
+      const entries = await ledger.list(prefix, Number(limit), after)
+      return {
+        height,
+        entries: entries.map(({ key, value }) => ({ key, value: JSON.parse(fromUtf8(value) ?? 'null') })),
+      }
+    },
+  )
+}
+
+/** @throws ProblemError `block/pruned` */
+export function refusePruned({ ledger }: RouteModules, height: number): void {
+  const oldest = ledger.oldest()
+  if (height === 0 || height >= oldest) return
+  throw new ProblemError('block/pruned', `block ${height} was pruned here; the oldest one kept is ${oldest}`)
+}
+
+function stateDocument(modules: RouteModules, key: string) {
+  const { ledger } = modules
+  if (key.length === 0 || key.length > KEY_LENGTH_MAX)
+    throw new ProblemError('api/invalid-request', 'a key has 1 to 512 bytes')
+  const { value, proof } = ledger.prove(key)
+  const tip = ledger.tip()
+  const { height } = tip.header
+  const finality = ledger.finality(height)
+  // The genesis header needs no proof: anyone with the genesis document can compute it.
+  if (finality === undefined && height > 0) throw new ProblemError('state/not-final', 'not certified yet', 1_000)
+  const siblings = proof.siblings.map((sibling) => (sibling === undefined ? null : toHex(sibling)))
+  const other = proof.other && { keyHash: toHex(proof.other.keyHash), valueHash: toHex(proof.other.valueHash) }
+  return {
+    height,
+    replica: modules.context.self,
+    key,
+    value: value === undefined ? null : toBase64(value),
+    proof: { siblings, ...(other === undefined ? {} : { other }) },
+    header: toBase64(tip.bytes),
+    ...(finality === undefined ? { certificate: null } : finalityDocument(finality)),
+  }
+}

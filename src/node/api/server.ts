@@ -1,0 +1,112 @@
+import fastify, { type FastifyError, type FastifyReply } from 'fastify'
+import { EtalonError } from '../../base/errors.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { registerAccess } from './access.js'
+import { boundBodies, boundConnections, boundForwarded } from './bounds.js'
+import { channelServer } from './channel.js'
+import { answerClientError } from './client-errors.js'
+import { HeightGate } from './height-gate.js'
+import { httpServer } from './http-server.js'
+import { measured, metricsOf } from './metrics.js'
+import type { ApiModules, ApiOptions } from './modules.js'
+import { answerUnknownRoutes } from './not-found.js'
+import { type Problem, ProblemError, problem, reportedProblem } from './problems.js'
+import { TrustedProxies } from './proxies.js'
+import { registerRoutes } from './routes.js'
+import { TlsCertificate } from './tls-certificate.js'
+
+export interface Api {
+  /** `http://host:port` with the actual port. */
+  readonly url: string
+  close(): Promise<void>
+}
+
+/**
+ * Body of a request, unless its route sets a lower limit.
+ * @limit bytes: `api/too-large`
+ */
+export const REQUEST_BYTES_MAX = 4 * 1024 * 1024
+/** Default number of connections. A node passes its share of the open files instead. */
+const CONNECTIONS_MAX = 1_024
+
+/**
+ * Serves the API of one replica: HTTP with OpenAPI, server-sent events, and the streaming channel.
+ * @throws EtalonError `api/port-in-use`, `api/bad-certificate`, `config/invalid`
+ */
+export async function createApi(options: ApiOptions, modules: ApiModules): Promise<Api> {
+  const onProblem = (why: string): void => modules.logger.warn({ problem: why }, 'the old certificate stays in use')
+  const certificate = options.tls && new TlsCertificate(options.tls, onProblem)
+  const proxies = new TrustedProxies(options.trustedProxies)
+  const app = fastify({
+    bodyLimit: REQUEST_BYTES_MAX,
+    serverFactory: (handler) => httpServer(handler, certificate, options.requestMs),
+    trustProxy: !proxies.isEmpty && proxies.includes,
+    clientErrorHandler: answerClientError,
+    forceCloseConnections: true,
+    // A wrong type is an error of the caller and is not coerced. The schemas are constants, and compiling the
+    // meta-schema to check them would slow every start.
+    ajv: { customOptions: { coerceTypes: false, removeAdditional: false, validateSchema: false } },
+    frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
+  })
+  const { connectionsMax = CONNECTIONS_MAX } = options
+  boundConnections(app.server, connectionsMax, proxies)
+  if (!proxies.isEmpty) boundForwarded(app, connectionsMax)
+  boundBodies(app)
+  // Rejects numbers that a double would round, and repeated names.
+  app.removeContentTypeParser('application/json')
+  app.addContentTypeParser('application/json', { parseAs: 'string' }, (_request, body, done) => {
+    try {
+      done(null, parseExactJson(body as string))
+    } catch (error) {
+      done(new ProblemError('api/invalid-request', `the body is not JSON: ${(error as Error).message}`))
+    }
+  })
+  app.setErrorHandler((error: FastifyError, _request, reply) => send(reply, problemOf(error, modules)))
+  answerUnknownRoutes(app)
+  const gate = new HeightGate(modules.replica, modules.ledger)
+  await registerAccess(app, options, modules)
+  const metrics = metricsOf(modules, certificate)
+  const serving = { ...modules, replica: measured(modules.replica, metrics) }
+  await registerRoutes(app, { ...serving, gate, metrics, reads: options.reads })
+  const channel = channelServer(app.server, serving, proxies)
+  try {
+    const { host, port } = options
+    const url = (await app.listen({ host, port })).replace(/^https?/, options.tls === undefined ? 'http' : 'https')
+    return {
+      url,
+      async close() {
+        channel.close()
+        gate.close()
+        await app.close()
+      },
+    }
+  } catch (error) {
+    gate.close()
+    await app.close()
+    throw listenError(error, options)
+  }
+}
+
+function send(reply: FastifyReply, body: Problem): FastifyReply {
+  if (body.retryAfterMs !== undefined) reply.header('retry-after', Math.ceil(body.retryAfterMs / 1_000))
+  if (body.status === 401) reply.header('www-authenticate', 'Bearer, Etalon')
+  return reply.code(body.status).type('application/problem+json').send(JSON.stringify(body))
+}
+
+function problemOf(error: FastifyError | ProblemError, { logger, runtime }: ApiModules): Problem {
+  if (error instanceof ProblemError) {
+    return reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
+  }
+  if (error.statusCode === 413) return problem('api/too-large', error.message)
+  if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)
+  logger.error({ problem: error.message }, 'a request failed')
+  return problem('api/internal', 'the request could not be answered')
+}
+
+function listenError(error: unknown, { host, port }: ApiOptions): unknown {
+  const { code } = error as NodeJS.ErrnoException
+  if (code === 'EADDRINUSE') {
+    return new EtalonError('api/port-in-use', `port ${port} of ${host} is in use`, { cause: error })
+  }
+  return error
+}

@@ -1,0 +1,71 @@
+import { X509Certificate } from 'node:crypto'
+import { readFileSync } from 'node:fs'
+import { createSecureContext, type SecureContextOptions } from 'node:tls'
+import { EtalonError } from '../../base/errors.js'
+
+/** Files in PEM. */
+export interface TlsFiles {
+  /** Certificate of the server, followed by those of its issuers. */
+  readonly certificate: string
+  readonly key: string
+}
+
+interface Loaded extends SecureContextOptions {
+  readonly cert: string
+  readonly key: string
+}
+
+/** The certificate that the API serves. It stays in use until its files hold another one that works. */
+export class TlsCertificate {
+  readonly #files: TlsFiles
+  readonly #onProblem: (why: string) => void
+  #inUse: Loaded
+  #problem: string | undefined
+
+  /** @throws EtalonError `api/bad-certificate` */
+  constructor(files: TlsFiles, onProblem: (why: string) => void) {
+    this.#files = files
+    this.#onProblem = onProblem
+    this.#inUse = this.#load()
+  }
+
+  get options(): SecureContextOptions {
+    return this.#inUse
+  }
+
+  /** Time at which the certificate in use expires, in seconds since 1970. */
+  get expirySeconds(): number {
+    return Date.parse(new X509Certificate(this.#inUse.cert).validTo) / 1_000
+  }
+
+  /** Reads the files again, and returns whether another certificate is in use now. Reports a lasting problem once. */
+  renew(): boolean {
+    const before = this.#inUse
+    try {
+      this.#inUse = this.#load(before)
+      this.#problem = undefined
+    } catch (error) {
+      const { message } = error as EtalonError
+      if (message !== this.#problem) this.#onProblem(message)
+      this.#problem = message
+    }
+    return this.#inUse !== before
+  }
+
+  /** Compares contents, because a change of permissions or of a link leaves the time of a file as it was. */
+  #load(known?: Loaded): Loaded {
+    const files = this.#files
+    try {
+      const [cert, key] = [readFileSync(files.certificate, 'utf8'), readFileSync(files.key, 'utf8')]
+      if (cert === known?.cert && key === known.key) return known
+      if (cert === '' || key === '') throw new Error('a file is empty')
+      const loaded = { cert, key, minVersion: 'TLSv1.2' } as const
+      // Fails for a key of another certificate, as while only one of the two files has been replaced.
+      createSecureContext(loaded)
+      return loaded
+    } catch (cause) {
+      const message = `cannot use ${files.certificate} with ${files.key}: ${(cause as Error).message}`
+      throw new EtalonError('api/bad-certificate', message, { cause })
+    }
+  }
+}

@@ -1,0 +1,168 @@
+import type { FastifyInstance } from 'fastify'
+import Type from 'typebox'
+import { fromBase64, toBase64 } from '../../base/bytes.js'
+import { openBody } from '../../protocol/chain/index.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import { formatProvenReceipt } from '../../protocol/codec/proven-receipt.js'
+import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
+import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
+import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
+import { ProblemError, problem, reportedProblem } from './problems.js'
+import { requireOwnReader } from './readers.js'
+import { isUnchanged } from './unchanged.js'
+
+/**
+ * Transactions in one request.
+ * @limit transactions: `api/invalid-request`
+ */
+export const BATCH_MAX = 500
+
+const Id = Type.String({ pattern: '^[0-9a-f]{64}$', description: 'transaction id' })
+const Settle = Type.Object({
+  settle: Type.Optional(
+    Type.Literal('true', {
+      description:
+        'order an expired transaction if no block is later than its expiry, so that one proves it has expired',
+    }),
+  ),
+})
+const ReceiptDocument = Type.Unsafe<string>(
+  Type.Object({}, { additionalProperties: true, description: 'receipt with proof, etalon-receipt-1' }),
+)
+
+/** Returns the receipt file of a transaction in a final block. */
+export function receiptFile({ context, ledger }: RouteModules, block: FinalBlock, index: number): string {
+  const receiptBytes = block.receipts[index] as Uint8Array
+  const receipt = decodeReceipt(receiptBytes)
+  if (receipt === undefined) throw new Error(`receipt ${index} of height ${block.sealed.header.height} cannot be read`)
+  const { sealed, finality } = block
+  const { view } = finality.certificate
+  const path = block.receiptTree.path(index)
+  const proven = { receipt, receiptBytes, index, path, sealed, finality }
+  if (view === 0) return formatProvenReceipt(context.networkId, proven)
+  const views = viewLinks(context, ledger, view)
+  return formatProvenReceipt(context.networkId, { ...proven, views })
+}
+
+export function transactionRoutes(app: FastifyInstance, modules: RouteModules): void {
+  const { context, replica } = modules
+  const submit = (bytes: Uint8Array, submitter: Submitter): Promise<Outcome> =>
+    new Promise((resolve) => replica.submitAll([bytes], submitter, resolve))
+  const fileOf = (outcome: Extract<Outcome, { kind: 'final' }>): string =>
+    receiptFile(modules, outcome.block, outcome.index)
+
+  app.addContentTypeParser('application/octet-stream', { parseAs: 'buffer' }, (_request, body, done) => {
+    done(null, body)
+  })
+
+  app.post<{ Querystring: { settle?: 'true' } }>(
+    '/v1/transactions',
+    {
+      bodyLimit: LIMITS.transactionBytesMax,
+      schema: {
+        summary: 'Submits an encoded transaction, waits until it is final, and returns its receipt',
+        consumes: ['application/octet-stream'],
+        querystring: Settle,
+        response: { 200: ReceiptDocument },
+      },
+      serializerCompiler: () => (text) => text as unknown as string,
+    },
+    async (request, reply) => {
+      if (!(request.body instanceof Uint8Array)) {
+        throw new ProblemError('api/invalid-request', 'the body must be application/octet-stream')
+      }
+      const settles = request.query.settle === 'true'
+      const outcome = await submit(request.body, { ...clientOf(modules, request.headers.authorization), settles })
+      if (outcome.kind === 'refused') throw ProblemError.reported(outcome)
+      return reply.type('application/json').send(fileOf(outcome))
+    },
+  )
+
+  app.post<{ Body: { transactions: string[] } }>(
+    '/v1/transactions/batch',
+    {
+      schema: {
+        summary: 'Submits several encoded transactions, and waits until each is final or refused',
+        body: Type.Object({
+          transactions: Type.Array(Type.String({ description: 'base64' }), { minItems: 1, maxItems: BATCH_MAX }),
+        }),
+      },
+    },
+    async (request) => {
+      const submitter = clientOf(modules, request.headers.authorization)
+      const results = request.body.transactions.map(async (text) => {
+        const bytes = fromBase64(text)
+        if (bytes === undefined) return { problem: problem('transaction/malformed', 'not base64') }
+        const outcome = await submit(bytes, submitter)
+        if (outcome.kind === 'final') return { receipt: fileOf(outcome) }
+        const { code, detail, retryAfterMs } = outcome
+        return { problem: reportedProblem(code, detail, retryAfterMs, modules.runtime.explain(code)) }
+      })
+      return { results: await Promise.all(results) }
+    },
+  )
+
+  app.get<{ Params: { id: string } }>(
+    '/v1/transactions/:id/content',
+    {
+      schema: {
+        summary: 'Returns a final transaction with its arguments, to members and clients of this organization',
+        params: Type.Object({ id: Id }),
+      },
+    },
+    async (request) => {
+      const { params } = request
+      // Texts of entries may name people, so this route is restricted even if reads are open.
+      await requireOwnReader(modules, request, `/v1/transactions/${params.id}/content`)
+      await modules.gate.written()
+      const location = modules.ledger.locate(params.id)
+      if (location === undefined) throw unknownTransaction(modules, params.id)
+      const bytes = transactionIn(modules, location.height, params.id)
+      if (bytes === undefined) throw unknownTransaction(modules, params.id)
+      return { transaction: toBase64(bytes) }
+    },
+  )
+
+  app.get<{ Params: { id: string }; Querystring: MinHeightQuery }>(
+    '/v1/transactions/:id',
+    {
+      schema: {
+        summary: 'Returns the receipt of a final transaction with its proof',
+        params: Type.Object({ id: Id }),
+        querystring: MinHeight,
+        response: { 200: ReceiptDocument },
+      },
+      serializerCompiler: () => (text) => text as unknown as string,
+    },
+    async (request, reply) => {
+      const { params, query } = request
+      await atLeast(modules, query)
+      const location = modules.ledger.locate(params.id)
+      if (location === undefined) throw unknownTransaction(modules, params.id)
+      await modules.gate.reached(location.height, 'state/not-final')
+      const block = loadFinalBlock(modules.ledger, context.sha256, location.height)
+      if (block === undefined) throw unknownTransaction(modules, params.id)
+      if (isUnchanged(request, reply, params.id)) return reply.send()
+      return reply.type('application/json').send(receiptFile(modules, block, location.index))
+    },
+  )
+}
+
+/** Finds a transaction in the body of its block. */
+function transactionIn({ context, ledger }: RouteModules, height: Height, id: Digest): Uint8Array | undefined {
+  const record = ledger.record(height)
+  const opened = record === undefined ? undefined : openBody(context, record)
+  if (opened === undefined || 'problem' in opened) return undefined
+  const all = opened.batches.flatMap(({ batch }) => batch.transactions)
+  return all.find((transaction) => transaction.id === id)?.bytes
+}
+
+/** After pruning, it is unknown whether the transaction ever existed. */
+function unknownTransaction({ ledger }: RouteModules, id: string): ProblemError {
+  const oldest = ledger.oldest()
+  if (oldest === 1) return new ProblemError('transaction/unknown', `no transaction ${id}`)
+  return new ProblemError(
+    'transaction/not-held',
+    `no transaction ${id} in block ${oldest} or above; older ones were pruned here`,
+  )
+}

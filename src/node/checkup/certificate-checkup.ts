@@ -1,0 +1,21 @@
+import { EtalonError } from '../../base/errors.js'
+import { timeText } from '../../base/time-text.js'
+import { TlsCertificate } from '../api/tls-certificate.js'
+import type { NodeConfig } from '../config/config.js'
+import type { Finding } from './finding.js'
+
+/** Checks the files of the certificate of the API, if it has one. */
+export function checkCertificate({ api }: Pick<NodeConfig, 'api'>): readonly Finding[] {
+  if (api.tls === undefined) return []
+  const what = 'tls'
+  try {
+    const expiryMs = new TlsCertificate(api.tls, () => undefined).expirySeconds * 1_000
+    const text = `the certificate matches its key, and is valid until ${timeText(expiryMs)}`
+    if (expiryMs > Date.now()) return [{ what, isGood: true, text }]
+    const remedy = 'Renew it. The replica needs no restart.'
+    return [{ what, isGood: false, text: `the certificate expired at ${timeText(expiryMs)}`, remedy }]
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return [{ what, isGood: false, text: `${error.code}: ${error.message}`, remedy: error.remedy }]
+  }
+}

@@ -1,0 +1,183 @@
+import { accessSync, constants, existsSync, statSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { dirname, join } from 'node:path'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { decodeTransportKey, peerIdOf } from '../../p2p/keys.js'
+import { ViewSchedule } from '../../replica/index.js'
+import type { NodeConfig } from '../config/config.js'
+import { foundingKeyFindings } from '../keys/founding-keys.js'
+import { readReplicaKeys } from '../keys/keystore.js'
+import { currentKeyFile, refuseReadOnlyKeys } from '../keys/writable-keys.js'
+import { diskOf } from '../machine/disk.js'
+import { divideOpenFiles } from '../machine/open-files.js'
+import { checkIdentity, loadViews } from '../startup/identity.js'
+import { replicaInfo } from '../startup/replica-info.js'
+import { refuseUnreadable } from '../startup/run-note.js'
+import { configuredRuntime, openConfiguredLedger } from '../storage/configured-ledger.js'
+import { checkCertificate } from './certificate-checkup.js'
+import { deploymentFindings } from './deployment-checkup.js'
+import type { Finding } from './finding.js'
+import { checkReads } from './open-reads.js'
+import { checkPeers } from './peer-checkup.js'
+import { selfTest, slowCurvesText } from './self-test.js'
+import { unknownPeersText } from './unknown-peers.js'
+
+const MIB = 1024 * 1024
+
+/** Checks everything that a replica needs of this machine, whether it runs or not. It changes nothing. */
+export async function checkMachine(
+  config: NodeConfig,
+  freeBytesMin: number,
+  views = new ViewSchedule(nativeSuite.sha256, config.genesisDocument),
+): Promise<readonly Finding[]> {
+  return [
+    await found('keys', 'the key file belongs to this replica', async () => {
+      const keys = readReplicaKeys(currentKeyFile(config))
+      refuseReadOnlyKeys(config)
+      replicaInfo(config.genesisDocument, config, keys)
+      checkIdentity(config, views, peerIdOf(await decodeTransportKey(keys.transportSeed)))
+    }),
+    selfTestFinding(),
+    await found('contracts', 'all modules load, and no contract of the genesis is missing', async () => {
+      await configuredRuntime(config)
+    }),
+    await found('files', 'enough files may be open', () => void divideOpenFiles()),
+    await diskFinding(config, freeBytesMin),
+    ...unknownPeers(config, views),
+    ...foundingKeyFindings(config),
+    ...deploymentFindings(config),
+    ...checkReads(config),
+    ...checkCertificate(config),
+  ]
+}
+
+/** Checks everything that a replica needs before its start. */
+export async function checkStart(config: NodeConfig, freeBytesMin: number): Promise<readonly Finding[]> {
+  const { finding, views, isLocked } = await readLedger(config)
+  const machine = await checkMachine(config, freeBytesMin, views)
+  // The process that holds the ledger also holds the ports.
+  return [...machine, finding, await checkPeers(config, views), ...(isLocked ? [] : [await checkPorts(config)])]
+}
+
+interface LedgerCheck {
+  readonly finding: Finding
+  /** The views of the ledger, or that of the genesis if the ledger cannot be read. */
+  readonly views: ViewSchedule
+  /** Whether another process has opened the ledger. */
+  readonly isLocked: boolean
+}
+
+/** Reads the current view from the ledger, and so checks that the ledger belongs to the genesis. */
+async function readLedger(config: NodeConfig): Promise<LedgerCheck> {
+  const views = new ViewSchedule(nativeSuite.sha256, config.genesisDocument)
+  const folder = join(config.data, 'ledger')
+  const what = 'ledger'
+  const unread = (text: string): LedgerCheck => ({ finding: { what, isGood: true, text }, views, isLocked: false })
+  if (!existsSync(join(folder, 'CURRENT'))) return unread('there is none yet')
+  // LevelDB creates files whenever it opens a ledger. Those of another user would keep the replica from starting.
+  if (statSync(folder).uid !== process.getuid?.()) {
+    return unread('not checked, because it belongs to another user; the genesis names the peers below')
+  }
+  try {
+    await refuseUnreadable(config.data)
+    const ledger = await openConfiguredLedger(config)
+    try {
+      loadViews(views, ledger)
+      const text = `it belongs to this network, and has height ${ledger.tip().header.height} in view ${views.current.view.id}`
+      return { finding: { what, isGood: true, text }, views, isLocked: false }
+    } finally {
+      await ledger.close()
+    }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    const isLocked = error.code === 'ledger/locked'
+    return { finding: isLocked ? SILENT_PROCESS : problemOf(what, error), views, isLocked }
+  }
+}
+
+const SILENT_PROCESS: Finding = {
+  what: 'replica',
+  isGood: false,
+  text: 'a process uses the data folder, but does not answer as this replica: it is starting, or it hangs',
+  remedy: 'Wait a few seconds. If it still does not answer, read its log, then end the process and start the replica.',
+}
+
+async function found(what: string, text: string, check: () => void | Promise<void>): Promise<Finding> {
+  try {
+    await check()
+    return { what, isGood: true, text }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return problemOf(what, error)
+  }
+}
+
+const problemOf = (what: string, { code, message, remedy }: EtalonError): Finding => ({
+  what,
+  isGood: false,
+  text: `${code}: ${message}`,
+  remedy,
+})
+
+function selfTestFinding(): Finding {
+  const what = 'self-test'
+  try {
+    const curves = selfTest()
+    if (curves.length === 0)
+      return { what, isGood: true, text: 'signatures, hashes and receipts have the known results' }
+    const remedy = 'If many instruments use these curves, run an official build of Node.'
+    return { what, isGood: true, isWarning: true, text: slowCurvesText(curves), remedy }
+  } catch (error) {
+    if (!(error instanceof EtalonError)) throw error
+    return problemOf(what, error)
+  }
+}
+
+async function diskFinding({ data }: NodeConfig, freeBytesMin: number): Promise<Finding> {
+  let folder = data
+  while (!existsSync(folder)) folder = dirname(folder)
+  const what = 'disk'
+  try {
+    accessSync(folder, constants.W_OK)
+  } catch {
+    const remedy = 'Give the user of the replica the right to write there.'
+    return { what, isGood: false, text: `${folder} is read-only for this user`, remedy }
+  }
+  const freeBytes = await diskOf(folder).freeBytes()
+  const text = `${Math.floor(freeBytes / MIB)} MiB are free for ${data}, and ${Math.ceil(freeBytesMin / MIB)} MiB are needed`
+  return freeBytes >= freeBytesMin
+    ? { what, isGood: true, text }
+    : { what, isGood: false, text, remedy: 'Free space, or use a larger disk.' }
+}
+
+/** Replicas that will join are unknown as well, so this is no problem. */
+function unknownPeers(config: NodeConfig, views: ViewSchedule): readonly Finding[] {
+  const text = unknownPeersText(config, views.peers())
+  const remedy = 'Correct the number, unless this replica will join.'
+  return text === undefined ? [] : [{ what: 'config', isGood: true, isWarning: true, text, remedy }]
+}
+
+/** Checks that the ports of a replica are free. Call it only while the replica does not run. */
+async function checkPorts({ api, listen }: NodeConfig): Promise<Finding> {
+  const ofPeers = listen.map((address) => {
+    const [, host = '127.0.0.1', port = 0] = /^(?:\/ip[46]\/([^/]+))?.*\/tcp\/([0-9]+)/.exec(address) ?? []
+    return { host, port: Number(port) }
+  })
+  const ports = [...new Set([api, ...ofPeers].map(({ port }) => port))]
+  const taken: number[] = []
+  // In turn, because the addresses of IPv4 and IPv6 may share a port.
+  for (const { host, port } of [api, ...ofPeers])
+    if (!taken.includes(port) && (await isTaken(host, port))) taken.push(port)
+  if (taken.length === 0) return { what: 'ports', isGood: true, text: `${ports.join(', ')} are free` }
+  const text = `another program uses ${taken.join(', ')}`
+  return { what: 'ports', isGood: false, text, remedy: 'Stop that program, or change `listen` or `api` in the config.' }
+}
+
+function isTaken(host: string, port: number): Promise<boolean> {
+  const server = createServer()
+  return new Promise((resolve) => {
+    server.once('error', ({ code }: NodeJS.ErrnoException) => resolve(code === 'EADDRINUSE'))
+    server.listen(port, host, () => server.close(() => resolve(false)))
+  })
+}

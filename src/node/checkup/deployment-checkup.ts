@@ -1,0 +1,56 @@
+import type { Logger } from '../../protocol/ports.js'
+import type { NodeConfig } from '../config/config.js'
+import { memoryLimitBytes, REPLICA_MEMORY_BYTES_MIN } from '../machine/memory.js'
+import type { Finding } from './finding.js'
+
+const MIB = 1024 * 1024
+const HOUR_MS = 3_600_000
+/** A `firstStartBefore` that is further ahead protects too late. */
+const FIRST_START_AHEAD_MS_MAX = 7 * 24 * HOUR_MS
+
+/** Returns warnings of options with which a replica starts, but fails later. */
+export function deploymentFindings(config: NodeConfig, memoryBytes = memoryLimitBytes()): readonly Finding[] {
+  return [...mountedKey(config), ...listening(config), ...memory(memoryBytes)]
+}
+
+export function warnOfDeployment(config: NodeConfig, logger: Logger): void {
+  for (const { text, remedy } of deploymentFindings(config)) logger.warn({ remedy }, text)
+}
+
+const warning = (what: string, text: string, remedy: string): readonly Finding[] => [
+  { what, isGood: true, isWarning: true, text, remedy },
+]
+
+function mountedKey({ stateDir, firstStartBefore }: NodeConfig): readonly Finding[] {
+  if (stateDir === undefined) return []
+  if (firstStartBefore !== undefined && Date.parse(firstStartBefore) <= Date.now() + FIRST_START_AHEAD_MS_MAX) return []
+  return warning(
+    'keys',
+    `if ${stateDir} is lost together with the data folder, the replica cannot tell that its key has voted`,
+    'Set `firstStartBefore` in the config to a time soon after the first start.',
+  )
+}
+
+/** Peers that cannot dial a replica wait until it dials them, so two such replicas never connect. */
+function listening({ genesisDocument, replica, listen, peers }: NodeConfig): readonly Finding[] {
+  const addresses = peers?.[replica] ?? genesisDocument.replicas.find(({ id }) => id === replica)?.addresses ?? []
+  const versionOf = (address: string): string | undefined => /^\/(?:ip|dns)([46])\//.exec(address)?.[1]
+  const served = listen.map(versionOf)
+  const missed = addresses.find((address) => versionOf(address) !== undefined && !served.includes(versionOf(address)))
+  if (missed === undefined || served.includes(undefined)) return []
+  const wildcard = versionOf(missed) === '6' ? '/ip6/::' : '/ip4/0.0.0.0'
+  return warning(
+    'config',
+    `peers dial ${missed}, but the replica does not listen on IPv${versionOf(missed)}`,
+    `Add ${wildcard}/tcp/${missed.split('/')[4]} to \`listen\`, unless a router in front translates the address.`,
+  )
+}
+
+function memory(bytes: number): readonly Finding[] {
+  if (bytes >= REPLICA_MEMORY_BYTES_MIN) return []
+  return warning(
+    'memory',
+    `the process may use ${Math.floor(bytes / MIB)} MiB, but a replica under load needs ${REPLICA_MEMORY_BYTES_MIN / MIB} MiB`,
+    'Raise the memory limit of the container or service.',
+  )
+}

@@ -1,0 +1,99 @@
+import { connect } from 'node:net'
+import { EtalonError } from '../../base/errors.js'
+import { quorumOf } from '../../consensus/index.js'
+import { findStrangers } from '../../p2p/find-strangers.js'
+import { decodeTransportKey } from '../../p2p/keys.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
+import type { ViewSchedule } from '../../replica/index.js'
+import type { NodeConfig } from '../config/config.js'
+import { DEFAULTS } from '../config/config-defaults.js'
+import { networkOf } from '../config/network-id.js'
+import { readReplicaKeys } from '../keys/keystore.js'
+import { currentKeyFile } from '../keys/writable-keys.js'
+import type { Finding } from './finding.js'
+
+/** Time after which `etalon doctor` counts an address as not reachable, ms. */
+const CONNECT_MS_MAX = 3_000
+
+const SILENT: Logger = { debug() {}, info() {}, warn() {}, error() {} }
+
+/**
+ * Checks that something answers at the addresses of enough members, and that none of them runs another network. Call it
+ * only while the replica does not run.
+ */
+export async function checkPeers(config: NodeConfig, views: ViewSchedule): Promise<Finding> {
+  const { replicas } = views.current.view
+  const others = replicas
+    .filter(({ id }) => id !== config.replica)
+    .map((info) => ({ ...info, addresses: config.peers?.[info.id] ?? info.addresses }))
+  const reached = await Promise.all(others.map(isReached))
+  const strangers = await strangersAmong(
+    config,
+    others.filter((_, i) => reached[i]),
+  )
+  if (strangers.length > 0) {
+    const names = others.filter(({ id }) => strangers.includes(id)).map(({ organization }) => organization)
+    return {
+      what: 'peers',
+      isGood: false,
+      text: `${strangers.length} of ${others.length} peers run another network or protocol version: ${names.join(', ')}`,
+      remedy: 'Compare the network id, which `etalon genesis` shows, and the release with those of the others.',
+    }
+  }
+  const missing = others.filter((_, i) => !reached[i]).map(({ organization }) => organization)
+  return peerFinding('answer', missing, { others: others.length, needed: quorumOf(replicas.length).votes - 1 })
+}
+
+/** @param verb what the other peers do */
+export function peerFinding(
+  verb: 'answer' | 'are connected',
+  missing: readonly string[],
+  { needed, others }: { readonly needed: number; readonly others: number },
+): Finding {
+  const count = others - missing.length
+  const names = missing.length === 0 ? '' : `; no answer from ${missing.join(', ')}`
+  return {
+    what: 'peers',
+    isGood: count >= needed,
+    text: `${count} of ${others} peers ${verb}, and ${needed} are needed${names}`,
+    remedy: 'Check that these replicas run, their addresses in the view or under `peers`, and the firewalls.',
+  }
+}
+
+async function strangersAmong(config: NodeConfig, peers: readonly ReplicaInfo[]): Promise<readonly ReplicaId[]> {
+  if (peers.length === 0) return []
+  try {
+    const privateKey = await decodeTransportKey(readReplicaKeys(currentKeyFile(config)).transportSeed)
+    const networkId = networkOf(config.genesisDocument)
+    return await findStrangers({
+      privateKey,
+      networkId,
+      peers,
+      security: config.security ?? DEFAULTS.security,
+      logger: SILENT,
+    })
+  } catch (error) {
+    // Another finding reports a key file that cannot be read.
+    if (error instanceof EtalonError) return []
+    throw error
+  }
+}
+
+async function isReached({ addresses }: ReplicaInfo): Promise<boolean> {
+  return (await Promise.all(addresses.map(isReachable))).includes(true)
+}
+
+/** @param address a multiaddr such as `/dns4/replica.example/tcp/4001` */
+function isReachable(address: string): Promise<boolean> {
+  const [, host, port] = /^\/(?:ip4|ip6|dns|dns4|dns6)\/([^/]+)\/tcp\/([0-9]+)/.exec(address) ?? []
+  if (host === undefined) return Promise.resolve(false)
+  return new Promise((resolve) => {
+    const socket = connect({ host, port: Number(port), timeout: CONNECT_MS_MAX })
+    const end = (isOpen: boolean) => () => {
+      socket.destroy()
+      resolve(isOpen)
+    }
+    socket.once('connect', end(true)).once('error', end(false)).once('timeout', end(false))
+  })
+}

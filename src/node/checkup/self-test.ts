@@ -1,0 +1,34 @@
+import { ECDSA_CURVES, type EcdsaCurve } from '../../base/crypto/curve-names.js'
+import { cryptoAnswers, type KnownAnswer } from '../../base/crypto/known-answers.js'
+import { isInOpenSsl, nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { contractAnswers } from '../../contracts/known-answers.js'
+
+let hasPassed = false
+
+/**
+ * Checks once per process that this machine computes what all others do. A replica that does not would diverge.
+ * @returns the curves that OpenSSL lacks, on which noble verifies instead
+ * @throws EtalonError `system/self-test`
+ */
+export function selfTest(): readonly EcdsaCurve[] {
+  const wrong = hasPassed ? undefined : [...cryptoAnswers(nativeSuite), ...contractAnswers(nativeSuite)].find(isWrong)
+  if (wrong !== undefined) {
+    const { node, openssl } = process.versions
+    const message = `this machine computes a wrong result for ${wrong[0]} (Node ${node}, OpenSSL ${openssl})`
+    throw new EtalonError('system/self-test', message)
+  }
+  hasPassed = true
+  return ECDSA_CURVES.filter((curve) => !isInOpenSsl(curve))
+}
+
+function isWrong([, isRight]: KnownAnswer): boolean {
+  try {
+    return !isRight()
+  } catch {
+    return true
+  }
+}
+
+export const slowCurvesText = (curves: readonly EcdsaCurve[]): string =>
+  `OpenSSL lacks ${curves.join(', ')}; signatures on these curves are verified in JavaScript, which is slower`

@@ -1,0 +1,16 @@
+import type { ReplicaInfo } from '../../protocol/types/index.js'
+import type { NodeConfig } from '../config/config.js'
+
+/**
+ * Returns a warning if the config has addresses of replicas that are not known. They may be listed before they join, so
+ * this is no error.
+ */
+export function unknownPeersText(
+  { peers = {} }: Pick<NodeConfig, 'peers'>,
+  known: readonly Pick<ReplicaInfo, 'id'>[],
+): string | undefined {
+  const ids = known.map(({ id }) => id).sort((a, b) => a - b)
+  const unknown = Object.keys(peers).filter((id) => !ids.includes(Number(id)))
+  if (unknown.length === 0) return undefined
+  return `\`peers\` in the config has addresses of replica ${unknown.join(', ')}, but the known replicas are ${ids.join(', ')}`
+}

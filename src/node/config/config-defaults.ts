@@ -1,0 +1,45 @@
+import { availableParallelism } from 'node:os'
+import { dirname } from 'node:path'
+import { FREE_BYTES_MIN, SNAPSHOT_EVERY_BLOCKS } from '../../replica/index.js'
+import { REQUESTS_PER_SECOND_MAX } from '../api/index.js'
+import { memoryLimitBytes, workersWithin } from '../machine/memory.js'
+import type { NodeConfig, NodeConfigFile } from './config.js'
+
+/** Defaults of options that depend on nothing else. */
+export const DEFAULTS = {
+  contracts: [],
+  peers: {},
+  security: 'both',
+  clients: [],
+  sync: true,
+  snapshotEveryBlocks: SNAPSHOT_EVERY_BLOCKS,
+  diskFreeBytesMin: FREE_BYTES_MIN,
+  logLevel: 'info',
+} as const satisfies Partial<NodeConfigFile>
+
+/**
+ * One worker for each core beside that of the main thread, at most four, and as many as the memory allows.
+ * @param replicas number of replicas that share the cores and the memory
+ */
+export const verifyWorkersDefault = (
+  replicas = 1,
+  cores = availableParallelism(),
+  memoryBytes = memoryLimitBytes(),
+): number => Math.max(0, Math.min(4, Math.floor(cores / replicas) - 1, workersWithin(memoryBytes / replicas)))
+
+/** Returns a config with the default of every option. `null` means none, or no limit. */
+export function withDefaults({ genesisDocument, ...config }: NodeConfig) {
+  const founder = genesisDocument.replicas.find(({ id }) => id === config.replica)
+  return {
+    ...DEFAULTS,
+    organization: founder?.organization ?? null,
+    foundingAdminKey: null,
+    stateDir: dirname(config.keys),
+    firstStartBefore: null,
+    verifyWorkers: verifyWorkersDefault(),
+    retainBlocks: null,
+    tracing: null,
+    ...config,
+    api: { tls: null, origins: [], trustedProxies: [], requestsPerSecond: REQUESTS_PER_SECOND_MAX, ...config.api },
+  }
+}

@@ -1,0 +1,267 @@
+import { existsSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { closestMatch } from 'leven'
+import Type, { type TSchema } from 'typebox'
+import { Compile } from 'typebox/compile'
+import type { TLocalizedValidationError } from 'typebox/error'
+import { Pointer } from 'typebox/value'
+import { EtalonError } from '../../base/errors.js'
+import { newerFormat, refuseNewer, unknownFieldOptions } from '../../base/file-formats.js'
+import { fileText } from '../../base/file-text.js'
+import { parseTime } from '../../base/time-text.js'
+import { isFormat2, refuseFormat2 } from '../../protocol/codec/format-2.js'
+import { parseGenesis } from '../../protocol/codec/genesis.js'
+import { type Genesis, REPLICA_CLIENT } from '../../protocol/types/index.js'
+import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+
+const Closed = { additionalProperties: false } as const
+
+const RequestsPerSecond = Type.Integer({ minimum: 1, maximum: 1_000_000 })
+
+/** A multiaddr with a port, as in genesis files. */
+const PEER_ADDRESS = '^/(ip4|ip6|dns|dns4|dns6)/[^/\\s]+/tcp/[0-9]{1,5}$'
+/** Content of a config file. Its relative paths start at its folder. */
+export interface NodeConfigFile {
+  readonly format: 'etalon-config-1'
+  /** Id of this replica, as assigned by the genesis or by the proposal that added it. */
+  readonly replica: number
+  /** Organization of a replica that joins later and so is not in the genesis. */
+  readonly organization?: string
+  /** Path of the genesis document. */
+  readonly genesis: string
+  /** Public admin key that the organization created for the genesis, hexadecimal. A genesis without it is refused. */
+  readonly foundingAdminKey?: string
+  /** Path of the key file. */
+  readonly keys: string
+  /**
+   * Folder for what changes beside the key file: its next keys, and the count of its starts. Needed if the key file is in
+   * a read-only folder. Default: the folder of the key file.
+   */
+  readonly stateDir?: string
+  /**
+   * Time (ISO 8601 with zone) from which the key counts as one that has voted. It protects a key file that cannot record
+   * its first start, if `stateDir` is lost together with `data`.
+   */
+  readonly firstStartBefore?: string
+  /** Path of the folder for ledger and log. */
+  readonly data: string
+  /** Paths of JavaScript modules that export contracts of the network besides the built-in ones. None by default. */
+  readonly contracts?: readonly string[]
+  /** Multiaddrs on which to listen for peers. */
+  readonly listen: readonly string[]
+  /** Addresses of peers by replica id, if they differ from the genesis. */
+  readonly peers?: Readonly<Record<string, readonly string[]>>
+  /** Encryption of the links to peers. Default: `both`. */
+  readonly security?: 'tls' | 'noise' | 'both'
+  /** Address on which to serve the API. Port 0 selects a free one. */
+  readonly api: {
+    readonly host: string
+    readonly port: number
+    /** Paths of the certificate chain and its private key (PEM). Without them the API is plain HTTP. */
+    readonly tls?: { readonly certificate: string; readonly key: string }
+    /** Origins whose web pages may call the API. None by default. */
+    readonly origins?: readonly string[]
+    /** Limit for each address without a token. */
+    readonly requestsPerSecond?: number
+    /** Addresses or ranges of reverse proxies whose header `X-Forwarded-For` names the client. None by default. */
+    readonly trustedProxies?: readonly string[]
+    /** Who reads receipts, state, blocks and events: everyone (default), or only members and token holders. */
+    readonly reads?: 'open' | 'members'
+  }
+  /** Clients of the organization for which this replica vouches, with the SHA-256 of their bearer tokens. */
+  readonly clients?: readonly {
+    readonly name: string
+    readonly tokenHash: string
+    readonly requestsPerSecond?: number
+  }[]
+  /** Threads that verify client signatures and run the tasks of contracts; 0 leaves both to the event loop. */
+  readonly verifyWorkers?: number
+  /** `false` disables durability, for measurements only: a crash of the machine may lose final transactions. */
+  readonly sync?: boolean
+  /**
+   * Number of newest blocks to keep; all by default. Blocks needed for exactly-once execution and for snapshots are
+   * always kept.
+   */
+  readonly retainBlocks?: number
+  /** A snapshot is kept at every multiple of this height. */
+  readonly snapshotEveryBlocks?: number
+  /** Clients are refused while the disk of the data folder has less free space than this, bytes. */
+  readonly diskFreeBytesMin?: number
+  readonly logLevel?: 'debug' | 'info' | 'warn' | 'error' | 'silent'
+  /** Writes OpenTelemetry spans of a share of all transactions, 0 to 1. None by default. */
+  readonly tracing?: { readonly share: number }
+}
+
+const ConfigSchema = Type.Object(
+  {
+    format: Type.Literal('etalon-config-1'),
+    replica: Type.Integer({ minimum: 0 }),
+    organization: Type.Optional(Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 64 })),
+    genesis: Type.String({ minLength: 1 }),
+    foundingAdminKey: Type.Optional(Type.String({ pattern: '^([0-9a-f]{2}){32,65}$' })),
+    keys: Type.String({ minLength: 1 }),
+    stateDir: Type.Optional(Type.String({ minLength: 1 })),
+    firstStartBefore: Type.Optional(Type.String({ maxLength: 64 })),
+    data: Type.String({ minLength: 1 }),
+    contracts: Type.Optional(Type.Array(Type.String({ minLength: 1 }), { maxItems: 64 })),
+    listen: Type.Array(Type.String({ minLength: 1 }), { minItems: 1, maxItems: 8 }),
+    peers: Type.Optional(
+      Type.Record(
+        Type.String({ pattern: '^[0-9]{1,9}$' }),
+        Type.Array(Type.String({ pattern: PEER_ADDRESS }), { minItems: 1, maxItems: 8 }),
+      ),
+    ),
+    security: Type.Optional(Type.Union([Type.Literal('tls'), Type.Literal('noise'), Type.Literal('both')])),
+    api: Type.Object(
+      {
+        host: Type.String({ minLength: 1 }),
+        port: Type.Integer({ minimum: 0, maximum: 65_535 }),
+        tls: Type.Optional(
+          Type.Object({ certificate: Type.String({ minLength: 1 }), key: Type.String({ minLength: 1 }) }, Closed),
+        ),
+        origins: Type.Optional(Type.Array(Type.String({ pattern: '^https?://[^/\\s]+$' }), { maxItems: 64 })),
+        requestsPerSecond: Type.Optional(RequestsPerSecond),
+        trustedProxies: Type.Optional(Type.Array(Type.String({ maxLength: 64 }), { maxItems: 64 })),
+        reads: Type.Optional(Type.Enum(['open', 'members'])),
+      },
+      Closed,
+    ),
+    clients: Type.Optional(
+      Type.Array(
+        Type.Object(
+          {
+            name: Type.String({ pattern: '^[a-z0-9][a-z0-9._-]*$', maxLength: 64 }),
+            tokenHash: Type.String({ pattern: '^[0-9a-f]{64}$' }),
+            requestsPerSecond: Type.Optional(RequestsPerSecond),
+          },
+          Closed,
+        ),
+        { maxItems: 100_000 },
+      ),
+    ),
+    verifyWorkers: Type.Optional(Type.Integer({ minimum: 0, maximum: 64 })),
+    sync: Type.Optional(Type.Boolean()),
+    retainBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: Number.MAX_SAFE_INTEGER })),
+    snapshotEveryBlocks: Type.Optional(Type.Integer({ minimum: 1, maximum: 1_000_000 })),
+    diskFreeBytesMin: Type.Optional(Type.Integer({ minimum: 1024 * 1024, maximum: 1024 ** 5 })),
+    logLevel: Type.Optional(
+      Type.Union([
+        Type.Literal('debug'),
+        Type.Literal('info'),
+        Type.Literal('warn'),
+        Type.Literal('error'),
+        Type.Literal('silent'),
+      ]),
+    ),
+    tracing: Type.Optional(Type.Object({ share: Type.Number({ minimum: 0, maximum: 1 }) }, Closed)),
+  } satisfies Record<keyof NodeConfigFile, TSchema>,
+  Closed,
+)
+
+/**
+ * Names of all fields. Exporting the schema would make every program that imports the package compile its types.
+ * @internal
+ */
+export const CONFIG_FIELDS: readonly string[] = Object.keys(ConfigSchema.properties)
+
+/** A config with absolute paths, and the genesis that it names. */
+export interface NodeConfig extends NodeConfigFile {
+  readonly genesisDocument: Genesis
+}
+
+/** A field with more wrong letters is not recognized. */
+const MISSPELT_LETTERS = 3
+
+const check = Compile(ConfigSchema)
+
+function fail(path: string, detail: string): EtalonError {
+  return new EtalonError('config/invalid', `${path}: ${detail}`, unknownFieldOptions('config/invalid', detail))
+}
+
+/**
+ * Reads a config file and its genesis.
+ * @throws EtalonError `config/unreadable`, `config/invalid`, `genesis/invalid`, `release/newer`, `release/old-protocol`
+ * @example
+ * const config = readConfig('/etc/etalon/config.json')
+ */
+export function readConfig(path: string): NodeConfig {
+  const config = readStoredConfig(path)
+  refuseFormat2(config.genesisDocument)
+  return config
+}
+
+/** Like `readConfig`, but also reads the config of a network that can no longer run. */
+export function readStoredConfig(path: string): NodeConfig {
+  const document = withoutOldPeers(path, readJson(path))
+  refuseNewer(newerFormat(document, path))
+  if (!check.Check(document)) throw fail(path, problemOf(check.Errors(document)))
+  if (document.clients?.some(({ name }) => name === REPLICA_CLIENT) === true) {
+    throw fail(path, `no client can have the name ${REPLICA_CLIENT}: under it the replica speaks for itself`)
+  }
+  if (document.firstStartBefore !== undefined && parseTime(document.firstStartBefore) === undefined) {
+    throw fail(path, 'wrong at /firstStartBefore: must be a time with its zone, such as 2026-07-01T12:00:00Z')
+  }
+  const base = dirname(resolve(path))
+  const genesisPath = resolve(base, document.genesis)
+  const genesisDocument = parseGenesis(readText(genesisPath, existsSync(genesisPath) ? undefined : NO_GENESIS))
+  const files = document.api.tls
+  const tls = files && { certificate: resolve(base, files.certificate), key: resolve(base, files.key) }
+  return {
+    ...document,
+    genesis: genesisPath,
+    keys: resolve(base, document.keys),
+    ...(document.stateDir === undefined ? {} : { stateDir: resolve(base, document.stateDir) }),
+    data: resolve(base, document.data),
+    ...(document.contracts === undefined ? {} : { contracts: document.contracts.map((path) => resolve(base, path)) }),
+    api: { ...document.api, ...(tls === undefined ? {} : { tls }) },
+    genesisDocument,
+  }
+}
+
+/** The format-2 release accepted any text as the address of a peer. Its replicas do not start, so none is needed. */
+function withoutOldPeers(path: string, document: unknown): unknown {
+  if (check.Check(document)) return document
+  try {
+    const { peers: _, ...rest } = document as NodeConfigFile
+    return isFormat2(readJson(resolve(dirname(path), rest.genesis))) ? rest : document
+  } catch {
+    // The caller reports what is wrong with the config.
+    return document
+  }
+}
+
+/** An unknown field comes first: a field that is missing may only be misspelt. */
+function problemOf(errors: readonly TLocalizedValidationError[]): string {
+  for (const { instancePath, keyword, params, schemaPath } of errors) {
+    if (keyword !== 'additionalProperties') continue
+    const [name = ''] = params.additionalProperties
+    const schema = Pointer.Get(ConfigSchema, schemaPath.slice('#'.length)) as { readonly properties: object }
+    const meant = closestMatch(name, Object.keys(schema.properties), { maxDistance: MISSPELT_LETTERS })
+    const unknown = `unknown field ${instancePath.slice(1)}${instancePath === '' ? '' : '/'}${name}`
+    return meant === undefined ? unknown : `${unknown}; did you mean ${meant}?`
+  }
+  const [first] = errors
+  return `wrong at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`
+}
+
+const NO_GENESIS = 'Copy the genesis file of the network there. Any other organization has it.'
+
+function readText(path: string, remedy?: string): string {
+  try {
+    return fileText(readBounded(path, SETUP_FILE_BYTES_MAX))
+  } catch (error) {
+    const more = remedy === undefined ? {} : { remedy }
+    throw new EtalonError('config/unreadable', `cannot read ${path}: ${reasonOf(error)}`, { cause: error, ...more })
+  }
+}
+
+function readJson(path: string): unknown {
+  // `etalon init organization` writes the config into a folder, which is easily named instead.
+  const inside = join(path, 'config.json')
+  try {
+    return JSON.parse(readText(path, existsSync(inside) ? `Use ${inside}.` : undefined))
+  } catch (error) {
+    if (error instanceof EtalonError) throw error
+    throw fail(path, `not JSON: ${(error as Error).message}`)
+  }
+}

@@ -1,0 +1,81 @@
+import { existsSync } from 'node:fs'
+import { createRequire, register } from 'node:module'
+import { resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
+import { AssertionFailed } from '../../base/assert.js'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { CODE_HASHES } from '../../contracts/code-hashes.js'
+import { compareVersions } from '../../contracts/engine/next-version.js'
+import { Registry } from '../../contracts/engine/registry.js'
+import { BUILT_IN_CONTRACTS, type Contract } from '../../contracts/index.js'
+
+const unusable = (path: string, detail: string, cause?: unknown): EtalonError =>
+  new EtalonError('config/contract-module', `${path} ${detail}`, cause === undefined ? {} : { cause })
+
+/**
+ * Returns the built-in contracts, followed by those that the modules export. A module's default export is a contract or a
+ * list of them. Without one, all exported contracts count, ordered by name and version.
+ * @param modules paths of JavaScript files. They run with all rights of this process
+ * @throws EtalonError `config/contract-module`
+ * @example
+ * const contracts = await loadContracts(readConfig('config.json').contracts)
+ */
+export async function loadContracts(modules: readonly string[] = []): Promise<readonly Contract[]> {
+  const contracts = [...BUILT_IN_CONTRACTS]
+  for (const path of modules) contracts.push(...contractsIn(path, await imported(resolve(path))))
+  if (modules.length > 0) checkDefinitions(modules, contracts)
+  return contracts
+}
+
+async function imported(path: string): Promise<Readonly<Record<string, unknown>>> {
+  if (!existsSync(path)) throw unusable(path, 'does not exist')
+  lendPackage(path)
+  try {
+    return (await import(pathToFileURL(path).href)) as Readonly<Record<string, unknown>>
+  } catch (error) {
+    throw unusable(path, `cannot be loaded: ${error instanceof Error ? error.message : String(error)}`, error)
+  }
+}
+
+/** Resolves `etalon/contracts` from this file if the importer cannot. Node runs it in a thread of its own. */
+const RESOLVE_HOOK = `export const resolve = (name, context, next) => name !== 'etalon/contracts' ? next(name, context) :
+  next(name, context).catch(() => next(name, { ...context, parentURL: ${JSON.stringify(import.meta.url)} }))`
+
+let isLent = false
+
+/** Lets a module import `etalon/contracts` although etalon is installed elsewhere, as with `npm install -g`. */
+function lendPackage(path: string): void {
+  try {
+    createRequire(path).resolve('etalon/contracts')
+  } catch {
+    if (!isLent) register(`data:text/javascript,${encodeURIComponent(RESOLVE_HOOK)}`)
+    isLent = true
+  }
+}
+
+function isContract(value: unknown): value is Contract {
+  const { name, version, methods } = (value ?? {}) as Partial<Contract>
+  return typeof name === 'string' && typeof version === 'string' && typeof methods === 'object'
+}
+
+function contractsIn(path: string, exported: Readonly<Record<string, unknown>>): readonly Contract[] {
+  if (exported.default !== undefined) {
+    const listed: readonly unknown[] = [exported.default].flat()
+    if (listed.length > 0 && listed.every(isContract)) return listed
+    throw unusable(path, 'has a default export that is neither a contract nor a list of contracts')
+  }
+  const named = [...new Set(Object.values(exported))].filter(isContract)
+  if (named.length === 0) throw unusable(path, 'exports no contract')
+  return named.sort((a, b) => (a.name === b.name ? compareVersions(a.version, b.version) : a.name < b.name ? -1 : 1))
+}
+
+/** A wrong definition is a fault of the operator's input here, and no bug of the program. */
+function checkDefinitions(modules: readonly string[], contracts: readonly Contract[]): void {
+  try {
+    new Registry(contracts, nativeSuite, CODE_HASHES)
+  } catch (error) {
+    const detail = error instanceof AssertionFailed ? error.message : `a field is missing or wrong (${String(error)})`
+    throw unusable(modules.join(', '), `has an invalid contract: ${detail}`, error)
+  }
+}

@@ -1,0 +1,93 @@
+import { isDeepStrictEqual } from 'node:util'
+import { EtalonError } from '../../base/errors.js'
+import type { LogFields, Logger } from '../../protocol/ports.js'
+import { TlsCertificate, type TlsFiles } from '../api/tls-certificate.js'
+import type { AdjustableLogger } from '../monitoring/logger.js'
+import { type NodeConfig, readConfig } from './config.js'
+import { withDefaults } from './config-defaults.js'
+import { tokenHash } from './network-files.js'
+
+/** Options that change without a restart. */
+const LIVE = ['clients', 'logLevel', 'api.requestsPerSecond', 'api.tls.certificate', 'api.tls.key']
+
+/** The options that a running replica looks up whenever it needs them, so that a reload can replace them. */
+export class LiveOptions {
+  readonly #started: NodeConfig
+  readonly #tls: TlsFiles | undefined
+  #names = new Map<string, string>()
+  #quotas = new Map<string, number | undefined>()
+  #requestsPerSecond = 0
+
+  constructor(config: NodeConfig) {
+    this.#started = config
+    this.#tls = config.api.tls && { ...config.api.tls }
+    this.#useClients(config)
+  }
+
+  /** Files of the certificate. The object remains the same, and a reload changes its paths. */
+  get tls(): TlsFiles | undefined {
+    return this.#tls
+  }
+
+  /** Returns the name of the client that a bearer token belongs to. */
+  authenticate(token: string): string | undefined {
+    return this.#names.get(tokenHash(token))
+  }
+
+  /** Returns the requests per second of a client. A name that is not known has the general limit. */
+  quotaOf(client: string): number {
+    return this.#quotas.get(client) ?? this.#requestsPerSecond
+  }
+
+  /** Reads the config file again, and logs the result. Values that cannot be used leave the old ones in force. */
+  reload(path: string, logger: AdjustableLogger): void {
+    let config: NodeConfig
+    try {
+      config = readConfig(path)
+    } catch (error) {
+      logger.error(problemFields(error), 'cannot reload the config; the old options stay in force')
+      return
+    }
+    logger.level = withDefaults(config).logLevel
+    this.#useClients(config)
+    this.#useCertificate(config.api.tls, logger)
+    logger.info({ clients: this.#names.size, logLevel: logger.level }, 'reloaded the config')
+    const options = needingRestart(this.#started, config).join(', ')
+    if (options !== '') logger.warn({ options }, 'these changed options need a restart')
+  }
+
+  #useClients(config: NodeConfig): void {
+    const { clients = [] } = config
+    this.#names = new Map(clients.map(({ name, tokenHash }) => [tokenHash, name]))
+    this.#quotas = new Map(clients.map(({ name, requestsPerSecond }) => [name, requestsPerSecond]))
+    this.#requestsPerSecond = withDefaults(config).api.requestsPerSecond
+  }
+
+  /** A broken certificate does not hold back the other options, because one of them may revoke a token. */
+  #useCertificate(files: TlsFiles | undefined, logger: Logger): void {
+    if (files === undefined || this.#tls === undefined) return
+    try {
+      new TlsCertificate(files, () => undefined)
+      Object.assign(this.#tls, files)
+    } catch (error) {
+      logger.error(problemFields(error), 'cannot reload the certificate; the old one stays in use')
+    }
+  }
+}
+
+const problemFields = (error: unknown): LogFields =>
+  error instanceof EtalonError ? { code: error.code, problem: error.message } : { problem: String(error) }
+
+/** Returns the names of the options that differ and that a reload cannot apply. A default equals its absence. */
+function needingRestart(started: NodeConfig, next: NodeConfig): readonly string[] {
+  const [before, after] = [optionsOf(started), optionsOf(next)]
+  return Object.keys({ ...before, ...after }).filter(
+    (name) => !LIVE.includes(name) && !isDeepStrictEqual(before[name], after[name]),
+  )
+}
+
+function optionsOf(config: NodeConfig): Readonly<Record<string, unknown>> {
+  const { api, ...rest } = withDefaults(config)
+  const ofApi = Object.entries({ ...api, tls: api.tls !== null }).map(([name, value]) => [`api.${name}`, value])
+  return { ...rest, ...Object.fromEntries(ofApi), genesis: config.genesisDocument }
+}

@@ -1,0 +1,18 @@
+import type { Static, TObject } from 'typebox'
+import { Value } from 'typebox/value'
+import { readTextFile } from '../../apps/readers/whole-file.js'
+import type { EtalonError } from '../../base/errors.js'
+import { parseJson } from '../../metrology/formats/containers/json-span.js'
+
+/** Reads a JSON file that must match a schema. @throws EtalonError `cli/unreadable`, and that of `fail` */
+export function readDocument<T extends TObject>(
+  path: string,
+  schema: T,
+  fail: (path: string, detail: string) => EtalonError,
+): Static<T> {
+  const document = parseJson(readTextFile(path))
+  if (document === undefined) throw fail(path, 'it is not JSON')
+  if (Value.Check(schema, document)) return document
+  const first = Value.Errors(schema, document)[0]
+  throw fail(path, `wrong at ${first?.instancePath || '/'}: ${first?.message ?? 'unknown'}`)
+}

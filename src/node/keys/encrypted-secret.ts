@@ -1,0 +1,55 @@
+import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from 'node:crypto'
+import Type, { type Static } from 'typebox'
+import { Compile } from 'typebox/compile'
+import { toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+
+/** Key files encrypted with a passphrase: scrypt (RFC 7914) and AES-256-GCM. */
+
+/** 128 MiB and about half a second for each guess. */
+const SCRYPT = { N: 2 ** 17, r: 8, p: 1 } as const
+/** Memory that scrypt may use to derive a key from a passphrase. */
+const MEMORY_BYTES_MAX = 256 * 1024 * 1024
+const TAG_BYTES = 16
+
+const Hex = Type.String({ pattern: '^([0-9a-f]{2})+$' })
+const Encrypted = Type.Object(
+  { format: Type.Literal('etalon-encrypted-1'), salt: Hex, nonce: Hex, data: Hex },
+  { additionalProperties: false },
+)
+const check = Compile(Encrypted)
+export type EncryptedSecret = Static<typeof Encrypted>
+
+export const isEncrypted = (document: unknown): document is EncryptedSecret => check.Check(document)
+
+/** Derived keys by salt and passphrase. A running replica rewrites its file without a pause of half a second. */
+const derived = new Map<string, Buffer>()
+
+function keyOf(passphrase: string, salt: Buffer): Buffer {
+  const id = `${salt.toString('hex')} ${passphrase}`
+  const key =
+    derived.get(id) ?? scryptSync(passphrase.normalize('NFC'), salt, 32, { ...SCRYPT, maxmem: MEMORY_BYTES_MAX })
+  derived.set(id, key)
+  return key
+}
+
+/** @param salt salt of the earlier file, if there is one */
+export function encryptSecret(text: string, passphrase: string, salt = toHex(randomBytes(16))): EncryptedSecret {
+  const nonce = randomBytes(12)
+  const cipher = createCipheriv('aes-256-gcm', keyOf(passphrase, Buffer.from(salt, 'hex')), nonce)
+  const data = Buffer.concat([cipher.update(text, 'utf8'), cipher.final(), cipher.getAuthTag()])
+  return { format: 'etalon-encrypted-1', salt, nonce: toHex(nonce), data: toHex(data) }
+}
+
+/** @throws EtalonError `keys/wrong-passphrase` */
+export function decryptSecret({ salt, nonce, data }: EncryptedSecret, passphrase: string): string {
+  const bytes = Buffer.from(data, 'hex')
+  try {
+    const key = keyOf(passphrase, Buffer.from(salt, 'hex'))
+    const decipher = createDecipheriv('aes-256-gcm', key, Buffer.from(nonce, 'hex'), { authTagLength: TAG_BYTES })
+    decipher.setAuthTag(bytes.subarray(-TAG_BYTES))
+    return Buffer.concat([decipher.update(bytes.subarray(0, -TAG_BYTES)), decipher.final()]).toString('utf8')
+  } catch (cause) {
+    throw new EtalonError('keys/wrong-passphrase', 'the passphrase is wrong for this key file', { cause })
+  }
+}

@@ -1,0 +1,137 @@
+import { dirname, join } from 'node:path'
+import Type, { type Static, type TSchema } from 'typebox'
+import { Value } from 'typebox/value'
+import { EtalonError } from '../../base/errors.js'
+import { fileText } from '../../base/file-text.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { Genesis } from '../../protocol/types/index.js'
+import type { Finding } from '../checkup/finding.js'
+import type { NodeConfig } from '../config/config.js'
+import { readBounded, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+
+/**
+ * Compares the member keys that a genesis holds for an organization with those that the organization created. All founders
+ * can agree on the network id of a genesis in which another person administers one of them.
+ */
+
+/** The result of a comparison. */
+export interface KeyComparison {
+  readonly organization: string
+  /** `doubtful`: the keys differ, but a rotation or an agreed change can explain it. */
+  readonly verdict: 'same' | 'doubtful' | 'wrong'
+  readonly text: string
+}
+
+/** What an organization knows of itself. */
+interface Founder {
+  readonly organization: string
+  /** Folder of `etalon init organization`. It may have lost its files. */
+  readonly folder: string
+  /** From the config. Unlike the key file, it stays the same after a rotation. */
+  readonly foundingAdminKey?: string | undefined
+  /** Verdict if the genesis differs from `public.json`, and the config names no key. */
+  readonly otherwise: 'doubtful' | 'wrong'
+}
+
+const PublicFile = Type.Object({
+  organization: Type.Object({ id: Type.String(), members: Type.Array(Type.Object({ publicKey: Type.String() })) }),
+})
+const AdminFile = Type.Object({ organization: Type.String(), publicKey: Type.String() })
+const ConfigFile = Type.Object({
+  replica: Type.Number(),
+  foundingAdminKey: Type.Optional(Type.String()),
+})
+
+const DOUBT_REMEDY =
+  'If your organization has rotated this key or agreed to it, nothing is wrong. Otherwise tell the other founders at once.'
+
+/** Compares a genesis with a folder of `etalon init organization`. Returns `undefined` if it is not that of a founder. */
+export function compareFolder(genesis: Genesis, folder: string): KeyComparison | undefined {
+  const config = readIfValid(ConfigFile, join(folder, 'config.json'))
+  if (config !== undefined) return compareReplica(genesis, config, folder)
+  const organization =
+    readIfValid(PublicFile, join(folder, 'public.json'))?.organization.id ??
+    readIfValid(AdminFile, join(folder, 'admin.key.json'))?.organization
+  return organization === undefined ? undefined : compare(genesis, { organization, folder, otherwise: 'wrong' })
+}
+
+/** Runs the comparison for a start. @throws EtalonError `genesis/wrong-admin-key` */
+export function checkFoundingKeys(config: NodeConfig, logger: Logger): void {
+  const comparison = compareReplica(config.genesisDocument, config, dirname(config.keys))
+  refuseWrongKeys(comparison)
+  if (comparison?.verdict === 'doubtful') logger.warn({ remedy: DOUBT_REMEDY }, comparison.text)
+}
+
+/** Runs the comparison for `etalon doctor`. Equal keys need no line. */
+export function foundingKeyFindings(config: NodeConfig): readonly Finding[] {
+  const comparison = compareReplica(config.genesisDocument, config, dirname(config.keys))
+  if (comparison === undefined || comparison.verdict === 'same') return []
+  const what = 'genesis'
+  if (comparison.verdict === 'doubtful') {
+    return [{ what, isGood: true, isWarning: true, text: comparison.text, remedy: DOUBT_REMEDY }]
+  }
+  const { code, message, remedy } = wrongKeys(comparison)
+  return [{ what, isGood: false, text: `${code}: ${message}`, remedy }]
+}
+
+/** @throws EtalonError `genesis/wrong-admin-key` */
+export function refuseWrongKeys(comparison: KeyComparison | undefined): void {
+  if (comparison?.verdict === 'wrong') throw wrongKeys(comparison)
+}
+
+const wrongKeys = ({ text }: KeyComparison): EtalonError => new EtalonError('genesis/wrong-admin-key', text)
+
+/** A replica that joins later has a folder with a new admin key, even if its organization is a founder. */
+function compareReplica(
+  genesis: Genesis,
+  { replica, foundingAdminKey }: Static<typeof ConfigFile>,
+  folder: string,
+): KeyComparison | undefined {
+  const organization = genesis.replicas.find(({ id }) => id === replica)?.organization
+  if (organization === undefined) return undefined
+  return compare(genesis, { organization, folder, foundingAdminKey, otherwise: 'doubtful' })
+}
+
+function compare(genesis: Genesis, founder: Founder): KeyComparison | undefined {
+  const { organization, folder, foundingAdminKey } = founder
+  const members = genesis.organizations.find(({ id }) => id === organization)?.members
+  if (members === undefined) return undefined
+  const sent = readIfValid(PublicFile, join(folder, 'public.json'))?.organization
+  const sentKeys = sent?.id === organization ? sent.members.map(({ publicKey }) => publicKey) : undefined
+  const admins = members.filter(({ kind }) => kind === 'admin').map(({ publicKey }) => publicKey)
+  const result = (verdict: KeyComparison['verdict'], text: string): KeyComparison => ({ organization, verdict, text })
+  const lacks = (key: string, source: string): string =>
+    `the genesis gives ${organization} the admin key ${admins.join(', ') || '(none)'}, but ${source} has ${key}`
+
+  if (foundingAdminKey !== undefined && !admins.includes(foundingAdminKey)) {
+    return result('wrong', lacks(foundingAdminKey, '`foundingAdminKey` in its config'))
+  }
+  const own = sentKeys ?? (foundingAdminKey === undefined ? undefined : [foundingAdminKey])
+  const foreign = own && members.find(({ publicKey }) => !own.includes(publicKey))
+  if (foreign !== undefined) {
+    // Only public.json tells whether the founder has added members of its own.
+    const verdict = sentKeys === undefined ? 'doubtful' : foundingAdminKey === undefined ? founder.otherwise : 'wrong'
+    const { kind, name, publicKey } = foreign
+    const source = sentKeys === undefined ? 'its config' : join(folder, 'public.json')
+    return result(
+      verdict,
+      `the genesis gives ${organization} the ${kind} ${name} with key ${publicKey}, which ${source} lacks`,
+    )
+  }
+  const path = join(folder, 'admin.key.json')
+  const current = foundingAdminKey === undefined ? readIfValid(AdminFile, path) : undefined
+  const isOwn = current?.organization === organization
+  if (isOwn && !admins.includes(current.publicKey)) return result('doubtful', lacks(current.publicKey, path))
+  if (own === undefined && !isOwn) return undefined
+  return result('same', `the genesis holds the admin key that ${organization} created`)
+}
+
+/** Returns `undefined` for a file that is missing, unreadable or encrypted: a replica needs none of these files. */
+function readIfValid<T extends TSchema>(schema: T, path: string): Static<T> | undefined {
+  try {
+    const document: unknown = JSON.parse(fileText(readBounded(path, SETUP_FILE_BYTES_MAX)))
+    return Value.Check(schema, document) ? document : undefined
+  } catch {
+    return undefined
+  }
+}

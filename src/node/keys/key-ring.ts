@@ -1,0 +1,99 @@
+import { randomBytes } from 'node:crypto'
+import { toHex } from '../../base/bytes.js'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
+import { EtalonError } from '../../base/errors.js'
+import type { KeyRing, Signer } from '../../protocol/ports.js'
+import { type ReplicaKeys, replaceReplicaKeys } from './keystore.js'
+import { createSigner } from './signer.js'
+
+interface Held {
+  readonly seed: Uint8Array
+  readonly publicKey: string
+  readonly signer: Signer
+}
+
+/** The consensus keys of a key file, oldest first. The file is rewritten whenever they change. */
+export class FileKeyRing implements KeyRing {
+  readonly #path: string
+  readonly #transportSeed: Uint8Array
+  #keys: readonly Held[]
+  #erased: number
+  #unused: readonly string[]
+  readonly #started: boolean
+  /** Keys named by views; the next key must be a different one. */
+  #named: ReadonlySet<string> = new Set()
+
+  constructor(path: string, keys: ReplicaKeys) {
+    this.#path = path
+    this.#transportSeed = keys.transportSeed
+    this.#keys = keys.consensusSeeds.map(held)
+    this.#erased = keys.erased
+    this.#unused = keys.unused ?? []
+    this.#started = keys.started ?? false
+  }
+
+  signer(publicKey: string): Signer | undefined {
+    return this.#keys.find((key) => key.publicKey === publicKey)?.signer
+  }
+
+  next(isSpent: (publicKey: string) => boolean = () => false): string {
+    // A key created for a recovery or an urgent rotation may not be used in any other view.
+    const last = this.#keys.findLast(({ publicKey }) => !this.#unused.includes(publicKey))
+    if (last !== undefined && !this.#named.has(last.publicKey) && !isSpent(last.publicKey)) return last.publicKey
+    const made = held(randomBytes(32))
+    this.#store([...this.#keys, made], this.#unused)
+    return made.publicKey
+  }
+
+  /**
+   * Erases only keys older than the oldest of these that is held: a replica that lost its ledger does not know its
+   * newest keys.
+   */
+  retain(publicKeys: readonly string[]): void {
+    this.#named = new Set(publicKeys)
+    const oldest = this.#keys.findIndex(({ publicKey }) => this.#named.has(publicKey))
+    if (oldest <= 0) return
+    const [old, left] = [this.#keys.slice(0, oldest), this.#keys.slice(oldest)]
+    const unused = this.#unused.filter((key) => left.some(({ publicKey }) => publicKey === key))
+    this.#store(left, unused, this.#erased + oldest)
+    for (const { seed } of old) seed.fill(0)
+  }
+
+  isUnused(publicKey: string): boolean {
+    return this.#unused.includes(publicKey)
+  }
+
+  use(publicKey: string): void {
+    if (!this.isUnused(publicKey)) return
+    const unused = this.#unused.filter((key) => key !== publicKey)
+    this.#store(this.#keys, unused)
+  }
+
+  /**
+   * Changes the file first, so that no key is announced that a restart would lose.
+   * @throws EtalonError `system/refused`
+   */
+  #store(keys: readonly Held[], unused: readonly string[], erased = this.#erased): void {
+    try {
+      replaceReplicaKeys(this.#path, {
+        consensusSeeds: keys.map(({ seed }) => seed),
+        transportSeed: this.#transportSeed,
+        erased,
+        unused,
+        started: this.#started,
+      })
+    } catch (cause) {
+      if (cause instanceof EtalonError) throw cause
+      throw new EtalonError('system/refused', `the key file ${this.#path} could not be written: ${String(cause)}.`, {
+        cause,
+      })
+    }
+    this.#keys = keys
+    this.#unused = unused
+    this.#erased = erased
+  }
+}
+
+function held(seed: Uint8Array): Held {
+  return { seed, publicKey: toHex(ed25519PublicKey(seed)), signer: createSigner(seed) }
+}

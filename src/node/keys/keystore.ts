@@ -1,0 +1,182 @@
+import { randomBytes } from 'node:crypto'
+import { chmodSync, existsSync, type Stats, statSync } from 'node:fs'
+import Type from 'typebox'
+import { Compile } from 'typebox/compile'
+import { fromHex, toHex } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { newerFormat, newerText, refuseNewer } from '../../base/file-formats.js'
+import { fileText } from '../../base/file-text.js'
+import { readBounded, reasonOf, SETUP_FILE_BYTES_MAX } from '../files/bounded-file.js'
+import { createFile } from '../files/create-file.js'
+import { replaceFile } from '../files/replace-file.js'
+import { decryptSecret, encryptSecret, isEncrypted } from './encrypted-secret.js'
+import { readPassphrase } from './passphrase.js'
+
+/** The secrets of a replica: the keys that sign its votes, and the key that identifies it to peers. */
+export interface ReplicaKeys {
+  /**
+   * Ed25519 seeds, 32 bytes each, oldest first: for the current view, for scheduled views, and the next one to
+   * announce.
+   */
+  readonly consensusSeeds: readonly Uint8Array[]
+  /** Number of keys erased because their views had ended. */
+  readonly erased: number
+  /** Public keys that were created for a recovery and have never been in a view that began here. */
+  readonly unused?: readonly string[]
+  /** A replica has started with this file. Copies of the file tell it too, unlike the marker beside it. */
+  readonly started?: boolean
+  /** Ed25519 seed of the libp2p key, 32 bytes. */
+  readonly transportSeed: Uint8Array
+}
+
+/**
+ * Consensus keys in a key file, besides the oldest one.
+ * @limit keys: `keys/invalid`
+ */
+const CONSENSUS_KEYS_MAX = 64
+
+const Hex32 = Type.String({ pattern: '^[0-9a-f]{64}$' })
+const check = Compile(
+  Type.Object(
+    {
+      format: Type.Literal('etalon-keys-1'),
+      consensusSeed: Hex32,
+      laterConsensusSeeds: Type.Optional(Type.Array(Hex32, { maxItems: CONSENSUS_KEYS_MAX })),
+      transportSeed: Hex32,
+      erased: Type.Optional(Type.Integer({ minimum: 0 })),
+      unused: Type.Optional(Type.Array(Hex32, { maxItems: CONSENSUS_KEYS_MAX })),
+      started: Type.Optional(Type.Boolean()),
+    },
+    { additionalProperties: false },
+  ),
+)
+
+export function generateReplicaKeys(): ReplicaKeys {
+  return { consensusSeeds: [randomBytes(32)], erased: 0, transportSeed: randomBytes(32) }
+}
+
+/** Writes a key file that only its owner can read. */
+export function writeReplicaKeys(path: string, keys: ReplicaKeys): void {
+  writeSecretFile(path, keyDocument(keys))
+}
+
+/** Replaces a key file durably. Keys that only the old file contained are gone. An encrypted file stays encrypted. */
+export function replaceReplicaKeys(path: string, keys: ReplicaKeys): void {
+  const before = existsSync(path) ? parseSecret(path) : undefined
+  const document = keyDocument(keys)
+  const salt = isEncrypted(before) ? before.salt : undefined
+  replaceSecretFile(
+    path,
+    salt === undefined ? document : encryptSecret(JSON.stringify(document), readPassphrase(), salt),
+  )
+}
+
+/** Replaces a file that contains a secret atomically and synced. */
+export function replaceSecretFile(path: string, document: unknown): void {
+  replaceFile(path, `${JSON.stringify(document, undefined, 2)}\n`)
+}
+
+function keyDocument({ consensusSeeds, transportSeed, erased, unused = [], started = false }: ReplicaKeys) {
+  const [first, ...later] = consensusSeeds.map(toHex)
+  return {
+    format: 'etalon-keys-1',
+    consensusSeed: first,
+    ...(later.length === 0 ? {} : { laterConsensusSeeds: later }),
+    transportSeed: toHex(transportSeed),
+    ...(erased === 0 ? {} : { erased }),
+    ...(unused.length === 0 ? {} : { unused }),
+    ...(started ? { started } : {}),
+  }
+}
+
+/** Writes JSON with mode 0600. Never overwrites a file. @throws EtalonError `keys/exists` */
+export function writeSecretFile(path: string, document: unknown): void {
+  writeSecretText(path, `${JSON.stringify(document, undefined, 2)}\n`)
+}
+
+/** Writes a text with mode 0600. Never overwrites a file. @throws EtalonError `keys/exists` */
+export function writeSecretText(path: string, text: string): void {
+  try {
+    createFile(path, text, 0o600)
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error
+    throw new EtalonError('keys/exists', `${path} exists`, { cause: error })
+  }
+  chmodSync(path, 0o600)
+}
+
+/**
+ * Reads a key file.
+ * @throws EtalonError `keys/unreadable`, `keys/invalid`, `keys/too-open` (other users can read it)
+ */
+export function readReplicaKeys(path: string): ReplicaKeys {
+  const document = readSecretFile(path)
+  if (!check.Check(document)) {
+    throw new EtalonError('keys/invalid', `${path} is not a replica's key file`, {
+      remedy: 'make one with `etalon keys replica`',
+    })
+  }
+  return {
+    consensusSeeds: [document.consensusSeed, ...(document.laterConsensusSeeds ?? [])].map(
+      (seed) => fromHex(seed, 32) as Uint8Array,
+    ),
+    erased: document.erased ?? 0,
+    unused: document.unused ?? [],
+    started: document.started ?? false,
+    transportSeed: fromHex(document.transportSeed, 32) as Uint8Array,
+  }
+}
+
+/**
+ * Reads JSON from a file that only its owner can read, and decrypts it if necessary.
+ * @throws EtalonError as `readReplicaKeys`, `keys/no-passphrase`, `keys/wrong-passphrase`
+ */
+export function readSecretFile(path: string): unknown {
+  const document = parseSecret(path)
+  if (!isEncrypted(document)) return document
+  const secret: unknown = JSON.parse(decryptSecret(document, readPassphrase()))
+  refuseNewer(newerFormat(secret, path))
+  return secret
+}
+
+/** Reads the JSON of a secret file as it is. @throws EtalonError `release/newer` */
+export function parseSecret(path: string): unknown {
+  const text = readSecretText(path)
+  refuseNewer(newerText(text, path))
+  try {
+    return JSON.parse(text)
+  } catch {
+    throw new EtalonError('keys/invalid', `${path} is not JSON`, { remedy: 'restore the key file from its backup' })
+  }
+}
+
+/**
+ * Returns whether a secret file is closed to other users. Kubernetes and systemd hand a secret to a service as a file of
+ * root that a group of the service can read. Only root can set this up, so it is no oversight of a user.
+ * @param user effective user id and all group ids of the process
+ */
+export function isPrivate(
+  { mode, uid, gid }: Pick<Stats, 'mode' | 'uid' | 'gid'>,
+  user: { readonly uid: number | undefined; readonly groups: readonly number[] },
+): boolean {
+  if ((mode & 0o077) === 0) return true
+  const isReadOnly = user.uid !== 0 || (mode & 0o200) === 0
+  // The group is root if an access control list names the user, as for credentials of systemd.
+  return (mode & 0o077) === 0o040 && uid === 0 && isReadOnly && (gid === 0 || user.groups.includes(gid))
+}
+
+/** Reads a text file that other users cannot read. @throws EtalonError `keys/unreadable`, `keys/too-open` */
+export function readSecretText(path: string): string {
+  try {
+    const stats = statSync(path)
+    if (!isPrivate(stats, { uid: process.geteuid?.(), groups: process.getgroups?.() ?? [] })) {
+      const mounted = '; a mounted secret may instead have mode 0440 and a group of this process'
+      const remedy = `chmod 600 ${path}${stats.uid === 0 ? mounted : ''}`
+      throw new EtalonError('keys/too-open', `${path} can be read by others`, { remedy })
+    }
+    return fileText(readBounded(path, SETUP_FILE_BYTES_MAX))
+  } catch (error) {
+    if (error instanceof EtalonError) throw error
+    throw new EtalonError('keys/unreadable', `cannot read ${path}: ${reasonOf(error)}`, { cause: error })
+  }
+}

@@ -1,0 +1,19 @@
+import { randomBytes } from 'node:crypto'
+import { toHex } from '../../base/bytes.js'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
+import { readReplicaKeys, replaceReplicaKeys } from './keystore.js'
+
+/**
+ * Returns a consensus key that has never voted, for a recovery or an urgent rotation. Adds one to the key file, unless
+ * an earlier call has done so and no view has begun with it. Only for stopped replicas: a running one would overwrite
+ * the new key.
+ */
+export function unusedKey(path: string): string {
+  const keys = readReplicaKeys(path)
+  const known = keys.unused?.at(-1)
+  if (known !== undefined) return known
+  const seed = randomBytes(32)
+  const made = toHex(ed25519PublicKey(seed))
+  replaceReplicaKeys(path, { ...keys, consensusSeeds: [...keys.consensusSeeds, seed], unused: [made] })
+  return made
+}

@@ -1,0 +1,44 @@
+import { accessSync, constants, existsSync, mkdirSync } from 'node:fs'
+import { dirname, join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import type { NodeConfig } from '../config/config.js'
+import { replaceFile } from '../files/replace-file.js'
+import { readSecretText } from './keystore.js'
+
+/** Returns the path of the key file that a replica uses once it has started. */
+export const keyFileOf = ({ keys, stateDir }: NodeConfig): string =>
+  stateDir === undefined ? keys : join(stateDir, 'keys.json')
+
+/** Returns the path of the newest key file: the copy in `stateDir`, or the original before the first start. */
+export const currentKeyFile = (config: NodeConfig): string =>
+  existsSync(keyFileOf(config)) ? keyFileOf(config) : config.keys
+
+/** A replica replaces its key file, and counts its starts beside it. @throws EtalonError `keys/read-only` */
+export function refuseReadOnlyKeys(config: NodeConfig): void {
+  const path = keyFileOf(config)
+  if (!existsSync(path)) return
+  try {
+    accessSync(dirname(path), constants.W_OK)
+  } catch (cause) {
+    throw new EtalonError('keys/read-only', `${dirname(path)} is read-only for this user, but ${path} changes`, {
+      cause,
+    })
+  }
+}
+
+/**
+ * Returns a config whose key file can be replaced. If `stateDir` is set, the first call copies the key file there, and
+ * the copy is used from then on.
+ * @throws EtalonError `keys/unreadable`, `keys/too-open`, `keys/read-only`
+ */
+export function withWritableKeys(config: NodeConfig): NodeConfig {
+  const { keys, stateDir } = config
+  refuseReadOnlyKeys(config)
+  if (stateDir === undefined) return config
+  const copy = keyFileOf(config)
+  if (!existsSync(copy)) {
+    mkdirSync(stateDir, { recursive: true, mode: 0o700 })
+    replaceFile(copy, readSecretText(keys))
+  }
+  return { ...config, keys: copy }
+}

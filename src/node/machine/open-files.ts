@@ -1,0 +1,50 @@
+import { EtalonError } from '../../base/errors.js'
+
+/** File descriptors by use. All sockets and files of the process share one limit of the operating system. */
+export interface OpenFiles {
+  /** Tables of LevelDB that stay open. */
+  readonly ledger: number
+  /** Connections of clients. */
+  readonly api: number
+}
+
+/** For peers, the log, checkpoints, worker threads and Node itself. */
+const RESERVED = 320
+/** LevelDB keeps at least 74 files of each of the two databases open. */
+const LEDGER_MIN = 148
+/** Most tables of LevelDB that stay open. */
+const LEDGER_MAX = 1_000
+/** Fewest connections of clients with which a replica starts. */
+const API_MIN = 64
+/**
+ * Connections of clients, or fewer with a low `ulimit -n`. One address gets half of them.
+ * @limit connections: The connection is closed. Behind a trusted proxy: `replica/busy`
+ */
+const API_MAX = 8_192
+/**
+ * Lowest limit of open files (`ulimit -n`).
+ * @limit files: `system/too-few-files`
+ */
+export const OPEN_FILES_MIN = RESERVED + LEDGER_MIN + API_MIN
+
+/**
+ * Divides the descriptors of this process. Without a bound, idle clients could take those that the ledger needs.
+ * @throws EtalonError `system/too-few-files`
+ */
+export function divideOpenFiles(limit = openFilesLimit()): OpenFiles {
+  if (limit < OPEN_FILES_MIN) {
+    throw new EtalonError('system/too-few-files', `this process may open ${limit} files; it needs ${OPEN_FILES_MIN}`)
+  }
+  const free = limit - RESERVED
+  const ledger = Math.min(LEDGER_MAX, Math.max(LEDGER_MIN, Math.floor(free / 3)))
+  return { ledger, api: Math.min(API_MAX, free - ledger) }
+}
+
+/** Returns the soft limit, which Node raises to the hard one at its start. */
+function openFilesLimit(): number {
+  const { userLimits } = process.report.getReport() as {
+    readonly userLimits?: { readonly open_files?: { soft?: unknown } }
+  }
+  const limit = Number(userLimits?.open_files?.soft)
+  return Number.isFinite(limit) ? limit : Number.MAX_SAFE_INTEGER
+}

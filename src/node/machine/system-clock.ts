@@ -1,0 +1,34 @@
+import type { Clock } from '../../protocol/ports.js'
+
+/** Longest interval that counts as processor time without a system call, ms. */
+const UNCHECKED_MS_MAX = 1
+
+const busy = { ms: 0, atMs: 0, cpuMs: 0 }
+
+/** Follows the monotonic clock, except while the system runs other processes. */
+function busyMs(): number {
+  let passedMs = performance.now() - busy.atMs
+  busy.atMs += passedMs
+  if (passedMs > UNCHECKED_MS_MAX) {
+    const { user, system } = process.cpuUsage()
+    const cpuMs = (user + system) / 1_000
+    passedMs = Math.min(passedMs, cpuMs - busy.cpuMs)
+    busy.cpuMs = cpuMs
+  }
+  busy.ms += passedMs
+  return busy.ms
+}
+
+/** The clock and timers of the machine. */
+export const systemClock: Clock = {
+  nowMs: () => Date.now(),
+  monotonicMs: () => performance.now(),
+  busyMs,
+  after(afterMs, callback) {
+    const timer = setTimeout(callback, afterMs)
+    return () => clearTimeout(timer)
+  },
+  soon(callback) {
+    setImmediate(callback)
+  },
+}

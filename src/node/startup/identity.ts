@@ -1,0 +1,29 @@
+import { EtalonError } from '../../base/errors.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { ViewSchedule } from '../../replica/index.js'
+import type { NodeConfig } from '../config/config.js'
+
+/** Reads the views that a ledger knows, and enters the one of its next block. */
+export function loadViews(views: ViewSchedule, ledger: Ledger): void {
+  views.load(ledger, ledger.tip().header.height + 1, ledger.recoveries())
+}
+
+/**
+ * Checks that the config names the replica to which the views assign this transport key. Consensus keys rotate, the
+ * transport key stays.
+ * @param peerId of the transport key
+ * @throws EtalonError `config/wrong-key`
+ */
+export function checkIdentity({ replica, organization }: NodeConfig, views: ViewSchedule, peerId: string): void {
+  const known = views.peers()
+  const named = known.find(({ id }) => id === replica)
+  // The ledger may be older than the view that adds this replica, or that gives it a new key.
+  const owner = named?.peerId === peerId ? named : named && known.find((other) => other.peerId === peerId)
+  if (owner === undefined) return
+  if (owner.id === replica && (organization ?? owner.organization) === owner.organization) return
+  const config = `replica ${replica}${organization === undefined ? '' : ` of ${organization}`}`
+  throw new EtalonError(
+    'config/wrong-key',
+    `the key file belongs to replica ${owner.id} of ${owner.organization}, but the config names ${config}`,
+  )
+}

@@ -1,0 +1,29 @@
+import { toHex } from '../../base/bytes.js'
+import { ed25519PublicKey } from '../../base/crypto/native-keys.js'
+import { EtalonError } from '../../base/errors.js'
+import type { Genesis, ReplicaInfo } from '../../protocol/types/index.js'
+import type { NodeConfig } from '../config/config.js'
+import type { ReplicaKeys } from '../keys/keystore.js'
+
+/** Identity of this replica, from the genesis, or from the config if the replica joined later. */
+export function replicaInfo(
+  genesis: Genesis,
+  config: NodeConfig,
+  keys: ReplicaKeys,
+): Pick<ReplicaInfo, 'id' | 'organization'> {
+  const { replica: id, organization } = config
+  const info = genesis.replicas.find((replica) => replica.id === id)
+  if (info === undefined && organization !== undefined) return { id, organization }
+  if (info === undefined) {
+    throw new EtalonError(
+      'config/not-in-genesis',
+      `the genesis names no replica ${id}, and the config names no organization for one that joins later`,
+    )
+  }
+  // A key file that was created to replace a lost one contains a key for a recovery.
+  const isFirst = keys.erased === 0 && (keys.unused ?? []).length === 0
+  if (isFirst && info.consensusKey !== toHex(ed25519PublicKey(keys.consensusSeeds[0] as Uint8Array))) {
+    throw new EtalonError('config/wrong-key', `the key file does not belong to replica ${id}`)
+  }
+  return info
+}

@@ -1,0 +1,24 @@
+import { EtalonError } from '../../base/errors.js'
+import { findKeyOwner } from '../../p2p/key-owner.js'
+import type { TransportKey } from '../../p2p/keys.js'
+import type { Logger } from '../../protocol/ports.js'
+import type { ReplicaContext } from '../../replica/index.js'
+import type { NodeConfig } from '../config/config.js'
+import { DEFAULTS } from '../config/config-defaults.js'
+
+/**
+ * Refuses to start while another process answers with the key of this replica at the address that its peers know. Two
+ * processes with one key would interrupt each other's connections (rule T5).
+ * @throws EtalonError `node/key-in-use`
+ */
+export async function refuseSecondProcess(
+  config: NodeConfig,
+  { self, views }: ReplicaContext,
+  search: { readonly logger: Logger; readonly privateKey: TransportKey },
+): Promise<void> {
+  const known = views.peers().find(({ id }) => id === self)?.addresses ?? []
+  const addresses = config.peers?.[self] ?? known
+  const address = await findKeyOwner({ ...search, addresses, security: config.security ?? DEFAULTS.security })
+  if (address === undefined) return
+  throw new EtalonError('node/key-in-use', `another process uses the key of replica ${self}, and answers at ${address}`)
+}

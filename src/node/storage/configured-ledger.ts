@@ -1,0 +1,83 @@
+import { join } from 'node:path'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { createRuntime, type Runtime } from '../../contracts/index.js'
+import { linkedCopy, openLedger } from '../../ledger/index.js'
+import type { Ledger, Logger } from '../../protocol/ports.js'
+import type { NodeConfig } from '../config/config.js'
+import { loadContracts } from '../config/contract-modules.js'
+import { networkOf } from '../config/network-id.js'
+import { genesisBlock } from './genesis-block.js'
+import { hasContractsOf, missingContractsText } from './missing-contracts.js'
+
+/** The part of a config that says where a ledger is, and how to execute it. */
+export type LedgerConfig = Pick<NodeConfig, 'data' | 'genesisDocument' | 'contracts' | 'sync'>
+
+/** What a starting replica or a backup passes. */
+interface Starting {
+  /** Folder of a copy to open instead of the ledger in the data folder. */
+  readonly path?: string
+  readonly runtime?: Runtime
+  readonly logger?: Logger
+  readonly openFilesMax?: number
+}
+
+/**
+ * Creates the runtime with the built-in contracts and those of the modules that a config names.
+ * @throws EtalonError `config/contract-module`, `runtime/contract-missing`
+ */
+export async function configuredRuntime(config: Pick<NodeConfig, 'genesisDocument' | 'contracts'>): Promise<Runtime> {
+  const contracts = await loadContracts(config.contracts)
+  return createRuntime({ contracts, suite: nativeSuite, genesis: config.genesisDocument })
+}
+
+/**
+ * Opens the ledger of a replica that is not running. Creates it if there is none.
+ * @throws EtalonError `ledger/locked` while the replica runs, `runtime/contract-missing`, and as `openLedger`
+ */
+export async function openConfiguredLedger(config: LedgerConfig, starting: Starting = {}): Promise<Ledger> {
+  const { data } = config
+  const { runtime = await configuredRuntime(config), path = join(data, 'ledger'), ...options } = starting
+  const ledger = await openAt(path, config, runtime, options)
+  try {
+    if (hasContractsOf(ledger, runtime)) return ledger
+    // Programs that embed a replica know this case by the first code.
+    const isOtherStart =
+      starting.runtime !== undefined && ledger.header(0)?.header.contracts !== runtime.contractSetHash
+    const message = await missingContractsText(data, ledger, runtime)
+    throw new EtalonError(isOtherStart ? 'ledger/other-genesis' : 'runtime/contract-missing', message)
+  } catch (error) {
+    await ledger.close()
+    throw error
+  }
+}
+
+/** Names the contracts of a ledger that a runtime lacks. Changes nothing in its folder. */
+export async function missingContractsError(config: LedgerConfig, runtime: Runtime): Promise<EtalonError> {
+  const copy = linkedCopy(join(config.data, 'ledger'))
+  try {
+    const ledger = await openAt(copy.path, config, runtime)
+    const message = await missingContractsText(config.data, ledger, runtime).finally(() => ledger.close())
+    return new EtalonError('runtime/contract-missing', message)
+  } finally {
+    copy.remove()
+  }
+}
+
+function openAt(
+  path: string,
+  config: LedgerConfig,
+  runtime: Runtime,
+  options: Omit<Starting, 'runtime' | 'path'> = {},
+): Promise<Ledger> {
+  const { genesisDocument: genesis, sync = true } = config
+  return openLedger({
+    path,
+    networkId: networkOf(genesis),
+    genesis: genesisBlock(genesis, runtime),
+    anyContracts: true,
+    suite: nativeSuite,
+    sync,
+    ...options,
+  })
+}

@@ -1,0 +1,41 @@
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { BUILT_IN_CONTRACTS, type Contract, createRuntime, type Runtime } from '../../contracts/index.js'
+import type { LedgerGenesis } from '../../ledger/index.js'
+import { stateRootOf } from '../../ledger/state-tree.js'
+import { sealHeader } from '../../protocol/codec/block.js'
+import { isFormat2 } from '../../protocol/codec/format-2.js'
+import { genesisHeader } from '../../protocol/codec/genesis.js'
+import type { Digest, Genesis } from '../../protocol/types/index.js'
+import { format2GenesisHash } from './format-2-genesis.js'
+
+/** Block 0 with its state, as every replica computes them. */
+export function genesisBlock(genesis: Genesis, runtime: Runtime): LedgerGenesis {
+  const changes = runtime.genesisState()
+  const { sha256 } = nativeSuite
+  const header = genesisHeader(sha256, genesis, stateRootOf(sha256, changes), runtime.contractSetHash)
+  return { sealed: sealHeader(sha256, header), changes }
+}
+
+/**
+ * Returns the hash of the header of height 0. A light client needs it to verify the state of a network that has no block yet.
+ * @param contracts those that the replicas of the network execute
+ */
+export function genesisHashOf(genesis: Genesis, contracts: readonly Contract[] = BUILT_IN_CONTRACTS): Digest {
+  if (isFormat2(genesis)) return format2GenesisHash(genesis)
+  const runtime = createRuntime({ contracts, suite: nativeSuite, genesis })
+  return genesisBlock(genesis, runtime).sealed.hash
+}
+
+/**
+ * Returns the option `genesisHash` of a client, or nothing if the genesis names a contract that this release lacks. Only a
+ * network without any block needs the option.
+ */
+export function genesisHashOption(genesis: Genesis): { readonly genesisHash?: Digest } {
+  try {
+    return { genesisHash: genesisHashOf(genesis) }
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'runtime/contract-missing') return {}
+    throw error
+  }
+}

@@ -1,0 +1,62 @@
+import { accessSync, constants, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { dirname, join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import { copyLiveLedger, linkedCopy } from '../../ledger/index.js'
+import type { SealedHeader } from '../../protocol/types/index.js'
+import { type LedgerConfig, openConfiguredLedger } from './configured-ledger.js'
+
+/** Copies to make before a missing block counts as damage of the ledger, and not as a block that was just pruned. */
+const BACKUP_ATTEMPTS_MAX = 3
+
+/**
+ * Copies the ledger of a replica, whether it runs or not, and checks that the copy opens.
+ * @param to a folder that does not exist
+ * @returns the newest block of the copy
+ * @throws EtalonError as `copyLiveLedger` and `openConfiguredLedger`
+ */
+export async function backUpLedger(config: LedgerConfig, to: string, copy = copyLiveLedger): Promise<SealedHeader> {
+  const from = join(config.data, 'ledger')
+  for (let attempt = 1; ; attempt++) {
+    try {
+      copy(from, to)
+    } catch (error) {
+      // A file is missing if the ledger is damaged or has an older format. Opening it tells which.
+      if ((error as NodeJS.ErrnoException).code === 'ENOENT') await checkedTip(config, from)
+      throw error
+    }
+    try {
+      return await checkedTip(config, to)
+    } catch (error) {
+      const mayBePruned = error instanceof EtalonError && error.code === 'ledger/corrupt'
+      if (!mayBePruned || attempt === BACKUP_ATTEMPTS_MAX) throw error
+      rmSync(to, { recursive: true })
+    }
+  }
+}
+
+async function checkedTip(config: LedgerConfig, path: string): Promise<SealedHeader> {
+  const copy = linkedCopy(path, isWritable(tmpdir()) ? tmpdir() : dirname(path))
+  try {
+    const ledger = await openConfiguredLedger(config, { path: copy.path })
+    try {
+      // Pruning removes contents from the oldest upwards. This read throws if it came between the two databases.
+      ledger.record(ledger.oldest())
+      return ledger.tip()
+    } finally {
+      await ledger.close()
+    }
+  } finally {
+    copy.remove()
+  }
+}
+
+/** A container may have a read-only root. */
+function isWritable(folder: string): boolean {
+  try {
+    accessSync(folder, constants.W_OK)
+    return true
+  } catch {
+    return false
+  }
+}

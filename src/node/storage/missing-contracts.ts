@@ -1,0 +1,96 @@
+import { existsSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { EtalonError } from '../../base/errors.js'
+import { isInEveryRelease } from '../../contracts/code-hashes.js'
+import { contractVersions } from '../../contracts/governance/records.js'
+import type { Runtime } from '../../contracts/index.js'
+import type { Ledger } from '../../protocol/ports.js'
+import {
+  CONTRACT_NAME,
+  CONTRACT_VERSION,
+  CONTRACT_VERSIONS_MAX,
+  type ContractVersion,
+} from '../../protocol/types/index.js'
+import { replaceFile } from '../files/replace-file.js'
+
+/**
+ * A header has only the hash of its contracts. To name one that is missing, this module looks at the state, and at a note
+ * that a replica leaves in its data folder.
+ */
+
+const NOTE = 'contracts.json'
+/** Part of the state that belongs to no contract. */
+const LANES = 'lanes'
+
+type Named = Omit<ContractVersion, 'code'>
+
+/** Returns the versions that another installation may lack. */
+export const addedVersions = ({ versions }: Runtime): readonly ContractVersion[] =>
+  versions.filter((version) => !isInEveryRelease(version))
+
+/** Notes the contracts with which a replica has opened its ledger. Nothing but messages depends on the note. */
+export function noteContracts(data: string, added: readonly ContractVersion[]): void {
+  const path = join(data, NOTE)
+  const text = `${JSON.stringify(added, undefined, 2)}\n`
+  if (existsSync(path) ? readFileSync(path, 'utf8') !== text : added.length > 0) replaceFile(path, text)
+}
+
+function noted(data: string): readonly Named[] {
+  try {
+    const entries = JSON.parse(readFileSync(join(data, NOTE), 'utf8')) as readonly Named[]
+    return entries.filter(({ name, version }) => CONTRACT_NAME.test(name) && CONTRACT_VERSION.test(version))
+  } catch {
+    return []
+  }
+}
+
+/** Returns whether a runtime has the contracts of the first and of the newest block of a ledger. */
+export function hasContractsOf(ledger: Ledger, runtime: Runtime): boolean {
+  const { height, contracts } = ledger.tip().header
+  if (ledger.header(0)?.header.contracts !== runtime.contractSetHash) return false
+  try {
+    return runtime.inForce(height, ledger).hash === contracts
+  } catch (error) {
+    if (error instanceof EtalonError && error.code === 'runtime/contract-missing') return false
+    throw error
+  }
+}
+
+/** Says which contracts of a ledger a runtime lacks. Call it when their contract sets differ. */
+export async function missingContractsText(data: string, ledger: Ledger, runtime: Runtime): Promise<string> {
+  const has = ({ name, version }: Named): boolean =>
+    runtime.versions.some((it) => it.name === name && it.version === version)
+  const versions = [...noted(data), ...(await approvedVersions(ledger))].filter((version) => !has(version))
+  const named = [...runtime.versions, ...versions].map(({ name }) => name)
+  const others = (await ownersOfState(ledger)).filter((name) => name !== LANES && !named.includes(name))
+  const missing = [...new Set(versions.map(({ name, version }) => `${name} ${version}`)), ...others]
+  if (missing.length > 0) return `the ledger needs the contract ${missing.join(' and ')}, which is missing`
+  const added = addedVersions(runtime).map(({ name, version }) => `${name} ${version}`)
+  return added.length === 0
+    ? 'the ledger needs a contract that is not built in, and its module is missing'
+    : `the ledger was made with other contracts than ${added.join(', ')}: one is missing, changed, in another order, or new and not marked byVotes`
+}
+
+/** Returns the approved versions that have executed a block. */
+async function approvedVersions(ledger: Ledger): Promise<readonly Named[]> {
+  const prefix = `governance/${contractVersions.key('')}`
+  const { height } = ledger.tip().header
+  return (await ledger.list(prefix, CONTRACT_VERSIONS_MAX)).flatMap(({ key, value }) => {
+    const approved = JSON.parse(new TextDecoder().decode(value)) as readonly { version: string; from: number }[]
+    return approved
+      .filter(({ from }) => from <= height)
+      .map(({ version }) => ({ name: key.slice(prefix.length), version }))
+  })
+}
+
+/** Returns the first part of all keys, with one read for each. */
+async function ownersOfState(ledger: Ledger): Promise<readonly string[]> {
+  const names: string[] = []
+  while (names.length < CONTRACT_VERSIONS_MAX) {
+    // `0` is the character after `/`.
+    const [next] = await ledger.list('', 1, names.length === 0 ? undefined : `${names.at(-1)}0`)
+    if (next === undefined) break
+    names.push(next.key.slice(0, next.key.indexOf('/')))
+  }
+  return names
+}

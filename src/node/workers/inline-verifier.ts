@@ -1,0 +1,30 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { isValidSignature } from '../../protocol/chain/index.js'
+import type { SignatureJob, SignatureVerifier } from '../../protocol/ports.js'
+
+/** Signatures verified per turn of the event loop. */
+const SLICE = 16
+
+/** Verifies on the event loop, one slice at a time, so that votes never wait for a whole batch. */
+export function inlineVerifier(suite: CryptoSuite): SignatureVerifier {
+  let turn: Promise<void> = Promise.resolve()
+  async function run(jobs: readonly SignatureJob[]): Promise<boolean[]> {
+    const verdicts: boolean[] = []
+    for (let i = 0; i < jobs.length; i += SLICE) {
+      if (i > 0) await new Promise<void>((resolve) => setImmediate(resolve))
+      for (const job of jobs.slice(i, i + SLICE)) verdicts.push(isValidSignature(suite, job))
+    }
+    return verdicts
+  }
+  return {
+    verify(jobs) {
+      const result = turn.then(() => run(jobs))
+      turn = result.then(
+        () => undefined,
+        () => undefined,
+      )
+      return result
+    },
+    close: async () => undefined,
+  }
+}

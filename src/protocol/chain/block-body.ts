@@ -1,0 +1,80 @@
+import { leafHash, MerkleTree } from '../../base/crypto/index.js'
+import { decodeBlockBody, decodeValue, encodeBlockBody } from '../codec/block.js'
+import type { Sha256 } from '../codec/statements.js'
+import { type CarriedBatch, type CodecContext, decodeBatch, isRefused, type Refused } from '../codec/transaction.js'
+import type { Batch, BlockRecord, Digest, Transaction, Value } from '../types/index.js'
+
+/** A decoded block body: the value that was decided, and the batches that it names, in order. */
+export interface OpenedBody<B = CarriedBatch> {
+  readonly value: Value
+  readonly batches: readonly B[]
+}
+
+/** @property refused code of the refusal, if a batch was refused */
+export interface BodyProblem {
+  readonly problem: string
+  readonly refused?: string
+}
+
+type Body = Pick<BlockRecord, 'sealed' | 'body'>
+
+/**
+ * Decodes the body of a block and checks that it belongs to the header: the header names the value, and the value names
+ * the batches. Does not verify signatures.
+ */
+export const openBody = (context: CodecContext, block: Body): OpenedBody | BodyProblem =>
+  open(context, block, (bytes) => decodeBatch(context, bytes))
+
+/** Refusal of a body that omits a batch which the reader does not hold. */
+export const OMITTED = 'batch/omitted'
+
+/**
+ * Opens a body that may omit batches which the reader holds: their bytes are empty.
+ * @param find returns a held batch
+ */
+export const openPartialBody = (
+  context: CodecContext,
+  block: Body,
+  find: (digest: Digest) => Batch | undefined,
+): OpenedBody<CarriedBatch | { readonly batch: Batch }> | BodyProblem =>
+  open(context, block, (bytes, digest) => {
+    if (bytes.length > 0) return decodeBatch(context, bytes)
+    const batch = find(digest)
+    return batch === undefined ? { refused: OMITTED, detail: 'omitted, and not held here' } : { batch }
+  })
+
+/** Returns the block without the bytes of batches that its reader holds. */
+export function omitBatches(sha256: Sha256, block: BlockRecord, held: ReadonlySet<Digest>): BlockRecord {
+  const carried = held.size === 0 ? undefined : decodeBlockBody(block.body)
+  const value = carried && decodeValue(sha256, carried.value)
+  if (carried === undefined || value === undefined) return block
+  const batches = carried.batches.map((bytes, i) => (held.has(value.batches[i] ?? '') ? new Uint8Array() : bytes))
+  return { ...block, body: encodeBlockBody(carried.value, batches) }
+}
+
+function open<B extends { readonly batch: Batch }>(
+  context: CodecContext,
+  { sealed, body }: Body,
+  openBatch: (bytes: Uint8Array, digest: Digest) => B | Refused,
+): OpenedBody<B> | BodyProblem {
+  const carried = decodeBlockBody(body)
+  const value = carried && decodeValue(context.sha256, carried.value)
+  if (carried === undefined || value === undefined) return { problem: 'the body cannot be read' }
+  if (value.digest !== sealed.header.value) return { problem: 'the value is not the one that was decided' }
+  if (carried.batches.length !== value.batches.length) return { problem: 'the body lacks batches' }
+  const batches: B[] = []
+  for (const [i, digest] of value.batches.entries()) {
+    const batch = openBatch(carried.batches[i] as Uint8Array, digest)
+    if (isRefused(batch)) return { problem: `batch ${i}: ${batch.detail}`, refused: batch.refused }
+    if (batch.batch.digest !== digest) return { problem: `batch ${i} is not the one that was decided` }
+    batches.push(batch)
+  }
+  return { value, batches }
+}
+
+/** Builds the tree of a block's transactions: RFC 6962 over the encoded envelopes, signatures included. */
+export const transactionTree = (sha256: Sha256, transactions: readonly Pick<Transaction, 'bytes'>[]): MerkleTree =>
+  new MerkleTree(
+    sha256,
+    transactions.map(({ bytes }) => leafHash(sha256, bytes)),
+  )

@@ -1,0 +1,89 @@
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import { statementBytes } from '../codec/statements.js'
+import {
+  type Certificate,
+  type Finality,
+  type FinalityCertificate,
+  LIMITS,
+  type ReplicaId,
+  type SealedHeader,
+  type View,
+  type VoteKind,
+} from '../types/index.js'
+import { quorumOf } from '../types/quorum.js'
+import { isSignedBy, type Members } from './members.js'
+
+/** Verifies the signature of one replica in a certificate. The caller knows the keys and the network. */
+export type VoteVerifier = (certificate: Certificate, replica: ReplicaId, signature: Uint8Array) => boolean
+
+/**
+ * Explains why the form of a certificate is invalid. Returns nothing if it is valid: the kind, the view, and a quorum of
+ * distinct members in ascending order, so each certificate has exactly one encoding.
+ */
+export function certificateProblem(certificate: Certificate, kind: VoteKind, view: View): string | undefined {
+  if (certificate.kind !== kind) return `a certificate of kind ${certificate.kind}, not ${kind}`
+  if (certificate.view !== view.id) return `of view ${certificate.view}, not ${view.id}`
+  if (certificate.cid < 1 || certificate.regency < 1) return 'instances and regencies count from 1'
+  // The signed bytes hold only the whole part.
+  if (!Number.isSafeInteger(certificate.regency)) return 'the regency is not an integer'
+  const members = new Set(view.replicas.map((replica) => replica.id))
+  let previous = -1
+  for (const { replica } of certificate.signatures) {
+    if (replica <= previous) return 'signers are not ascending'
+    if (!members.has(replica)) return `replica ${replica} is not in view ${view.id}`
+    previous = replica
+  }
+  const { votes } = quorumOf(view.replicas.length)
+  const count = certificate.signatures.length
+  return count < votes ? `${count} signatures, a quorum is ${votes}` : undefined
+}
+
+/**
+ * Explains why a certificate is invalid, signatures included. Returns nothing if it is valid. Every signature must be
+ * valid, not just a quorum of them.
+ */
+export function verifyCertificate(
+  certificate: Certificate,
+  kind: VoteKind,
+  view: View,
+  verifies: VoteVerifier,
+): string | undefined {
+  const problem = certificateProblem(certificate, kind, view)
+  if (problem !== undefined) return problem
+  const bad = certificate.signatures.find(({ replica, signature }) => !verifies(certificate, replica, signature))
+  return bad === undefined ? undefined : `the signature of replica ${bad.replica} is wrong`
+}
+
+/** Explains why a finality certificate is invalid under the keys of a view. Returns nothing if it is valid (rule N6). */
+export function finalityProblem(
+  certificate: FinalityCertificate,
+  { view, members }: { readonly view: View; readonly members: Members },
+  { networkId, suite }: { readonly networkId: Uint8Array; readonly suite: CryptoSuite },
+): string | undefined {
+  const statement = statementBytes(networkId, certificate)
+  return verifyCertificate(certificate, 'accept', view, (_, replica, signature) =>
+    isSignedBy(suite, members, replica, statement, signature),
+  )
+}
+
+/** Returns whether a certificate names this header. Does not verify signatures. */
+export const isCertificateOf = (
+  { cid: height, digest, header: hash }: FinalityCertificate,
+  { header, hash: own }: SealedHeader,
+): boolean => height === header.height && digest === header.value && hash === own
+
+/**
+ * Explains why a header does not lead to the certificate that is to prove it final (rule N6). Returns nothing if it
+ * does. Does not verify the certificate itself.
+ */
+export function chainProblem(sealed: SealedHeader, { headers, certificate }: Finality): string | undefined {
+  if (headers.length > LIMITS.windowMax) return `${headers.length} headers lead to the certificate, too many`
+  let below = sealed
+  for (const above of headers) {
+    if (above.header.height !== below.header.height + 1 || above.header.previous !== below.hash) {
+      return `the header of height ${above.header.height} does not follow the one below`
+    }
+    below = above
+  }
+  return isCertificateOf(certificate, below) ? undefined : 'the certificate is of another block'
+}

@@ -1,0 +1,30 @@
+import { fromHex } from '../../base/bytes.js'
+import type { CryptoSuite } from '../../base/crypto/index.js'
+import type { ReplicaId, ReplicaInfo, View } from '../types/index.js'
+
+/** A replica of a view with its decoded key. */
+export interface Member {
+  readonly info: ReplicaInfo
+  /** 32 bytes. */
+  readonly consensusKey: Uint8Array
+}
+
+export type Members = ReadonlyMap<ReplicaId, Member>
+
+/** Decodes the keys of a view. A malformed key becomes zeros, which verify nothing. */
+export const membersOf = ({ replicas }: View): Members =>
+  new Map(
+    replicas.map((info) => [info.id, { info, consensusKey: fromHex(info.consensusKey, 32) ?? new Uint8Array(32) }]),
+  )
+
+/** Returns whether a member signed the statement. */
+export function isSignedBy(
+  suite: Pick<CryptoSuite, 'verifyEd25519'>,
+  members: Members,
+  replica: ReplicaId,
+  statement: Uint8Array,
+  signature: Uint8Array,
+): boolean {
+  const member = members.get(replica)
+  return member !== undefined && suite.verifyEd25519(member.consensusKey, statement, signature)
+}

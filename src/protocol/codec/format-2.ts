@@ -1,0 +1,102 @@
+import { concatBytes, utf8 } from '../../base/bytes.js'
+import { EtalonError } from '../../base/errors.js'
+import { integer, list, oneOf, record, text } from '../../base/shape.js'
+import { type Digest, type Genesis, type Height, ROLES, type ViewId } from '../types/index.js'
+import { digestBytes } from './statements.js'
+
+/**
+ * The genesis and the signed bytes of the format-2 release. They are here because `parseGenesis`
+ * and the light client are synchronous. For the same reason, src/client/format-2.ts verifies its
+ * certificates and src/node/storage/format-2-genesis.ts computes its block 0. src/apps/ledger-format-2/ reads the ledger.
+ *
+ * Only the genesis decides which protocol applies. The network id is its hash, and every signature covers that id, so
+ * no file of a later network can verify under these rules.
+ */
+
+const PROPOSAL_BOUNDS = ['proposalTransactionsMax', 'proposalBytesMax', 'proposalCostMax']
+
+/**
+ * Returns whether a genesis document has the shape of the format-2 release: parameters without any bound of proposals.
+ */
+export function isFormat2(genesis: unknown): boolean {
+  const { parameters } = (genesis ?? {}) as { readonly parameters?: unknown }
+  return typeof parameters === 'object' && parameters !== null && !PROPOSAL_BOUNDS.some((name) => name in parameters)
+}
+
+const NAME = text('^[a-z0-9][a-z0-9._-]*$', 64)
+const COUNT = integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
+/** That release counted characters as readers see them, so its bounds do not limit the length of a string. */
+const TEXT = text('', Number.MAX_SAFE_INTEGER)
+
+const MEMBER = record({
+  name: NAME,
+  keyType: oneOf('ed25519', 'p256'),
+  publicKey: text('^([0-9a-f]{64}|[0-9a-f]{66})$', 66),
+  kind: oneOf('admin', 'operator', 'client'),
+})
+
+const ORGANIZATION = record({
+  id: NAME,
+  name: TEXT,
+  roles: list(oneOf(...ROLES), 0, Number.MAX_SAFE_INTEGER),
+  members: list(MEMBER, 0, 10_000),
+})
+
+const REPLICA = record({
+  id: COUNT,
+  organization: NAME,
+  consensusKey: text('^[0-9a-f]{64}$', 64),
+  peerId: TEXT,
+  addresses: list(TEXT, 0, 8),
+})
+
+/** Accepts every genesis that the release accepted. Later releases check keys, names and peer ids more strictly. */
+export const FORMAT_2_GENESIS = record({
+  format: oneOf('etalon-genesis-1'),
+  network: NAME,
+  createdMs: COUNT,
+  organizations: list(ORGANIZATION, 1, 1_000),
+  replicas: list(REPLICA, 1, 100),
+  parameters: record({
+    window: integer({ minimum: 1, maximum: 64 }),
+    dedupWindowMs: integer({ minimum: 1_000, maximum: 3_600_000 }),
+    clockDriftMsMax: integer({ minimum: 100, maximum: 60_000 }),
+    endorsements: integer({ minimum: 0, maximum: 100 }),
+  }),
+})
+
+/** A PERSIST made a block final and had no regency. Later protocols count regencies from 1. */
+export const NO_REGENCY = 0
+
+const KINDS = { accept: 3, persist: 4, batch: 8 } as const
+
+export interface Format2Statement {
+  readonly kind: keyof typeof KINDS
+  readonly view: ViewId
+  readonly regency: number
+  readonly cid: Height
+  /** Of the value (accept), the header (persist) or the batch. */
+  readonly digest: Digest
+}
+
+/** The bytes that a replica signed: tag, network id (32), view (u32), kind (u8), regency (u64), cid (u64), digest (32). */
+export function format2Statement(networkId: Uint8Array, statement: Format2Statement): Uint8Array {
+  const numbers = new DataView(new ArrayBuffer(21))
+  numbers.setUint32(0, statement.view)
+  numbers.setUint8(4, KINDS[statement.kind])
+  numbers.setBigUint64(5, BigInt(statement.regency))
+  numbers.setBigUint64(13, BigInt(statement.cid))
+  const digest = digestBytes(statement.digest)
+  return concatBytes(utf8('etalon/consensus/1'), networkId, new Uint8Array(numbers.buffer), digest)
+}
+
+/** @param what the network or its ledger, as the subject of a sentence */
+export function oldProtocol(what: string): EtalonError {
+  const message = `${what} is of release 138621a, whose blocks were signed under another protocol; this release reads them, but cannot continue them`
+  return new EtalonError('release/old-protocol', message)
+}
+
+/** Call it before a network is run or changed. @throws EtalonError `release/old-protocol` */
+export function refuseFormat2(genesis: Genesis): void {
+  if (isFormat2(genesis)) throw oldProtocol(`the network ${genesis.network}`)
+}

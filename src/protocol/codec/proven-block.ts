@@ -1,0 +1,83 @@
+import { fromBase64, toBase64, toHex } from '../../base/bytes.js'
+import type { Finality, SealedHeader } from '../types/index.js'
+import { decodeHeader, decodeReceipt } from './block.js'
+import { readable } from './proven-receipt.js'
+import { isSameJson } from './same-json.js'
+import type { Sha256 } from './statements.js'
+import { type FinalityDocument, finalityDocument, readFinalityDocument } from './view-links.js'
+
+/** A final block with everything needed to verify its receipts, except the links to its view. */
+export interface ProvenBlock {
+  readonly sealed: SealedHeader
+  readonly finality: Finality
+  /** Encoded receipts, in the order of execution. */
+  readonly receipts: readonly Uint8Array[]
+}
+
+const FORMAT = 'etalon-block-1'
+
+/** A block as JSON. The readable fields repeat the encoded parts in `proof`. */
+export interface ProvenBlockDocument {
+  readonly format: typeof FORMAT
+  readonly network: string
+  readonly height: number
+  readonly time: string
+  readonly hash: string
+  readonly transactions: readonly {
+    readonly id: string | undefined
+    readonly status: string | undefined
+    readonly code: string | undefined
+    readonly detail: string | undefined
+    readonly result: unknown
+    readonly events: readonly { readonly name: string; readonly data: unknown }[]
+  }[]
+  readonly proof: FinalityDocument & { readonly header: string; readonly receipts: readonly string[] }
+}
+
+/** Formats a block in its canonical form. A reader formats it again and compares, so every part is proven. */
+export function provenBlockDocument(
+  networkId: Uint8Array,
+  { sealed, finality, receipts }: ProvenBlock,
+): ProvenBlockDocument {
+  return {
+    format: FORMAT,
+    network: toHex(networkId),
+    height: sealed.header.height,
+    time: new Date(sealed.header.timeMs).toISOString(),
+    hash: sealed.hash,
+    transactions: receipts.map(transactionDocument),
+    proof: { header: toBase64(sealed.bytes), ...finalityDocument(finality), receipts: receipts.map(toBase64) },
+  }
+}
+
+function transactionDocument(bytes: Uint8Array): ProvenBlockDocument['transactions'][number] {
+  const receipt = decodeReceipt(bytes)
+  return {
+    id: receipt?.transaction,
+    status: receipt?.status,
+    code: receipt?.code,
+    detail: receipt?.detail,
+    result: receipt === undefined ? null : readable(receipt.result),
+    events: (receipt?.events ?? []).map(({ name, data }) => ({ name, data: readable(data) })),
+  }
+}
+
+/**
+ * Reads a block without verifying its proof. Returns `undefined` unless the document contains exactly what
+ * `provenBlockDocument` returns.
+ */
+export function readProvenBlock(sha256: Sha256, networkId: Uint8Array, document: unknown): ProvenBlock | undefined {
+  try {
+    const { proof } = document as ProvenBlockDocument
+    const headerBytes = fromBase64(proof.header)
+    const sealed = headerBytes && decodeHeader(sha256, headerBytes)
+    const finality = sealed && readFinalityDocument(sha256, proof, sealed)
+    if (sealed === undefined || finality === undefined) return undefined
+    const receipts = proof.receipts.flatMap((text) => fromBase64(text) ?? [])
+    const block = { sealed, finality, receipts }
+    return isSameJson(provenBlockDocument(networkId, block), document) ? block : undefined
+  } catch {
+    // The cast is unchecked. Any other content fails in one of these steps.
+    return undefined
+  }
+}

@@ -1,0 +1,131 @@
+import { fromBase64, fromHex, fromUtf8, toBase64, toHex } from '../../base/bytes.js'
+import { parseExactJson } from '../../base/exact-json.js'
+import { withoutMark } from '../../base/file-text.js'
+import type { Finality, FinalityCertificate, Receipt, SealedHeader, ViewLink } from '../types/index.js'
+import { decodeHeader, decodeReceipt } from './block.js'
+import { NO_REGENCY } from './format-2.js'
+import { isSameJson } from './same-json.js'
+import type { Sha256 } from './statements.js'
+import {
+  type FinalityDocument,
+  finalityDocument,
+  readFinalityDocument,
+  readViewLink,
+  type ViewLinkDocument,
+  viewLinkDocument,
+} from './view-links.js'
+
+/** A receipt with everything needed to verify it against the genesis document alone. */
+export interface ProvenReceipt {
+  readonly receipt: Receipt
+  /** The encoded receipt: the leaf of the block's receipt tree. */
+  readonly receiptBytes: Uint8Array
+  readonly index: number
+  /** Audit path, starting with the leaf's sibling. */
+  readonly path: readonly Uint8Array[]
+  readonly sealed: SealedHeader
+  /** Proof that this header is final. */
+  readonly finality: Finality
+  /** @deprecated Use `finality`. Receipts that the client returns repeat its certificate here. */
+  readonly certificate?: FinalityCertificate
+  /** Links from the genesis to the view of the certificate; empty for the first view. */
+  readonly views?: readonly ViewLink[]
+}
+
+/** Adds the deprecated member. It is not enumerable, so that copies and comparisons have only one certificate. */
+export const withCertificate = (proven: ProvenReceipt): ProvenReceipt =>
+  Object.defineProperty(proven, 'certificate', { value: proven.finality.certificate, configurable: true })
+
+const FORMAT = 'etalon-receipt-1'
+
+/**
+ * Formats the receipt as a file, in its canonical form. The readable fields (status, time, result) repeat the encoded
+ * parts. A reader formats them again and compares the texts, so every part of the file is proven.
+ * @example
+ * await writeFile('receipt.json', formatProvenReceipt(light.networkId, receipt.proven))
+ */
+export function formatProvenReceipt(networkId: Uint8Array, proven: ProvenReceipt): string {
+  const { receipt, sealed, finality, views } = proven
+  // The format-2 release also wrote an empty list.
+  const hasViews = views !== undefined && (views.length > 0 || finality.certificate.regency === NO_REGENCY)
+  const document = {
+    format: FORMAT,
+    network: toHex(networkId),
+    transaction: receipt.transaction,
+    status: receipt.status,
+    code: receipt.code,
+    detail: receipt.detail,
+    result: readable(receipt.result),
+    events: receipt.events.map(({ name, data }) => ({ name, data: readable(data) })),
+    height: sealed.header.height,
+    time: new Date(sealed.header.timeMs).toISOString(),
+    proof: {
+      receipt: toBase64(proven.receiptBytes),
+      index: proven.index,
+      path: proven.path.map(toHex),
+      header: toBase64(sealed.bytes),
+      ...finalityDocument(finality),
+      ...(hasViews ? { views: views.map(viewLinkDocument) } : {}),
+    },
+  }
+  return `${JSON.stringify(document, undefined, 2)}\n`
+}
+
+/** Returns JSON that a contract wrote as a value, or other bytes in base64. */
+export function readable(json: Uint8Array): unknown {
+  try {
+    return json.length === 0 ? null : JSON.parse(fromUtf8(json) ?? '')
+  } catch {
+    return toBase64(json)
+  }
+}
+
+/** A receipt file whose form was checked. Its proof is not verified yet. */
+export interface ReceiptFile {
+  readonly proven: ProvenReceipt
+  /** Whether white space or the order of members differs from what `formatProvenReceipt` writes. */
+  readonly isReformatted: boolean
+}
+
+/**
+ * Parses a receipt file. Returns `undefined` unless it contains exactly what `formatProvenReceipt` writes. Editors may
+ * have changed white space and the order of members.
+ */
+export function parseProvenReceipt(sha256: Sha256, networkId: Uint8Array, text: string): ReceiptFile | undefined {
+  try {
+    const document = parseExactJson(withoutMark(text))
+    const read = readDocument(sha256, document as Document)
+    if (read === undefined) return undefined
+    const proven = withCertificate(read)
+    const canonical = formatProvenReceipt(networkId, proven)
+    if (canonical === text) return { proven, isReformatted: false }
+    return isSameJson(JSON.parse(canonical), document) ? { proven, isReformatted: true } : undefined
+  } catch {
+    return undefined
+  }
+}
+
+interface Document {
+  readonly proof: FinalityDocument & {
+    readonly receipt: string
+    readonly index: number
+    readonly path: readonly string[]
+    readonly header: string
+    readonly views?: readonly ViewLinkDocument[]
+  }
+}
+
+/** The cast is unchecked. Any other content fails in one of these steps or in the comparison of the texts. */
+function readDocument(sha256: Sha256, { proof }: Document): ProvenReceipt | undefined {
+  const receiptBytes = fromBase64(proof.receipt)
+  const receipt = receiptBytes && decodeReceipt(receiptBytes)
+  const headerBytes = fromBase64(proof.header)
+  const sealed = headerBytes && decodeHeader(sha256, headerBytes)
+  if (receiptBytes === undefined || receipt === undefined || sealed === undefined) return undefined
+  const path = proof.path.flatMap((hex) => fromHex(hex, 32) ?? [])
+  const finality = readFinalityDocument(sha256, proof, sealed)
+  if (finality === undefined) return undefined
+  const proven = { receipt, receiptBytes, index: Number(proof.index), path, sealed, finality }
+  if (proof.views === undefined) return proven
+  return { ...proven, views: proof.views.flatMap((link) => readViewLink(sha256, link) ?? []) }
+}

@@ -1,0 +1,93 @@
+import { fromHex, toHex } from '../../base/bytes.js'
+import { decodeHeader, decodeReceipt } from './block.js'
+import { formatProvenReceipt, type ProvenReceipt } from './proven-receipt.js'
+import type { Sha256 } from './statements.js'
+import { certificateOf, decodeViewLinks, encodeViewLinks } from './view-links.js'
+import { decodeWire, encodeWire, wire } from './wire.js'
+
+/**
+ * A proven receipt as text for a QR code: a decimal number, because a code stores digits almost without loss. Its first
+ * byte is the version, the rest a compressed message.
+ */
+
+/**
+ * Receipt as a QR code: the capacity of the largest code at its lowest error correction.
+ * @limit digits: The receipt has no QR code.
+ */
+export const RECEIPT_CODE_DIGITS_MAX = 7_089
+/** Maximum size of the message, bytes. A hostile code can expand to a thousand times its size. */
+export const RECEIPT_CODE_MESSAGE_BYTES_MAX = 64 * 1024
+
+const VERSION = '01'
+
+/**
+ * Formats a receipt as digits for a QR code, so that paper can carry the proof. `parseReceiptCode` reads them back.
+ * @param networkId 32 bytes
+ * @returns digits, or `undefined` if no QR code is large enough for the receipt
+ * @example
+ * const receipt = await client.submit('pki', 'anchor', record)
+ * const digits = await formatReceiptCode(client.light.networkId, receipt.proven)
+ * if (digits !== undefined) bill.print(encodeQR(digits, 'svg', { ecc: 'low' }))
+ */
+export async function formatReceiptCode(networkId: Uint8Array, proven: ProvenReceipt): Promise<string | undefined> {
+  const { receiptBytes, index, path, sealed, finality, views = [] } = proven
+  const { view, regency, signatures } = finality.certificate
+  const message = encodeWire(wire.ReceiptCode, {
+    network: networkId,
+    receipt: receiptBytes,
+    index,
+    path: [...path],
+    header: sealed.bytes,
+    headers: finality.headers.map(({ bytes }) => bytes),
+    view,
+    regency,
+    signatures: [...signatures],
+    views: encodeViewLinks(views),
+  })
+  if (message.length > RECEIPT_CODE_MESSAGE_BYTES_MAX) return undefined
+  const packed = await transformed(message, new CompressionStream('deflate-raw'))
+  const digits = BigInt(`0x${VERSION}${toHex(packed)}`).toString()
+  return digits.length > RECEIPT_CODE_DIGITS_MAX ? undefined : digits
+}
+
+/**
+ * Reads the digits of a QR code that `formatReceiptCode` wrote. Nothing is verified yet: pass the result to
+ * `LightClient.readReceipt`.
+ * @returns the text of the receipt file, or `undefined` if the digits are anything else
+ * @example
+ * const text = await parseReceiptCode(nobleSuite.sha256, scanned)
+ * const read = text === undefined ? { problem: 'no receipt' } : light.readReceipt(text)
+ */
+export async function parseReceiptCode(sha256: Sha256, code: string): Promise<string | undefined> {
+  if (code.length > RECEIPT_CODE_DIGITS_MAX || !/^[1-9][0-9]*$/.test(code)) return undefined
+  const hex = `0${BigInt(code).toString(16)}`
+  const packed = hex.startsWith(VERSION) ? fromHex(hex.slice(VERSION.length)) : undefined
+  if (packed === undefined) return undefined
+  try {
+    // The digits already bound it to 3 MB, which are quick to inflate but slow to read.
+    const message = await transformed(packed, new DecompressionStream('deflate-raw'))
+    return message.length > RECEIPT_CODE_MESSAGE_BYTES_MAX ? undefined : readMessage(sha256, message)
+  } catch {
+    return undefined
+  }
+}
+
+function readMessage(sha256: Sha256, message: Uint8Array): string | undefined {
+  const carried = decodeWire(wire.ReceiptCode, message)
+  if (carried === undefined) return undefined
+  const { network, receipt: receiptBytes, index, path, view, regency } = carried
+  const receipt = decodeReceipt(receiptBytes)
+  const sealed = decodeHeader(sha256, carried.header)
+  const views = decodeViewLinks(sha256, carried.views)
+  if (network.length !== 32 || receipt === undefined || sealed === undefined || views === undefined) return undefined
+  const headers = carried.headers.flatMap((bytes) => decodeHeader(sha256, bytes) ?? [])
+  const signatures = carried.signatures.map(({ replica, signature }) => ({
+    replica: replica ?? 0,
+    signature: signature ?? new Uint8Array(),
+  }))
+  const finality = { headers, certificate: certificateOf(headers.at(-1) ?? sealed, { view, regency, signatures }) }
+  return formatProvenReceipt(network, { receipt, receiptBytes, index, path, sealed, finality, views })
+}
+
+const transformed = async (bytes: Uint8Array, by: CompressionStream | DecompressionStream): Promise<Uint8Array> =>
+  new Uint8Array(await new Response(new Blob([bytes as BlobPart]).stream().pipeThrough(by)).arrayBuffer())

@@ -1,0 +1,37 @@
+import { fromHex, toHex } from '../../base/bytes.js'
+import {
+  CONTRACT_NAME,
+  CONTRACT_VERSION,
+  CONTRACT_VERSIONS_MAX,
+  type ContractVersion,
+  VERSION_LENGTH_MAX,
+} from '../types/index.js'
+import type { wire } from './wire.js'
+
+/** What a replica runs, by its own word. */
+export interface Release {
+  readonly version: string
+  /** Its versions of contracts, besides the built-in ones of release 0.1.0. */
+  readonly contracts: readonly ContractVersion[]
+}
+
+/** Terminals and pages show it. */
+const RELEASE_VERSION = /^[0-9][0-9A-Za-z.+-]*$/
+
+export const releaseToWire = ({ version, contracts }: Release): wire.Release.$Properties => ({
+  version,
+  contracts: contracts.map((contract) => ({ ...contract, code: fromHex(contract.code) ?? null })),
+})
+
+export function releaseFromWire(carried: wire.Release.$Properties): Release | undefined {
+  const version = carried.version ?? ''
+  const isVersion = (text: string, form: RegExp): boolean => text.length <= VERSION_LENGTH_MAX && form.test(text)
+  if (!isVersion(version, RELEASE_VERSION) || (carried.contracts?.length ?? 0) > CONTRACT_VERSIONS_MAX) return undefined
+  const contracts: ContractVersion[] = []
+  for (const { name, version, code } of carried.contracts ?? []) {
+    if (!name || !version || code?.length !== 32) return undefined
+    if (!CONTRACT_NAME.test(name) || !isVersion(version, CONTRACT_VERSION)) return undefined
+    contracts.push({ name, version, code: toHex(code) })
+  }
+  return { version, contracts }
+}

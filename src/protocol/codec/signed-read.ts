@@ -1,0 +1,37 @@
+import { concatBytes, fromHex, toHex, utf8 } from '../../base/bytes.js'
+import type { KeyType, TimeMs } from '../types/index.js'
+
+/** A read that a member signed with its key, because what it asks for is not for everyone. */
+export interface SignedRead {
+  readonly keyType: KeyType
+  /** Hexadecimal, as in the identity contract. */
+  readonly publicKey: string
+  /** Time of the network until which the signature is accepted. */
+  readonly validUntilMs: TimeMs
+  readonly signature: Uint8Array
+}
+
+const TAG = utf8('etalon/read/1\0')
+const HEADER =
+  /^Etalon +key=(?<publicKey>[0-9a-f]{64,66}), *type=(?<keyType>ed25519|p256), *until=(?<until>[1-9][0-9]{0,14}), *signature=(?<signature>[0-9a-f]{128})$/i
+
+/** The bytes that a member signs to read a path of the API: tag, network id (32), time and path. */
+export const readStatement = (networkId: Uint8Array, path: string, validUntilMs: TimeMs): Uint8Array =>
+  concatBytes(TAG, networkId, utf8(`${validUntilMs} ${path}`))
+
+/** Returns the value of the `authorization` header. */
+export const formatSignedRead = ({ keyType, publicKey, validUntilMs, signature }: SignedRead): string =>
+  `Etalon key=${publicKey}, type=${keyType}, until=${validUntilMs}, signature=${toHex(signature)}`
+
+/** Parses an `authorization` header. Returns `undefined` if it has another scheme or form. */
+export function parseSignedRead(header: string): SignedRead | undefined {
+  const { publicKey = '', keyType, until, signature = '' } = HEADER.exec(header)?.groups ?? {}
+  const bytes = fromHex(signature.toLowerCase(), 64)
+  if (bytes === undefined) return undefined
+  return {
+    keyType: keyType?.toLowerCase() as KeyType,
+    publicKey: publicKey.toLowerCase(),
+    validUntilMs: Number(until),
+    signature: bytes,
+  }
+}

@@ -1,0 +1,214 @@
+import { fromBase64, fromHex, fromUtf8, toBase64, toHex, utf8 } from '../../base/bytes.js'
+import type {
+  Finality,
+  FinalityCertificate,
+  KeyType,
+  ProvenRecord,
+  Recovery,
+  RecoverySignature,
+  ReplicaSignature,
+  SealedHeader,
+  View,
+  ViewLink,
+} from '../types/index.js'
+import { LIMITS } from '../types/index.js'
+import { decodeHeader } from './block.js'
+import { NO_REGENCY } from './format-2.js'
+import type { Sha256 } from './statements.js'
+
+/** Certificates and view links as JSON documents, used in receipt files and API answers. */
+
+/** A certificate as JSON, with binary data in base64. */
+export interface CertificateDocument {
+  readonly view: number
+  /** Absent in files of the format-2 release. */
+  readonly regency: number
+  readonly signatures: readonly { readonly replica: number; readonly signature: string }[]
+}
+
+export function certificateDocument({ view, regency, signatures }: FinalityCertificate): CertificateDocument {
+  const signed = signatures.map(({ replica, signature }) => ({ replica, signature: toBase64(signature) }))
+  return { view, ...(regency === NO_REGENCY ? {} : { regency }), signatures: signed } as CertificateDocument
+}
+
+/**
+ * Parses the certificate of a header from its document. Drops a signature that is not base64, so it counts as missing.
+ */
+export function readCertificateDocument(
+  { view, regency = NO_REGENCY, signatures }: CertificateDocument,
+  sealed: SealedHeader,
+): FinalityCertificate {
+  const read: ReplicaSignature[] = signatures.flatMap(({ replica, signature }) => {
+    const bytes = fromBase64(signature)
+    return bytes === undefined ? [] : [{ replica: Number(replica), signature: bytes }]
+  })
+  return certificateOf(sealed, { view: Number(view), regency: Number(regency), signatures: read })
+}
+
+/** Completes the certificate of a header with what the header tells. */
+export const certificateOf = (
+  { header, hash }: SealedHeader,
+  signed: Pick<FinalityCertificate, 'view' | 'regency' | 'signatures'>,
+): FinalityCertificate => ({ kind: 'accept', cid: header.height, digest: header.value, header: hash, ...signed })
+
+/** Proof that a header is final, as a document. `headers` is present when the certificate is for a higher height. */
+export interface FinalityDocument {
+  readonly certificate: CertificateDocument
+  /** Encoded headers in base64, ascending, up to the one that the certificate names. */
+  readonly headers?: readonly string[]
+}
+
+export function finalityDocument({ certificate, headers }: Finality): FinalityDocument {
+  const document = certificateDocument(certificate)
+  return headers.length === 0
+    ? { certificate: document }
+    : { headers: headers.map(({ bytes }) => toBase64(bytes)), certificate: document }
+}
+
+/** Parses a proof of finality without verifying it. @returns `undefined` if a header does not decode */
+export function readFinalityDocument(
+  sha256: Sha256,
+  { certificate, headers: encoded = [] }: FinalityDocument,
+  sealed: SealedHeader,
+): Finality | undefined {
+  const headers: SealedHeader[] = []
+  for (const text of encoded) {
+    const bytes = fromBase64(text)
+    const header = bytes && decodeHeader(sha256, bytes)
+    if (header === undefined) return undefined
+    headers.push(header)
+  }
+  return { headers, certificate: readCertificateDocument(certificate, headers.at(-1) ?? sealed) }
+}
+
+/** A link to the next view as JSON, with binary data in base64. */
+export interface ViewLinkDocument {
+  readonly view: number
+  readonly replicas: readonly {
+    readonly id: number
+    readonly organization: string
+    readonly consensusKey: string
+    readonly peerId: string
+  }[]
+  readonly header: string
+  readonly certificate: CertificateDocument
+  readonly recovery?: RecoveryDocument
+}
+
+/** A recovery as JSON. */
+export interface RecoveryDocument {
+  readonly reason: string
+  readonly timeMs: number
+  readonly signatures: readonly RecoverySignatureDocument[]
+}
+
+/** A signature of a recovery as JSON. */
+export interface RecoverySignatureDocument {
+  readonly organization: string
+  readonly keyType: KeyType
+  readonly publicKey: string
+  readonly signature: string
+  readonly key: ProvenRecordDocument
+  readonly standing: ProvenRecordDocument
+}
+
+/** Siblings in hexadecimal; null for an empty subtree. */
+export interface ProvenRecordDocument {
+  readonly value: string
+  readonly siblings: readonly (string | null)[]
+}
+
+export function provenRecordDocument({ value, siblings }: ProvenRecord): ProvenRecordDocument {
+  return { value: toBase64(value), siblings: siblings.map((hash) => (hash === undefined ? null : toHex(hash))) }
+}
+
+/** @returns `undefined` if the document has another form */
+export function readProvenRecord({ value, siblings }: ProvenRecordDocument): ProvenRecord | undefined {
+  const bytes = fromBase64(value)
+  if (bytes === undefined || siblings.length > TREE_DEPTH) return undefined
+  const hashes = siblings.map((text) => (text === null ? undefined : fromHex(text, 32)))
+  const isMalformed = hashes.some((hash, i) => hash === undefined && siblings[i] !== null)
+  return isMalformed ? undefined : { value: bytes, siblings: hashes }
+}
+
+const TREE_DEPTH = 256
+
+function recoveryDocument({ reason, timeMs, signatures }: Recovery): RecoveryDocument {
+  const documents = signatures.map(({ organization, keyType, publicKey, signature, key, standing }) => ({
+    organization,
+    keyType,
+    publicKey,
+    signature: toBase64(signature),
+    key: provenRecordDocument(key),
+    standing: provenRecordDocument(standing),
+  }))
+  return { reason, timeMs, signatures: documents }
+}
+
+function readRecovery({ reason, timeMs, signatures }: RecoveryDocument): Recovery | undefined {
+  if (signatures.length > LIMITS.replicasMax) return undefined
+  const read = signatures.map(readRecoverySignature)
+  if (read.includes(undefined)) return undefined
+  return { reason: String(reason), timeMs: Number(timeMs), signatures: read as RecoverySignature[] }
+}
+
+export function readRecoverySignature(document: RecoverySignatureDocument): RecoverySignature | undefined {
+  const signature = fromBase64(document.signature)
+  const key = readProvenRecord(document.key)
+  const standing = readProvenRecord(document.standing)
+  if (signature === undefined || key === undefined || standing === undefined) return undefined
+  const keyType = document.keyType === 'p256' ? 'p256' : 'ed25519'
+  const { organization, publicKey } = document
+  return { organization: String(organization), keyType, publicKey: String(publicKey), signature, key, standing }
+}
+
+/** Without addresses, which are not part of a view's identity. */
+export function viewLinkDocument({ view, sealed, certificate, recovery }: ViewLink): ViewLinkDocument {
+  return {
+    view: view.id,
+    replicas: view.replicas.map(({ id, organization, consensusKey, peerId }) => ({
+      id,
+      organization,
+      consensusKey,
+      peerId,
+    })),
+    header: toBase64(sealed.bytes),
+    certificate: certificateDocument(certificate),
+    ...(recovery === undefined ? {} : { recovery: recoveryDocument(recovery) }),
+  }
+}
+
+/** Parses a link without verifying it. @returns `undefined` if the document has another form */
+export function readViewLink(sha256: Sha256, document: ViewLinkDocument): ViewLink | undefined {
+  const bytes = fromBase64(document.header)
+  const sealed = bytes && decodeHeader(sha256, bytes)
+  if (sealed === undefined || document.replicas.length > LIMITS.replicasMax) return undefined
+  const replicas = document.replicas.map(({ id, organization, consensusKey, peerId }) => ({
+    id: Number(id),
+    organization: String(organization),
+    consensusKey: String(consensusKey),
+    peerId: String(peerId),
+    addresses: [],
+  }))
+  const view: View = { id: Number(document.view), replicas }
+  const link = { view, sealed, certificate: readCertificateDocument(document.certificate, sealed) }
+  if (document.recovery === undefined) return link
+  const recovery = readRecovery(document.recovery)
+  return recovery && { ...link, recovery }
+}
+
+/** Encodes several links as UTF-8 JSON; no bytes for an empty list. */
+export function encodeViewLinks(links: readonly ViewLink[]): Uint8Array {
+  return links.length === 0 ? new Uint8Array() : utf8(JSON.stringify(links.map(viewLinkDocument)))
+}
+
+/** Decodes the links. Returns `undefined` if they are malformed. Nothing is verified yet. */
+export function decodeViewLinks(sha256: Sha256, bytes: Uint8Array): readonly ViewLink[] | undefined {
+  if (bytes.length === 0) return []
+  try {
+    const documents = JSON.parse(fromUtf8(bytes) ?? '') as readonly ViewLinkDocument[]
+    return documents.flatMap((document) => readViewLink(sha256, document) ?? [])
+  } catch {
+    return undefined
+  }
+}

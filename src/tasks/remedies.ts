@@ -1,9 +1,0 @@
-import { RUNTIME_REFUSALS } from '../contracts/engine/describe.js'
-import { BUILT_IN_CONTRACTS, type Refusals } from '../contracts/index.js'
-
-/** Returns the remedy of a refusal by a built-in contract. */
-export function remedyOf(code: string): string | undefined {
-  const runtime: Refusals = RUNTIME_REFUSALS
-  const contract = BUILT_IN_CONTRACTS.findLast(({ refusals }) => code in refusals)
-  return (runtime[code] ?? contract?.refusals[code])?.remedy
-}

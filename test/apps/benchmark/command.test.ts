@@ -1,0 +1,115 @@
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterEach, beforeEach, expect, it } from 'vitest'
+import { eventually } from '../../support/processes.js'
+import { ETALON, filesIn, launch, processesIn, replicasIn, rowsOf, SHORT } from './support.js'
+
+let folder: string
+let out: string
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'etalon-sweep-'))
+  out = join(folder, 'out')
+})
+afterEach(() => rmSync(folder, { recursive: true, force: true }))
+
+const bench = (...args: readonly string[]) => launch([...ETALON, 'bench', 'run', '--out', out, ...args], folder)
+
+it('leaves nothing behind after Ctrl-C, and then continues the sweep', async () => {
+  const args = ['--replicas', '1', '--rate', '20,40', ...SHORT]
+  const first = bench(...args)
+  await eventually(() => first.output.stderr.includes('run 2 of 2') && replicasIn(folder) > 0, 'the second run')
+  first.child.kill('SIGINT')
+  expect(await first.ended).toMatchObject({ exit: 130 })
+  expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
+  const [measured, ...others] = rowsOf(out)
+  expect(others).toEqual([])
+
+  const second = await bench(...args, '--json').ended
+  expect(second.exit, second.stderr).toBe(0)
+  expect(second.stderr).toMatch(/^run 2 of 2, about \d+ s left: 1 replica, 40\/s offered\n/)
+  expect(rowsOf(out)).toEqual([measured, expect.objectContaining({ replicas: '1', rate: '40', divergent: '0' })])
+  expect(JSON.parse(second.stdout).runs.map(({ rate }) => rate)).toEqual([20, 40])
+  expect(readdirSync(out)).toEqual(['latency.svg', 'replicas.svg', 'results.csv', 'results.json'])
+  const [{ machines }] = JSON.parse(readFileSync(join(out, 'results.json'), 'utf8')).runs
+  expect(machines['this machine']).toMatchObject({ node: process.versions.node })
+  expect([processesIn(folder), filesIn(folder)]).toEqual([[], []])
+})
+
+it('leaves nothing behind if the command is killed', async () => {
+  const { child } = bench('--replicas', '1', '--for', '10m')
+  await eventually(() => replicasIn(folder) > 0, 'a replica')
+  child.kill('SIGKILL')
+  await eventually(() => processesIn(folder).length === 0, 'the end of all processes')
+  expect(filesIn(folder)).toEqual([])
+})
+
+it('applies a delay, a dead replica and a size of batches, with signing clients of two generators', async () => {
+  const settings = [
+    '--delay',
+    '100',
+    '--dead',
+    '1,2',
+    '--batch',
+    '2',
+    '--clients',
+    '41',
+    '--signed',
+    '--generators',
+    '2',
+  ]
+  const { exit, stderr } = await bench(...settings, '--workload', 'log', ...SHORT).ended
+  expect(exit, stderr).toBe(0)
+  expect(stderr).toContain('too many replicas are dead')
+  const [row, ...others] = rowsOf(out)
+  expect(others).toEqual([])
+  expect(row).toMatchObject({ dead: '1', refused: '0', divergent: '0' })
+  // A transaction needs three message delays. Receipts and blocks are counted a moment apart.
+  expect(Number(row.p50Ms)).toBeGreaterThan(300)
+  expect(Number(row.txPerBlock)).toBeLessThan(5)
+})
+
+it('anchors the readings of a fleet that two generators share', async () => {
+  const settings = ['--workload', 'readings', '--meters', '400', '--replicas', '1', '--rate', '30', '--generators', '2']
+  const { exit, stderr } = await bench(...settings, ...SHORT).ended
+  expect(exit, stderr).toBe(0)
+  expect(rowsOf(out)).toMatchObject([{ meters: '400', payloadBytes: '', refused: '0' }])
+})
+
+it('draws a timeline across a killed leader', async () => {
+  const { exit, stderr } = await bench(
+    '--rate',
+    '40',
+    '--signed',
+    '--kill-leader-at',
+    '3s',
+    '--for',
+    '8s',
+    '--warm-up',
+    '0s',
+  ).ended
+  expect(exit, stderr).toBe(0)
+  expect(Number(rowsOf(out)[0].gapMs)).toBeGreaterThan(250)
+  expect(readFileSync(join(out, 'timeline.svg'), 'utf8')).toContain('<polyline')
+})
+
+it.each([
+  [['--rate', '100,,200'], '--rate cannot be'],
+  [['--rate', '1', '--clients', '1'], 'cannot be used with'],
+  [['--dead', '2'], '3f + 1'],
+  [['--kill-leader-at', '1m'], '--kill-leader-at cannot be 1m'],
+  [['--workload', 'log', '--payload', '5000'], 'from 1 to 4096'],
+  [['--hosts=-oProxyCommand=x'], 'names no machine'],
+  [['--load-hosts', 'a'], 'needs --hosts'],
+  [['--repeat', '1000', '--window', '1,2,3,4', '--delay', '0,1,2'], 'has 12000 runs'],
+])('refuses %j before it starts anything', async (args, cause) => {
+  const { exit, stderr } = await bench(...args).ended
+  expect([exit, existsSync(out)]).toEqual([2, false])
+  expect(stderr).toContain(cause)
+})
+
+it('names an ssh program that is missing', async () => {
+  const { exit, stderr } = await bench('--hosts', 'node1', '--ssh', join(folder, 'no-ssh')).ended
+  expect(exit).toBe(1)
+  expect(stderr).toMatch(/cluster\/host-failed: node1: .*no-ssh ENOENT/)
+})

@@ -1,0 +1,128 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { Latencies } from '../../../src/apps/benchmark/latencies.js'
+import { ResultFolder } from '../../../src/apps/benchmark/result-folder.js'
+import { runOf, type Settings } from '../../../src/apps/benchmark/results.js'
+import { canFinish, combinationsOf } from '../../../src/apps/benchmark/sweep.js'
+import { plotsOf } from '../../../src/apps/benchmark/sweep-plots.js'
+
+const SETTINGS: Settings = {
+  replicas: 4,
+  rate: 100,
+  clients: null,
+  workload: 'order',
+  auth: 'vouched',
+  payloadBytes: 256,
+  meters: null,
+  batch: null,
+  window: 8,
+  delayMs: 0,
+  dead: 0,
+  killLeaderAtMs: null,
+  forMs: 1_000,
+  warmUpMs: 0,
+  repetition: 1,
+}
+
+function histogram(ms: number, count: number): string {
+  const latencies = new Latencies()
+  for (let i = 0; i < count; i++) latencies.record(ms)
+  return latencies.encode()
+}
+
+/** One second of a generator whose transactions all took the same time. */
+function load(count: number, ms: number, more = {}) {
+  const latencies = histogram(ms, count)
+  const counts = { finalized: count, done: count, refused: 0, unanswered: 0, retries: 0 }
+  const rest = { seconds: 1, timeline: [count, 0], gapMs: 7, busy: 0.1, cpuMicros: 0 }
+  return { ...counts, ...rest, latencies, accepted: latencies, lags: histogram(1, count), ...more }
+}
+
+function run(settings, ...loads) {
+  const usages = [{ cpuMicros: 40_000, verifyMicros: 50, rssMiB: 100 }]
+  return runOf({ ...SETTINGS, ...settings }, { loads, usages, blocks: 10, divergent: 0 }, {})
+}
+
+describe('the figures of a run', () => {
+  it('come from the merged histograms of all generators', () => {
+    const { figures, timeline } = run({}, load(98, 2), load(2, 50, { refused: 3 }))
+    expect(figures).toMatchObject({ tps: 100, p50Ms: 2, p90Ms: 2, p99Ms: 50, done: 100, refused: 3 })
+    expect(figures).toMatchObject({ txPerBlock: 10, cpuMicrosPerTxReplica: 100, generatorLimited: false })
+    expect(timeline).toEqual([100, 0])
+  })
+
+  it('blame a generator that is always busy, or whose lag is most of the latency', () => {
+    const isLimited = (ms, more) => run({}, load(10, 5), load(100, ms, more)).figures.generatorLimited
+    expect(isLimited(20, { busy: 0.95 })).toBe(true)
+    expect(isLimited(100, { lags: histogram(80, 100) })).toBe(true)
+    expect(isLimited(1_000, { lags: histogram(80, 100) })).toBe(false)
+    expect(isLimited(6, { lags: histogram(5, 100) })).toBe(false)
+  })
+
+  it('state no latency if everything was refused', () => {
+    const refused = run({}, load(0, 0, { refused: 100 }))
+    expect(refused.figures).toMatchObject({ tps: 0, p50Ms: null, p99Ms: null, cpuMicrosPerTxReplica: null })
+    expect(plotsOf([refused]).map(([file]) => file)).toEqual(['replicas.svg'])
+  })
+})
+
+describe('a sweep', () => {
+  it('runs every combination before it repeats one', () => {
+    const single = Object.fromEntries(Object.entries(SETTINGS).map(([name, value]) => [name, [value]]))
+    const all = combinationsOf({ ...single, replicas: [4, 7], rate: [1, 2], repetition: [1, 2] } as never)
+    const names = all.map(({ replicas, rate, repetition }) => `${replicas}/${rate}/${repetition}`)
+    expect(names.join(' ')).toBe('4/1/1 4/2/1 7/1/1 7/2/1 4/1/2 4/2/2 7/1/2 7/2/2')
+  })
+
+  it('counts a killed leader among the dead', () => {
+    expect(canFinish({ ...SETTINGS, dead: 1 })).toBe(true)
+    expect(canFinish({ ...SETTINGS, dead: 1, killLeaderAtMs: 0 })).toBe(false)
+    expect(canFinish({ ...SETTINGS, replicas: 7, dead: 1, killLeaderAtMs: 0 })).toBe(true)
+  })
+
+  it('plots the median of repetitions in the order of the load, and marks points that hide refusals', () => {
+    const plots = Object.fromEntries(
+      plotsOf([
+        run({ rate: 900 }, load(500, 40, { refused: 400 })),
+        ...[1, 9, 2].map((ms, i) => run({ repetition: i + 1 }, load(100, ms))),
+        run({ replicas: 7 }, load(99, 4)),
+      ]),
+    )
+    const [four, seven] = plots['latency.svg'].lines
+    expect([four.name, `${four.points.join(' ')}`, four.hollow]).toEqual(['4 replicas', '100,2 500,40', [false, true]])
+    expect(seven.name).toBe('7 replicas')
+    expect(plots['replicas.svg'].lines.map(({ points }) => points.join(' '))).toEqual(['4,500 7,99'])
+  })
+})
+
+describe('a folder of results', () => {
+  const HERE = { replicas: [{}], load: [{}], ssh: ['ssh'], remoteEtalon: 'etalon' }
+
+  function temporary(): string {
+    const folder = mkdtempSync(join(tmpdir(), 'etalon-results-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    return folder
+  }
+
+  it('knows its runs by all their settings, and mixes in none from other machines', () => {
+    const path = temporary()
+    new ResultFolder(path, HERE).add(run({}, load(100, 2)))
+    expect(new ResultFolder(path, HERE).find(SETTINGS)?.figures.tps).toBe(100)
+    expect(new ResultFolder(path, HERE).find({ ...SETTINGS, forMs: 2_000 })).toBeUndefined()
+    expect(() => new ResultFolder(path, { ...HERE, replicas: [{ destination: 'a' }] })).toThrow('other hosts')
+  })
+
+  it.each([
+    ['results.csv', 'a,b\n', 'already has'],
+    ['results.json', '{"cut', 'no result of etalon bench run'],
+    ['results.json', 'null', 'no result of etalon bench run'],
+    ['results.json', '{"format":"etalon-benchmark-2"}', 'newer release'],
+  ])('leaves a foreign %s alone: %s', (name, text, cause) => {
+    const file = join(temporary(), name)
+    writeFileSync(file, text)
+    expect(() => new ResultFolder(join(file, '..'), HERE)).toThrow(cause)
+    expect(readFileSync(file, 'utf8')).toBe(text)
+  })
+})

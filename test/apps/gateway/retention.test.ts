@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest'
+import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
+import { noCounts } from '../../../src/apps/gateway/store/rows.js'
+
+it('the longest --keep holds until as many gateways agree, also while one is down', () => {
+  const { sharing } = noCounts()
+  const beat = (member: string, keepMs: number, ...others: string[]) => {
+    sharing.members = Object.fromEntries([member, ...others].map((it) => [it, 1]))
+    noteKeep(sharing, member, keepMs, others)
+    return keepOfArchive(keepMs, sharing)
+  }
+  expect([beat('a', 400), beat('b', 40, 'a'), beat('b', 40)]).toEqual([400, 400, 400])
+  expect([beat('c', 40, 'b'), beat('b', 40), beat('d', 0, 'b')]).toEqual([40, 40, 0])
+})
+
+it('a gateway that has crashed disputes nothing', () => {
+  const { sharing } = noCounts()
+  Object.assign(sharing, { members: { old: 1, new: 2 }, keeps: { old: 400 } })
+  noteKeep(sharing, 'new', 40, [])
+  expect([keepOfArchive(40, sharing), sharing.disputedKeep]).toEqual([400, undefined])
+})

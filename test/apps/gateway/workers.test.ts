@@ -1,0 +1,41 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { Judges } from '../../../src/apps/gateway/sorting/judges.js'
+import { testKey } from '../../contracts/pki-support.js'
+import { at, hourly, newMeter, outcomes, World } from './support.js'
+
+/** Worker threads load the compiled program, so these tests need `npm test`. */
+
+const world = new World()
+
+it('gives the same outcomes with worker threads as without', async () => {
+  const meter = await world.enrol()
+  const forged = hourly({ ...meter, key: testKey('p256', 1) }, 9)
+  const body = [
+    hourly(meter, 1, 2),
+    hourly(meter, 2),
+    hourly(meter, 5),
+    forged,
+    hourly(newMeter(), 1),
+    'OCMF|broken',
+  ].join('\n')
+  const [inline, threaded] = [await world.start(), await world.start({ workers: 2 })]
+  const answer = await threaded.deliver(body)
+  expect(outcomes(answer).join(' ')).toBe(
+    'accepted accepted duplicate accepted records/bad-signature gateway/unknown-instrument gateway/unreadable',
+  )
+  expect(await inline.deliver(body)).toEqual(answer)
+  expect(await world.verify(await threaded.proof(at(meter.instrument, 5)))).toMatchObject({ valid: true })
+})
+
+it('fails the job of a worker that dies, or whose directory cannot be read, and judges the next one', async () => {
+  let reads = 0
+  const judges = new Judges(1, async (keys) =>
+    reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),
+  )
+  onTestFinished(() => judges.close())
+  const judge = (row: string) => judges.judge({ rows: [row], mode: 'batch', organization: 'utility', nowMs: 0 })
+  const row = JSON.stringify([{ source: 'test', receivedMs: 0, text: hourly(newMeter(), 1) }])
+  await expect(judge('damaged')).rejects.toThrow('JSON')
+  await expect(judge(row)).rejects.toThrow('away')
+  expect(await judge(row)).toMatchObject([[{ records: [{ reason: { code: 'gateway/unknown-instrument' } }] }]])
+})

@@ -1,0 +1,114 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { intervalsOf } from '../../../src/apps/readers/intervals/intervals.js'
+import { readDate } from '../../../src/apps/readers/table/dates.js'
+import { exactReadings, readingsOf } from '../../../src/apps/readers/table/numbers.js'
+import { rowsOf, tableText } from '../../../src/apps/readers/table/records.js'
+import { parseTable } from '../../../src/apps/readers/table/table.js'
+import { instantsOf, zoneNamed } from '../../../src/apps/readers/table/zones.js'
+import { readTankLog } from '../../../src/apps/readers/tank/index.js'
+import { EtalonError } from '../../../src/base/errors.js'
+
+const SEEDED = { seed: 25, numRuns: 200 }
+const LOCALES = [
+  ['de-DE', ',', 'dmy'],
+  ['pt-BR', ',', 'dmy'],
+  ['en-US', '.', 'mdy'],
+] as const
+const minutes = fc
+  .integer({ min: Date.UTC(2000, 0) / 60_000, max: Date.UTC(2060, 0) / 60_000 })
+  .map((it) => it * 60_000)
+
+describe('the parsers of tables', () => {
+  it('return the cells that were written, with any separator and encoding', () => {
+    const cell = fc.string({ unit: fc.constantFrom(...'aä1 ,;|\t"\n.') }).map((it) => `x${it}x`)
+    const rows = fc.array(fc.tuple(cell, cell, cell), { minLength: 1, maxLength: 5 })
+    const encodings = fc.constantFrom('utf8', 'utf16le', 'latin1')
+    const property = fc.property(rows, fc.constantFrom(...',;|\t'), encodings, (written, separator, encoding) => {
+      const all = [['a', 'b', 'c'], ...written]
+      const lines = all.map((cells) => cells.map((it) => `"${it.replaceAll('"', '""')}"`).join(separator))
+      expect(rowsOf(tableText(Buffer.from(lines.join('\r\n'), encoding))).map(({ cells }) => cells)).toEqual(all)
+    })
+    fc.assert(property, SEEDED)
+  })
+
+  it('return every digit of a number as a country writes it', () => {
+    const property = fc.property(
+      fc.bigInt(0n, 10n ** 24n),
+      fc.nat(999_999),
+      fc.constantFrom(...LOCALES),
+      (whole, part, [locale, mark]) => {
+        const cell = `${whole.toLocaleString(locale)}${mark}${part}`
+        expect(exactReadings(cell, mark)).toEqual([`${whole}.${part}`])
+        expect(readingsOf(cell)).toContain(Number(`${whole}.${part}`))
+      },
+    )
+    fc.assert(property, SEEDED)
+  })
+
+  it('return the moment of a date as a country writes it', () => {
+    const formats = LOCALES.flatMap(([locale, , order]) =>
+      (['short', 'medium'] as const).map((dateStyle) => {
+        return [new Intl.DateTimeFormat(locale, { dateStyle, timeStyle: 'medium', timeZone: 'UTC' }), order] as const
+      }),
+    )
+    const property = fc.property(minutes, fc.constantFrom(...formats), (ms, [format, order]) => {
+      expect(readDate(format.format(ms), order)?.ms, format.format(ms)).toBe(ms)
+    })
+    fc.assert(property, SEEDED)
+  })
+
+  it('return the instant of a local time among its candidates', () => {
+    const names = fc.constantFrom('Europe/Berlin', 'America/Sao_Paulo', 'America/St_Johns', 'Australia/Lord_Howe')
+    const property = fc.property(minutes, names, (ms, timeZone) => {
+      const local = Date.parse(`${new Date(ms).toLocaleString('sv-SE', { timeZone }).replace(' ', 'T')}Z`)
+      expect(instantsOf(local, zoneNamed(timeZone) ?? (() => 0), false)).toContain(ms)
+    })
+    fc.assert(property, SEEDED)
+  })
+})
+
+const rows = (row: (i: number) => string): string => Array.from({ length: 8 }, (_, i) => row(i)).join('\n')
+const SAMPLES = [
+  `Datum;von;bis;Bezug (kWh)\n${rows((i) => `25.03.2026;0${i}:00;0${i + 1}:00;0,${9 - i}`)}`,
+  `Time,Meter reading,Unit\n${rows((i) => `2026-10-25T0${i}:00Z,10${i}.5,kWh`)}`,
+  `SECONDS;PID;VALUE;UNITS\n${rows((i) => `${i};Fuel level input;${i < 4 ? 5 : 11};US gal`)}`,
+  `Data,Nível de combustível (%)\n${rows((i) => `1${i}/03/2026,${i < 4 ? 20 : 80}`)}`,
+]
+
+describe.each<[string, (text: string) => unknown]>([
+  ['a table', (text) => parseTable(text, () => false)],
+  ['a log of levels', (text) => readTankLog(text, {}, 50_000_000)],
+  ['interval data', (text) => intervalsOf(text, { zone: 'Europe/Berlin' })],
+])('the reader of %s', (_, read) => {
+  const outcomeOf = (text: string): string => {
+    try {
+      return read(text) === undefined ? 'nothing' : 'result'
+    } catch (error) {
+      if (error instanceof EtalonError) return error.code
+      throw error
+    }
+  }
+
+  it('returns a result or a coded error for any edit of a file', () => {
+    const piece = fc.oneof(
+      fc.constantFrom(...',;\t"\n\r-#:', '1e999', '1.234', '0000', '9999', '24:00', '+99:99', ' - ', '(UTC+99)'),
+      fc.string({ unit: 'binary', maxLength: 8 }),
+    )
+    const edits = fc.array(fc.tuple(fc.nat(300), fc.nat(12), piece), { maxLength: 4 })
+    const outcomes = new Set<string>()
+    const property = fc.property(fc.constantFrom(...SAMPLES), edits, (base, changes) => {
+      const text = changes.reduce((it, [from, cut, put]) => it.slice(0, from) + put + it.slice(from + cut), base)
+      outcomes.add(outcomeOf(text))
+    })
+    fc.assert(property, SEEDED)
+    expect([...outcomes].sort()).toEqual(['cli/bad-table', 'result'])
+  })
+
+  it('returns a result or a coded error for any bytes', () => {
+    const property = fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => {
+      expect(outcomeOf(tableText(bytes))).toMatch(/^(?:result|cli\/bad-(?:table|arguments))$/)
+    })
+    fc.assert(property, SEEDED)
+  })
+})

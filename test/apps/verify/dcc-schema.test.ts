@@ -1,0 +1,44 @@
+import { writeFileSync } from 'node:fs'
+import { XmlDocument, XsdValidator } from 'libxml2-wasm'
+import { describe, expect, it } from 'vitest'
+import { schemaProblem } from '../../../src/apps/verify/dcc/schema.js'
+import { temporaryFolder } from '../../cli/support.js'
+
+const at = temporaryFolder()
+const schema = (body: string): string => `<schema xmlns="http://www.w3.org/2001/XMLSchema">${body}</schema>`
+const ELEMENT = '<element xmlns="http://www.w3.org/2001/XMLSchema" name="a" type="int"/>'
+const INCLUDING = schema('<include schemaLocation="v1/1.xsd"/>')
+
+const problemOf = (xml: string, ...schemas: readonly string[]): string | undefined =>
+  schemaProblem(
+    Buffer.from(xml),
+    schemas.map((text, i) => ({ name: `${i}.xsd`, bytes: Buffer.from(text) })),
+  )
+
+describe('the comparison with an XML schema', () => {
+  it('names the line of the problem, also in a long file', () => {
+    expect(problemOf(`${'\n'.repeat(70_000)}<a>x</a>`, schema(ELEMENT))).toMatch(/^line 70001: Element 'a': 'x' is not/)
+  })
+
+  it('names the schema that is damaged', () => {
+    expect(() => problemOf('<a>1</a>', INCLUDING, '\n<a')).toThrow('1.xsd, line 2: ')
+  })
+
+  it('opens no schema of an earlier call', () => {
+    expect(problemOf('<a>1</a>', INCLUDING, schema(ELEMENT))).toBeUndefined()
+    expect(() => problemOf('<a>1</a>', INCLUDING)).toThrow('failed to load "1.xsd"')
+  })
+
+  it('expands the entities of a schema, but reads none from the disk', () => {
+    const declaring = (entity: string): string => `<!DOCTYPE schema [<!ENTITY e ${entity}>]>${schema('&e;')}`
+    writeFileSync(at('element'), ELEMENT)
+    expect(problemOf('<a>1</a>', declaring(`'${ELEMENT}'`))).toBeUndefined()
+    expect(problemOf('<a>1</a>', declaring(`SYSTEM '${at('element')}'`))).toContain('No matching global declaration')
+  })
+
+  it('keeps the library from computing the path of each error', () => {
+    const validator = XsdValidator.fromDoc(XmlDocument.fromString(schema(ELEMENT)))
+    const details = [expect.not.objectContaining({ xpath: '/a' })]
+    expect(() => validator.validate(XmlDocument.fromString('<a/>'))).toThrow(expect.objectContaining({ details }))
+  })
+})

@@ -1,0 +1,43 @@
+import { expect, it } from 'vitest'
+import { KeyCache } from '../../../src/base/crypto/key-cache.js'
+
+function cacheOf(size: number) {
+  const cache = new KeyCache<string>(size)
+  /** Uses the keys in turn, and returns how many were kept. */
+  return (from: number, to: number): number => {
+    let kept = to - from
+    for (let key = from; key < to; key++) {
+      const load = () => {
+        kept -= 1
+        return `key ${key}`
+      }
+      if (cache.get(`${key}`, load) !== `key ${key}`) expect.fail(`another key for ${key}`)
+    }
+    return kept
+  }
+}
+
+it('keeps a fleet that fits', () => {
+  const round = cacheOf(100)
+  expect([round(0, 100), round(0, 100)]).toEqual([0, 100])
+})
+
+it.each([1_100, 1_500, 2_000, 4_000, 20_000])('keeps as many keys as it has room for if %i send in turn', (fleet) => {
+  const round = cacheOf(1_000)
+  expect(Array.from({ length: 8 }, () => round(0, fleet))).toEqual([0, ...Array(7).fill(1_000)])
+})
+
+it('turns to another fleet', () => {
+  const round = cacheOf(100)
+  round(0, 100)
+  expect(Array.from({ length: 100 }, () => round(100, 150)).at(-1)).toBe(50)
+})
+
+it('keeps no invalid key', () => {
+  const cache = new KeyCache<string>(1)
+  expect([cache.get('a', () => undefined), cache.get('b', () => 'b'), cache.get('b', () => 'again')]).toEqual([
+    undefined,
+    'b',
+    'b',
+  ])
+})

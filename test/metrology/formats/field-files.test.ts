@@ -1,0 +1,235 @@
+import { gzipSync } from 'node:zlib'
+import { describe, expect, it } from 'vitest'
+import { formatOf, verifyContainer } from '../../../src/apps/verify/records.js'
+import { toBase64, toHex, utf8 } from '../../../src/base/bytes.js'
+import {
+  CONTAINER_DEPTH_MAX,
+  CONTAINER_RECORDS_MAX,
+  readContainer,
+} from '../../../src/metrology/formats/containers/container.js'
+import { recordFileText } from '../../../src/metrology/formats/containers/file-text.js'
+import { parseKeyText } from '../../../src/metrology/formats/containers/key-text.js'
+import { ocmfOf, testKey } from '../../contracts/pki-support.js'
+import { chargeItValue, spkiOf } from '../../support/field-files.js'
+import {
+  alfenRecord,
+  bytesOf,
+  edl40Sml,
+  mennekesXml,
+  pcdfRecord,
+  signedMeterValue,
+} from '../../support/meter-records.js'
+
+const strong = testKey('p256', 821)
+const weak = testKey('secp192r1', 822)
+const spki = spkiOf(strong)
+
+const payloadOf = (counter: number) => ({ FV: '1.0', GI: 'Zähler | OCMF|{', PG: `T${counter}`, RD: [] })
+const [first, second] = [1, 2].map((counter) => ocmfOf(strong, 'ECDSA-secp256r1-SHA256', payloadOf(counter))) as [
+  string,
+  string,
+]
+const both = [first, second]
+
+function multiLine(counter: number, lineBreak = '\n'): string {
+  const payload = JSON.stringify(payloadOf(counter), undefined, 1).replaceAll('\n', lineBreak)
+  return `OCMF|${payload}|${JSON.stringify({ SE: 'base64', SD: strong.sign(payload) }, undefined, 1)}`
+}
+
+const base64 = (text: string): string => toBase64(utf8(text))
+const hex = (text: string): string => toHex(utf8(text))
+const wrapped = (text: string): string => text.replaceAll(/.{64}/g, '$&\r\n')
+const escaped = (text: string): string => text.replaceAll('&', '&amp;').replaceAll('<', '&lt;')
+const values = (...records: readonly string[]): string =>
+  `<?xml version="1.0"?>\n<values>\n${records
+    .map((it) => `<value><signedData>${escaped(it)}</signedData><publicKey>${spki}</publicKey></value>\n`)
+    .join('')}</values>`
+const ocpp = (value: string, indent = 0): string =>
+  JSON.stringify([2, 'm', 'MeterValues', { sampledValue: [{ value, format: 'SignedData' }] }], undefined, indent)
+const each = (form: (record: string) => string, separator = '\n'): string => both.map(form).join(separator)
+
+function textsOf(container: string): unknown {
+  const records = readContainer(container)
+  return Array.isArray(records) ? records.map(({ text }) => text) : records
+}
+const verdictsOf = (container: string): unknown =>
+  verifyContainer(container, undefined)?.map(({ cryptographic }) => cryptographic.verdict)
+
+describe('a file of records', () => {
+  it.each<[string, string]>([
+    ['one after another', both.join('')],
+    ['with titles and remarks', `Export (2026) [draft\n\nBegin: ${first} ok\nEnd: "${second}"\n\u001a`],
+    ['in cells of CSV', `id;record\n${each((it) => `7;"${it.replaceAll('"', '""')}";x`)}`],
+    ['in strings of JSON', each((it) => `record=${JSON.stringify(it)}`)],
+    ['in base64, one per line', each(base64)],
+    ['in base64url, one per line', each((it) => Buffer.from(it).toString('base64url'))],
+    ['in wrapped blocks of base64', each((it) => wrapped(base64(it)), '\r\n\r\n')],
+    ['in hexadecimal, one per line', each(hex).toUpperCase()],
+    ['in hexadecimal with colons', each((it) => hex(it).replaceAll(/..(?!$)/g, '$&:'))],
+    ['in base64 below a title and a key', `Signed data\n${spki}\n${each(base64)}`],
+    ['in a log with one message per line', `[3,"m",{}]\n${each(ocpp)}\n[2,"n","Heartbeat",{}]`],
+    ['in a log with times and directions', each((it) => `[2026-04-02 10:00:00] [INFO] CP "1" >> ${ocpp(it)} (3 ms)`)],
+    ['in a log whose lines begin with an arrow', each((it) => `<< ${ocpp(it)}`)],
+    ['in a coloured log', each((it) => `\u001b[32mINFO\u001b[0m ${ocpp(it)}`)],
+    ['in a log with indented messages', each((it) => `received:\n${ocpp(it, 2)}`)],
+    ['in a log of JSON with messages as text', each((it) => JSON.stringify({ level: 30, msg: `in ${ocpp(it)}` }))],
+    ['in a log of Python', each((it) => `{'signed_meter_data': '${base64(it)}'}`)],
+    ['in a log beside an access token', `Bearer eyJ${'a'.repeat(70)}.b.c sent\n${each(ocpp)}`],
+    ['in any JSON', JSON.stringify({ id: 'a'.repeat(300), start: first, session: { stop: [base64(second)] } })],
+    ['in lines of a batch', each((message) => JSON.stringify({ instrument: 'm', format: 'ocmf', message }))],
+    ['in any XML', `<s:Envelope>${each((it) => `<value format="SignedData">${it}</value>`)}</s:Envelope>`],
+    ['in two documents of XML', each((it) => values(it))],
+    ['in XML below a title', `Receipt\n${values(...both)}`],
+    ['in XML in base64 in OCPP', ocpp(JSON.stringify({ signedMeterData: base64(values(...both.map(base64))) }))],
+    ['in one element of XML', values(both.join('\n'))],
+  ])('may have them %s', (_, file) => {
+    expect(textsOf(file)).toEqual(both)
+  })
+
+  it('may have records of several lines, and of several formats', () => {
+    const records = [multiLine(1), multiLine(2), alfenRecord(weak), edl40Sml(weak), pcdfRecord(strong)]
+    const elements = [signedMeterValue(strong), mennekesXml(weak)].map((it) => it.replace(/^<\?.*?\?>/, '').trim())
+    expect(textsOf([...records, ...elements].join('\n\n'))).toEqual([...records, ...elements])
+  })
+
+  it.each([base64, hex, (it: string) => wrapped(base64(it))])('may be one encoded record (%#)', (encoded) => {
+    expect(textsOf(encoded(first))).toEqual([first])
+  })
+
+  it('is no container if it is one record with what its format allows', () => {
+    const records = [multiLine(1), `\u0002${pcdfRecord(strong)}\u0003`, wrapped(toBase64(bytesOf(edl40Sml(weak))))]
+    const others = [`<?xml version="1.0"?>${mennekesXml(weak).replace(/^<\?.*?\?>/, '')}`, first.slice(0, 25)]
+    expect([...records, ...others, 'a'.repeat(300), '[3,"m",{}]\n[3,"n",{}]'].map(readContainer)).toEqual(
+      Array.from({ length: 7 }),
+    )
+  })
+
+  it.each<[string, string]>([
+    ['beside the records', JSON.stringify({ key: spki, start: first, stop: second })],
+    ['in an enclosing object', JSON.stringify({ publicKey: toBase64(bytesOf(spki)), key: 'k'.repeat(40), all: both })],
+    ['as hexadecimal in base64', each((it) => JSON.stringify({ signedMeterData: it, publicKey: base64(spki) }))],
+    ['as a fourth section', each((it) => `${it}|${spki}`)],
+  ])('may state the key %s', (_, file) => {
+    expect(verdictsOf(file)).toEqual(['good', 'good'])
+  })
+
+  it('reads the line breaks in XML as line feeds, unless only the payload has others', () => {
+    const files = [values(multiLine(1)).replaceAll('\n', '\r\n'), values(multiLine(1, '\r\n'))]
+    expect(files.map(verdictsOf)).toEqual([['good'], ['good']])
+  })
+})
+
+describe('a damaged record beside a good one', () => {
+  it.each<[string, string]>([
+    ['cut off', `${second.slice(0, 25)}\n${first}`],
+    ['cut off in base64', `${base64(alfenRecord(weak)).slice(0, 101)}\n\n${base64(first)}`],
+    ['with a changed beginning in base64', `AAAA${base64(second).slice(4)}\n\n${base64(first)}`],
+    ['with a changed beginning', `${alfenRecord(weak).toLowerCase()}\n${first}`],
+  ])('gets a verdict of its own: %s', (_, file) => {
+    expect(verdictsOf(file)).toHaveLength(2)
+    expect(textsOf(file)).toEqual([expect.not.stringContaining(second), first])
+  })
+
+  it('is named by its line if it cannot be told apart', () => {
+    const files = [
+      `${ocpp(first)}\n${ocpp(second).slice(0, 90)}`,
+      `${first}\n\n${multiLine(2).replace(/OCMF/g, 'OMF')}`,
+    ]
+    expect(files.map(readContainer)).toEqual([
+      { problem: 'line 2 begins a message with signed data that is cut off or not JSON' },
+      { problem: 'line 8 has the signature of a record that does not begin with OCMF|' },
+    ])
+  })
+})
+
+describe('the JSON of chargeIT', () => {
+  const file = (...signedMeterValues: readonly object[]): string => JSON.stringify({ signedMeterValues })
+
+  it('has values of EMH meters and records of Alfen', () => {
+    const verdicts = verifyContainer(file(chargeItValue(weak), { payload: alfenRecord(weak) }), undefined)
+    expect(verdicts).toMatchObject([
+      { cryptographic: { verdict: 'good' }, counter: 26, readings: [{ value: '11676.5', obis: '1-0:1.17.0*255' }] },
+      { cryptographic: { verdict: 'good' }, format: 'alfen' },
+    ])
+  })
+
+  it.each([
+    ['"116765"', '"116766"', 'bad'],
+    ['"235DD5BB"', '"235DD5BC"', 'bad'],
+    ['0100011100FF', '0100021100FF', 'bad'],
+    ['"scale":-1', '"scale":255', 'malformed'],
+    ['"116765"', `"${2n ** 64n + 116_765n}"`, 'malformed'],
+    ['"signature"', '"seal"', 'malformed'],
+  ])('does not pass with %s changed to %s', (signed, changed, verdict) => {
+    expect(verdictsOf(file(chargeItValue(weak)).replace(signed, changed))).toEqual([verdict])
+  })
+})
+
+describe('the limits of a container', () => {
+  it('hold for records within records', () => {
+    const many = Array.from({ length: CONTAINER_RECORDS_MAX + 1 }, () => first).join('\n')
+    const problem = `the container has more than ${CONTAINER_RECORDS_MAX} records`
+    expect([many, values(many)].map(readContainer)).toEqual([{ problem }, { problem }])
+  })
+
+  it('hold for encodings around a record', () => {
+    const nested = (levels: number): string => (levels === 0 ? first : base64(nested(levels - 1)))
+    expect(textsOf(nested(CONTAINER_DEPTH_MAX + 1))).toEqual([first])
+    expect(textsOf(nested(CONTAINER_DEPTH_MAX + 2))).toBeUndefined()
+  })
+})
+
+describe('recordFileText', () => {
+  const little = (text: string): Buffer => Buffer.from(text, 'utf16le')
+  it.each<[string, Uint8Array]>([
+    ['UTF-8 with a mark', utf8(`\uFEFF${first}`)],
+    ['UTF-16LE', little(first)],
+    ['UTF-16LE with a mark', little(`\uFEFF${first}`)],
+    ['UTF-16BE', little(first).swap16()],
+    ['UTF-16BE with a mark', little(`\uFEFF${first}`).swap16()],
+    ['Windows-1252', Buffer.from(first, 'latin1')],
+  ])('decodes %s', (_, bytes) => {
+    expect(recordFileText(bytes)).toBe(first)
+  })
+
+  it('returns a binary file in hexadecimal', () => {
+    expect(formatOf(recordFileText(bytesOf(edl40Sml(weak))))).toBe('sml')
+  })
+
+  it('lets an archive be named', () => {
+    const problem = 'the file is compressed with gzip; unpack it'
+    expect(readContainer(recordFileText(gzipSync(first)))).toEqual({ problem })
+  })
+})
+
+describe('parseKeyText', () => {
+  const pem = `-----BEGIN PUBLIC KEY-----\n${toBase64(bytesOf(spki))}\n-----END PUBLIC KEY-----\n`
+  const separated = (separator: string): string => spki.toUpperCase().replaceAll(/..(?!$)/g, `$&${separator}`)
+  it.each<[string, string]>([
+    ['with colons', separated(':').replaceAll(/.{45}/g, '$&\n    ')],
+    ['with hyphens', separated('-')],
+    ['with spaces that do not break', separated('\u00a0')],
+    ['as a list of bytes', `0x${separated(', 0x')}`],
+    ['after a label', `Public key: ${spki}`],
+    ['in quotes', `"${spki}"\r\n`],
+    ['as hexadecimal in base64', base64(spki)],
+    ['as PEM in base64', base64(pem)],
+    ['as PEM in a string of JSON', JSON.stringify(pem)],
+    ['as PEM below a title', `Meter 7\n${pem}`],
+  ])('reads a key %s', (_, text) => {
+    expect(parseKeyText(text)).toMatchObject({ curve: 'p256', key: strong.key })
+  })
+
+  it('reads a point only with its curve', () => {
+    const point = strong.key.replaceAll(/..(?!$)/g, '$&:')
+    expect(parseKeyText(point, 'p256')).toMatchObject({ key: strong.key })
+    expect(parseKeyText(point)).toEqual({ problem: expect.stringContaining('say the curve') })
+  })
+
+  it('names what is wrong', () => {
+    expect([pem + pem, pem.replaceAll('PUBLIC', 'PRIVATE')].map((it) => parseKeyText(it))).toEqual([
+      { problem: 'it has 2 keys; keep only that of the meter' },
+      { problem: 'it is a private key; pass its public key' },
+    ])
+  })
+})

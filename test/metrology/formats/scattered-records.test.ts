@@ -1,0 +1,76 @@
+import { describe, expect, it } from 'vitest'
+import { verifyEvidence } from '../../../src/apps/verify/index.js'
+import { BEGIN, END, key, stationRecord } from '../../contracts/pki-station.js'
+import { testKey } from '../../contracts/pki-support.js'
+import { spkiOf } from '../../support/field-files.js'
+
+const other = testKey('p256', 902)
+const [spki, otherSpki] = [spkiOf(key), spkiOf(other)]
+const record = stationRecord('T1', [BEGIN, END])
+const foreign = stationRecord('T1', [BEGIN, END], { MS: 'M-2' }, other)
+const altered = (text: string): string => text.replace('101.0', '109.0')
+const cell = (text: string): string => `"${text.replaceAll('"', '""')}"`
+
+async function verdictsOf(file: string | object): Promise<string> {
+  const verdict = await verifyEvidence(typeof file === 'string' ? file : JSON.stringify(file))
+  return verdict.kind === 'records' ? verdict.records.map((it) => it.cryptographic.verdict).join() : verdict.kind
+}
+
+describe('a key beside the record', () => {
+  it.each<[string, (text: string) => string | object]>([
+    ['JSON', (text) => ({ values: [{ text }], info: { PublicKey: spki } })],
+    ['XML', (text) => `<a><b>${text}</b><meter key="${spki}"/></a>`],
+    ['CSV', (text) => `key,record\n${spki},${cell(text)}`],
+    ['a letter', (text) => `Public key: ${spki}\n\n${text}\n`],
+  ])('is found in %s', async (_, fileOf) => {
+    expect(await verdictsOf(fileOf(record))).toBe('good')
+    expect(await verdictsOf(fileOf(altered(record)))).toBe('bad')
+  })
+
+  it('is chosen among several by the signature', async () => {
+    const file = { keys: [otherSpki, spki], values: [record, foreign, altered(record)] }
+    expect(await verdictsOf(file)).toBe('good,good,not-checked')
+  })
+
+  it('neither replaces an assigned key, nor accuses the record of another meter', async () => {
+    expect(await verdictsOf([{ record, publicKey: otherSpki }, { spki }])).toBe('bad')
+    expect(await verdictsOf([{ record, publicKey: spki }, { foreign }])).toBe('good,not-checked')
+  })
+})
+
+describe('OCMF over two fields of OCPI', () => {
+  const [, payload = '', seal = ''] = record.split('|')
+  const ocpi = (plain_data: string, signed_data: string) => ({
+    public_key: spki,
+    signed_values: [{ plain_data, signed_data }],
+  })
+
+  it.each([
+    ['its section', payload, seal],
+    ['its section in base64', `OCMF|${payload}`, btoa(seal)],
+    ['the bare signature', payload, JSON.parse(seal).SD],
+    ['a copy of the signature', record, JSON.parse(seal).SD],
+  ])('is joined with %s', async (_, plain, signed) => {
+    expect(await verdictsOf(ocpi(plain, signed))).toBe('good')
+    expect(await verdictsOf(ocpi(btoa(plain), signed))).toBe('good')
+    expect(await verdictsOf(ocpi(altered(plain), signed))).toBe('bad')
+  })
+
+  it('does not let the plain data replace a whole record', async () => {
+    expect(await verdictsOf(ocpi(record, altered(record)))).toBe('bad')
+  })
+})
+
+it.each([' ', '\t', '\u00a0', '\n', "'", 'Begin: '])('reads a quoted record after %j', async (before) => {
+  for (const quote of [cell, JSON.stringify]) {
+    expect(await verdictsOf(`${spki}\n1,${quote(`${before}${record} `)}\n2,${quote(record)}`)).toBe('good,good')
+  }
+})
+
+it('names the limit of records, and advises to split the file', async () => {
+  const xml = `<values>${`<value><signedData>${record}</signedData></value>`.repeat(1_002)}</values>`
+  await expect(verifyEvidence(xml)).rejects.toMatchObject({
+    message: 'the file is too large: the container has more than 1000 records',
+    remedy: expect.stringContaining('Split the file'),
+  })
+})

@@ -1,0 +1,188 @@
+import { once } from 'node:events'
+import { get as httpGet, type IncomingMessage } from 'node:http'
+import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest'
+import { utf8 } from '../../../src/base/bytes.js'
+import { type ClientSigner, LightClient, p256Signer } from '../../../src/client/index.js'
+import { IDENTITY, organizations } from '../../../src/contracts/identity/records.js'
+import { HEARTBEAT_MS } from '../../../src/node/api/events.js'
+import { SIGNED_READ_MS_MAX } from '../../../src/node/api/readers.js'
+import { checkReads } from '../../../src/node/checkup/open-reads.js'
+import { differenceText } from '../../../src/replica/execution/block-difference.js'
+import { expectProblem, post, signedRead } from '../../support/http.js'
+import { InProcessNetwork, TEST_TOKEN, testSeed, testSigner, until } from '../../support/in-process.js'
+
+const SECRET = 'meter-of-flat-7'
+const ENTRY = { category: 'note', subject: SECRET, payload: SECRET }
+const BEARER = { authorization: `Bearer ${TEST_TOKEN}` }
+/** Routes that answer without credentials. Any other route of the OpenAPI document must refuse. */
+const OPEN = ['contracts', 'genesis', 'health', 'live', 'ready', 'snapshots', 'status', 'views']
+  .map((name) => `/v1/${name}`)
+  .concat('/metrics')
+const SUBMISSIONS = ['/v1/transactions', '/v1/transactions/batch', '/v1/calls/{contract}/{method}']
+
+let network: InProcessNetwork
+let url: string
+let transaction: string
+
+beforeAll(async () => {
+  network = new InProcessNetwork(1, {}, {}, 2)
+  await network.start(0)
+  url = await network.serve(0, { reads: 'members', origins: ['https://a.example'] })
+  ;({ transaction } = await network.client(url).submit('logbook', 'append', ENTRY))
+})
+afterEach(() => {
+  vi.restoreAllMocks()
+  vi.useRealTimers()
+})
+afterAll(() => network.close())
+
+const signerOf = (organization: number) => (network.identity(organization) as { signer: ClientSigner }).signer
+const signed = (signer: ClientSigner, path: string, validForMs?: number) =>
+  signedRead(network.genesis, signer, path, validForMs)
+const get = (path: string, headers: Record<string, string> = {}) => fetch(`${url}${path}`, { headers })
+const refused = async (response: Promise<Response>) => expectProblem(await response, 401, 'api/unauthorized')
+
+async function enroll(name: string, { keyType, publicKey }: ClientSigner): Promise<void> {
+  await network.call(0, network.identity(1, 'admin'), 'identity', 'enroll', {
+    name,
+    keyType,
+    publicKey,
+    kind: 'client',
+  })
+}
+
+it('every route is known to be harmless, or needs a token or the signature of a member', async () => {
+  const { paths } = (await (await get('/openapi.json')).json()) as { paths: Record<string, object> }
+  const values: Record<string, string> = {
+    id: transaction,
+    height: '1',
+    key: 'identity%2Forganizations%2Forg0',
+    contract: 'pki',
+    query: 'instruments',
+  }
+  const closed = Object.entries(paths).filter(([route]) => ![...OPEN, ...SUBMISSIONS].includes(route))
+  expect(closed.length).toBeGreaterThanOrEqual(9)
+  for (const [route, methods] of closed) {
+    const query = route === '/v1/entries' ? '?prefix=logbook%2F' : ''
+    const path = route.replace(/\{(\w+)\}/g, (_, name: string) => values[name] ?? '') + query
+    const status = async (headers: Record<string, string>) => {
+      const response = await ('post' in methods ? post(`${url}${path}`, '{}', headers) : get(path, headers))
+      await response.body?.cancel()
+      return response.status
+    }
+    const senders = [{}, { authorization: 'Bearer wrong' }, await signed(testSigner('stranger'), path)]
+    senders.push(BEARER, await signed(signerOf(0), path), await signed(signerOf(1), path))
+    const ofOthers = route.endsWith('/content') ? 401 : 200
+    expect(await Promise.all(senders.map(status)), route).toEqual([401, 401, 401, 200, 200, ofOthers])
+    if ('get' in methods) expect((await fetch(`${url}${path}`, { method: 'HEAD' })).status, route).toBe(401)
+  }
+  for (const route of OPEN) {
+    const response = await get(route)
+    expect(response.status, route).toBe(200)
+    expect(await response.text(), route).not.toMatch(new RegExp(`${SECRET}|${transaction}`))
+  }
+})
+
+it('a refusal does not tell whether something exists, however the path is written', async () => {
+  const known = await refused(get(`/v1/transactions/${transaction}`, { 'if-none-match': `W/"${transaction}"` }))
+  expect(await refused(get(`/v1/transactions/${'0'.repeat(64)}`))).toEqual(known)
+  for (const path of ['/v1/%62locks/1', '/v1/blocks/1?/v1/health', '/v1/state/..%2Fhealth']) await refused(get(path))
+})
+
+it('no cache keeps what a member has read', async () => {
+  expect((await get(`/v1/transactions/${transaction}`, BEARER)).headers.get('cache-control')).toBe('no-store')
+})
+
+it('a submitter gets a receipt that verifies offline, also through the channel', async () => {
+  const client = network.client(url)
+  const { bytes } = await client.encode('logbook', 'append', ENTRY)
+  const file = await (await post(`${url}/v1/transactions`, bytes)).text()
+  expect(new LightClient(network.genesis).readReceipt(file)).toHaveProperty('proven')
+  const channel = await client.channel()
+  expect(await channel.submit(await client.encode('logbook', 'append', ENTRY))).toMatchObject({ kind: 'final' })
+  channel.close()
+})
+
+it('pages of listed sites may send credentials', async () => {
+  const headers = {
+    origin: 'https://a.example',
+    'access-control-request-method': 'GET',
+    'access-control-request-headers': 'authorization',
+  }
+  const response = await fetch(`${url}/v1/blocks/1`, { method: 'OPTIONS', headers })
+  expect([response.status, response.headers.get('access-control-allow-headers')]).toEqual([204, 'authorization'])
+})
+
+it('open reports do not name the state key in which replicas differ', async () => {
+  const { replica } = network.get(0)
+  const problem = differenceText({ field: 'stateRoot', stateKey: `pki/"${SECRET}"` })
+  vi.spyOn(replica, 'status').mockReturnValue({ ...replica.status(), health: 'halted', problem })
+  for (const name of ['status', 'health', 'live', 'ready']) {
+    const text = await (await get(`/v1/${name}`)).text()
+    expect(text).toContain('header field stateRoot')
+    expect(text).not.toContain(SECRET)
+  }
+})
+
+describe('a signature', () => {
+  const PATH = '/v1/entries?prefix=logbook%2F'
+
+  it('is valid for one path, one query and a short time', async () => {
+    const headers = await signed(signerOf(1), PATH)
+    expect((await get(PATH, headers)).status).toBe(200)
+    for (const other of ['/v1/entries?prefix=pki%2F', `${PATH}&limit=1`, '/v1/blocks/1'])
+      await refused(get(other, headers))
+    await refused(get(PATH, await signed(signerOf(1), '/v1/entries')))
+    await refused(get(PATH, await signed(signerOf(1), PATH, -1_000)))
+    await refused(get(PATH, await signed(signerOf(1), PATH, 10 * SIGNED_READ_MS_MAX)))
+    await refused(get(PATH, await signed({ ...testSigner('stranger'), publicKey: signerOf(1).publicKey }, PATH)))
+  })
+
+  it('stays valid if a proxy decodes the path', async () => {
+    const headers = await signed(signerOf(1), '/v1/state/pki%2Fa%3Ab?minHeight=1')
+    expect((await get('/v1/state/pki/a:b?minHeight=1', headers)).status).toBe(200)
+    await refused(get('/v1/state/pki/a:c?minHeight=1', headers))
+  })
+
+  it('of a retired key is refused, and its event stream ends', async () => {
+    const signer = p256Signer(testSeed('reader'))
+    await enroll('reader', signer)
+    vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
+    const listen = async (headers: Record<string, string>) => {
+      const [response] = await once(httpGet(`${url}/v1/events`, { headers }), 'response')
+      expect(response.statusCode).toBe(200)
+      return (response as IncomingMessage).resume()
+    }
+    const [ofKey, ofToken] = [await listen(await signed(signer, '/v1/events')), await listen(BEARER)]
+    await network.call(0, network.identity(1, 'admin'), 'identity', 'retire', { name: 'reader' })
+    expect(await refused(get(PATH, await signed(signer, PATH)))).toMatchObject({ detail: 'the key is retired' })
+    vi.advanceTimersByTime(HEARTBEAT_MS)
+    await until(() => ofKey.destroyed, 'the end of the stream')
+    expect(ofToken.destroyed).toBe(false)
+  })
+
+  it('of an expelled organization is refused', async () => {
+    const { ledger } = network.get(0)
+    const read = ledger.get.bind(ledger)
+    const record = utf8(JSON.stringify({ ended: { height: 1, timeMs: 1 } }))
+    vi.spyOn(ledger, 'get').mockImplementation((key) =>
+      key === `${IDENTITY}/${organizations.key('org1')}` ? record : read(key),
+    )
+    await refused(get(PATH, await signed(signerOf(1), PATH)))
+    expect((await get(PATH, await signed(signerOf(0), PATH))).status).toBe(200)
+  })
+})
+
+it.each([
+  [{ host: '0.0.0.0' }, true],
+  [{ host: '::' }, true],
+  [{ host: 'replica.example', reads: 'open' }, true],
+  [{ host: '127.0.0.1', trustedProxies: ['127.0.0.1'] }, true],
+  [{ host: '0.0.0.0', reads: 'members' }, false],
+  [{ host: '127.0.0.2' }, false],
+  [{ host: '::1' }, false],
+  [{ host: 'localhost' }, false],
+] as const)('doctor warns of open reads with %j: %s', (api, isWarned) => {
+  const expected = isWarned ? [{ what: 'reads', isGood: true, isWarning: true }] : []
+  expect(checkReads({ api: { port: 1, ...api } })).toMatchObject(expected)
+})

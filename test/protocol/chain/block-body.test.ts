@@ -1,0 +1,125 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { createSigner } from '../../../src/node/keys/signer.js'
+import {
+  batchStatement,
+  clientSignature,
+  foreignVouching,
+  isCertificateOf,
+  isSignedBy,
+  isValidSignature,
+  membersOf,
+  OMITTED,
+  omitBatches,
+  openBody,
+  openPartialBody,
+} from '../../../src/protocol/chain/index.js'
+import { encodeBlockBody, makeValue, sealHeader } from '../../../src/protocol/codec/block.js'
+import { decodeTransaction, isRefused } from '../../../src/protocol/codec/transaction.js'
+import type { BlockHeader, Transaction } from '../../../src/protocol/types/index.js'
+import { testGenesis, testSeed } from '../../support/in-process.js'
+import { BATCH, BATCH_DIGEST, CONTEXT, digestOf, encodedTransaction, NETWORK_ID, sha256 } from '../codec/samples.js'
+
+const value = makeValue(sha256, 1_000, [BATCH_DIGEST])
+const header: BlockHeader = {
+  height: 1,
+  previous: digestOf('genesis'),
+  value: value.digest,
+  transactionRoot: digestOf('transactions'),
+  receiptRoot: digestOf('receipts'),
+  stateRoot: digestOf('state'),
+  timeMs: 1_000,
+  view: digestOf('view'),
+  contracts: digestOf('contracts'),
+  transactions: 3,
+}
+const sealed = sealHeader(sha256, header)
+
+describe('the body of a block', () => {
+  it('opens if the header names its value and the value names its batches', () => {
+    const opened = openBody(CONTEXT, { sealed, body: encodeBlockBody(value.bytes, [BATCH]) })
+    if ('problem' in opened) throw new Error(opened.problem)
+    expect(opened.value.digest).toBe(value.digest)
+    expect(opened.batches.map(({ batch }) => batch.digest)).toEqual([BATCH_DIGEST])
+  })
+
+  it.each([
+    ['unreadable bytes', new Uint8Array([0xff]), 'cannot be read'],
+    ['another value', encodeBlockBody(makeValue(sha256, 2_000, [BATCH_DIGEST]).bytes, [BATCH]), 'not the one'],
+    ['a missing batch', encodeBlockBody(value.bytes, []), 'lacks batches'],
+    ['a malformed batch', encodeBlockBody(value.bytes, [BATCH.subarray(1)]), 'batch 0'],
+  ])('does not open with %s', (_, body, words) => {
+    expect(openBody(CONTEXT, { sealed, body })).toMatchObject({ problem: expect.stringContaining(words) })
+  })
+})
+
+describe('a body without the batches that its reader holds', () => {
+  const record = { sealed, body: encodeBlockBody(value.bytes, [BATCH]) }
+  const opened = openBody(CONTEXT, record)
+  const [batch] = 'problem' in opened ? [] : opened.batches.map((one) => one.batch)
+
+  it('opens with those that the reader finds', () => {
+    const partial = omitBatches(sha256, record, new Set([BATCH_DIGEST]))
+    expect(partial.body.length).toBeLessThan(record.body.length - BATCH.length + 4)
+    const find = (digest: string) => (digest === BATCH_DIGEST ? batch : undefined)
+    expect(openPartialBody(CONTEXT, partial, find)).toMatchObject({ batches: [{ batch }] })
+    expect(openPartialBody(CONTEXT, partial, () => undefined)).toMatchObject({ refused: OMITTED })
+    expect(openBody(CONTEXT, partial)).toHaveProperty('problem')
+  })
+
+  it('is complete if the reader holds none of them', () => {
+    expect(omitBatches(sha256, record, new Set([value.digest]))).toEqual(record)
+  })
+
+  it('does not open with another batch than the value names', () => {
+    const partial = omitBatches(sha256, record, new Set([BATCH_DIGEST]))
+    const other = { ...(batch ?? expect.fail()), digest: digestOf('other') }
+    expect(openPartialBody(CONTEXT, partial, () => other)).toHaveProperty('problem')
+  })
+})
+
+describe('a certificate', () => {
+  const certificate = { kind: 'accept', view: 0, cid: 1, regency: 1, signatures: [] } as const
+  const own = { ...certificate, digest: header.value, header: sealed.hash }
+
+  it('belongs to the header whose height, value and hash it names', () => {
+    expect(isCertificateOf(own, sealed)).toBe(true)
+    for (const change of [{ cid: 2 }, { digest: digestOf('other') }, { header: digestOf('other') }]) {
+      expect(isCertificateOf({ ...own, ...change }, sealed)).toBe(false)
+    }
+  })
+})
+
+describe('the signatures of a batch', () => {
+  const members = membersOf({ id: 0, replicas: testGenesis(4).replicas })
+  const statement = batchStatement(NETWORK_ID, 0, BATCH_DIGEST)
+  const signature = createSigner(testSeed('replica 1')).sign(statement)
+
+  it('include that of its author, a member of the view', () => {
+    expect(isSignedBy(nativeSuite, members, 1, statement, signature)).toBe(true)
+    expect(isSignedBy(nativeSuite, members, 2, statement, signature)).toBe(false)
+    expect(isSignedBy(nativeSuite, members, 9, statement, signature)).toBe(false)
+    expect(isSignedBy(nativeSuite, members, 1, batchStatement(NETWORK_ID, 1, BATCH_DIGEST), signature)).toBe(false)
+  })
+
+  const transactionOf = (kind: 'ed25519' | 'p256' | 'vouched'): Transaction => {
+    const transaction = decodeTransaction(CONTEXT, encodedTransaction(kind))
+    if (isRefused(transaction)) throw new Error(transaction.detail)
+    return transaction
+  }
+
+  it.each(['ed25519', 'p256'] as const)('include those of clients with a key of type %s', (kind) => {
+    const job = clientSignature(transactionOf(kind))
+    if (job === undefined) throw new Error('expected a signature to verify')
+    expect(isValidSignature(nativeSuite, job)).toBe(true)
+    expect(isValidSignature(nativeSuite, { ...job, message: new Uint8Array(job.message.length) })).toBe(false)
+  })
+
+  it('exclude those of clients for which the replica of their organization vouches', () => {
+    const vouched = transactionOf('vouched')
+    const batch = { digest: BATCH_DIGEST, lane: 0, incarnation: 1, number: 1, transactions: [vouched], bytes: BATCH }
+    expect(clientSignature(vouched)).toBeUndefined()
+    expect(foreignVouching(batch, 'org0')).toBeUndefined()
+    expect(foreignVouching(batch, 'org1')).toBe(vouched)
+  })
+})

@@ -1,0 +1,58 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../../src/base/crypto/native.js'
+import { linkProblem, type OldView, type RecoveryChecks } from '../../../src/protocol/chain/index.js'
+import { sealHeader } from '../../../src/protocol/codec/block.js'
+import type { FinalityCertificate, ViewLink } from '../../../src/protocol/types/index.js'
+import { testGenesis } from '../../support/in-process.js'
+import { digestOf, NETWORK_ID, sha256 } from '../codec/samples.js'
+
+const { replicas } = testGenesis(4)
+const OLD: OldView = { view: { id: 0, replicas }, from: 1, hash: digestOf('view 0') }
+const NEXT_HASH = digestOf('view 1')
+const SEALED = sealHeader(sha256, {
+  height: 20,
+  previous: digestOf('19'),
+  value: digestOf('value'),
+  transactionRoot: digestOf('transactions'),
+  receiptRoot: digestOf('receipts'),
+  stateRoot: digestOf('state'),
+  timeMs: 1_000,
+  view: NEXT_HASH,
+  contracts: digestOf('contracts'),
+  transactions: 0,
+})
+const { height, value: digest } = SEALED.header
+const CERTIFICATE: FinalityCertificate = {
+  ...{ kind: 'accept', view: 0, cid: height, regency: 1, digest, header: SEALED.hash, signatures: [] },
+}
+const LINK: ViewLink = { view: { id: 1, replicas }, sealed: SEALED, certificate: CERTIFICATE }
+
+const checks = (problem?: string): RecoveryChecks => ({
+  networkId: NETWORK_ID,
+  suite: nativeSuite,
+  certificateProblem: () => problem,
+  isKnownKey: () => false,
+})
+
+describe('V2: a link to the next view', () => {
+  it('is proven by the last header of the view before, which names it and is final', () => {
+    expect(linkProblem(LINK, NEXT_HASH, OLD, checks())).toBeUndefined()
+  })
+
+  it.each<[string, Partial<ViewLink>, string]>([
+    ['to a later view', { view: { id: 2, replicas } }, 'no link to view 1'],
+    [
+      'with a certificate of another view',
+      { certificate: { ...CERTIFICATE, view: 1 } },
+      'not proven by the view before',
+    ],
+    ['with a certificate of another block', { certificate: { ...CERTIFICATE, cid: 21 } }, 'of another block'],
+  ])('is invalid %s', (_, changes, words) => {
+    expect(linkProblem({ ...LINK, ...changes }, NEXT_HASH, OLD, checks())).toContain(words)
+  })
+
+  it('is invalid if the header names another view, or the certificate is not valid', () => {
+    expect(linkProblem(LINK, digestOf('another'), OLD, checks())).toContain('names another view')
+    expect(linkProblem(LINK, NEXT_HASH, OLD, checks('two signatures'))).toContain('two signatures')
+  })
+})
