@@ -1,7 +1,48 @@
-import { readFileSync } from 'node:fs'
-import { expect, it } from 'vitest'
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
+import { createInterface } from 'node:readline'
+import { expect, it, onTestFinished } from 'vitest'
+import { freePorts } from '../../src/node/local-cluster.js'
+import { temporaryFolder } from '../cli/support.js'
+import { Terminal } from '../support/terminal.js'
+
+const README = readFileSync('README.md', 'utf8')
+const at = temporaryFolder()
+
+function codeIn(language: string, text: string): string {
+  const [, code] = new RegExp(`\`\`\`${language}\\n(.*?)\`\`\``, 's').exec(text) ?? []
+  if (code === undefined) throw new Error(`the README has no block of ${language}`)
+  return code
+}
 
 it('the program in the README is examples/submit.mjs, which a process test runs', () => {
   const program = readFileSync('examples/submit.mjs', 'utf8')
-  expect(readFileSync('README.md', 'utf8')).toContain(`\`\`\`js\n${program}\`\`\``)
+  expect(README).toContain(`\`\`\`js\n${program}\`\`\``)
+})
+
+it("the README's commands start a replica, and its program then runs the same replica", async () => {
+  const [peerPort, apiPort] = await freePorts(2)
+  const text = README.replaceAll('4011', String(peerPort)).replaceAll('8011', String(apiPort))
+  const [network = ''] = /--url \S+ --genesis [^`]+/.exec(text) ?? []
+  const append = `etalon log append note meter-17 checked --key nmi/admin.key.json ${network}`
+  const terminal = new Terminal(at('.'))
+  onTestFinished(() => terminal.close())
+
+  await terminal.run(`${codeIn('sh', text).replaceAll('npx ', '').trimEnd()} > log 2>&1 &`)
+  expect(await terminal.run(`etalon status --wait 1m ${network}`)).toMatch(/nmi +running/)
+  expect(await terminal.run(append)).toMatch(/outcome +done/)
+  expect(await terminal.run('kill $!; wait $!; echo $?')).toBe('0\n')
+
+  mkdirSync(at('node_modules'))
+  symlinkSync(process.cwd(), at('node_modules', 'etalon'))
+  writeFileSync(at('replica.mjs'), codeIn('mjs', text))
+  const program = spawn(process.execPath, ['replica.mjs'], { cwd: at('.'), stdio: ['ignore', 'pipe', 'inherit'] })
+  onTestFinished(() => void program.kill('SIGKILL'))
+  const lines = createInterface(program.stdout)[Symbol.asyncIterator]()
+  expect((await lines.next()).value).toBe(`replica at http://127.0.0.1:${apiPort}`)
+  expect(await terminal.run(append.replace('checked', 'again'))).toMatch(/outcome +done/)
+  expect((await lines.next()).value).toMatch(/^final height \d+$/)
+  program.kill('SIGINT')
+  expect(await once(program, 'exit')).toEqual([0, null])
 })
