@@ -19,7 +19,8 @@ export class Coverage {
     this.#waiting.push(height)
     if (certified) this.#waiting = []
     if (endsView) return this.end()
-    return this.#waiting.length > LIMITS.windowMax ? this.#waiting.splice(0, 1) : []
+    if (this.#waiting.length <= LIMITS.windowMax) return []
+    return this.#waiting.splice(0, 1)
   }
 
   /** Nothing follows above. */

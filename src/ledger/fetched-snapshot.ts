@@ -40,7 +40,9 @@ export class FetchedSnapshot implements SnapshotStaging {
     await this.#write(async () => {
       const stale = this.#database.batch()
       for await (const key of this.#database.keys(spaceRange('chunk'))) {
-        if (!wanted.delete(keyText(key))) stale.del(key)
+        const name = keyText(key)
+        if (wanted.has(name)) wanted.delete(name)
+        else stale.del(key)
       }
       await stale.write(SYNCED)
     })

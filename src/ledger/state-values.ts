@@ -57,7 +57,8 @@ export class StateValues {
   written(changes: readonly StateChange[]): void {
     for (const { key, value } of changes) {
       this.#awaited.delete(key)
-      if (this.#cache.delete(key)) this.#cache.set(key, value ?? null)
+      const wasCached = this.#cache.delete(key)
+      if (wasCached) this.#cache.set(key, value ?? null)
     }
   }
 }

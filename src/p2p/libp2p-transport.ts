@@ -179,7 +179,8 @@ class Libp2pTransport implements Transport {
     })
     host.addEventListener('connection:open', ({ detail }) => this.#onConnection(detail))
     host.addEventListener('connection:close', ({ detail }) => {
-      if (this.#connections.delete(detail)) this.#counters.add('connectionsClosed')
+      const wasOpen = this.#connections.delete(detail)
+      if (wasOpen) this.#counters.add('connectionsClosed')
     })
     for (const traffic of TRAFFIC_CLASSES) {
       const onStream = (stream: Stream, connection: Connection) => this.#onStream(stream, connection, traffic, handler)

@@ -68,13 +68,18 @@ export class PendingGate {
 
   /** The socket closed. Counts it if it had proved no key. */
   closed(socket: PendingSocket): void {
-    if (this.#pending.delete(socket)) this.#counters.add('refused.handshake')
+    const wasPending = this.#pending.delete(socket)
+    if (wasPending) this.#counters.add('refused.handshake')
   }
 
   #exceedsRate(host: string): boolean {
     const nowMs = this.#nowMs()
     const own = this.#peerHosts.get(host)
-    if (own !== undefined) return own.left(nowMs) < 1 || own.spend(1, nowMs) < 0
+    if (own !== undefined) {
+      if (own.left(nowMs) < 1) return true
+      const left = own.spend(1, nowMs)
+      return left < 0
+    }
     if (nowMs - this.#windowStartMs >= RATE_WINDOW_MS) {
       this.#windowStartMs = nowMs
       this.#windowTotal = 0

@@ -32,7 +32,8 @@ export function trySendFrame(
   frame: Frame,
 ): number {
   const bytes = encodeFrame(frame)
-  if (!transport.send(to, traffic, bytes)) return 0
+  const isSent = transport.send(to, traffic, bytes)
+  if (!isSent) return 0
   counters.add(counterOf(frame.kind))
   counters.add('bytes.sent', bytes.length)
   return bytes.length

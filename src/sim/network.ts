@@ -135,7 +135,8 @@ export class SimNetwork {
 
   /** The process at an address ended, so its connections close. */
   leaveAt(address: Address): void {
-    if (!this.#endpoints.delete(address)) return
+    if (!this.#endpoints.has(address)) return
+    this.#endpoints.delete(address)
     for (const other of this.#endpoints.keys()) this.#close(address, other)
   }
 

@@ -146,7 +146,10 @@ export class Planner {
   }
 
   #targets(kind: FaultKind): readonly Address[] {
-    if (LASTING.includes(kind)) return kind === 'jump' ? [this.#random.pick(this.#astray)] : this.#unlucky.splice(0, 1)
+    if (LASTING.includes(kind)) {
+      if (kind === 'jump') return [this.#random.pick(this.#astray)]
+      return this.#unlucky.splice(0, 1)
+    }
     const shuffled = this.#shuffled()
     if (kind === 'power-all') return shuffled
     // A quorum of wrong clocks moves the time of the chain itself, which no rule can prevent.

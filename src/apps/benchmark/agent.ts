@@ -221,8 +221,12 @@ export class Agent {
 
   /** Kills the replicas, and deletes their files. */
   async stop(): Promise<void> {
-    const running = [...this.#replicas.values()].filter((child) => child.kill('SIGKILL'))
-    await Promise.all(running.map((child) => once(child, 'exit')))
+    const exits: Promise<unknown>[] = []
+    for (const child of this.#replicas.values()) {
+      const wasRunning = child.kill('SIGKILL')
+      if (wasRunning) exits.push(once(child, 'exit'))
+    }
+    await Promise.all(exits)
     rmSync(this.#folder, { recursive: true, force: true })
   }
 }

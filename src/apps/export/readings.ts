@@ -54,7 +54,10 @@ async function writeFiles(
     rows += waiting.length
     waiting = []
   }
-  for await (const event of events) if (waiting.push(...rowsOfEvent('readings', event)) >= FILE_ROWS) write()
+  for await (const event of events) {
+    waiting.push(...rowsOfEvent('readings', event))
+    if (waiting.length >= FILE_ROWS) write()
+  }
   if (waiting.length > 0 || paths.length === 0) write()
   for (const path of paths) renameSync(`${path}.unfinished`, path)
   const current = new Set(paths)

@@ -141,7 +141,8 @@ export class ArchiveCheck {
     const value = typeof key === 'string' && typeof bytes === 'string' ? fromBase64(bytes) : undefined
     if (value === undefined || !isSameJson(stateLine(key, value), line)) return 'it was changed after it was written'
     this.#rows ??= new StateRoot()
-    return this.#rows.add(key, value) ? undefined : 'its key occurs twice'
+    const isNew = this.#rows.add(key, value)
+    return isNew ? undefined : 'its key occurs twice'
   }
 
   /** Call it before any other line and at the end. Verifies the lines of the state that came since the last call. */

@@ -142,7 +142,8 @@ class Verification {
   async #state(tip: SealedHeader | undefined, onProgress: (progress: VerifyProgress) => void): Promise<number> {
     const state = new StateRoot()
     for await (const [key, value] of this.#store.state()) {
-      if (!state.add(key, value)) this.#report('ledger/wrong-state', `the key "${key}" occurs twice`)
+      const isNew = state.add(key, value)
+      if (!isNew) this.#report('ledger/wrong-state', `the key "${key}" occurs twice`)
       onProgress({ phase: 'state', done: state.keys })
     }
     const root = state.root()

@@ -55,7 +55,8 @@ export class Pool {
     return await new Promise<T>((resolve, reject) => {
       const run = async (client: pg.Client): Promise<void> => {
         const result = await task(client, () => clearTimeout(timer))
-        if (this.#running.delete(loan) && !this.#dead.has(client)) this.#idle.add(client)
+        const wasRunning = this.#running.delete(loan)
+        if (wasRunning && !this.#dead.has(client)) this.#idle.add(client)
         resolve(result)
         this.#dispatch()
       }
@@ -100,7 +101,8 @@ export class Pool {
 
   #fail(loan: Loan, error: unknown): void {
     this.#waiting.delete(loan)
-    if (this.#running.delete(loan) && loan.client !== undefined) this.#drop(loan.client)
+    const wasRunning = this.#running.delete(loan)
+    if (wasRunning && loan.client !== undefined) this.#drop(loan.client)
     loan.reject(error)
     this.#dispatch()
   }

@@ -61,7 +61,8 @@ export async function collect(folder: StampFolder, network: Network, stamped: nu
         )
       }
       previous = sealed.hash
-      if (blocks.push(finalHeader(block.network, sealed, finality)) < SEGMENT_BLOCKS) continue
+      blocks.push(finalHeader(block.network, sealed, finality))
+      if (blocks.length < SEGMENT_BLOCKS) continue
       folder.segments.write(number, { links, blocks, skipped })
       logger.info({ height: block.height, finalized }, 'kept headers')
       number += 1

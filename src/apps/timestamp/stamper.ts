@@ -200,7 +200,8 @@ export class Stamper {
   }
 
   #succeed(task: string): void {
-    if (this.failures.delete(task)) this.#logger.info({ task }, 'succeeded again')
+    const hadFailed = this.failures.delete(task)
+    if (hadFailed) this.#logger.info({ task }, 'succeeded again')
   }
 
   #fail(task: string, error: Error & { readonly code?: string; readonly remedy?: string }): void {

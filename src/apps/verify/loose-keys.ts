@@ -39,7 +39,8 @@ export class LooseKeys {
     const keys = this.#byCurve.get(curve) ?? this.#keysOn(curve)
     this.#byCurve.set(curve, keys)
     if (keys.length === 1 && this.#isUnassigned) return keys[0]
-    for (let i = 0; i < keys.length && this.#trials++ < KEY_TRIALS_MAX; i++) {
+    for (let i = 0; i < keys.length && this.#trials < KEY_TRIALS_MAX; i++) {
+      this.#trials += 1
       const at = (this.#last + i) % keys.length
       if (!hasSigned(keys[at] as PublicKey)) continue
       this.#last = at

@@ -27,7 +27,8 @@ export function boundConnections(server: Server, connectionsMax: number, proxies
   const quota = new AddressQuota(connectionsMax)
   server.on('connection', (socket: Socket) => {
     const address = socket.remoteAddress ?? ''
-    if (!quota.take(address, 1, proxies.includes(address))) {
+    const isAdmitted = quota.take(address, 1, proxies.includes(address))
+    if (!isAdmitted) {
       socket.destroy()
       // Clients that keep a connection for later requests make room for new ones.
       server.closeIdleConnections()
@@ -42,7 +43,8 @@ export function boundForwarded(app: FastifyInstance, connectionsMax: number): vo
   const quota = new AddressQuota(connectionsMax)
   app.addHook('onRequest', async ({ ip, socket }, reply) => {
     if (ip === socket.remoteAddress) return
-    if (!quota.take(ip, 1)) throw new ProblemError('replica/busy', 'too many requests at one time', BUSY_RETRY_MS)
+    const isAdmitted = quota.take(ip, 1)
+    if (!isAdmitted) throw new ProblemError('replica/busy', 'too many requests at one time', BUSY_RETRY_MS)
     reply.raw.once('close', () => quota.release(ip, 1))
   })
 }
@@ -56,7 +58,8 @@ export function boundBodies(app: FastifyInstance): void {
     const bytes = Math.min(encoding === undefined ? Number(length ?? 0) : bodyLimit, bodyLimit)
     if (bytes === 0) return
     const { ip } = request
-    if (!quota.take(ip, bytes)) {
+    const isAdmitted = quota.take(ip, bytes)
+    if (!isAdmitted) {
       reply.header('connection', 'close')
       throw new ProblemError('replica/busy', 'too many large requests at one time', BUSY_RETRY_MS)
     }

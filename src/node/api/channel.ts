@@ -59,7 +59,8 @@ export function channelServer(server: Server, modules: ApiModules, proxies: Trus
       return
     }
     const address = proxies.clientOf(request)
-    if (!quota.take(address, 1)) {
+    const isAdmitted = quota.take(address, 1)
+    if (!isAdmitted) {
       refuse('503 Service Unavailable')
       return
     }

@@ -73,7 +73,8 @@ export function eventRoutes(app: FastifyInstance, modules: RouteModules): void {
       const { raw } = reply
       // The listener may have left while it was identified. Then no event `close` would free its place.
       if (request.socket.destroyed) return void reply.hijack()
-      if (!places.take(raw, request.ip)) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
+      const isAdmitted = places.take(raw, request.ip)
+      if (!isAdmitted) throw new ProblemError('replica/busy', 'too many event streams', 5_000)
       reply.hijack()
       // Hooks have set headers on the reply, such as those of CORS.
       for (const [name, value] of Object.entries(reply.getHeaders()))

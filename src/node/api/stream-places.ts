@@ -25,7 +25,8 @@ export class StreamPlaces {
 
   /** Returns whether the stream got a place. It keeps it until it closes or is replaced. */
   take(stream: ServerResponse, address: string): boolean {
-    if (!this.#quota.take(address, 1)) {
+    const isAdmitted = this.#quota.take(address, 1)
+    if (!isAdmitted) {
       // An address that has used up its share can only replace its own streams.
       const isOwnOnly = !this.#quota.hasShareLeft(address, 1)
       const [oldest] =

@@ -96,9 +96,10 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
 
   /** Returns `false` if the connection accepts no more for now. */
   sendData({ number, direction, protocol }: MuxedStream, pieces: readonly Uint8Array[]): boolean {
-    if (direction === 'inbound' && protocol === '' && !this.#negotiations.spend()) {
+    if (direction === 'inbound' && protocol === '') {
+      const isAllowed = this.#negotiations.spend()
       // The stream is in the middle of a write, which must end first.
-      queueMicrotask(() => this.#fail(new NegotiationFlood('the peer asks for too many protocols')))
+      if (!isAllowed) queueMicrotask(() => this.#fail(new NegotiationFlood('the peer asks for too many protocols')))
     }
     const bytes = pieces.reduce((sum, { length }) => sum + length, 0)
     return this.#write('data', number, bytes, pieces)
@@ -192,7 +193,8 @@ export class Muxer extends AbstractStreamMuxer<MuxedStream> {
   #onOpen(number: number): void {
     const isValid = number % 2 === this.#firstInbound % 2 && number > 0 && !this.#open.has(number)
     if (!isValid) throw new Error(`the peer cannot open stream ${number}`)
-    if (!this.#negotiations.spend()) throw new NegotiationFlood('the peer opens too many streams')
+    const isAllowed = this.#negotiations.spend()
+    if (!isAllowed) throw new NegotiationFlood('the peer opens too many streams')
     const inbound = this.streams.filter(({ direction }) => direction === 'inbound').length
     const stream = this.#streamOf(number, 'inbound')
     if (inbound >= this.#options.inboundStreamsMax) stream.abort(new Error('too many streams'))

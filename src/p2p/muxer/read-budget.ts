@@ -27,7 +27,8 @@ export class ReadBudget {
 
   spend(ms: number): void {
     // `resume` delivers buffered data before it opens the socket, and would undo a pause during that delivery.
-    if (this.#budget.spend(ms, performance.now()) < 0) queueMicrotask(() => this.#pause())
+    const leftMs = this.#budget.spend(ms, performance.now())
+    if (leftMs < 0) queueMicrotask(() => this.#pause())
   }
 
   #pause(): void {

@@ -67,8 +67,11 @@ export function statementBytes(networkId: Uint8Array, statement: Statement | Cer
 
 /** Writes a non-negative integer into zeroed bytes, big-endian. */
 function writeInteger(out: Uint8Array, at: number, length: number, value: number): void {
-  for (let i = length - 1, rest = value; i >= 0 && rest > 0; i--, rest = Math.floor(rest / 256))
+  let rest = value
+  for (let i = length - 1; i >= 0 && rest > 0; i--) {
     out[at + i] = rest % 256
+    rest = Math.floor(rest / 256)
+  }
 }
 
 /** Returns a tag with the zero byte that ends it. */

@@ -68,7 +68,8 @@ export class Admission {
    */
   refusal(id: Digest, waiting: number): number | undefined {
     const lengthMax = Math.min(WAITING_MAX, Math.max(WAITING_MIN, this.#speed * QUEUE_MS_MAX))
-    const hasPriority = this.#returning.delete(id) || this.#returning.size === 0
+    const isReturning = this.#returning.delete(id)
+    const hasPriority = isReturning || this.#returning.size === 0
     if (waiting < (hasPriority ? 1 : NEW_SHARE) * lengthMax) return undefined
     this.#refused += 1
     this.#returning.add(id)

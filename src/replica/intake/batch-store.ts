@@ -78,7 +78,8 @@ export class BatchStore {
       if (batch === undefined) continue
       this.#batches.delete(digest)
       this.#logged.delete(digest)
-      if (this.#decoded.delete(digest)) this.#count(batch, -1)
+      const wasDecoded = this.#decoded.delete(digest)
+      if (wasDecoded) this.#count(batch, -1)
       this.#bytes -= batch.bytes.length
     }
     this.#batches = renewed(this.#batches)

@@ -217,9 +217,11 @@ export class PeerFrames {
         return ownVotes.answer(from, frame.view)
       case 'compare':
         return budgets.charge(from, 'pulls', { bytes: comparison.answer(from, frame) })
-      case 'compared':
-        if (!comparison.take(from, frame)) ingress.reject('unwanted-reply')
+      case 'compared': {
+        const wasWanted = comparison.take(from, frame)
+        if (!wasWanted) ingress.reject('unwanted-reply')
         return
+      }
       case 'told': {
         const told = ownVotes.open(from, frame)
         return told && this.#feed(told)

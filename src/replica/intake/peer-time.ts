@@ -139,7 +139,9 @@ export class PeerTime {
    * that has lagged could never work off the backlog of a busy author.
    */
   chargeCopy({ lane, digest }: Batch, of: Work, ms: number): void {
-    if (this.#final.delete(digest) || this.#finalBefore.delete(digest)) return
+    const freeCopies = this.#final.has(digest) ? this.#final : this.#finalBefore
+    const isFree = freeCopies.delete(digest)
+    if (isFree) return
     this.charge(lane, of, ms)
     if (!this.#account(lane, of).deposits.has(digest)) this.deposit(lane, of, digest, ms)
   }

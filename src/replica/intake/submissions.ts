@@ -220,7 +220,8 @@ export class Submissions {
       this.#answerRefused(listener, refusal.code, refusal.detail)
       return
     }
-    if (!this.#modules.lane.add(transaction)) {
+    const isAdded = this.#modules.lane.add(transaction)
+    if (!isAdded) {
       const { code, detail, retryAfterMs } = busy()
       this.#refuse(listener, code, detail, retryAfterMs)
       return

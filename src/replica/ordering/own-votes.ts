@@ -56,7 +56,8 @@ export class OwnVotes {
     { view, envelopes }: Extract<Frame, { kind: 'told' }>,
   ): Extract<Input, { kind: 'told' }> | undefined {
     const { ingress } = this.#modules
-    if (!this.#asked.delete(from)) return ingress.reject('unwanted-reply')
+    const wasAsked = this.#asked.delete(from)
+    if (!wasAsked) return ingress.reject('unwanted-reply')
     if (view !== this.#context.views.current.view.id) return ingress.reject('wrong-view')
     const messages = ingress.signedHere(envelopes)
     return messages && { kind: 'told', from, messages }

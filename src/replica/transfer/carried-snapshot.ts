@@ -75,7 +75,10 @@ export async function adoptReplies(
     for (const bytes of reply.chunks) {
       if (!(await storeChunk(ledger, missing, bytes))) return undefined
     }
-    if (reply.blocks.length > 0 && (await blocks.take(reply.blocks)) === 'bad') return undefined
+    if (reply.blocks.length > 0) {
+      const outcome = await blocks.take(reply.blocks)
+      if (outcome === 'bad') return undefined
+    }
   }
   const { first } = blocks
   if (first === undefined || missing.size > 0) return undefined

@@ -172,7 +172,9 @@ export class SnapshotTransfer {
     const height = this.#job?.height ?? 0
     const whole = { height, manifest: false, chunks: [], fromHeight: 0, toHeight: 0, ...request }
     this.#fetches.set(to, fetch)
-    if (this.#modules.transport.send(to, 'transfer', encodeFrame({ kind: 'snapshot-request', request: whole }))) return
+    const frame = encodeFrame({ kind: 'snapshot-request', request: whole })
+    const isSent = this.#modules.transport.send(to, 'transfer', frame)
+    if (isSent) return
     this.#settle(to, fetch)
     this.#skip(to)
   }

@@ -127,7 +127,8 @@ export class Feed {
     const run = new Run(after)
     try {
       for await (const block of this.#chain.blocks(after.height + 1, this.progress.finalized)) {
-        if (!run.add(block))
+        const isAdded = run.add(block)
+        if (!isAdded)
           throw new EtalonError('feed/left-behind', `block ${block.height} does not build on the one in the tables`)
         if (run.bytes >= RUN_BYTES) break
       }
@@ -175,7 +176,8 @@ export class Feed {
   }
 
   #succeeded(side: Side, step: Step): void {
-    if (!this.#failed[side].delete(step) || this.#failed[side].size > 0) return
+    const hadFailed = this.#failed[side].delete(step)
+    if (!hadFailed || this.#failed[side].size > 0) return
     this.progress.failing[side] = false
     this.#logger.info({ side }, 'a side is back')
   }

@@ -55,7 +55,8 @@ export async function runList(rows: AsyncIterable<ReadRow>, modules: RunModules)
   try {
     for await (const row of rows) {
       if (stop.signal.aborted) break
-      if (group.push(row) < GROUP_ROWS) continue
+      group.push(row)
+      if (group.length < GROUP_ROWS) continue
       groups.push(runGroup(group, modules))
       group = []
       if (groups.length >= GROUPS_MAX) await finishOldest()

@@ -64,7 +64,8 @@ export class Rehearsal {
   /** Returns what the network would answer after the calls before this one. */
   deliver(args: object, instrument: string, record: InstrumentRecord | null): Promise<Delivery> {
     const previous = this.#latest.at(-1)
-    const lane = this.#latest.length < LANES ? undefined : this.#latest.shift()
+    let lane: Promise<unknown> | undefined
+    if (this.#latest.length >= LANES) lane = this.#latest.shift()
     const run = async (): Promise<Delivery> => {
       await lane
       this.#learn(instrumentStateKey(instrument), record ?? undefined)

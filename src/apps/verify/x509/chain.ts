@@ -48,7 +48,8 @@ export function findChains(
     if (isAnchor(last)) continue
     for (const issuer of issuers) {
       if (issuer.subject !== last.issuer || chain.some(({ x509 }) => x509.raw.equals(issuer.x509.raw))) continue
-      if (++links > LINKS_MAX) {
+      links += 1
+      if (links > LINKS_MAX) {
         limit = `${LINKS_MAX} attempts`
         break search
       }

@@ -88,7 +88,8 @@ function collect(found: Found, container: string, depth: number): Contents {
     const isLast = depth >= CONTAINER_DEPTH_MAX || content.text === container
     const opened = isLast ? itself(content) : open(content, depth + 1)
     if (isProblem(opened)) return opened
-    if (records.push(...opened) > CONTAINER_RECORDS_MAX) {
+    records.push(...opened)
+    if (records.length > CONTAINER_RECORDS_MAX) {
       return records.some(isCertain) ? TOO_MANY : []
     }
   }
