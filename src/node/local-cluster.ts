@@ -171,17 +171,7 @@ export class LocalCluster {
    */
   startReplica(id: number): Promise<ClusterReplica> {
     const slot = this.#slot(id)
-    const log = this.#logTo ?? 'ignore'
-    // In a process group of its own, so that Ctrl-C in a terminal reaches only this process, which compares the
-    // replicas before it stops them. If this process dies, the channel closes and the replicas stop by themselves.
-    const { path, args } = this.#program(id) ?? { path: PROGRAM, args: ['start'] }
-    const child = fork(path, [...args, slot.configPath], {
-      stdio: ['ignore', log, log, 'ipc'],
-      serialization: 'json',
-      detached: true,
-      // As in deploy/etalon.service. glibc reads this only when a process starts.
-      env: { MALLOC_ARENA_MAX: '1', ...process.env },
-    })
+    const child = forkReplica(slot.configPath, this.#logTo ?? 'ignore', this.#program(id))
     slot.child = child
     return new Promise((resolve, reject) => {
       const fail = (why: string) => {
@@ -286,6 +276,29 @@ export class LocalCluster {
     if (slot === undefined) throw new EtalonError('cluster/no-replica', `no replica ${id}`)
     return slot
   }
+}
+
+/**
+ * Starts the process of a replica, which sends a message once its API answers. If this process dies, the channel closes
+ * and the replica stops by itself.
+ * @param log file descriptor for its output
+ */
+export function forkReplica(
+  configPath: string,
+  log: number | 'ignore',
+  { path, args }: { readonly path: URL | string; readonly args: readonly string[] } = {
+    path: PROGRAM,
+    args: ['start'],
+  },
+): ChildProcess {
+  return fork(path, [...args, configPath], {
+    stdio: ['ignore', log, log, 'ipc'],
+    // Each replica gets a session of its own. Ctrl-C in a terminal then reaches only this process, which can compare the
+    // replicas before it stops them. Linux also shares the cores among sessions first, so each replica gets an equal share.
+    detached: true,
+    // As in deploy/etalon.service. glibc reads this only when a process starts.
+    env: { MALLOC_ARENA_MAX: '1', ...process.env },
+  })
 }
 
 async function choosePorts({ apiPort }: ClusterOptions, count: number) {

@@ -1,10 +1,9 @@
-import { type ChildProcess, fork } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { availableParallelism, cpus, release, tmpdir, totalmem, type } from 'node:os'
 import { dirname, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { PROGRAM } from '../../base/compiled-file.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { RELEASE } from '../../base/release.js'
@@ -13,7 +12,7 @@ import { EtalonClient, parseGenesis } from '../../client/index.js'
 import type { NodeConfigFile } from '../../node/config/config.js'
 import { verifyWorkersDefault } from '../../node/config/config-defaults.js'
 import { startLinkRelay } from '../../node/link-relay.js'
-import { freePorts } from '../../node/local-cluster.js'
+import { forkReplica, freePorts } from '../../node/local-cluster.js'
 import { type Comparison, compare } from '../operations/compare-replicas.js'
 import { Load, USUAL_CLIENTS, type Workload } from './load.js'
 import type { LoadResult } from './measurement.js'
@@ -123,13 +122,7 @@ export class Agent {
     writeFileSync(join(dirname(path), config.keys), keys, { mode: 0o600 })
     writeFileSync(path, JSON.stringify(config))
     const log = openSync(join(dirname(path), 'log'), 'a')
-    // If this process is killed, the channel closes and the replica stops by itself.
-    const child = fork(PROGRAM, ['start', path], {
-      stdio: ['ignore', log, log, 'ipc'],
-      // Linux shares the cores among sessions first, so each replica gets one.
-      detached: true,
-      env: { MALLOC_ARENA_MAX: '1', ...process.env },
-    })
+    const child = forkReplica(path, log)
     this.#replicas.set(config.replica, child)
     const hasStarted = await Promise.race([
       once(child, 'message').then(() => true),
