@@ -5,7 +5,7 @@ import { replaceFile } from '../../node/files/replace-file.js'
 import { Columns } from '../readers/fuel/columns.js'
 import { type Place, placeKey } from '../readers/fuel/places.js'
 import type { Refuel } from '../readers/fuel/statement.js'
-import { badTable, HEAD_LINES_MAX, naming, quoted, readTableText, rowsOf } from '../readers/table/records.js'
+import { badTable, HEAD_LINES_MAX, quoted, readTableText, rowsOf, withPathInErrors } from '../readers/table/records.js'
 import { Matcher } from './matching.js'
 import { groupBy } from './statistics.js'
 
@@ -33,7 +33,9 @@ export async function matchPlaces(
 ): Promise<Record<string, string>> {
   const text = existsSync(path) ? await readTableText(path) : undefined
   const corrections =
-    text === undefined ? new Map<string, Correction>() : naming(path, () => correctionsOf(text, listings, region))
+    text === undefined
+      ? new Map<string, Correction>()
+      : withPathInErrors(path, () => correctionsOf(text, listings, region))
   const matcher = new Matcher(listings)
   const counts = [...groupBy(refuels, ({ place }) => place)].sort(([, a], [, b]) => b.length - a.length)
   const matches: Record<string, string> = {}

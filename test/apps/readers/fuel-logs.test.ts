@@ -2,7 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { readTankLog } from '../../../src/apps/readers/tank/index.js'
-import { inTank, type LevelOptions, readLevels } from '../../../src/apps/readers/tank/levels.js'
+import { type LevelOptions, readLevels, toPpmOfTank } from '../../../src/apps/readers/tank/levels.js'
 import { ageWarnings } from '../../../src/apps/readers/tank/warnings.js'
 import { EtalonError } from '../../../src/base/errors.js'
 import { measuredVolume } from '../../../src/client/index.js'
@@ -28,7 +28,7 @@ const stuck = (header: string, distance: (i: number) => string) =>
 function committed(text: string, options: LevelOptions = {}, tank = TANK): number | undefined {
   writeFileSync(at('log.csv'), text)
   return measuredVolume(
-    inTank('log.csv', readLevels(at('log.csv'), readFileSync(at('log.csv'), 'utf8'), options), tank),
+    toPpmOfTank('log.csv', readLevels(at('log.csv'), readFileSync(at('log.csv'), 'utf8'), options), tank),
     tank,
   )?.volumeMicrolitre
 }

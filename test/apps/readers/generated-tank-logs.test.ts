@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { readTankLog } from '../../../src/apps/readers/tank/index.js'
-import { inTank, readLevels } from '../../../src/apps/readers/tank/levels.js'
+import { readLevels, toPpmOfTank } from '../../../src/apps/readers/tank/levels.js'
 import { Random } from '../../../src/base/random.js'
 import { measuredVolume } from '../../../src/client/index.js'
 import { shortOrLong } from '../../support/search.js'
@@ -118,7 +118,8 @@ it('a generated log gives its known volume, or the true cause', { timeout: 900_0
     const rise = 0.25 + random.below(350) / 1_000
     const trip = tripOf(random, rise, damage)
     const text = textOf(random, trip, damage)
-    const committed = (rows?: string) => measuredVolume(inTank('log', readLevels('log', text, { rows }), TANK), TANK)
+    const committed = (rows?: string) =>
+      measuredVolume(toPpmOfTank('log', readLevels('log', text, { rows }), TANK), TANK)
     counts[damage === undefined ? 'undamaged' : 'damaged'] += 1
     if (damage !== undefined) {
       expect.soft(committed, `seed ${seed}`).toThrow(CAUSES[damage])

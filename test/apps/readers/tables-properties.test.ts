@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { intervalsOf } from '../../../src/apps/readers/intervals/intervals.js'
 import { readDate } from '../../../src/apps/readers/table/dates.js'
-import { exactReadings, readingsOf } from '../../../src/apps/readers/table/numbers.js'
+import { possibleDecimals, possibleNumbers } from '../../../src/apps/readers/table/numbers.js'
 import { rowsOf, tableText } from '../../../src/apps/readers/table/records.js'
 import { parseTable } from '../../../src/apps/readers/table/table.js'
 import { instantsOf, zoneNamed } from '../../../src/apps/readers/table/zones.js'
@@ -39,8 +39,8 @@ describe('the parsers of tables', () => {
       fc.constantFrom(...LOCALES),
       (whole, part, [locale, mark]) => {
         const cell = `${whole.toLocaleString(locale)}${mark}${part}`
-        expect(exactReadings(cell, mark)).toEqual([`${whole}.${part}`])
-        expect(readingsOf(cell)).toContain(Number(`${whole}.${part}`))
+        expect(possibleDecimals(cell, mark)).toEqual([`${whole}.${part}`])
+        expect(possibleNumbers(cell)).toContain(Number(`${whole}.${part}`))
       },
     )
     fc.assert(property, SEEDED)

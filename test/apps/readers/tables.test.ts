@@ -1,7 +1,7 @@
 import { truncateSync, writeFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { dateOrdersOf, readDate } from '../../../src/apps/readers/table/dates.js'
-import { decimalMarkOf, readingsOf } from '../../../src/apps/readers/table/numbers.js'
+import { decimalMarkOf, possibleNumbers } from '../../../src/apps/readers/table/numbers.js'
 import {
   LINE_LENGTH_MAX,
   readTableText,
@@ -73,7 +73,7 @@ describe('the table reader', () => {
 
   it('returns every value that a number can mean', () => {
     const cells = ['1.234', '1,234.5', '1.234,5', '0,125', '1 234', '0x10', '1,2,3', '']
-    expect(cells.map(readingsOf)).toEqual([[1.234, 1234], [1234.5], [1234.5], [0.125], [1234], [], [], []])
+    expect(cells.map(possibleNumbers)).toEqual([[1.234, 1234], [1234.5], [1234.5], [0.125], [1234], [], [], []])
     expect([['1.234'], ['1.234', '2,5'], ['1.5', '2,5']].map(decimalMarkOf)).toEqual([undefined, ',', undefined])
   })
 

@@ -1,9 +1,7 @@
 import type { EtalonError } from '../../../base/errors.js'
-import type { DroppedLines } from '../table/dropped.js'
+import { type DroppedLines, LISTED_LINES_MAX } from '../table/dropped.js'
 import { badTable } from '../table/records.js'
 
-/** Lines that are listed for each reason. */
-const LISTED_LINES_MAX = 10
 /** Reasons that are told apart. Some quote a cell, so a file could have any number of them. */
 const REASONS_MAX = 50
 
@@ -18,7 +16,8 @@ export class LeftOut {
     entry.count += 1
     if (line > (entry.lines[LISTED_LINES_MAX - 1] ?? Number.POSITIVE_INFINITY)) return
     entry.lines.push(line)
-    entry.lines.sort((a, b) => a - b).splice(LISTED_LINES_MAX)
+    entry.lines.sort((a, b) => a - b)
+    entry.lines.splice(LISTED_LINES_MAX)
   }
 
   /** The most frequent reason comes first. */

@@ -24,7 +24,7 @@ export const plainNumber = (text: string): string => plainText(text).replaceAll(
 /** Returns what tells stations apart. An id alone does not, because an issuer may give one to a whole chain. */
 export function placeKey({ id, name, address, city, taxId }: Place): string {
   const number = plainNumber(id) || plainNumber(taxId)
-  // The name changes with the owner.
+  // A name changes with the owner, so it is used only if the number or the address is missing.
   const isNameNeeded = number === '' || address === ''
   return [number, isNameNeeded ? plainText(name) : '', plainText(address), plainText(city)].join('|')
 }

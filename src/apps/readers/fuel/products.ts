@@ -18,7 +18,7 @@ const WORDS: readonly (readonly [Product, RegExp])[] = [
 
 /**
  * Returns a function that tells the product from its name in a statement.
- * @param named options such as `V-Power=gasoline`. A product alone is that of the rows that name none.
+ * @param named options such as `V-Power=gasoline`. A product without a name applies to the rows that name none.
  * @throws EtalonError `cli/usage`
  */
 export function productReader(named: readonly string[]): (name: string) => Product | undefined {

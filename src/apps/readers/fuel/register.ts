@@ -5,12 +5,12 @@ import {
   CSV_DIALECT,
   HEAD_LINES_MAX,
   LINE_BREAK,
-  naming,
   type Row,
   readTableText,
   refuseBinary,
   rowOf,
   separatorOf,
+  withPathInErrors,
 } from '../table/records.js'
 import { whyNoData, widthOf } from '../table/table.js'
 import { Columns, plainText } from './columns.js'
@@ -48,7 +48,7 @@ export interface RegisterOptions {
 /** @throws EtalonError `cli/unreadable`, `cli/bad-table`, `cli/usage` */
 export async function readRegister(path: string, options: RegisterOptions = {}): Promise<Register> {
   const text = await readTableText(path, options)
-  return naming(path, () => registerOf(registerRows(text), options.column ?? []))
+  return withPathInErrors(path, () => registerOf(registerRows(text), options.column ?? []))
 }
 
 const ID = new RegExp(Id.pattern ?? '')

@@ -1,12 +1,12 @@
 import type { DateOrder } from '../table/dates.js'
-import { badTable, HEAD_LINES_MAX, inFile, quoted, type Row } from '../table/records.js'
+import { badTable, inFile, quoted, type Row } from '../table/records.js'
 import { whyNoData, widthOf } from '../table/table.js'
 import { TableFile } from '../table/table-file.js'
 import { Columns, plainText } from './columns.js'
 import { LeftOut, noRows } from './left-out.js'
 import { PLACE_TITLES, type Place, placeKey, placeLabel, plainNumber } from './places.js'
 import { type Product, productReader } from './products.js'
-import { dateOrderOption, numbersOf, remembering, Times } from './values.js'
+import { cachedByText, DateColumn, dateOrderOption, numbersOf } from './values.js'
 
 /** Statements of fuel cards, and exports of telematics: one row for each refuel. */
 
@@ -94,21 +94,22 @@ const NUMBER_ROLES = ['volume', 'amount', 'odometer', 'counter', 'level-before',
 const PLACE_ROLES = ['station', 'name', 'address', 'city', 'tax-id'] as const
 
 type Texts = Record<(typeof NUMBER_ROLES)[number], string[]>
-type Begun = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & { readonly unitLitres: number }
+/** What a row says by itself. Its numbers and its date are read later, when their whole columns are known. */
+type PartialRefuel = Pick<Refuel, 'line' | 'vehicle' | 'place' | 'product'> & { readonly unitLitres: number }
 
 class StatementReader {
   readonly files: StatementFile[] = []
   readonly refuels: Refuel[] = []
   readonly #options: StatementOptions
   readonly #productOf: (name: string) => Product | undefined
-  readonly #vehicleOf = remembering(plainNumber)
-  readonly #litresPer = remembering(litresPer)
+  readonly #vehicleOf = cachedByText(plainNumber)
+  readonly #litresPer = cachedByText(litresPer)
   readonly #places = new Map<string, Place>()
-  readonly #placeOf = remembering((cells) => this.#place(JSON.parse(cells)))
+  readonly #placeOf = cachedByText((cells) => this.#place(JSON.parse(cells)))
 
   constructor(options: StatementOptions) {
     this.#options = options
-    this.#productOf = remembering(productReader(options.product ?? []))
+    this.#productOf = cachedByText(productReader(options.product ?? []))
   }
 
   async read(path: string): Promise<void> {
@@ -119,34 +120,29 @@ class StatementReader {
     this.files.push(file)
     const texts = Object.fromEntries(NUMBER_ROLES.map((role) => [role, []])) as unknown as Texts
     const roles = NUMBER_ROLES.filter((role) => columns.has(role))
-    const begun: Begun[] = []
-    const times = new Times()
+    const partials: PartialRefuel[] = []
+    const times = new DateColumn()
     for await (const row of table.rows()) {
       if (row.line <= columns.header.line) continue
-      const refuel = this.#begin(row, columns)
+      const refuel = this.#readRow(row, columns)
       if (typeof refuel === 'string') file.leftOut.add(row.line, refuel)
       else {
-        begun.push(refuel)
+        partials.push(refuel)
         times.add(columns.cell(row, 'date'), columns.cell(row, 'time'))
         for (const role of roles) texts[role].push(columns.cell(row, role))
       }
-      if (this.refuels.length + begun.length > STATEMENT_ROWS_MAX) {
+      if (this.refuels.length + partials.length > STATEMENT_ROWS_MAX) {
         throw badTable(`the files have more than ${STATEMENT_ROWS_MAX} refuels`, 'Survey fewer months at once.')
       }
     }
     const known = this.refuels.length
-    this.#finish(file, begun, texts, times.read(order, usualOrder(columns)))
+    this.#addRefuels(file, partials, texts, times.read(order, usualOrder(columns)))
     if (!this.refuels.slice(known).some(({ litres }) => litres > 0))
       throw noRows('a refuel with a volume', file.leftOut)
   }
 
   async #columnsOf(table: TableFile): Promise<Columns<Role>> {
-    const head: Row[] = []
-    for await (const row of table.rows()) {
-      head.push(row)
-      if (head.length === HEAD_LINES_MAX) break
-    }
-    const columns = new Columns(head, TITLES, this.#options.column ?? [])
+    const columns = new Columns(await table.head(), TITLES, this.#options.column ?? [])
     for (const role of ['vehicle', 'date', 'volume'] as const) columns.need(role)
     columns.need('station', 'name', 'tax-id')
     columns.need('odometer', 'counter', 'level-after', 'measured')
@@ -156,7 +152,7 @@ class StatementReader {
   }
 
   /** Returns what a row says by itself, or why it is no refuel. */
-  #begin(row: Row, columns: Columns<Role>): Begun | string {
+  #readRow(row: Row, columns: Columns<Role>): PartialRefuel | string {
     const noData = whyNoData(row, columns.header)
     if (noData !== undefined) return noData
     if (widthOf(row) > columns.header.cells.length) return 'more cells than the header'
@@ -180,15 +176,17 @@ class StatementReader {
     return place
   }
 
-  #finish(file: StatementFile, begun: readonly Begun[], texts: Texts, times: Float64Array): void {
-    const column = (role: keyof Texts, doubtful: 'decimal' | 'thousands' = 'decimal') => {
-      const numbers = numbersOf(texts[role].splice(0), doubtful)
+  #addRefuels(file: StatementFile, partials: readonly PartialRefuel[], texts: Texts, times: Float64Array): void {
+    const column = (role: keyof Texts, ambiguousAs: 'decimal' | 'thousands' = 'decimal') => {
+      const numbers = numbersOf(texts[role], ambiguousAs)
+      // The texts of millions of rows take much memory, so each column is released as soon as it is read.
+      texts[role] = []
       return (i: number): number => numbers[i] ?? Number.NaN
     }
     const [volume, amount] = [column('volume'), column('amount')]
     const [odometer, counter] = [column('odometer', 'thousands'), column('counter', 'thousands')]
     const [before, after, measured] = [column('level-before'), column('level-after'), column('measured')]
-    for (const [i, { line, vehicle, place, product, unitLitres }] of begun.entries()) {
+    for (const [i, { line, vehicle, place, product, unitLitres }] of partials.entries()) {
       const timeMs = times[i] ?? Number.NaN
       if (Number.isNaN(timeMs)) {
         file.leftOut.add(line, 'no date, or one that is not formatted as a date')

@@ -1,17 +1,17 @@
 import { usage } from '../../../base/errors.js'
 import { type DateOrder, readClock, readDate } from '../table/dates.js'
-import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 
 /** Columns of numbers and times. What a cell means can depend on the whole column, so they are read at the end. */
 
 /** Returns a function that computes the value for each text once. */
-export function remembering<T>(compute: (text: string) => T): (text: string) => T {
+export function cachedByText<T>(compute: (text: string) => T): (text: string) => T {
   const known = new Map<string, T>()
   return (text) => {
     const value = known.get(text)
     if (value !== undefined || known.has(text)) return value as T
-    // A cell is a slice of a piece of its file, and would keep all of that in memory.
+    // V8 stores a cell as a slice of the text that it was split from. Without a copy, the cache would keep all that text.
     const copy = Buffer.from(text).toString()
     const computed = compute(copy)
     known.set(copy, computed)
@@ -24,16 +24,16 @@ const AROUND_NUMBER = /^(?:\p{L}{0,2}\p{Sc}|\p{Lu}{3} )\s*|(?<=\d)\s*[\p{L}\p{Sc
 
 /**
  * Returns the numbers of a column, with NaN for other cells.
- * @param doubtful how to read `1.234` if no cell proves the decimal mark
+ * @param ambiguousAs how to read `1.234` if no cell proves the decimal mark
  */
-export function numbersOf(cells: readonly string[], doubtful: 'decimal' | 'thousands'): Float64Array {
+export function numbersOf(cells: readonly string[], ambiguousAs: 'decimal' | 'thousands'): Float64Array {
   const bare = (cell: string): string => cell.replace(AROUND_NUMBER, '')
-  // A whole number proves nothing, and most odometers are whole.
+  // Whole numbers say nothing about the decimal mark. Skipping them saves time, because most odometers are whole.
   const isWhole = (cell: string): boolean => /^\d{1,15}$/.test(cell)
   const others = [...new Set(cells.filter((cell) => !isWhole(cell)))]
   const mark = decimalMarkOf(others.map(bare))
-  const place = doubtful === 'decimal' ? 0 : -1
-  const numbers = new Map(others.map((cell) => [cell, readingsWith(bare(cell), mark).at(place)]))
+  const place = ambiguousAs === 'decimal' ? 0 : -1
+  const numbers = new Map(others.map((cell) => [cell, possibleNumbersWith(bare(cell), mark).at(place)]))
   return Float64Array.from(cells, (cell) => (isWhole(cell) ? Number(cell) : (numbers.get(cell) ?? Number.NaN)))
 }
 
@@ -46,11 +46,11 @@ export function dateOrderOption(text: string | undefined): DateOrder | undefined
 const DAY_AND_CLOCK = /^(.*?\d)(?:T|,? +)(\d\d?:\d\d.*)$/
 
 /** A column of dates. A time without an offset counts as UTC. */
-export class Times {
+export class DateColumn {
   readonly #days: string[] = []
   readonly #clocksMs: number[] = []
-  readonly #sameDay = remembering((day) => day)
-  readonly #clockMs = remembering((clock) => readClock(clock) ?? 0)
+  readonly #sameDay = cachedByText((day) => day)
+  readonly #clockMs = cachedByText((clock) => readClock(clock) ?? 0)
 
   /** @param clock the time of day, if it has a column of its own */
   add(cell: string, clock: string): void {
@@ -67,7 +67,7 @@ export class Times {
    */
   read(order: DateOrder | undefined, usual: DateOrder | undefined): Float64Array {
     const chosen = order ?? orderOf([...new Set(this.#days)], usual)
-    const dayMs = remembering((day) => readDate(day, chosen)?.ms ?? Number.NaN)
+    const dayMs = cachedByText((day) => readDate(day, chosen)?.ms ?? Number.NaN)
     return Float64Array.from(this.#days, (day, i) => dayMs(day) + (this.#clocksMs[i] ?? 0))
   }
 }

@@ -1,9 +1,9 @@
 import { usage } from '../../../base/errors.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, titleList } from '../table/table.js'
+import { describingColumns, rowAnnotations, sampleOf } from './annotations.js'
 import { isNumber, type Layout } from './layout.js'
-import type { Settings } from './options.js'
-import { describingColumns, rowStatements, sampleOf } from './statements.js'
+import type { ParsedOptions } from './options.js'
 import { prefer } from './time-columns.js'
 import { splitUnit, unitIn } from './units.js'
 import {
@@ -23,10 +23,11 @@ import {
 export interface Channel {
   /** The columns with the values. Several are added up. */
   readonly columns: readonly number[]
+  /** The columns that describe the values, such as their unit or status. */
   readonly describing: readonly number[]
   /** The table without the rows of other energies. */
   readonly table: Layout
-  /** The direction, if the table has both and so tells them apart by itself. */
+  /** The direction that was selected. It is set only if the table has both, in separate rows or columns. */
   readonly selected: Direction | undefined
 }
 
@@ -36,17 +37,17 @@ export const DIRECTION_NAMES = { import: 'consumption', export: 'feed-in' } as c
  * @param times the columns that have times
  * @throws EtalonError `cli/bad-table`, `cli/usage`
  */
-export function channelOf(all: Layout, times: readonly number[], settings: Settings, notes: string[]): Channel {
-  const { direction: wanted = 'import', where, column } = settings
+export function channelOf(all: Layout, times: readonly number[], options: ParsedOptions, notes: string[]): Channel {
+  const { direction: wanted = 'import', where, column } = options
   const other = wanted === 'import' ? 'export' : 'import'
   let table = where === undefined ? all : withRowsWhere(all, where)
   const candidates = candidatesOf(table, times)
   const columns = column === undefined ? [bestColumn(table, candidates, wanted)] : namedColumns(table.header, column)
   const describing = describingColumns(table, columns[0] ?? 0).filter((i) => !times.includes(i) && !columns.includes(i))
   const kinds = describing.filter((i) => ![LABELS.remark, LABELS.status].some((it) => says(it, table.header[i] ?? '')))
-  const saying = (fits: (text: string) => boolean): ((row: Row) => boolean) => {
+  const rowsSaying = (fits: (text: string) => boolean): ((row: Row) => boolean) => {
     const texts = new Set(
-      rowStatements(table.header, table.rows, kinds)
+      rowAnnotations(table.header, table.rows, kinds)
         .map((it) => it.text)
         .filter(fits),
     )
@@ -54,8 +55,8 @@ export function channelOf(all: Layout, times: readonly number[], settings: Setti
     const varying = kinds.filter((i) => !table.rows.every(({ cells }) => texts.has(cells[i] ?? '')))
     return ({ cells }) => varying.some((i) => texts.has(cells[i] ?? ''))
   }
-  table = without(table, saying(isNotActive), 'no active energy')
-  const [isWanted, isOther] = [saying((it) => isOnly(wanted, it)), saying((it) => isOnly(other, it))]
+  table = without(table, rowsSaying(isNotActive), 'no active energy')
+  const [isWanted, isOther] = [rowsSaying((it) => isOnly(wanted, it)), rowsSaying((it) => isOnly(other, it))]
   const inRows = table.rows.some(isWanted) && table.rows.some(isOther)
   if (inRows) table = without(table, isOther, DIRECTION_NAMES[other])
   const unread = candidates.filter(({ index, isNumeric }) => isNumeric && !columns.includes(index))
@@ -69,7 +70,7 @@ export function channelOf(all: Layout, times: readonly number[], settings: Setti
 
 const isOnly = (direction: Direction, text: string): boolean => directionsIn(text).join() === direction
 
-/** Drops rows, unless none would be left. */
+/** Returns the table without some rows. If no row would be left, it returns the table unchanged. */
 function without(table: Layout, isDropped: (row: Row) => boolean, reason: string): Layout {
   const rows = table.rows.filter((it) => !isDropped(it))
   const lines = new Set(table.rows.filter(isDropped).map(({ line }) => line))
@@ -82,7 +83,7 @@ function withRowsWhere(table: Layout, [name, text]: readonly [string, string]): 
   const index = columnNamed(table.header, name)
   const isOther = ({ cells }: Row): boolean => cells[index]?.toLowerCase() !== text.toLowerCase()
   if (!table.rows.every(isOther)) return without(table, isOther, 'not selected by --where')
-  const texts = rowStatements(table.header, table.rows, [index]).map((it) => it.text)
+  const texts = rowAnnotations(table.header, table.rows, [index]).map((it) => it.text)
   throw usage(`no row has ${quoted(text)} in the column ${name}`, `Use one of: ${titleList(texts)}.`)
 }
 
@@ -132,7 +133,7 @@ function bestColumn({ header, headerLine }: Layout, candidates: readonly Candida
     ({ unit, title }) => (unit === undefined ? !says(POWER, title) : /wh$/i.test(unit)),
     ({ title }) => !isRegisterText(title),
   ]
-  // A title such as "Usage" may stand above rows of both directions.
+  // A single column with a title such as "Usage" may also hold feed-in, if another column names the direction of each row.
   const fitting =
     own.length === 0 && wanted === 'export' && metered.length === 1
       ? metered

@@ -1,4 +1,4 @@
-import { isBlank, readingsOf } from '../table/numbers.js'
+import { isBlank, possibleNumbers } from '../table/numbers.js'
 import { badTable, type Row, TABLE_LINES_MAX } from '../table/records.js'
 import type { Table } from '../table/table.js'
 import { unitIn } from './units.js'
@@ -38,24 +38,27 @@ export function withRowPerInterval(table: Table): Table {
   const words = [...new Set(slots.map((it) => it.words))].join(' ')
   if (slots.length * table.rows.length > TABLE_LINES_MAX)
     throw badTable(`the table has more than ${TABLE_LINES_MAX} values`, 'Split the file.')
-  // A sum of the day is no interval.
+  // The other columns, such as the date, are copied into each new row. The total of the day is left out.
   const kept = table.header.flatMap((title, i) => {
     const isSum = /total|sum|gesamt/i.test(title) || unitIn(title) !== undefined
-    const isNumeric = table.rows.some(({ cells }) => readingsOf(cells[i] ?? '').length > 0)
+    const isNumeric = table.rows.some(({ cells }) => possibleNumbers(cells[i] ?? '').length > 0)
     if (isNumeric && title === `column ${i + 1}`)
       throw badTable('a row is longer than the header', 'Give every column a title.', table.headerLine)
     return slots.some(({ index }) => index === i) || (isSum && isNumeric) ? [] : [i]
   })
-  const isEnd = /^0?0:00|^12:00 ?am/i.test(slots.at(-1)?.time ?? '')
+  const endsAtMidnight = /^0?0:00|^12:00 ?am/i.test(slots.at(-1)?.time ?? '')
   const dropped = [...table.dropped]
-  const rows = table.rows.flatMap(({ line, cells }) => {
-    const own = slots.filter(({ index }) => !isBlank(cells[index] ?? ''))
-    if (own.length < slots.length - (slots.length % 24)) dropped.push({ line, reason: 'empty cells' })
-    return own.map((slot) => {
-      const time = isEnd && slot === slots.at(-1) ? '24:00' : slot.time
-      return { line, cells: [...kept.map((i) => cells[i] ?? ''), time, cells[slot.index] ?? ''] }
-    })
-  })
+  const rows: Row[] = []
+  // Slots beyond a multiple of 24 are for the hour that clocks repeat, so they are empty on most days.
+  const usualCount = slots.length - (slots.length % 24)
+  for (const { line, cells } of table.rows) {
+    const filled = slots.filter(({ index }) => !isBlank(cells[index] ?? ''))
+    if (filled.length < usualCount) dropped.push({ line, reason: 'empty cells' })
+    for (const slot of filled) {
+      const time = endsAtMidnight && slot === slots.at(-1) ? '24:00' : slot.time
+      rows.push({ line, cells: [...kept.map((i) => cells[i] ?? ''), time, cells[slot.index] ?? ''] })
+    }
+  }
   if (rows.length === 0) throw badTable('the table has no values', 'Export the file again.')
   const edge = says(END, words) ? 'end of ' : says(START, words) ? 'start of ' : ''
   const titles = [`${edge}${slots.length <= 25 ? 'hour' : 'interval'}`, `value ${words}`.trim()]

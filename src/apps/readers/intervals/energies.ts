@@ -9,11 +9,11 @@ import {
   subtractDecimals,
   tenTo,
 } from '../../../metrology/formats/frozen/decimal.js'
-import { type DecimalMark, decimalMarkOf, exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
+import { type DecimalMark, decimalMarkOf, isBlank, isSpreadsheetError, possibleDecimals } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 import type { Channel } from './channel.js'
-import type { Settings } from './options.js'
+import type { ParsedOptions } from './options.js'
 import { isTime } from './time-columns.js'
 import { intervalMinutesOf } from './timeline.js'
 import { FACTORS, isPower, splitUnit, type Unit } from './units.js'
@@ -32,10 +32,10 @@ export interface Value {
   readonly amount: Decimal
 }
 
-const CORRECT = 'Correct the row, or choose a part with --from and --until.'
+const CORRECT_ROW = 'Correct the row, or choose a part with --from and --until.'
 
 /**
- * Reads the values of some rows. Of several columns, such as those of tariffs, one must be filled.
+ * Reads the value of each row. Several columns, such as those of tariffs, are added up, and at least one must be filled.
  * @param isExport whether they are feed-in, which may be negative throughout
  * @throws EtalonError `cli/bad-table`
  */
@@ -49,16 +49,17 @@ export function valuesOf(
     columns.map((i) => splitUnit(cells[i] ?? '').text).filter((it) => !isBlank(it))
   const mark = given ?? decimalMarkOf(table.rows.flatMap(textsOf))
   const values = rows.map((row) => {
-    const [texts, { line }] = [textsOf(row), row]
+    const { line } = row
+    const texts = textsOf(row)
     if (columns.some((i) => row.cells[i] === MERGED_NUMBER)) {
       throw badTable('a value is merged over several rows', 'Give each row its own value.', line)
     }
-    if (texts.length === 0) throw badTable('the interval has no value', CORRECT, line)
+    if (texts.length === 0) throw badTable('the interval has no value', CORRECT_ROW, line)
     return { line, text: texts.join(' + '), amount: texts.map((it) => amountOf(it, mark, line)).reduce(addDecimals) }
   })
   const negative = values.find(({ amount }) => amount.unscaled < 0n)
   if (negative === undefined) return values
-  // One negative value among zeros may be a code, such as -1.
+  // A single negative value among zeros may be an error code such as -1, so it is not taken as feed-in.
   const isAlone = values.length > 1 && negative === values.findLast(({ amount }) => amount.unscaled < 0n)
   if (isExport && !isAlone && values.every(({ amount }) => amount.unscaled <= 0n)) {
     return values.map((it) => ({ ...it, amount: subtractDecimals(decimalOf(0), it.amount) }))
@@ -71,7 +72,7 @@ export function valuesOf(
 }
 
 function amountOf(text: string, mark: DecimalMark | undefined, line: number): Decimal {
-  const [exact = '', other] = exactReadings(text, mark)
+  const [exact = '', other] = possibleDecimals(text, mark)
   if (other !== undefined)
     throw badTable(`${text} may mean ${exact} or ${other}`, 'Use --decimal point or --decimal comma.', line)
   const amount = parseDecimal(exact)
@@ -96,28 +97,29 @@ export function differences(readings: readonly Value[]): Value[] {
 }
 
 /**
- * Returns whole watt hours for the intervals that the contract takes. Shorter ones are added up. With `round`, the
- * running total is rounded, so the errors do not add up.
+ * Returns the energy of each interval in whole watt hours. Shorter steps are added up to intervals that the contract
+ * accepts. With `round`, the running total is rounded, so that rounding errors do not accumulate.
  * @throws EtalonError `cli/bad-table`
  */
 export function wattHoursOf(
   values: readonly Value[],
   unit: Unit,
   minutes: number,
-  settings: Settings,
+  options: ParsedOptions,
   notes: string[],
 ): number[] {
-  const { round, factor = decimalOf(1) } = settings
+  const { round, factor = decimalOf(1) } = options
   const perInterval = intervalMinutesOf(minutes) / minutes
   if (isPower(unit)) notes.push(`each value in ${unit} is taken as the mean power of its interval`)
   if (perInterval > 1) notes.push(`steps of ${minutes} minutes are added up to intervals of ${minutes * perInterval}`)
   if (round) notes.push('the running total is rounded to whole Wh')
   const wattMinutes = multiplyDecimals(decimalOf(FACTORS[unit] * (isPower(unit) ? minutes : 60)), factor)
   let total = decimalOf(0)
-  let before = 0n
-  return values.flatMap(({ line, text, amount }, i) => {
+  let wattHoursSoFar = 0n
+  const energies: number[] = []
+  for (const [i, { line, text, amount }] of values.entries()) {
     total = addDecimals(total, multiplyDecimals(amount, wattMinutes))
-    if ((i + 1) % perInterval !== 0) return []
+    if ((i + 1) % perInterval !== 0) continue
     const divisor = 60n * tenTo(total.places)
     if (!round && total.unscaled % divisor !== 0n) {
       throw badTable(
@@ -126,14 +128,15 @@ export function wattHoursOf(
         line || undefined,
       )
     }
-    const energy = divideRounded(total.unscaled, divisor, 'half-even') - before
+    const energy = divideRounded(total.unscaled, divisor, 'half-even') - wattHoursSoFar
     if (energy > WATT_HOURS_MAX)
       throw badTable(
         `${text} ${unit} is more than 1 GWh`,
         'The contract takes no more for one interval. Check the value and its unit.',
         line || undefined,
       )
-    before += energy
-    return [Number(energy)]
-  })
+    wattHoursSoFar += energy
+    energies.push(Number(energy))
+  }
+  return energies
 }

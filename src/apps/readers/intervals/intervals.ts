@@ -1,16 +1,23 @@
 import { byReason, type DroppedLines } from '../table/dropped.js'
 import { badTable, quoted } from '../table/records.js'
+import { type Annotation, cited, remarkAnnotations, rowAnnotations } from './annotations.js'
 import { type Channel, channelOf } from './channel.js'
 import { differences, READ_PARTS, type Value, valuesOf, wattHoursOf } from './energies.js'
 import { layoutOf } from './layout.js'
-import { ASK_DIRECTION, clockOf, directionOf, type Evidence, refuseOtherQuantity, unitOf } from './meaning.js'
-import { type IntervalOptions, type Settings, settingsOf } from './options.js'
-import { refusePartial, refuseSeveral, rowsInPeriod, startOf } from './period.js'
-import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './shape.js'
-import { cited, remarkStatements, rowStatements, type Statement } from './statements.js'
+import {
+  ASK_DIRECTION,
+  directionOf,
+  refuseOtherQuantity,
+  statedClock,
+  unitOf,
+  type ValueDescription,
+} from './meaning.js'
+import { type IntervalOptions, type ParsedOptions, parseOptions } from './options.js'
+import { refuseMixedRows, refusePartialInterval, rowsInPeriod, startOf } from './period.js'
+import { checkJumps, firstFall, isSurelyRegister, looksLikeRegister, looksLikeSolar } from './plausibility.js'
 import { type MarkedValues, markedValues } from './statuses.js'
-import { stampsOf, timeColumnsOf } from './time-columns.js'
-import { edgeOf, inOrder, intervalMinutesOf, isSum, MINUTE_MS, stepOf, type TimedRow } from './timeline.js'
+import { readRowTimes, timeColumnsOf } from './time-columns.js'
+import { coversWholeDays, edgeOf, inOrder, intervalMinutesOf, MINUTE_MS, stepOf, type TimedRow } from './timeline.js'
 import { isPower, splitUnit, type Unit } from './units.js'
 import { type Direction, isRegisterText, LABELS, says } from './words.js'
 
@@ -37,52 +44,52 @@ export interface Intervals {
 }
 
 /** Reads a table as a utility exports it. @throws EtalonError `cli/bad-table`, `cli/usage` */
-export function intervalsOf(text: string, options: IntervalOptions): Intervals {
-  const given = settingsOf(options)
+export function intervalsOf(text: string, rawOptions: IntervalOptions): Intervals {
+  const given = parseOptions(rawOptions)
   const notes: string[] = []
   const layout = layoutOf(text, notes)
   const channel = channelOf(layout, timeColumnsOf(layout), given, notes)
   const { table, columns, describing } = channel
   const { header, headerLine } = table
-  const remarks = remarkStatements(table)
+  const remarks = remarkAnnotations(table)
   const zoneColumns = describing.filter((i) => says(LABELS.zone, header[i] ?? ''))
-  const clock = clockOf([...remarks, ...rowStatements(header, table.rows, zoneColumns)], notes)
-  const settings = { ...given, zone: clock.zone ?? given.zone }
-  const stamps = stampsOf(table, settings)
-  const sums = new Set(stamps.rows.every(isSum) ? [] : stamps.rows.filter(isSum))
+  const clock = statedClock([...remarks, ...rowAnnotations(header, table.rows, zoneColumns)], notes)
+  const options = { ...given, zone: clock.zone ?? given.zone }
+  const rowTimes = readRowTimes(table, options)
+  const sums = new Set(rowTimes.rows.every(coversWholeDays) ? [] : rowTimes.rows.filter(coversWholeDays))
   const ordered = inOrder(
-    stamps.rows.filter((it) => !sums.has(it)),
-    settings.zone,
+    rowTimes.rows.filter((it) => !sums.has(it)),
+    options.zone,
     notes,
   )
-  refuseSeveral(header, ordered, columns)
-  const minutes = settings.minutes ?? stepOf(ordered)
+  refuseMixedRows(header, ordered, columns)
+  const minutes = options.minutes ?? stepOf(ordered)
 
   const column = columns.map((i) => header[i]).join(' + ')
-  const isRegister = settings.values === undefined ? isRegisterText(column) : settings.values === 'register'
-  const stated = isRegister ? 'reading' : (settings.edge ?? stamps.edge ?? clock.edge)
-  const edge = stated ?? edgeOf(ordered, minutes * MINUTE_MS, settings.zone, stamps.isUnix)
-  const rows = rowsInPeriod(ordered, edge ?? 'start', minutes, settings)
+  const isRegister = options.values === undefined ? isRegisterText(column) : options.values === 'register'
+  const stated = isRegister ? 'reading' : (options.edge ?? rowTimes.edge ?? clock.edge)
+  const edge = stated ?? edgeOf(ordered, minutes * MINUTE_MS, options.zone, rowTimes.isUnix)
+  const rows = rowsInPeriod(ordered, edge ?? 'start', minutes, options)
   if (rows.length < ordered.length) notes.push(`${ordered.length - rows.length} rows are outside --from and --until`)
-  const startMs = startOf(rows, edge ?? 'start', minutes, settings, notes)
+  const startMs = startOf(rows, edge ?? 'start', minutes, options, notes)
 
-  const evidence = evidenceOf(channel, rows, remarks)
-  const unit = unitOf(evidence, settings.unit)
-  refuseOtherQuantity(evidence, settings)
-  const direction = channel.selected ?? directionOf(evidence, settings)
-  const read = valuesOf(channel, rows, settings.mark, direction === 'export')
-  if (isRegister) checkRegister(read, unit, minutes, evidence)
-  else if (settings.values === undefined && !isPower(unit)) {
+  const description = descriptionOf(channel, rows, remarks)
+  const unit = unitOf(description, options.unit)
+  refuseOtherQuantity(description, options)
+  const direction = channel.selected ?? directionOf(description, options)
+  const read = valuesOf(channel, rows, options.mark, direction === 'export')
+  if (isRegister) checkRegister(read, unit, minutes, description)
+  else if (options.values === undefined && !isPower(unit)) {
     if (isSurelyRegister(read, unit)) {
-      const register = intervalsOf(text, { ...options, values: 'register' })
+      const register = intervalsOf(text, { ...rawOptions, values: 'register' })
       return {
         ...register,
         notes: ['the values only rise, by small steps, so they are read as a register', ...register.notes],
       }
     }
-    refuseRegister(read, unit, minutes, evidence)
+    refuseRegister(read, unit, minutes, description)
   }
-  // These questions come last, because their answers would not help with any of the faults above.
+  // These two errors ask the user for an option. They come last, because no such option would fix the faults above.
   if (rows[0]?.end !== undefined && edge !== 'start') {
     const why = isRegister ? 'a reading of a register has one time, not two' : 'the table has starts and ends'
     throw badTable(why, 'Choose the time with --time-column.', headerLine || undefined)
@@ -95,39 +102,43 @@ export function intervalsOf(text: string, options: IntervalOptions): Intervals {
     notes.push(`each time is taken as the ${edge} of its interval, so that the table begins at midnight`)
 
   const values = isRegister ? differences(read) : read
-  refusePartial(startMs, values.length, minutes)
-  if (direction === null) checkUndirected(values, rows, settings, notes)
-  const energyWattHour = wattHoursOf(values, unit, minutes, settings, notes)
-  checkJumps(values, unit, minutes, isRegister ? 'register' : settings.values, notes)
+  refusePartialInterval(startMs, values.length, minutes)
+  if (direction === null) checkUnknownDirection(values, rows, options, notes)
+  const energyWattHour = wattHoursOf(values, unit, minutes, options, notes)
+  checkJumps(values, unit, minutes, isRegister ? 'register' : options.values, notes)
   return {
     energy: { startMs, intervalMinutes: intervalMinutesOf(minutes), energyWattHour },
-    ...{ column, unit, direction, timeColumns: stamps.columns.map((i) => header[i] ?? ''), times: edge },
+    column,
+    unit,
+    direction,
+    timeColumns: rowTimes.columns.map((i) => header[i] ?? ''),
+    times: edge,
     marked: markedValues(header, rows, describing, notes),
     dropped: byReason([...table.dropped, ...[...sums].map(({ line }) => ({ line, reason: 'a day or longer' }))]),
     notes,
   }
 }
 
-function evidenceOf(
+function descriptionOf(
   { table, columns, describing }: Channel,
   rows: readonly TimedRow[],
-  remarks: readonly Statement[],
-): Evidence {
+  remarks: readonly Annotation[],
+): ValueDescription {
   const { header, headerLine } = table
   const suffixes = rows.flatMap(({ line, cells }) =>
     columns.map((i) => ({ line, cells: [splitUnit(cells[i] ?? '').unit ?? ''] })),
   )
   // Some exports fill a column in their first row only, which may lie outside the period.
   const described = [...table.rows.slice(0, 1), ...rows]
-  const said = describing.flatMap((i) => rowStatements(header, rows[0]?.cells[i] ? rows : described, [i]))
+  const said = describing.flatMap((i) => rowAnnotations(header, rows[0]?.cells[i] ? rows : described, [i]))
   return {
     titles: columns.map((i) => ({ line: headerLine, label: '', text: header[i] ?? '' })),
-    rows: [...said, ...rowStatements(['unit'], suffixes, [0])],
+    rows: [...said, ...rowAnnotations(['unit'], suffixes, [0])],
     remarks,
   }
 }
 
-function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, { rows }: Evidence): void {
+function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, { rows }: ValueDescription): void {
   const ask = 'If the values are no readings of a register, state their kind with --values.'
   if (isPower(unit)) throw badTable(`a register cannot be in ${unit}`, ask, readings[0]?.line)
   const fall = firstFall(readings)
@@ -144,9 +155,14 @@ function checkRegister(readings: readonly Value[], unit: Unit, minutes: number, 
 }
 
 /** Refuses to add up what may be the readings of a register. */
-function refuseRegister(values: readonly Value[], unit: Unit, minutes: number, { rows, remarks }: Evidence): void {
+function refuseRegister(
+  values: readonly Value[],
+  unit: Unit,
+  minutes: number,
+  { rows, remarks }: ValueDescription,
+): void {
   const fall = firstFall(values)
-  // Exports of intervals name registers too, but their values fall.
+  // Exports of intervals may name a register too, so the name counts only if the values never fall.
   const named =
     fall === undefined
       ? [...rows, ...remarks].find(({ text }) => isRegisterText(text) && !/\d{3}/.test(text.replace('255', '')))
@@ -164,10 +180,11 @@ function refuseRegister(values: readonly Value[], unit: Unit, minutes: number, {
   throw badTable(why, remedy, values[0]?.line)
 }
 
-function checkUndirected(
+/** Handles values whose direction nobody states. It refuses those that look like solar feed-in, and adds a note otherwise. */
+function checkUnknownDirection(
   values: readonly Value[],
   rows: readonly TimedRow[],
-  { zone }: Settings,
+  { zone }: ParsedOptions,
   notes: string[],
 ): void {
   const locals = rows.map(({ time: { local, offset } }) =>

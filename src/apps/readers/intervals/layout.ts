@@ -1,22 +1,25 @@
-import { exactReadings, isBlank, isSpreadsheetError } from '../table/numbers.js'
+import { isBlank, isSpreadsheetError, possibleDecimals } from '../table/numbers.js'
 import { badTable, HEAD_LINES_MAX, type Row, rowsOf } from '../table/records.js'
 import { type Dropped, type Table, whyNoData, widthOf } from '../table/table.js'
-import { bareTotals } from './bare-totals.js'
 import { isDayHeader, slotsOf, withRowPerInterval } from './day-rows.js'
 import { withoutTableOfDays } from './side-by-side.js'
 import { isCodedTime } from './time-codes.js'
 import { isAnyTime, isTime } from './time-columns.js'
 import { splitUnit, unitIn } from './units.js'
+import { unlabelledTotals } from './unlabelled-totals.js'
 import { directionsIn, ENERGY, LABELS, says, TIME } from './words.js'
 
-/** Finds the header and the rows of interval data by their times. The other lines are kept, because they are evidence. */
+/**
+ * Finds the header and the rows of interval data by their times. The other lines are kept as remarks, because they may
+ * state the unit, the direction or the time zone.
+ */
 
 export interface Layout extends Table {
   /** Lines above the header, comments, and text between the rows. */
   readonly remarks: readonly Row[]
 }
 
-export const isNumber = (cell: string): boolean => exactReadings(splitUnit(cell).text).length > 0 && !isTime(cell)
+export const isNumber = (cell: string): boolean => possibleDecimals(splitUnit(cell).text).length > 0 && !isTime(cell)
 const isValue = (cell: string): boolean => isAnyTime(cell) || isNumber(cell) || isSpreadsheetError(cell)
 const filled = ({ cells }: Row): number => cells.filter((it) => it !== '').length
 
@@ -29,20 +32,22 @@ export function layoutOf(text: string, notes: string[]): Layout {
     throw badTable('the file is in the format NEM12, which is not read', 'Export a table with a header.')
   }
   const days = head.find(isDayHeader)
-  const { top, parts } = days === undefined ? headerIn(head) : { top: days, parts: [] }
-  const [filledRows, remarks, dropped]: [Row[], Row[], Dropped[]] = [[], [], []]
+  const { headerRow, parts } = days === undefined ? headerIn(head) : { headerRow: days, parts: [] }
+  const filledRows: Row[] = []
+  const remarks: Row[] = []
+  const dropped: Dropped[] = []
   for (const row of all) {
-    if (row === top || parts.includes(row)) continue
-    const reason = whyNoData(row, top) ?? (isRemark(row) ? 'text without a time' : undefined)
+    if (row === headerRow || parts.includes(row)) continue
+    const reason = whyNoData(row, headerRow) ?? (isRemark(row) ? 'text without a time' : undefined)
     if (reason === undefined) filledRows.push(row)
     else dropped.push({ line: row.line, reason })
     if (reason !== undefined && reason !== 'summary' && reason !== 'repeated header') remarks.push(row)
   }
-  const totals = bareTotals(filledRows)
+  const totals = unlabelledTotals(filledRows)
   for (const { line } of totals) dropped.push({ line, reason: 'summary' })
   const rows = filledRows.filter((row) => !totals.has(row))
   if (rows.length === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
-  const titles = top === undefined ? 0 : filled(top)
+  const titles = headerRow === undefined ? 0 : filled(headerRow)
   const second = remarks.find(
     (row) =>
       row.line > (rows[0]?.line ?? 0) &&
@@ -52,19 +57,22 @@ export function layoutOf(text: string, notes: string[]): Layout {
   )
   if (second !== undefined)
     throw badTable('a second table begins', 'Save each table as a file of its own.', second.line)
-  if (top !== undefined && days === undefined) refuseShifted(top, rows)
-  const width = rows.reduce((most, row) => Math.max(most, widthOf(row)), top === undefined ? 0 : widthOf(top))
+  if (headerRow !== undefined && days === undefined) refuseShifted(headerRow, rows)
+  const width = rows.reduce(
+    (most, row) => Math.max(most, widthOf(row)),
+    headerRow === undefined ? 0 : widthOf(headerRow),
+  )
   if (width > COLUMNS_MAX) throw badTable(`the table has more than ${COLUMNS_MAX} columns`, 'Export fewer columns.')
-  // Short rows and rows of days unfold into more cells than the file has.
+  // Short rows count with the full width, and a row of a day becomes one row per interval. So this may exceed the file's cells.
   const slots = days === undefined ? 1 : slotsOf(days.cells).length
   if (rows.length * slots * (width - slots + 1) > CELLS_MAX)
     throw badTable(`the table has more than ${CELLS_MAX} cells`, 'Export fewer columns.')
   const header = Array.from({ length: width }, (_, i) => {
-    const others = parts.filter(({ cells }) => cells[i] !== top?.cells[i])
+    const others = parts.filter(({ cells }) => cells[i] !== headerRow?.cells[i])
     const more = others.flatMap(({ cells }) => cells[i]?.replace(/[()[\]]/g, '') || [])
-    return [top?.cells[i] || `column ${i + 1}`, ...more.map((it) => `(${it})`)].join(' ')
+    return [headerRow?.cells[i] || `column ${i + 1}`, ...more.map((it) => `(${it})`)].join(' ')
   })
-  const table = { header, headerLine: top?.line ?? 0, rows, dropped }
+  const table = { header, headerLine: headerRow?.line ?? 0, rows, dropped }
   return { ...(days === undefined ? table : withRowPerInterval(table)), remarks }
 }
 
@@ -79,7 +87,7 @@ const COLUMNS_MAX = 2_000
  */
 const CELLS_MAX = 32_000_000
 
-/** A line that begins with a digit may be a row that was cut off. */
+/** Returns whether a line is text and no data. One that begins with a digit never is, because it may be a truncated row. */
 function isRemark({ cells }: Row): boolean {
   const [first = ''] = cells
   if (/^\d/.test(first)) return false
@@ -91,7 +99,8 @@ function isRemark({ cells }: Row): boolean {
 }
 
 /** Returns the row with the titles, and the rows next to it that continue them, such as one of units. */
-function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readonly parts: readonly Row[] } {
+function headerIn(head: readonly Row[]): { readonly headerRow: Row | undefined; readonly parts: readonly Row[] } {
+  // The shape of a row has one character for each cell: `t` for a time, `n` for a number, and a space for anything else.
   const shapes = head.map(({ cells }) => cells.map((it) => (isAnyTime(it) ? 't' : isNumber(it) ? 'n' : ' ')).join(''))
   const shape =
     mostCommon(shapes.filter((it) => it.replaceAll(' ', '').length > 1)) ??
@@ -99,7 +108,8 @@ function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readon
     ''
   const timesOf = (it: string): string => it.replaceAll('n', ' ').trimEnd()
   const isText = (row: Row): boolean => filled(row) > 0 && widthOf(row) > 1 && !row.cells.some(isValue)
-  // The values of a wide preamble, such as a date and a power, stand alone between its labels and the header.
+  // A line above the header may have the shape of data, such as a date and a power. If the header follows it, and it has
+  // no time of day, it is not the first row.
   const isPreamble = ([row, next]: readonly Row[]): boolean =>
     next !== undefined &&
     isText(next) &&
@@ -118,31 +128,31 @@ function headerIn(head: readonly Row[]): { readonly top: Row | undefined; readon
   const named = above.findLast(namesTime)
   const continues = (row: Row): boolean =>
     isText(row) && row.cells.some((it) => unitIn(it) !== undefined || directionsIn(it).length > 0)
-  const top =
+  const headerRow =
     named !== undefined &&
     (nearest === undefined || (nearest.line <= named.line + 2 && widthOf(nearest) <= widthOf(named)))
       ? named
       : nearest
-  if (top === undefined) return { top, parts: [] }
-  const parts = above.filter((row) => row.line > top.line && continues(row))
-  for (const row of above.slice(0, above.indexOf(top)).reverse()) {
+  if (headerRow === undefined) return { headerRow, parts: [] }
+  const parts = above.filter((row) => row.line > headerRow.line && continues(row))
+  for (const row of above.slice(0, above.indexOf(headerRow)).reverse()) {
     const [label = ''] = row.cells
     const isPerColumn = label === '' || [LABELS.unit, LABELS.direction, LABELS.kind].some((it) => says(it, label))
-    if (continues(row) && namesGroups(row, top)) parts.push(row)
-    else if (widthOf(top) < 3 || widthOf(row) !== widthOf(top) || !isPerColumn) break
+    if (continues(row) && namesGroups(row, headerRow)) parts.push(row)
+    else if (widthOf(headerRow) < 3 || widthOf(row) !== widthOf(headerRow) || !isPerColumn) break
     else if (continues(row)) parts.push({ line: row.line, cells: row.cells.with(0, '') })
   }
-  return { top, parts }
+  return { headerRow, parts }
 }
 
 /** Returns whether a row above the header has the titles of groups of columns, as merged cells have. */
-function namesGroups(row: Row, top: Row): boolean {
+function namesGroups(row: Row, headerRow: Row): boolean {
   const [label = ''] = row.cells
-  if (widthOf(row) > widthOf(top) || (label !== '' && !says(TIME, label))) return false
-  return new Set(row.cells.flatMap(directionsIn)).size > 1 || (label !== '' && label === top.cells[0])
+  if (widthOf(row) > widthOf(headerRow) || (label !== '' && !says(TIME, label))) return false
+  return new Set(row.cells.flatMap(directionsIn)).size > 1 || (label !== '' && label === headerRow.cells[0])
 }
 
-/** Of equally common items, it returns the one that occurs last. */
+/** Returns the most common item. Of equally common ones, it returns the one that occurs last. */
 function mostCommon<T>(items: readonly T[]): T | undefined {
   const counts = new Map<T | undefined, number>()
   let best: T | undefined
@@ -153,10 +163,13 @@ function mostCommon<T>(items: readonly T[]): T | undefined {
   return best
 }
 
-/** Rows may have more or fewer remarks than the header has titles. A separator within a number or a title shifts cells. */
-function refuseShifted(top: Row, rows: readonly Row[]): void {
-  const width = widthOf(top)
-  const remarkAt = top.cells.findIndex((it) => says(LABELS.remark, it))
+/**
+ * Refuses a table whose cells do not line up with their titles, as happens if a number or a title contains the separator.
+ * Text at the end of a row may be missing or extra, because that shifts no value.
+ */
+function refuseShifted(headerRow: Row, rows: readonly Row[]): void {
+  const width = widthOf(headerRow)
+  const remarkAt = headerRow.cells.findIndex((it) => says(LABELS.remark, it))
   const long = rows.find((row) => {
     const { cells } = row
     const isFraction = (_: unknown, i: number): boolean =>
@@ -174,7 +187,9 @@ function refuseShifted(top: Row, rows: readonly Row[]): void {
   }
   const longest = rows.reduce((most, { cells }) => Math.max(most, cells.length), 0)
   if (
-    top.cells.slice(longest).some((it) => unitIn(it) !== undefined || says(ENERGY, it) || directionsIn(it).length > 0)
+    headerRow.cells
+      .slice(longest)
+      .some((it) => unitIn(it) !== undefined || says(ENERGY, it) || directionsIn(it).length > 0)
   ) {
     throw badTable(
       `all rows are shorter than the header (${longest} cells, not ${width})`,
@@ -189,6 +204,6 @@ function refuseShifted(top: Row, rows: readonly Row[]): void {
         .map(({ cells }) => cells.findLastIndex((it) => !isBlank(it) && isValue(it)))
         .reverse(),
     ) ?? 0
-  const cut = rows.find(({ cells }) => cells.length <= needed)
-  if (cut !== undefined) throw badTable('the row is incomplete', 'Complete or remove the row.', cut.line)
+  const truncated = rows.find(({ cells }) => cells.length <= needed)
+  if (truncated !== undefined) throw badTable('the row is incomplete', 'Complete or remove the row.', truncated.line)
 }

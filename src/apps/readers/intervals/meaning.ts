@@ -1,28 +1,29 @@
-import { readingsOf } from '../table/numbers.js'
+import { possibleNumbers } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { type Zone, zoneNamed } from '../table/zones.js'
+import { type Annotation, cited } from './annotations.js'
 import { DIRECTION_NAMES } from './channel.js'
-import type { Settings } from './options.js'
-import { cited, type Statement } from './statements.js'
+import type { ParsedOptions } from './options.js'
 import type { Edge } from './timeline.js'
 import { isPower, UNITS, type Unit, unitIn, unitNamed } from './units.js'
 import { type Direction, directionsIn, END, ENERGY, isNotActive, isPowerText, LABELS, START, says } from './words.js'
 
-/** Settles what the values mean from all that a file says. A contradiction is refused with both of its sides. */
+/** Decides the unit, the direction and the clock of the values. If a file contradicts itself, the error quotes both places. */
 
-export interface Evidence {
+/** Everything that a file says about its values. */
+export interface ValueDescription {
   /** The titles of the columns with the values. */
-  readonly titles: readonly Statement[]
-  readonly rows: readonly Statement[]
-  readonly remarks: readonly Statement[]
+  readonly titles: readonly Annotation[]
+  readonly rows: readonly Annotation[]
+  readonly remarks: readonly Annotation[]
 }
 
-const labelled = (all: readonly Statement[], ...roles: readonly RegExp[]): Statement[] =>
+const labelled = (all: readonly Annotation[], ...roles: readonly RegExp[]): Annotation[] =>
   all.filter(({ label }) => roles.some((role) => says(role, label)))
 
 /** Returns the unit that a text gives to the values. In `Limit: 30 kW`, it belongs to another number. */
-function unitStated({ label, text }: Statement): string | undefined {
+function unitStated({ label, text }: Annotation): string | undefined {
   if (says(LABELS.unit, label)) return unitIn(text) ?? (/\d/.test(text) ? undefined : text)
   if (
     says(LABELS.status, label) ||
@@ -32,18 +33,21 @@ function unitStated({ label, text }: Statement): string | undefined {
   )
     return undefined
   const unit = unitIn(text)
-  // A single W is also a status, and a part of an address.
+  // A single W may also be a status or a part of an address, so it counts only where it clearly is a unit.
   return unit === undefined || /^(?:[km]w|wh|[km]var|m[3³])/i.test(unit) || /[[(]W[\])]|\bin W\b|watt/i.test(text)
     ? unit
     : undefined
 }
 
 /** @throws EtalonError `cli/bad-table` */
-export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefined): Unit {
-  const found = (all: readonly Statement[], read = unitStated): Statement[] =>
+export function unitOf({ titles, rows, remarks }: ValueDescription, given: Unit | undefined): Unit {
+  const found = (all: readonly Annotation[], read = unitStated): Annotation[] =>
     all.flatMap((it) => ({ ...it, text: read(it) ?? '' })).filter(({ text }) => text !== '')
-  const firm = [...found(titles, ({ text }) => unitIn(text)), ...found([...rows, ...labelled(remarks, LABELS.unit)])]
-  const stated = firm.length > 0 ? firm : found(remarks)
+  const explicit = [
+    ...found(titles, ({ text }) => unitIn(text)),
+    ...found([...rows, ...labelled(remarks, LABELS.unit)]),
+  ]
+  const stated = explicit.length > 0 ? explicit : found(remarks)
   const [first] = stated
   const unit = first === undefined ? given : unitNamed(first.text)
   for (const { line, text } of stated) {
@@ -62,7 +66,7 @@ export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefi
       )
     if (own !== (given ?? own)) throw badTable(`the unit is ${own}, not ${given}`, 'Leave out --unit.', line)
   }
-  // A longer line may be the name of a company, or state a contracted power.
+  // Only single words and labelled kinds count. In a phrase, "power" may name a company or the contracted power.
   const words = [...rows, ...remarks].filter(({ label, text }) => says(LABELS.kind, label) || !text.includes(' '))
   const power = [...titles, ...words].find(({ text }) => isPowerText(text))
   if (unit !== undefined && (first !== undefined || power === undefined || isPower(unit))) return unit
@@ -75,8 +79,8 @@ export function unitOf({ titles, rows, remarks }: Evidence, given: Unit | undefi
   )
 }
 
-/** Refuses values that are not the active energy as they stand. @throws EtalonError `cli/bad-table` */
-export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { factor }: Settings): void {
+/** Refuses values that are no active energy, or that may still need a factor. @throws EtalonError `cli/bad-table` */
+export function refuseOtherQuantity({ titles, rows, remarks }: ValueDescription, { factor }: ParsedOptions): void {
   const isActiveToo = (text: string): boolean => /\bac?tiv|wirk/i.test(text)
   const above = titles.some(({ text }) => unitIn(text) !== undefined) ? labelled(remarks, LABELS.kind) : remarks
   const other = [...titles, ...rows, ...above].find(
@@ -84,7 +88,7 @@ export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { facto
   )
   if (other !== undefined) throw badTable(`${cited(other)}, which is no active energy`, 'Export the active energy.')
   const stated = labelled([...rows, ...remarks], LABELS.factor).find(
-    ({ text }) => /\d/.test(text) && !readingsOf(text).includes(1),
+    ({ text }) => /\d/.test(text) && !possibleNumbers(text).includes(1),
   )
   if (stated === undefined || factor !== undefined) return
   const remedy =
@@ -92,36 +96,38 @@ export function refuseOtherQuantity({ titles, rows, remarks }: Evidence, { facto
   throw badTable(`the values may or may not include the factor ${quoted(stated.text)}`, remedy, stated.line)
 }
 
-/** Above the header, these words mostly speak of the file, as in "Exported on". */
-const OF_THE_FILE = /\w{0,30}(?:[eë]xport|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
+/** Without a label, these words mostly describe the file and not the direction of the energy, as in "Exported on". */
+const WORDS_ABOUT_FILE = /\w{0,30}(?:[eë]xport|import|generated|generad|gerad|erzeugt|produced|received)\w*/gi
 
 /** Within a phrase, these words are often part of a name, as in "Solar Plus" or "CSV export". */
-const OF_NAMES = /\b(?:solar|pv|lieferung|out|output|sent|(?<=(?:usage|consumption|data|csv) )export)\b/gi
+const WORDS_IN_NAMES = /\b(?:solar|pv|lieferung|out|output|sent|(?<=(?:usage|consumption|data|csv) )export)\b/gi
 
 /**
  * Returns the direction, or `null` if neither the file nor an option states it.
  * @throws EtalonError `cli/bad-table`
  */
 export function directionOf(
-  { titles, rows, remarks }: Evidence,
-  { direction: given, column }: Settings,
+  { titles, rows, remarks }: ValueDescription,
+  { direction: given, column }: ParsedOptions,
 ): Direction | null {
-  const firm = new Set([...titles, ...labelled([...rows, ...remarks], LABELS.direction, LABELS.kind)])
+  const explicit = new Set([...titles, ...labelled([...rows, ...remarks], LABELS.direction, LABELS.kind)])
   const isTitled = titles.some(({ text }) => directionsIn(text).length > 0)
   const isOfEnergy = (text: string): boolean =>
     (says(ENERGY, text) || /active|grid|wh\b/i.test(text)) && !/dat[ae]|report|csv|\d{4}/i.test(text)
   const stated = [...titles, ...rows.filter(({ label }) => !says(LABELS.status, label)), ...remarks].flatMap((it) => {
-    const isLoose = it.label === '' && !firm.has(it) && !isOfEnergy(it.text)
-    // "Annual consumption: 3500 kWh" may also stand above feed-in.
+    const isLoose = it.label === '' && !explicit.has(it) && !isOfEnergy(it.text)
+    // A figure such as "Annual consumption: 3500 kWh" may also appear above a table of feed-in, so it proves no consumption.
     const isFigure =
       it.label === '' &&
-      !firm.has(it) &&
+      !explicit.has(it) &&
       /\d ?[km]?wh?\b|\b(?:jahres|annual)/i.test(it.text) &&
       !/1\.\d+\.\d\b/.test(it.text)
     const mayBeName =
-      !firm.has(it) && it.text.includes(' ') && (isTitled || /^(?:name|tarif|rate|source)/i.test(it.label || it.text))
-    const text = mayBeName ? it.text.replace(OF_NAMES, '') : it.text
-    return directionsIn(isLoose ? text.replace(OF_THE_FILE, '') : text)
+      !explicit.has(it) &&
+      it.text.includes(' ') &&
+      (isTitled || /^(?:name|tarif|rate|source)/i.test(it.label || it.text))
+    const text = mayBeName ? it.text.replace(WORDS_IN_NAMES, '') : it.text
+    return directionsIn(isLoose ? text.replace(WORDS_ABOUT_FILE, '') : text)
       .filter((direction) => !isFigure || direction === 'export')
       .map((direction) => ({ it, direction }))
   })
@@ -129,7 +135,7 @@ export function directionOf(
     (own) => stated.find(({ direction }) => direction === own)?.it,
   )
   if (given !== undefined) {
-    const against = stated.find(({ it, direction }) => direction !== given && firm.has(it))
+    const against = stated.find(({ it, direction }) => direction !== given && explicit.has(it))
     const isMixed = new Set(titles.map(({ text }) => directionsIn(text).join())).size > 1
     if (against === undefined || (imported !== undefined && exported !== undefined && !isMixed)) return given
     throw badTable(
@@ -138,7 +144,7 @@ export function directionOf(
     )
   }
   if (column !== undefined && titles.every(({ text }) => directionsIn(text).join() === 'export')) return 'export'
-  if (exported !== undefined && firm.has(exported) && imported === undefined) {
+  if (exported !== undefined && explicit.has(exported) && imported === undefined) {
     throw badTable(
       `the values are feed-in and no consumption: ${cited(exported)}`,
       'Use --direction export to read the feed-in.',
@@ -155,21 +161,21 @@ export const ASK_DIRECTION =
   'Find out which they are, and state it with --direction: import for consumption, export for feed-in.'
 
 const ZONE = /\b(?:(?:UTC|GMT)(?: ?[+-][\d:]+)?(?=[.)\]]*$)|[A-Z][a-z]+\/[A-Z][\w/-]+)/
-const OF_THE_TIMES = /\btimes\b|time ?stamp|zeiten|zeitstempel|zeitangabe|horodat|tijden/
+const WORDS_ABOUT_TIMES = /\btimes\b|time ?stamp|zeiten|zeitstempel|zeitangabe|horodat|tijden/
 
 /** Returns what the file says about its times, as in `All times in UTC` or `Timestamp: end of interval`. */
-export function clockOf(
-  all: readonly Statement[],
+export function statedClock(
+  all: readonly Annotation[],
   notes: string[],
 ): { readonly zone: Zone | undefined; readonly edge: Edge | undefined } {
   const about = all.filter(
-    ({ label, text }) => says(LABELS.zone, label) || (says(OF_THE_TIMES, text) && !/\d{4}/.test(text)),
+    ({ label, text }) => says(LABELS.zone, label) || (says(WORDS_ABOUT_TIMES, text) && !/\d{4}/.test(text)),
   )
   const zones = about.flatMap((it) => {
     const zone = zoneNamed(ZONE.exec(it.text)?.[0] ?? '')
     return zone === undefined ? [] : [{ it, zone }]
   })
-  // A column with several offsets follows the changes of a zone that it does not name.
+  // Several offsets, such as those of summer and winter, do not identify a zone. So only a single one is used.
   const [only] = zones.length === 1 ? zones : []
   if (only !== undefined) notes.push(`the time zone is that of the file: ${cited(only.it)}`)
   const words = plainTitle(about.map(({ text }) => text).join(' ')).replace(/\b(?:to|from|von|bis|ab)\b/g, '')

@@ -42,7 +42,8 @@ export interface IntervalOptions {
   readonly round?: boolean | undefined
 }
 
-export interface Settings extends Pick<IntervalOptions, 'column' | 'timeColumn' | 'round'> {
+/** The options after they were checked and parsed. */
+export interface ParsedOptions extends Pick<IntervalOptions, 'column' | 'timeColumn' | 'round'> {
   readonly zone: Zone | undefined
   readonly order: DateOrder | undefined
   readonly mark: DecimalMark | undefined
@@ -59,7 +60,7 @@ export interface Settings extends Pick<IntervalOptions, 'column' | 'timeColumn' 
 }
 
 /** @throws EtalonError `cli/usage` */
-export function settingsOf(options: IntervalOptions): Settings {
+export function parseOptions(options: IntervalOptions): ParsedOptions {
   type Name = Exclude<keyof IntervalOptions, 'round'>
   const checked = <T>(name: Name, read: (text: string) => T | undefined, remedy: string): T | undefined => {
     const text = options[name]?.toString()
@@ -91,7 +92,7 @@ export function settingsOf(options: IntervalOptions): Settings {
 const localTime = (text: string): number | undefined =>
   /^\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d)?$/.test(text) ? readDate(text, 'dmy')?.ms : undefined
 
-function conditionOf(text: string): Settings['where'] {
+function conditionOf(text: string): ParsedOptions['where'] {
   const at = text.indexOf('=')
   return at > 0 ? [text.slice(0, at).trim(), text.slice(at + 1).trim()] : undefined
 }

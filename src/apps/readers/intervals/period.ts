@@ -1,7 +1,7 @@
 import { INTERVALS_MAX } from '../../../contracts/measuring/schemas.js'
 import { badTable, quoted } from '../table/records.js'
 import { titleList } from '../table/table.js'
-import type { Settings } from './options.js'
+import type { ParsedOptions } from './options.js'
 import { type Edge, firstInstant, intervalMinutesOf, isoTime, MINUTE_MS, type TimedRow } from './timeline.js'
 
 /** The rows between `--from` and `--until`, as consecutive intervals that one result can cover. */
@@ -11,7 +11,7 @@ export function rowsInPeriod(
   all: readonly TimedRow[],
   edge: Edge | 'reading',
   minutes: number,
-  { from, until }: Settings,
+  { from, until }: ParsedOptions,
 ): TimedRow[] {
   const shift = edge === 'end' ? minutes * MINUTE_MS : 0
   const end = (until ?? Number.POSITIVE_INFINITY) + (edge === 'reading' ? minutes * MINUTE_MS : 0)
@@ -23,7 +23,7 @@ export function startOf(
   rows: readonly TimedRow[],
   edge: Edge | 'reading',
   minutes: number,
-  { zone, from, until }: Settings,
+  { zone, from, until }: ParsedOptions,
   notes: string[],
 ): number {
   const [first, ...others] = rows
@@ -32,7 +32,7 @@ export function startOf(
     throw badTable('the table has no interval in the period', 'Check the file, --from and --until.')
   const stepMs = minutes * MINUTE_MS
   const shift = edge === 'end' ? stepMs : 0
-  refuseCount(steps, minutes, rows.at((INTERVALS_MAX * intervalMinutesOf(minutes)) / minutes - steps)?.line)
+  refuseTooMany(steps, minutes, rows.at((INTERVALS_MAX * intervalMinutesOf(minutes)) / minutes - steps)?.line)
   const startMs = firstInstant([first, ...others], { zone, stepMs, edge: edge === 'end' ? edge : 'start' }) - shift
   if (startMs < 0) throw badTable('the time is before 1970', 'Correct the date.', first.line)
   const lastLocal = (others.at(-1) ?? first).time.local + (edge === 'start' ? stepMs : 0)
@@ -41,14 +41,14 @@ export function startOf(
   return startMs
 }
 
-export function refuseCount(steps: number, minutes: number, line?: number): void {
+export function refuseTooMany(steps: number, minutes: number, line?: number): void {
   const count = Math.ceil((steps * minutes) / intervalMinutesOf(minutes))
   if (count <= INTERVALS_MAX) return
   const why = `the file has ${count} intervals, and one result covers at most ${INTERVALS_MAX}`
   throw badTable(why, 'Choose a month with --from and --until.', line)
 }
 
-export function refusePartial(startMs: number, steps: number, minutes: number): void {
+export function refusePartialInterval(startMs: number, steps: number, minutes: number): void {
   const length = intervalMinutesOf(minutes)
   const within = [startMs, startMs + steps * minutes * MINUTE_MS].find((it) => it % (length * MINUTE_MS) !== 0)
   if (within === undefined) return
@@ -57,10 +57,10 @@ export function refusePartial(startMs: number, steps: number, minutes: number): 
 }
 
 /** Refuses a table that has the same times for several meters or kinds, and names the column that tells them apart. */
-export function refuseSeveral(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
+export function refuseMixedRows(header: readonly string[], rows: readonly TimedRow[], values: readonly number[]): void {
   const firsts = new Map(rows.toReversed().map((row) => [row.time.text, row]))
   const repeated = rows.filter((row) => firsts.get(row.time.text) !== row)
-  // Clocks repeat one hour in a year.
+  // Times repeat when clocks are set back, but only within two hours of the day.
   if (new Set(repeated.map(({ time }) => Math.floor(time.local / 3_600_000) % 24)).size <= 2) return
   for (const [i, title] of header.entries()) {
     const apart = repeated.filter(({ time, cells }) => firsts.get(time.text)?.cells[i] !== cells[i])

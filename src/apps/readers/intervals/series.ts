@@ -9,23 +9,24 @@ import { instantsOf } from '../table/zones.js'
 import { DIRECTION_NAMES } from './channel.js'
 import { wattHoursOf } from './energies.js'
 import type { Intervals } from './intervals.js'
-import { type IntervalOptions, settingsOf } from './options.js'
-import { refuseCount, refusePartial } from './period.js'
+import { type IntervalOptions, parseOptions } from './options.js'
+import { refusePartialInterval, refuseTooMany } from './period.js'
 import { intervalMinutesOf, isoTime, MINUTE_MS, STEP_MINUTES } from './timeline.js'
 import { directionsIn } from './words.js'
 
 /** The signed readings of a series as intervals. */
 
-const OF_TABLES = ['dates', 'decimal', 'timeColumn', 'where', 'unit', 'times', 'values', 'minutes'] as const
+const TABLE_OPTIONS = ['dates', 'decimal', 'timeColumn', 'where', 'unit', 'times', 'values', 'minutes'] as const
 const VERIFY = '`etalon verify` shows its findings and its energy.'
 
 /** Verifies a series, and returns the steps of its register. @throws EtalonError `cli/bad-table`, `cli/usage`, and those of `readSeries` */
-export async function seriesIntervals(text: string, genesis: Genesis, options: IntervalOptions): Promise<Intervals> {
-  const unfit = OF_TABLES.find((name) => options[name] !== undefined)
-  if (unfit !== undefined) throw usage(`--${unfit.replace('C', '-c')} does not apply to a series`, 'Leave it out.')
-  const settings = settingsOf(options)
-  const { zone, column, direction: wanted } = settings
-  const [fromMs, toMs] = [settings.from, settings.until].map((local) => {
+export async function seriesIntervals(text: string, genesis: Genesis, rawOptions: IntervalOptions): Promise<Intervals> {
+  const inapplicable = TABLE_OPTIONS.find((name) => rawOptions[name] !== undefined)
+  if (inapplicable !== undefined)
+    throw usage(`--${inapplicable.replace('C', '-c')} does not apply to a series`, 'Leave it out.')
+  const options = parseOptions(rawOptions)
+  const { zone, column, direction: wanted } = options
+  const [fromMs, toMs] = [options.from, options.until].map((local) => {
     const [instant, second] = local === undefined || zone === undefined ? [] : instantsOf(local, zone, false)
     if (local === undefined || (instant !== undefined && second === undefined)) return instant
     throw usage(
@@ -56,21 +57,27 @@ export async function seriesIntervals(text: string, genesis: Genesis, options: I
   }
   const startMs = energy.first.timeMs
   const minutes = ((energy.steps[0]?.[0] ?? 0) - startMs) / MINUTE_MS
-  const off = energy.steps.find(
+  const irregular = energy.steps.find(
     ([timeMs], i) => !STEP_MINUTES.includes(minutes) || timeMs !== startMs + (i + 1) * minutes * MINUTE_MS,
   )
-  if (off !== undefined)
-    throw badTable(`the reading of ${isoTime(off[0])} does not end a regular interval of at most an hour`, VERIFY)
-  refuseCount(energy.steps.length, minutes)
-  refusePartial(startMs, energy.steps.length, minutes)
+  if (irregular !== undefined)
+    throw badTable(`the reading of ${isoTime(irregular[0])} does not end a regular interval of at most an hour`, VERIFY)
+  refuseTooMany(energy.steps.length, minutes)
+  refusePartialInterval(startMs, energy.steps.length, minutes)
   const notes = [
     `the series of ${verdict.instrument} is valid and complete${findings && `, with the findings ${findings}`}`,
   ]
   const values = energy.steps.map(([, kWh]) => ({ line: 0, text: kWh, amount: parseDecimal(kWh) ?? decimalOf(0) }))
-  const energyWattHour = wattHoursOf(values, 'kWh', minutes, settings, notes)
+  const energyWattHour = wattHoursOf(values, 'kWh', minutes, options, notes)
   return {
     energy: { startMs, intervalMinutes: intervalMinutesOf(minutes), energyWattHour },
-    ...{ column: energy.register, unit: 'kWh', direction, timeColumns: ['signed time'], times: 'reading' },
-    ...{ marked: [], dropped: [], notes },
+    column: energy.register,
+    unit: 'kWh',
+    direction,
+    timeColumns: ['signed time'],
+    times: 'reading',
+    marked: [],
+    dropped: [],
+    notes,
   }
 }

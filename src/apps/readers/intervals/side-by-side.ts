@@ -1,29 +1,29 @@
-import { readDate } from '../table/dates.js'
+import { readDateInAnyOrder } from '../table/dates.js'
 import { HEAD_LINES_MAX, type Row } from '../table/records.js'
 import { widthOf } from '../table/table.js'
 import { says, TIME } from './words.js'
 
 /**
- * Empties a table of days that stands beside one of intervals, under the same titles. Their rows do not belong together,
- * so no choice of columns may pair them. The other columns keep their numbers.
+ * Some exports put a table of days beside the table of intervals, with the same titles. This empties the columns of the days,
+ * so that no time of one table is paired with a value of the other. The remaining columns keep their numbers.
  */
 export function withoutTableOfDays(all: readonly Row[], notes: string[]): readonly Row[] {
   const at = all.slice(0, HEAD_LINES_MAX).findIndex((row) => {
-    const [{ cells }, half] = [row, widthOf(row) / 2]
+    const { cells } = row
+    const half = widthOf(row) / 2
     return half >= 2 && says(TIME, cells[0] ?? '') && cells.slice(0, half).every((it, i) => it === cells[half + i])
   })
-  const top = all[at]
-  if (top === undefined) return all
-  const half = widthOf(top) / 2
-  const isDay = (cell: string): boolean =>
-    /^[\d-]+(?:$|T00:00:00)/.test((readDate(cell, 'dmy') ?? readDate(cell, 'mdy'))?.iso ?? '')
+  const headerRow = all[at]
+  if (headerRow === undefined) return all
+  const half = widthOf(headerRow) / 2
+  const isDay = (cell: string): boolean => /^[\d-]+(?:$|T00:00:00)/.test(readDateInAnyOrder(cell)?.iso ?? '')
   const [from, second] = [0, half].filter((first) => {
     const cells = all.slice(at + 1, at + 4).flatMap((row) => row.cells[first] || [])
     return cells.every(isDay) && new Set(cells).size === cells.length
   })
   if (from === undefined || second !== undefined) return all
   notes.push(`the columns ${from + 1} to ${from + half} have whole days, and are not read`)
-  const isKept = (row: Row): boolean => row.line < top.line && widthOf(row) <= half
+  const isKept = (row: Row): boolean => row.line < headerRow.line && widthOf(row) <= half
   return all
     .map((row) =>
       isKept(row) ? row : { ...row, cells: row.cells.map((it, i) => (i >= from && i < from + half ? '' : it)) },

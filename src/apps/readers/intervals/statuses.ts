@@ -25,7 +25,7 @@ const MARKS = {
 function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => Status | undefined {
   const flagged = statusIn(title)
   const isFlag = flagged === 'missing' || flagged === 'substitute'
-  // Under any title, a column that has only the codes of several statuses is one of statuses.
+  // Whatever its title, a column holds statuses if all its texts are known statuses and they are not all the same one.
   const named = new Set([...texts].map((it) => statusIn(it, true)))
   const isStatus = isFlag || (named.size > 1 && !named.has('unknown')) || says(LABELS.status, title)
   return (cell) => {
@@ -34,7 +34,8 @@ function readerOf(title: string, texts: ReadonlySet<string>): (cell: string) => 
     if (flagged !== 'unknown' && says(NO, cell)) return isFlag ? 'measured' : 'unknown'
     const status = statusIn(cell, isStatus || says(LABELS.remark, title))
     if (status === 'missing' || status === 'substitute') return status
-    return !isStatus ? undefined : isFlag && status === 'unknown' ? flagged : status
+    if (!isStatus) return undefined
+    return isFlag && status === 'unknown' ? flagged : status
   }
 }
 
@@ -57,14 +58,17 @@ export function markedValues(
     }))
     return WORST_FIRST.flatMap((status) => own.filter(({ reason }) => reason === status)).slice(0, 1)
   })
-  return (['substitute', 'missing', 'unknown'] as const).flatMap((status) => {
+  const marked: MarkedValues[] = []
+  for (const status of ['substitute', 'missing', 'unknown'] as const) {
     const own = marks.filter(({ reason }) => reason === status)
-    return byReason(own).map(({ count, lines }) => {
-      const texts = titleList([...new Set(own.map(({ text }) => text))].slice(0, 5))
-      notes.push(
-        `the energy includes ${count} ${count === 1 ? 'value' : 'values'} ${MARKS[status]} (${texts}), first in line ${lines[0]}`,
-      )
-      return { status, count, lines }
-    })
-  })
+    const [summary] = byReason(own)
+    if (summary === undefined) continue
+    const { count, lines } = summary
+    const texts = titleList([...new Set(own.map(({ text }) => text))].slice(0, 5))
+    notes.push(
+      `the energy includes ${count} ${count === 1 ? 'value' : 'values'} ${MARKS[status]} (${texts}), first in line ${lines[0]}`,
+    )
+    marked.push({ status, count, lines })
+  }
+  return marked
 }

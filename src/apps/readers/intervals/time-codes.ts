@@ -1,5 +1,9 @@
+import { expandCompactDate } from '../table/dates.js'
+import { isoTime } from './timeline.js'
+
 /** Times that are written as numbers. */
 
+/** Only dates of this century count, because any column is tested, and the number of a meter must not pass for a date. */
 const COMPACT = /^(20\d\d)(0[1-9]|1[0-2])([0-3]\d)(?:[T ]?([0-2]\d):?([0-5]\d):?([0-5]\d)?(Z)?)?$/
 /** Seconds or milliseconds since 1970, from 2001 to 2065. */
 const UNIX = /^([12]\d{9})(?:(\d{3})|\.0+)?$/
@@ -10,8 +14,6 @@ export const isCodedTime = (cell: string): boolean => isUnixTime(cell) || COMPAC
 /** Writes a Unix time, or one such as `202603010015`, as ISO 8601. Other cells stay as they are. */
 export function decodedTime(cell: string): string {
   const [, seconds, ms = '000'] = UNIX.exec(cell) ?? []
-  if (seconds !== undefined) return new Date(Number(seconds + ms)).toISOString().replace('.000', '')
-  const [, year, month, day, hour, minute, second = '00', utc = ''] = COMPACT.exec(cell) ?? []
-  if (year === undefined) return cell
-  return `${year}-${month}-${day}${hour === undefined ? '' : `T${hour}:${minute}:${second}${utc}`}`
+  if (seconds !== undefined) return isoTime(Number(seconds + ms))
+  return expandCompactDate(cell, COMPACT) ?? cell
 }

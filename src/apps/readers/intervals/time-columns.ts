@@ -1,23 +1,23 @@
-import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/dates.js'
+import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../table/dates.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { columnNamed, plainTitle, type Table } from '../table/table.js'
 import { DAY_MS, offsetIn } from '../table/zones.js'
-import { numberedColumn, numberedTimes } from './numbered.js'
-import type { Settings } from './options.js'
+import { numberedColumn, numberedTimes } from './numbered-intervals.js'
+import type { ParsedOptions } from './options.js'
 import { decodedTime, isCodedTime, isUnixTime } from './time-codes.js'
-import type { Edge, Stamp, TimedRow } from './timeline.js'
+import type { Edge, TimedRow, WrittenTime } from './timeline.js'
 import { unitIn } from './units.js'
 import { END, START, says, TIME } from './words.js'
 
 /** The times of interval data as they are written: in one column, as a date and a time of day, or as a pair. */
 
-export interface Stamps {
+export interface RowTimes {
   readonly rows: readonly TimedRow[]
   /** Indexes of the columns that were read. */
   readonly columns: readonly number[]
   /** Edge that `time` marks, if the table says so. */
   readonly edge: Edge | undefined
-  /** Whether the times are Unix times, which follow no clock. Their local time is that of the zone. */
+  /** Whether the times are Unix times. Those have no local time of their own, so they get that of the zone. */
   readonly isUnix: boolean
 }
 
@@ -32,12 +32,13 @@ interface Column {
   readonly edge: Edge | undefined
   /** Whether its cells name both edges, as `00:00 - 00:15` does. */
   readonly isRange: boolean
+  /** Whether its cells differ. A constant time is rather that of the export. */
   readonly varies: boolean
+  /** Whether its times are written as numbers. */
   readonly isCoded: boolean
+  /** Offset from UTC that its title states, ms. */
   readonly offset: number | undefined
 }
-
-const anyDate = (cell: string) => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
 
 /** Returns whether a cell begins with a date or a time of day. */
 export const isTime = (cell: string): boolean => /\d\D+\d/.test(cell) && kindOf(partOf(cell, 1)) !== undefined
@@ -45,7 +46,7 @@ export const isTime = (cell: string): boolean => /\d\D+\d/.test(cell) && kindOf(
 export const isAnyTime = (cell: string): boolean => isTime(cell) || isCodedTime(cell)
 
 function kindOf(cell: string): Column['kind'] | undefined {
-  const date = anyDate(cell)
+  const date = readDateInAnyOrder(cell)
   if (date !== undefined) return date.iso.includes('T') ? 'moment' : 'date'
   return cell.includes(':') && readClock(cell) !== undefined ? 'clock' : undefined
 }
@@ -57,7 +58,7 @@ const partOf = (cell: string, part: 1 | 3): string => rangeOf(cell)?.[part] ?? c
 function isRange(cell: string): boolean {
   const [, from = '', dash, to = ''] = rangeOf(cell) ?? []
   if (dash !== '-') return dash !== undefined
-  const [start, end] = [from, to].map((it) => anyDate(it)?.ms ?? readClock(it))
+  const [start, end] = [from, to].map((it) => readDateInAnyOrder(it)?.ms ?? readClock(it))
   const length = ((((end ?? 0) - (start ?? 0)) % DAY_MS) + DAY_MS) % DAY_MS
   return !/\dT\d/.test(from) && length > 0 && length <= 3_600_000
 }
@@ -80,7 +81,7 @@ function columnsOf(table: Table): Column[] {
     const starts = hasRanges ? cells.map((cell) => partOf(cell, 1)) : cells
     const kinds = starts.map(kindOf)
     const kind = (['moment', 'date', 'clock'] as const).find((it) => kinds.includes(it))
-    // A spreadsheet turns single numbers into dates.
+    // A spreadsheet may have turned a few numbers into dates, so at least half of the filled cells must be times.
     if (
       kind === undefined ||
       kinds.filter((it) => it !== undefined).length * 2 < cells.filter((it) => it !== '').length
@@ -156,7 +157,8 @@ export function prefer<T>(items: readonly T[], isBetter: (item: T) => boolean): 
 
 /** Returns the indexes of all columns that have dates or times. @throws EtalonError `cli/bad-table` */
 export function timeColumnsOf(table: Table): number[] {
-  const [all, numbered] = [columnsOf(table), numberedColumn(table)]
+  const all = columnsOf(table)
+  const numbered = numberedColumn(table)
   if (numbered < 0 && all.every(({ kind }) => kind === 'date')) throw noTimes(table)
   return [...all.map(({ index }) => index), numbered]
 }
@@ -164,19 +166,19 @@ export function timeColumnsOf(table: Table): number[] {
 const cellOf = ({ cells }: Row, { index, isCoded }: Column): string =>
   isCoded ? decodedTime(cells[index] ?? '') : (cells[index] ?? '')
 
-function numberedStamps(table: Table, date: Column, index: number, { order, zone }: Settings): Stamps {
+function numberedRowTimes(table: Table, date: Column, index: number, { order, zone }: ParsedOptions): RowTimes {
   const texts = table.rows.map((row) => cellOf(row, date))
-  const settled = order ?? orderOf(table.rows, texts)
+  const dateOrder = order ?? orderOf(table.rows, texts)
   const offset = date.offset ?? offsetOfTitle(table.header[index] ?? '')
-  const days = table.rows.map(({ line }, i) => stampOf(texts[i] ?? '', settled, offset, line))
+  const days = table.rows.map(({ line }, i) => readWrittenTime(texts[i] ?? '', dateOrder, offset, line))
   const { times, edge } = numberedTimes(table, index, days, zone)
-  const rows = table.rows.map((row, i) => ({ ...row, time: times[i] as Stamp, end: undefined }))
+  const rows = table.rows.map((row, i) => ({ ...row, time: times[i] as WrittenTime, end: undefined }))
   return { rows, columns: [date.index, index], edge, isUnix: false }
 }
 
 /** @throws EtalonError `cli/bad-table`, `cli/usage` */
-export function stampsOf(table: Table, settings: Settings): Stamps {
-  const { order, timeColumn: named, zone } = settings
+export function readRowTimes(table: Table, options: ParsedOptions): RowTimes {
+  const { order, timeColumn: named, zone } = options
   const all = columnsOf(table)
   const dates = all.filter(({ kind }) => kind === 'date')
   const numbered = numberedColumn(table)
@@ -185,7 +187,7 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
       ? all.every((it) => it.kind === 'date' || !it.varies)
       : columnNamed(table.header, named) === numbered
   if (isNumbered && numbered >= 0)
-    return numberedStamps(table, dateColumn(table, dates, { index: numbered, edge: undefined }), numbered, settings)
+    return numberedRowTimes(table, dateColumn(table, dates, { index: numbered, edge: undefined }), numbered, options)
   const [main, end] = choose(table, all, named)
   const isUnix = main.isCoded && isUnixTime(table.rows[0]?.cells[main.index] ?? '')
   const date = main.kind === 'clock' ? dateColumn(table, dates, main) : undefined
@@ -196,9 +198,9 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
     return day === undefined ? own : `${cellOf(row, day).replace(/[T ]0?0:00(?::00)?$/, '')} ${own}`
   }
   const texts = table.rows.map((row) => textOf(row, main, 1, date))
-  const settled = order ?? orderOf(table.rows, texts)
+  const dateOrder = order ?? orderOf(table.rows, texts)
   const rows = table.rows.map((row, i) => {
-    const read = stampOf(texts[i] ?? '', settled, main.offset ?? date?.offset, row.line)
+    const read = readWrittenTime(texts[i] ?? '', dateOrder, main.offset ?? date?.offset, row.line)
     const time =
       isUnix && zone !== undefined ? { ...read, local: read.local + zone(read.local), offset: zone(read.local) } : read
     if (end === undefined) return { line: row.line, cells: row.cells, time, end }
@@ -207,7 +209,7 @@ export function stampsOf(table: Table, settings: Settings): Stamps {
       line: row.line,
       cells: row.cells,
       time,
-      end: clockAfter(time, text) ?? stampOf(text, settled, end.offset ?? time.offset, row.line),
+      end: clockAfter(time, text) ?? readWrittenTime(text, dateOrder, end.offset ?? time.offset, row.line),
     }
   })
   const columns = [...new Set([date, main, endDate, end])].flatMap((it) => it?.index ?? [])
@@ -241,7 +243,7 @@ function orderOf(rows: readonly Row[], texts: readonly string[]): DateOrder {
   throw badTable(why, 'Use --dates dmy or --dates mdy.', rows[at]?.line)
 }
 
-function stampOf(text: string, order: DateOrder, titled: number | undefined, line: number): Stamp {
+function readWrittenTime(text: string, order: DateOrder, titled: number | undefined, line: number): WrittenTime {
   const moment = readDate(text, order)
   if (moment === undefined) {
     const missing = text.trim() === '' ? 'time' : kindOf(text.trim()) === 'clock' ? 'date' : undefined
@@ -254,8 +256,8 @@ function stampOf(text: string, order: DateOrder, titled: number | undefined, lin
 }
 
 /** Reads an end that has no date. It lies on the day that brings it closest to the start. */
-function clockAfter(start: Stamp, text: string): Stamp | undefined {
+function clockAfter(start: WrittenTime, text: string): WrittenTime | undefined {
   if (kindOf(text) !== 'clock') return undefined
-  const { local, offset } = stampOf(`1970-01-01 ${text}`, 'dmy', start.offset, 0)
+  const { local, offset } = readWrittenTime(`1970-01-01 ${text}`, 'dmy', start.offset, 0)
   return { text, local: local + Math.round((start.local - local) / DAY_MS) * DAY_MS, offset }
 }

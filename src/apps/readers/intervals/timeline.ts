@@ -5,7 +5,8 @@ import { DAY_MS, instantsOf, type Zone } from '../table/zones.js'
 
 export type Edge = 'start' | 'end'
 
-export interface Stamp {
+/** A time as the table writes it. Without an offset, only a time zone tells its instant. */
+export interface WrittenTime {
   readonly text: string
   /** Local time, ms. */
   readonly local: number
@@ -14,9 +15,9 @@ export interface Stamp {
 }
 
 export interface TimedRow extends Row {
-  readonly time: Stamp
+  readonly time: WrittenTime
   /** End of the interval, if the table has both edges. */
-  readonly end: Stamp | undefined
+  readonly end: WrittenTime | undefined
 }
 
 export const MINUTE_MS = 60_000
@@ -27,18 +28,27 @@ export const intervalMinutesOf = (step: number): 15 | 30 | 60 => (15 % step === 
 
 export const isoTime = (ms: number): string => new Date(ms).toISOString().replace('.000', '')
 
-const roughly = ({ local, offset }: Stamp): number => local - (offset ?? 0)
+/** Takes a time without an offset as UTC, which is enough to find the order of the rows and their usual step. */
+const approximateUtcMs = ({ local, offset }: WrittenTime): number => local - (offset ?? 0)
 
 /** Returns whether a row covers whole days, as the sums between the intervals of some exports do. */
-export const isSum = ({ time, end }: TimedRow): boolean =>
+export const coversWholeDays = ({ time, end }: TimedRow): boolean =>
   end !== undefined && end.local > time.local && time.local % DAY_MS === 0 && end.local % DAY_MS === 0
 
 /** Returns whether most rows are older than the row above them. */
 function isNewestFirst(rows: readonly TimedRow[]): boolean {
-  return rows.reduce((sum, { time }, i) => sum + Math.sign(roughly(time) - roughly(rows[i - 1]?.time ?? time)), 0) < 0
+  return (
+    rows.reduce(
+      (sum, { time }, i) => sum + Math.sign(approximateUtcMs(time) - approximateUtcMs(rows[i - 1]?.time ?? time)),
+      0,
+    ) < 0
+  )
 }
 
-/** Returns the rows from the oldest to the newest. A table that is sorted by local time has the repeated hour in pairs. */
+/**
+ * Returns the rows from the oldest to the newest. A table that is sorted by local time lists each time of the repeated
+ * hour twice in a row. The second row of each such pair is moved to the end of that hour.
+ */
 export function inOrder(rows: readonly TimedRow[], zone: Zone | undefined, notes: string[]): readonly TimedRow[] {
   const ascending = isNewestFirst(rows) ? rows.toReversed() : rows
   if (ascending !== rows) notes.push('the newest row comes first, so the table is read from its end')
@@ -47,21 +57,27 @@ export function inOrder(rows: readonly TimedRow[], zone: Zone | undefined, notes
     if (zone === undefined || time === undefined || time.offset !== undefined) return false
     return time.local === ascending[i - 1]?.time.local && instantsOf(time.local, zone, true).length === 2
   }
-  const later: TimedRow[] = []
-  return ascending.flatMap((row, i) => {
-    if (!isSecond(i)) return [row]
-    later.push(row)
-    if (isSecond(i + 2)) return []
-    if (later.length > 1) notes.push(`of two equal times up to line ${row.line}, the first is taken as summer time`)
-    return later.splice(0)
-  })
+  const ordered: TimedRow[] = []
+  let postponed: TimedRow[] = []
+  for (const [i, row] of ascending.entries()) {
+    if (!isSecond(i)) {
+      ordered.push(row)
+      continue
+    }
+    postponed.push(row)
+    if (isSecond(i + 2)) continue
+    if (postponed.length > 1) notes.push(`of two equal times up to line ${row.line}, the first is taken as summer time`)
+    for (const later of postponed) ordered.push(later)
+    postponed = []
+  }
+  return ordered
 }
 
 /** Returns the most common length of an interval, or the most common step between rows. */
 export function stepOf(rows: readonly TimedRow[]): number {
   const counts = new Map<number, number>()
   for (const [i, { time, end }] of rows.entries()) {
-    const ms = roughly(end ?? rows[i + 1]?.time ?? time) - roughly(time)
+    const ms = approximateUtcMs(end ?? rows[i + 1]?.time ?? time) - approximateUtcMs(time)
     // Some utilities end a quarter hour at 00:14 or 00:14:59.
     const minutes = end === undefined || ms === MINUTE_MS ? ms / MINUTE_MS : Math.ceil(ms / (5 * MINUTE_MS)) * 5
     if (minutes > 0) counts.set(minutes, (counts.get(minutes) ?? 0) + 1)
@@ -75,8 +91,9 @@ export function stepOf(rows: readonly TimedRow[]): number {
 }
 
 /**
- * Exports cover whole days, so the first and last times show which edge they mark. Times in UTC may cover the days of
- * the zone. Unix times may cover those of the zone or of UTC, so the two must not disagree.
+ * Returns which edge of its interval a time marks, if the rows show it. Exports usually cover whole days, so starts begin
+ * at midnight, and ends finish at midnight. Times with an offset may mean midnight as written or in the zone. Unix
+ * times may mean midnight in the zone or in UTC, and if these two give different edges, the edge stays unknown.
  */
 export function edgeOf(
   rows: readonly TimedRow[],
@@ -84,14 +101,14 @@ export function edgeOf(
   zone: Zone | undefined,
   isUnix: boolean,
 ): Edge | undefined {
-  const by = (clock: (time: Stamp) => number): Edge | undefined => {
+  const by = (clock: (time: WrittenTime) => number): Edge | undefined => {
     const [first, last] = [rows[0], rows.at(-1)].map((row) => row && clock(row.time) % DAY_MS)
     if (first === 0 && (rows.length === 1 || last !== 0)) return 'start'
     return first === stepMs && last === 0 ? 'end' : undefined
   }
   const written = by(({ local }) => local)
   if (zone === undefined || rows[0]?.time.offset === undefined) return written
-  const other = by((time) => roughly(time) + (isUnix ? 0 : zone(roughly(time))))
+  const other = by((time) => approximateUtcMs(time) + (isUnix ? 0 : zone(approximateUtcMs(time))))
   return isUnix && written !== undefined && other !== undefined && written !== other ? undefined : (written ?? other)
 }
 
@@ -110,7 +127,7 @@ const ZONE =
  */
 export function firstInstant([first, ...others]: readonly [TimedRow, ...TimedRow[]], grid: Grid): number {
   // In the hour that clocks repeat, only the following rows show which instant is meant.
-  const tried = candidates(first.time, first.line, grid.zone, grid.edge === 'end').map((start) => {
+  const tried = possibleInstants(first.time, first.line, grid.zone, grid.edge === 'end').map((start) => {
     const at = [first, ...others].findIndex((row, i) => !fits(row, start + i * grid.stepMs, grid))
     return { start, at }
   })
@@ -121,14 +138,19 @@ export function firstInstant([first, ...others]: readonly [TimedRow, ...TimedRow
   }
   if (found === undefined) {
     const { start, at } = tried.reduce((best, it) => (it.at > best.at ? it : best))
-    throw misfit(others[at - 1] ?? first, start + at * grid.stepMs, grid)
+    throw sequenceError(others[at - 1] ?? first, start + at * grid.stepMs, grid)
   }
   if (found.start % grid.stepMs === 0) return found.start
   const why = `${isoTime(found.start)} is not a multiple of ${grid.stepMs / MINUTE_MS} minutes`
   throw badTable(why, 'Check --zone, or export shorter intervals.', first.line)
 }
 
-function candidates({ text, local, offset }: Stamp, line: number, zone: Zone | undefined, isEnd: boolean): number[] {
+function possibleInstants(
+  { text, local, offset }: WrittenTime,
+  line: number,
+  zone: Zone | undefined,
+  isEnd: boolean,
+): number[] {
   if (offset !== undefined) return [local - offset]
   if (zone === undefined) throw badTable(`${quoted(text)} has no time zone`, ZONE, line)
   const instants = instantsOf(local, zone, isEnd)
@@ -137,14 +159,15 @@ function candidates({ text, local, offset }: Stamp, line: number, zone: Zone | u
 }
 
 function fits({ time, end, line }: TimedRow, expected: number, { zone, stepMs, edge }: Grid): boolean {
-  if (!candidates(time, line, zone, edge === 'end').includes(expected)) return false
-  const early = end === undefined ? [0] : candidates(end, line, zone, true).map((it) => expected + stepMs - it)
+  if (!possibleInstants(time, line, zone, edge === 'end').includes(expected)) return false
+  const early = end === undefined ? [0] : possibleInstants(end, line, zone, true).map((it) => expected + stepMs - it)
   return early.some((ms) => ms >= 0 && ms <= MINUTE_MS)
 }
 
-function misfit({ time, end, line }: TimedRow, expected: number, { zone, stepMs, edge }: Grid): Error {
-  const instants = candidates(time, line, zone, edge === 'end')
-  const [text, minutes] = [quoted(time.text), stepMs / MINUTE_MS]
+function sequenceError({ time, end, line }: TimedRow, expected: number, { zone, stepMs, edge }: Grid): Error {
+  const instants = possibleInstants(time, line, zone, edge === 'end')
+  const text = quoted(time.text)
+  const minutes = stepMs / MINUTE_MS
   const part = 'or choose a part with --from and --until.'
   if (instants.includes(expected)) {
     const why = `the interval from ${text} to ${quoted(end?.text ?? '')} does not last ${minutes} minutes`

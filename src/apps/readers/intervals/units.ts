@@ -23,7 +23,7 @@ const FACTOR =
 const PRICE = /(?:[$€£¢]|\b(?:ct|cent|eur|usd|chf|rp|p|g|kg)) ?\/ ?[km]wh/gi
 const PREFIXES: Readonly<Record<string, string>> = { kilo: 'k', mega: 'M', milli: 'm' }
 
-/** Writes units by their symbols. The parts of `kW h` or `kWh/h` would be other units. */
+/** Rewrites each unit as one symbol. Otherwise `kW h` would be read as kW, and `kWh/h` would not be read as kW. */
 const withSymbols = (text: string): string =>
   text
     .replace(
@@ -35,7 +35,7 @@ const withSymbols = (text: string): string =>
     .replace(/(?<=w)h ?\/ ?h\b|(?<=wh) ?\/ ?(?:\d+ ?min|hh\b|interval+)/gi, '')
     .trim()
 
-/** Only the letter case tells mega from milli. */
+/** Returns the unit with a name in any letter case. A small `m` is the exception, because it means milli and not mega. */
 export function unitNamed(text: string): Unit | undefined {
   const symbol = withSymbols(text)
   return symbol.startsWith('m') ? undefined : UNITS.find((it) => it.toLowerCase() === symbol.toLowerCase())
@@ -45,7 +45,7 @@ export function unitNamed(text: string): Unit | undefined {
 export function unitIn(text: string): string | undefined {
   const words = withSymbols(text.replace(PRICE, '').replace(/(?<=[a-z]{3})(?<!k)(?=[kKM]?W)/, ' '))
   const found = words.match(new RegExp(ANY_UNIT, 'giu')) ?? []
-  // Beside another unit, a single W is rather the name of a flat or a direction.
+  // Beside another unit, a single W more likely names a flat or the west.
   const units = new Set(found.filter((it) => found.length === 1 || it.length > 1))
   // Neither `kWh x 1000` nor `kW or kWh` is a known unit.
   return units.size > 1 || (units.size === 1 && FACTOR.test(words)) ? text : ([...units][0] ?? found[0])

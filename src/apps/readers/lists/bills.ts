@@ -1,11 +1,11 @@
 import type { Problem } from '../../../metrology/formats/frozen/problem.js'
 import { type DateOrder, dateOrdersOf, readDate } from '../table/dates.js'
-import { type DecimalMark, exactReadings } from '../table/numbers.js'
+import { type DecimalMark, possibleDecimals } from '../table/numbers.js'
 import type { PartOptions, Row } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
 import { DAY_MS, type Zone } from '../table/zones.js'
 import { lostValue } from './damage.js'
-import { demandFields, type Field, type ListFile, openList } from './list-file.js'
+import { type Field, type ListFile, openList, requireFields } from './list-file.js'
 import { expandedDate, readListTime } from './times.js'
 
 /** An operator's table of bills: for each one a meter, a period and the billed energy. */
@@ -57,7 +57,7 @@ export async function openBills(
   onDropped: (dropped: Dropped) => void,
 ): Promise<BillTable> {
   const list = await openList(path, FIELDS, options.columns, options)
-  demandFields(list, { needs: NEEDED, fields: FIELDS }, {})
+  requireFields(list, { needs: NEEDED, fields: FIELDS }, {})
   const cellOf = ({ cells }: Row, field: Field): string => cells[list.columns.get(field) ?? -1] ?? ''
   const orders = new Set<DateOrder>(['dmy', 'mdy'])
   const marks = new Set<DecimalMark>(['.', ','])
@@ -67,7 +67,7 @@ export async function openBills(
     for (const date of [cellOf(row, 'from'), cellOf(row, 'end')])
       keepPossible(orders, (it) => readDate(date, it) !== undefined)
     const number = cellOf(row, 'billed').replace(UNIT, '')
-    keepPossible(marks, (it) => exactReadings(number, it).length > 0)
+    keepPossible(marks, (it) => possibleDecimals(number, it).length > 0)
   }
   const notation = { order: onlyOne(orders), mark: onlyOne(marks) }
   const title = list.titles[list.columns.get('billed') ?? -1] ?? ''
@@ -97,7 +97,7 @@ export async function openBills(
   }
 }
 
-/** Removes the notations in which a cell cannot be read. A cell that none can read shows nothing. */
+/** Removes the notations in which a cell cannot be read. If it cannot be read in any, it is damaged, and all stay. */
 function keepPossible<T>(notations: Set<T>, canRead: (notation: T) => boolean): void {
   const impossible = [...notations].filter((it) => !canRead(it))
   if (impossible.length < notations.size) for (const it of impossible) notations.delete(it)
@@ -123,8 +123,9 @@ function timeOf(cell: string, includesDay: boolean, { order }: Notation, zone: Z
 function amountOf(cell: string, usualUnit: string, { mark }: Notation): string | Problem {
   const number = cell.replace(UNIT, '')
   const unit = unitIn(cell) ?? usualUnit
-  const [exact, other] = exactReadings(number, mark)
+  const [exact, other] = possibleDecimals(number, mark)
   if (exact === undefined) return { problem: `the billed energy ${lostValue(cell) ?? 'is not a number'}` }
-  // A leading zero says that the point is decimal. Without one, the comparison allows for both meanings.
+  // A leading zero tells `parseBilled` that the point is a decimal mark. An ambiguous number gets none, so that both of its
+  // meanings are compared.
   return other === undefined ? `0${exact} ${unit}` : `${number.replace(',', '.')} ${unit}`
 }

@@ -43,11 +43,11 @@ const RULES: Readonly<Partial<Record<Field, ReturnType<typeof rule>>>> = {
   serial: rule(Serial, TEXT),
   reason: rule(Reason, TEXT),
 }
-/** Forms that spreadsheets make, and that manufacturers print too. */
+/** Values that look as if a spreadsheet had converted them, but that a manufacturer may also print on an instrument. */
 const MAY_BE_PRINTED = /^\d+(?:\.\d{3})*$/
 const EVSE_ID = /^[A-Z]{2}\*?[A-Z\d]{3}\*?E[A-Z\d*]+$/i
 
-interface Settings {
+interface CellOptions {
   readonly defaults: Defaults
   readonly zone: Zone | undefined
   readonly verbatim: readonly string[]
@@ -72,20 +72,20 @@ export function cellsReader(
 export class Cells {
   readonly #list: ListFile
   readonly #cells: readonly string[]
-  readonly #settings: Settings
+  readonly #options: CellOptions
 
-  constructor(list: ListFile, row: Row, settings: Settings) {
+  constructor(list: ListFile, row: Row, options: CellOptions) {
     const { length } = list.titles
     const width = widthOf(row)
     if (width > length)
       throw new BadRow(`the row has ${width} cells and the header ${length}; quote cells that contain the separator`)
-    // The cells of such a row may be cut or shifted.
+    // A row that ends before a needed column was truncated, so its other cells may be incomplete or shifted.
     if (Math.max(...list.columns.values()) >= row.cells.length) {
       throw new BadRow(`the row is incomplete: it has ${row.cells.length} of ${length} cells`)
     }
     this.#list = list
     this.#cells = row.cells
-    this.#settings = settings
+    this.#options = options
   }
 
   text(field: Field): string | undefined {
@@ -93,7 +93,7 @@ export class Cells {
     return text && this.#checked(field, text)
   }
 
-  /** Returns the id of an instrument that the row registers. A registered one may look like anything. */
+  /** Returns the id of a new instrument. Unlike a registered id, it is refused if a spreadsheet seems to have converted it. */
   newId(): string {
     const id = this.required('instrument')
     this.#refuseConverted('instrument', id)
@@ -104,7 +104,7 @@ export class Cells {
     const cell = this.#cells[this.#list.columns.get(field) ?? -1] ?? ''
     const lost = lostValue(cell)
     if (lost !== undefined) throw bad(field, cell, lost)
-    return cell === '' || (MAY_BE_BLANK.includes(field) && isBlank(cell)) ? this.#settings.defaults[field] : cell
+    return cell === '' || (MAY_BE_BLANK.includes(field) && isBlank(cell)) ? this.#options.defaults[field] : cell
   }
 
   #checked(field: Field, text: string): string {
@@ -121,7 +121,7 @@ export class Cells {
   }
 
   #refuseConverted(field: Field, text: string): void {
-    const why = this.#settings.verbatim.includes(field)
+    const why = this.#options.verbatim.includes(field)
       ? undefined
       : conversionOf(text, this.#list.keepsDigits.has(field))
     if (why === undefined) return
@@ -149,7 +149,8 @@ export class Cells {
 
   keyNumber(): number | undefined {
     const text = this.text('key-number')
-    if (text === undefined || /^\d{1,2}$/.test(text)) return text === undefined ? undefined : Number(text)
+    if (text === undefined) return undefined
+    if (/^\d{1,2}$/.test(text)) return Number(text)
     throw bad('key-number', text, 'is not the number of a key')
   }
 
@@ -174,7 +175,7 @@ export class Cells {
   time(field: Field): number | undefined {
     const text = this.text(field)
     if (text === undefined) return undefined
-    const time = readListTime(text, this.#settings.zone)
+    const time = readListTime(text, this.#options.zone)
     if (typeof time === 'number') return time
     throw bad(field, text, hiddenDamage(text) ?? time.problem)
   }

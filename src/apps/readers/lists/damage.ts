@@ -1,16 +1,19 @@
 import { isBlank, isSpreadsheetError } from '../table/numbers.js'
 import { MERGED_NUMBER } from '../unwrap/merged-cells.js'
 
-/** What spreadsheets and the clipboard do to cells. The true value is lost then, so no advice says to convert the cell. */
+/**
+ * Recognizes cells that a spreadsheet or the clipboard has damaged. Their true value is lost, so the messages advise to
+ * enter it again, and never to convert the cell back.
+ */
 
 const RESTORE = 'take the value from its source again, into a column of text'
 
-/** Also knows errors that end without a mark, such as `#Н/Д` and `#YOK`, and those of databases. */
+/** Returns whether a cell is an error. Unlike `isSpreadsheetError`, it also knows `#Н/Д`, `#YOK` and the errors of databases. */
 export const isErrorCell = (cell: string): boolean =>
   isSpreadsheetError(cell) ||
   /^#(?:#+|\p{Lu}[\p{Lu}/_. ]{2,}|\p{L}+(?:\/0)?[!?]|Error|Fehler|Deleted|Gelöscht)$/u.test(cell)
 
-/** Returns why a cell of any field has lost its value. `12E34` can be a serial number, and no spreadsheet writes it. */
+/** Returns why a cell of any field has lost its value. `12E34` passes: it can be a serial number, and no spreadsheet rounds to it. */
 export function lostValue(cell: string): string | undefined {
   if (cell === MERGED_NUMBER) return 'is a number that is merged over several rows; write it into each row'
   if (isErrorCell(cell)) return `is an error of a spreadsheet; ${RESTORE}`
@@ -20,7 +23,7 @@ export function lostValue(cell: string): string | undefined {
 
 export const INVISIBLE = /(?! )[\p{C}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]/gu
 
-/** Returns why a text is not what a reader sees. */
+/** Returns why a text differs from what a person sees: it has an invisible character, or a wrong encoding. */
 export function hiddenDamage(cell: string): string | undefined {
   const code = cell.match(INVISIBLE)?.[0]?.codePointAt(0)?.toString(16).toUpperCase().padStart(4, '0')
   if (code !== undefined) return `has the invisible character U+${code}; type the value again`
@@ -43,12 +46,12 @@ const CONVERSIONS: readonly (readonly [RegExp, string])[] = [
 export const hasAllDigits = (cell: string): boolean => /^[1-9]\d{14}0*[1-9]\d*$/.test(cell)
 
 /**
- * Returns why a name seems to be converted. A few true names look the same.
+ * Returns why a spreadsheet seems to have converted an id or a serial number. A few correct ones look the same.
  * @param keepsDigits whether another cell shows that the column keeps long numbers
  */
 export function conversionOf(cell: string, keepsDigits: boolean): string | undefined {
-  const isCut = !keepsDigits && /^[1-9]\d{14}0+$/.test(cell)
+  const isRounded = !keepsDigits && /^[1-9]\d{14}0+$/.test(cell)
   const known = isBlank(cell) ? 'a missing value' : CONVERSIONS.find(([form]) => form.test(cell))?.[1]
-  const what = isCut ? 'a number that a spreadsheet has rounded to 15 digits' : known
+  const what = isRounded ? 'a number that a spreadsheet has rounded to 15 digits' : known
   return what && `looks like ${what}; ${RESTORE}`
 }

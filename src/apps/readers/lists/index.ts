@@ -1,5 +1,5 @@
 import { BadRow, cellsReader } from './cells.js'
-import { demandFields, openList } from './list-file.js'
+import { openList, requireFields } from './list-file.js'
 import { type ListedMeter, METER_FIELDS, meterOf } from './meter.js'
 
 export type { KeyCurve } from '../../../metrology/formats/frozen/public-key.js'
@@ -45,7 +45,7 @@ export interface MeterListRow {
 export async function* readMeterList(path: string, options: MeterListOptions = {}): AsyncGenerator<MeterListRow> {
   const list = await openList(path, METER_FIELDS, options.column, options)
   const defaults = { type: options.type, curve: options.curve }
-  demandFields(list, { needs: ['public-key', 'type'], fields: METER_FIELDS }, defaults)
+  requireFields(list, { needs: ['public-key', 'type'], fields: METER_FIELDS }, defaults)
   const cellsOf = cellsReader(list, defaults, options)
   for await (const row of list.rows(({ line, reason }) => options.onDropped?.(line, reason))) {
     try {

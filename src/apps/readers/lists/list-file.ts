@@ -1,6 +1,6 @@
 import { usage } from '../../../base/errors.js'
 import { unmarked } from '../../../metrology/formats/spreadsheet.js'
-import { badTable, HEAD_LINES_MAX, type PartOptions, quoted, type Row } from '../table/records.js'
+import { badTable, type PartOptions, quoted, type Row } from '../table/records.js'
 import { type Dropped, plainTitle, titleList, whyNoData, widthOf } from '../table/table.js'
 import { TableFile } from '../table/table-file.js'
 import { hasAllDigits, INVISIBLE, isErrorCell } from './damage.js'
@@ -118,8 +118,7 @@ export async function openList(
 ): Promise<ListFile> {
   const given = new Map(mappings.map((mapping) => readMapping(mapping, fields)))
   const file = await TableFile.open(path, options)
-  const head: Row[] = []
-  for await (const row of file.rows()) if (head.push(row) === HEAD_LINES_MAX) break
+  const head = await file.head()
   const header = headerOf(head, fields, given)
   const titles = header === undefined ? ['instrument'] : header.cells.slice(0, widthOf(header)).map(unmarked)
   const columns = columnsOf(titles, fields, given)
@@ -135,17 +134,23 @@ export async function openList(
       for await (const row of file.rows()) {
         if (row.line === header?.line) continue
         const reason = whyNoRow(row, header, columns)
-        if (reason !== undefined) onDropped?.({ line: row.line, reason })
-        else if (++count > LIST_ROWS_MAX)
-          throw badTable(`the list has more than ${LIST_ROWS_MAX} rows`, 'Split the file.')
-        else yield { line: row.line, cells: row.cells.map(unmarked) }
+        if (reason !== undefined) {
+          onDropped?.({ line: row.line, reason })
+          continue
+        }
+        count += 1
+        if (count > LIST_ROWS_MAX) throw badTable(`the list has more than ${LIST_ROWS_MAX} rows`, 'Split the file.')
+        yield { line: row.line, cells: row.cells.map(unmarked) }
       }
       if (count === 0) throw badTable('the table has no rows below its header', 'Export the file again.')
     },
   }
 }
 
-/** A damaged row is no comment, and the row of a meter is no sum, even if its operator is called `total`. */
+/**
+ * Returns why a line is no row of the list. Unlike `whyNoData`, it keeps a row that begins with an error such as `#YOK`,
+ * which looks like a comment, and the row of a meter whose operator is called `total`, which looks like a sum.
+ */
 function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns']): string | undefined {
   const reason = whyNoData(row, header)
   const isDamaged =
@@ -157,7 +162,7 @@ function whyNoRow(row: Row, header: Row | undefined, columns: ListFile['columns'
 }
 
 /** @throws EtalonError `cli/usage` if a needed field has neither a column nor an option */
-export function demandFields(
+export function requireFields(
   { path, columns, titles }: ListFile,
   { needs, fields }: { readonly needs: readonly Field[]; readonly fields: Fields },
   defaults: Defaults,

@@ -1,28 +1,27 @@
 import { parseTime } from '../../../base/time-text.js'
 import type { Problem } from '../../../metrology/formats/frozen/problem.js'
-import { readDate } from '../table/dates.js'
+import { expandCompactDate, readDate } from '../table/dates.js'
 import { instantsOf, type Zone } from '../table/zones.js'
 
 /** The time in a cell of a list. */
 
 const ISO = 'write it like 2026-03-01T12:00:00Z'
 const COMPACT = /^((?:19|2\d)\d\d|9999)(\d\d)(\d\d)(?:[T _-]?(\d\d)(\d\d)(\d\d)?(Z|[+-]\d\d(?::?\d\d)?)?)?$/
-/** Twelve digits that can begin with a year of two digits. */
+/** Twelve digits that can be read as YYMMDDhhmmss. They are refused, because they may also begin with a year of four digits. */
 const SHORT_YEAR = /^\d\d(?:0[1-9]|1[0-2])(?:[0-2]\d|3[01])(?:[01]\d|2[0-3])(?:[0-5]\d){2}$/
-/** The years from 1982 to 2286, and the end of 9999, which stands for no end. */
+/** Milliseconds since 1970 for the years from 1982 to 2286, and for the end of 9999, which lists use for "never". */
 const MILLISECONDS = /^(?:[4-9]\d{11}|[1-9]\d{12}|253402\d{9})$/
 
 /** Returns a date such as 20341231235959 with its separators, or nothing for any other text. */
 export function expandedDate(text: string): string | undefined {
-  const [, year, month, day, hour, minute, second = '00', offset = ''] = COMPACT.exec(text) ?? []
-  const iso = `${year}-${month}-${day}${hour === undefined ? '' : `T${hour}:${minute}:${second}${offset}`}`
-  return year !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined
+  const iso = expandCompactDate(text, COMPACT)
+  return iso !== undefined && readDate(iso, 'dmy') !== undefined ? iso : undefined
 }
 
 /** Returns a time in ms since 1970. A date without a time is the start of that day. */
 export function readListTime(cell: string, zone: Zone | undefined): number | Problem {
   if (SHORT_YEAR.test(cell) || /^\d\d-\d\d-\d\d(?!\d)/.test(cell))
-    return open('does not show which digits are the year')
+    return timeProblem('does not show which digits are the year')
   const text = expandedDate(cell) ?? cell
   const exact = MILLISECONDS.test(text) ? Number(text) : parseTime(text)
   if (exact !== undefined) return exact
@@ -32,16 +31,18 @@ export function readListTime(cell: string, zone: Zone | undefined): number | Pro
       problem: 'is not a time, but a day number of a spreadsheet; format the column as a date in the original file',
     }
   }
-  if (/^\d+(?:[.,]\d+)?$/.test(text)) return open('is not a time, but a number')
+  if (/^\d+(?:[.,]\d+)?$/.test(text)) return timeProblem('is not a time, but a number')
   const [dayFirst, monthFirst] = [readDate(text, 'dmy'), readDate(text, 'mdy')]
   const moment = dayFirst ?? monthFirst
-  if (moment === undefined) return open('is not a time')
-  if (moment.ms < 0) return open('is before 1970, as an empty date of a spreadsheet is')
-  if (moment.ms !== (monthFirst ?? moment).ms) return open('can have the day or the month first')
+  if (moment === undefined) return timeProblem('is not a time')
+  if (moment.ms < 0) return timeProblem('is before 1970, as an empty date of a spreadsheet is')
+  if (moment.ms !== (monthFirst ?? moment).ms) return timeProblem('can have the day or the month first')
   if (/T.*[Z+-]/.test(moment.iso)) return moment.ms
   if (zone === undefined) return { problem: `has no time zone; use --zone, or ${ISO}` }
   const [instant, other] = instantsOf(moment.ms, zone, false)
-  return instant !== undefined && other === undefined ? instant : open('is in an hour that the clocks skip or repeat')
+  return instant !== undefined && other === undefined
+    ? instant
+    : timeProblem('is in an hour that the clocks skip or repeat')
 }
 
-const open = (why: string): Problem => ({ problem: `${why}; ${ISO}` })
+const timeProblem = (why: string): Problem => ({ problem: `${why}; ${ISO}` })

@@ -50,6 +50,20 @@ export function readDate(cell: string, order: DateOrder): Moment | undefined {
   return Number.isNaN(ms) ? undefined : { iso: `${local}${zone}`, ms }
 }
 
+/** Reads a date with the day first, or else with the month first. Use it only where the order does not matter. */
+export const readDateInAnyOrder = (cell: string): Moment | undefined => readDate(cell, 'dmy') ?? readDate(cell, 'mdy')
+
+/**
+ * Writes a date without separators, such as `202603010015`, as ISO 8601. It does not check that the date exists.
+ * @param form the spellings that the caller accepts, with groups for year, month, day, hour, minute, second and offset
+ */
+export function expandCompactDate(cell: string, form: RegExp): string | undefined {
+  const [, year, month, day, hour, minute, second = '00', offset = ''] = form.exec(cell) ?? []
+  if (year === undefined) return undefined
+  const date = `${year}-${month}-${day}`
+  return hour === undefined ? date : `${date}T${hour}:${minute}:${second}${offset}`
+}
+
 /** Returns the ms since midnight of a cell that has only a time of day. */
 export function readClock(cell: string): number | undefined {
   return readDate(`1970-01-01 ${cell}`, 'dmy')?.ms

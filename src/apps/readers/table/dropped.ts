@@ -3,7 +3,7 @@ import type { Dropped } from './table.js'
 /** The report on the lines that a reader has dropped. */
 
 /** Lines that are listed for each reason to drop them. */
-const LISTED_LINES_MAX = 10
+export const LISTED_LINES_MAX = 10
 
 /** Lines that were not read for one reason. `lines` has the first ten. */
 export interface DroppedLines {

@@ -26,7 +26,7 @@ const FORMS = {
   ',': /^[+-]?(?:(?:\d+|[1-9]\d{0,2}(?:[.'\s]\d{3})+)(?:,\d*)?|,\d+)(?:e[+-]?\d{1,3})?$/i,
 } as const
 
-/** Returns a number in the notation of programs, with all its digits. */
+/** Returns a number with a decimal point and without separators of thousands. It stays text, so that no digit is lost. */
 function exactWith(cell: string, mark: DecimalMark): string | undefined {
   if (cell.length > VALUE_LENGTH_MAX || !FORMS[mark].test(cell)) return undefined
   const plain = cell.replace(mark === '.' ? /[,'\s]/g : /[.'\s]/g, '').replace(',', '.')
@@ -34,7 +34,7 @@ function exactWith(cell: string, mark: DecimalMark): string | undefined {
 }
 
 /** Returns the numbers that a cell can mean as exact texts such as `1234.50`. With a mark, there is at most one. */
-export function exactReadings(cell: string, mark?: DecimalMark): string[] {
+export function possibleDecimals(cell: string, mark?: DecimalMark): string[] {
   const marks = mark === undefined ? (['.', ','] as const) : [mark]
   return [...new Set(marks.flatMap((it) => exactWith(cell, it) ?? []))]
 }
@@ -45,7 +45,7 @@ function withMark(cell: string, mark: DecimalMark): number | undefined {
 }
 
 /** Returns the values that a cell can mean, ascending: none for text, and two for a number such as `1.234`. */
-export function readingsOf(cell: string): number[] {
+export function possibleNumbers(cell: string): number[] {
   const values = new Set([withMark(cell, '.'), withMark(cell, ',')])
   return [...values].filter((it) => it !== undefined).sort((a, b) => Math.abs(a) - Math.abs(b))
 }
@@ -53,13 +53,13 @@ export function readingsOf(cell: string): number[] {
 /** Returns the decimal mark that some cells prove and none contradicts. */
 export function decimalMarkOf(cells: readonly string[]): DecimalMark | undefined {
   const possible = (['.', ','] as const).filter((mark) =>
-    cells.every((cell) => withMark(cell, mark) !== undefined || readingsOf(cell).length === 0),
+    cells.every((cell) => withMark(cell, mark) !== undefined || possibleNumbers(cell).length === 0),
   )
   return possible.length === 1 ? possible[0] : undefined
 }
 
 /** Returns the values that a cell can mean in a column whose decimal mark may be known. */
-export function readingsWith(cell: string, mark: DecimalMark | undefined): number[] {
+export function possibleNumbersWith(cell: string, mark: DecimalMark | undefined): number[] {
   const value = mark === undefined ? undefined : withMark(cell, mark)
-  return value === undefined ? readingsOf(cell) : [value]
+  return value === undefined ? possibleNumbers(cell) : [value]
 }

@@ -6,7 +6,7 @@ import { isWrapperFile } from '../unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
 import { unwrap } from '../unwrap/unwrap.js'
 import { readBinaryFile } from '../whole-file.js'
-import { readingsOf } from './numbers.js'
+import { possibleNumbers } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */
 
@@ -88,8 +88,8 @@ export async function unwrapTable(
 
 /** Decodes UTF-8, UTF-16 or Windows-1252. */
 export function tableText(bytes: Uint8Array): string {
-  const wide = encodingOfStart(bytes)
-  if (wide !== undefined) return new TextDecoder(wide).decode(bytes)
+  const utf16 = encodingOfStart(bytes)
+  if (utf16 !== undefined) return new TextDecoder(utf16).decode(bytes)
   try {
     return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
   } catch {
@@ -129,7 +129,10 @@ export function rowOf(record: readonly string[], last: number): Row | undefined 
 export const badQuotes = (line: number): EtalonError =>
   badTable('a quote is not closed, or text follows it', 'Correct the quotes, or export the file again.', line)
 
-/** Many portals give a web page, or the XML of Excel 2003, the name of a workbook. A title may be `<date>`. */
+/**
+ * Many portals export a web page, or the XML of Excel 2003, under the name of a workbook. Only known tags count, because
+ * a real table may begin with a title such as `<date>`.
+ */
 const MARKUP =
   /^\s*(?:<(?:\?xml|!doctype|!--|(?:html|head|meta|body|style|div|table|(?:ss:)?workbook)[\s>])|MIME-Version:)/i
 
@@ -174,7 +177,7 @@ const SEPARATORS = ['\t', ';', '|', ','] as const
 
 const QUOTED_CELL = /"(?<=(?:^|[\t;|,\n]) *")[^"]*"(?:"[^"]*"){0,100}/g
 
-/** Returns the separator that most lines and a header have. */
+/** Returns the separator that the file declares, or else one that most lines have, preferably also the header. */
 export function separatorOf(lines: readonly string[]): string {
   const head = lines
     .filter((line) => line.trim() !== '')
@@ -187,16 +190,16 @@ export function separatorOf(lines: readonly string[]): string {
   const tail = head.slice(head.length >> 1)
   const common = SEPARATORS.filter((it) => tail.filter((line) => line.includes(it)).length * 2 >= tail.length)
   const isText = (line: string, separator: string) =>
-    line.split(separator).every((cell) => readingsOf(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
+    line.split(separator).every((cell) => possibleNumbers(cell.trim()).length === 0 && !/^\s*\d/.test(cell))
   const inHeader = common.find((it) => head.some((line) => line.includes(it) && isText(line, it)))
   if (inHeader !== undefined) return inHeader
   // A title above lines such as `25,1` is one column with decimal commas.
-  const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => readingsOf(line.trim()).length > 0)
+  const isOneColumn = isText(head[0] ?? '', ',') && tail.every((line) => possibleNumbers(line.trim()).length > 0)
   return isOneColumn ? ';' : (common[0] ?? ';')
 }
 
 /** Runs a reader, and puts the path before the messages about the file's content. */
-export function naming<Result>(path: string, read: () => Result): Result {
+export function withPathInErrors<Result>(path: string, read: () => Result): Result {
   try {
     return read()
   } catch (error) {

@@ -11,6 +11,7 @@ import {
   badTable,
   CSV_DIALECT,
   encodingOfStart,
+  HEAD_LINES_MAX,
   LINE_BREAK,
   LINE_LENGTH_MAX,
   type PartOptions,
@@ -59,11 +60,24 @@ export class TableFile {
     return this.#separator
   }
 
+  /** Returns the first rows, among which the header must be. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
+  async head(): Promise<Row[]> {
+    const head: Row[] = []
+    for await (const row of this.rows()) {
+      head.push(row)
+      if (head.length === HEAD_LINES_MAX) break
+    }
+    return head
+  }
+
   /** Yields the rows that have a filled cell. @throws EtalonError `cli/unreadable`, `cli/bad-table` */
   async *rows(): AsyncGenerator<Row> {
     const texts = this.#texts()
-    let [linesRead, rest] = [0, '']
+    let linesRead = 0
+    let rest = ''
     try {
+      // Lines are split quickly while each is a whole row. The parser then continues with the same iterator, which a
+      // `for await` would have closed.
       for (let next = await texts.next(); next.done !== true; next = await texts.next()) {
         rest += next.value
         const lines = rest.split('\n')
@@ -111,8 +125,8 @@ export class TableFile {
     const strict = new TextDecoder('utf-8', { fatal: true })
     let isFirst = true
     for await (const bytes of this.#pieces()) {
-      const wide = isFirst ? encodingOfStart(bytes) : undefined
-      if (wide !== undefined) return wide
+      const utf16 = isFirst ? encodingOfStart(bytes) : undefined
+      if (utf16 !== undefined) return utf16
       isFirst = false
       if (!succeeds(() => strict.decode(bytes, { stream: true }))) return 'windows-1252'
     }
@@ -122,19 +136,20 @@ export class TableFile {
   /** Yields the text with `\n` for every line break. */
   async *#texts(): AsyncGenerator<string> {
     const decoder = new TextDecoder(this.#encoding)
-    let held = ''
+    let pendingBreak = ''
     for await (const bytes of this.#pieces()) {
-      const text = held + decoder.decode(bytes, { stream: true })
-      // The next piece may complete the line break.
-      held = /\r{0,2}$/.exec(text.slice(-2))?.[0] ?? ''
-      yield text.slice(0, text.length - held.length).replace(LINE_BREAKS, '\n')
+      const text = pendingBreak + decoder.decode(bytes, { stream: true })
+      // A `\r` at the end is held back, because the next piece may begin with the `\n` of the same line break.
+      pendingBreak = /\r{0,2}$/.exec(text.slice(-2))?.[0] ?? ''
+      yield text.slice(0, text.length - pendingBreak.length).replace(LINE_BREAKS, '\n')
     }
-    yield (held + decoder.decode()).replace(LINE_BREAKS, '\n')
+    yield (pendingBreak + decoder.decode()).replace(LINE_BREAKS, '\n')
   }
 
-  /** What an earlier pass has checked must still hold, so the file must not change. */
+  /** Yields the bytes of the table. It fails if the file changes, because callers rely on what an earlier pass has checked. */
   async *#pieces(): AsyncGenerator<Uint8Array> {
-    const [path, table] = [this.path, this.#unwrapped]
+    const { path } = this
+    const table = this.#unwrapped
     if (table !== undefined) {
       for (let at = 0; at < table.length; at += PIECE_BYTES) yield table.subarray(at, at + PIECE_BYTES)
       return
@@ -153,8 +168,8 @@ export class TableFile {
 }
 
 /**
- * Returns a record for each line, or nothing unless each is a whole row. A line without quotes needs no parser, which
- * would take five times as long.
+ * Returns a record for each line, or `undefined` if some line is not a whole row. Lines without quotes are only split,
+ * because the parser would take five times as long.
  */
 function recordsOfLines(lines: readonly string[], delimiter: string): string[][] | undefined {
   if (lines.some((line) => line.length > LINE_LENGTH_MAX)) return undefined
@@ -167,8 +182,8 @@ function recordsOfLines(lines: readonly string[], delimiter: string): string[][]
     throw error
   }
   if (parsed.length !== quoted.length) return undefined
-  parsed.reverse()
-  return lines.map((line) => (line.includes('"') ? (parsed.pop() ?? []) : line.split(delimiter)))
+  const recordOfQuoted = new Map(quoted.map((line, i) => [line, parsed[i] ?? []]))
+  return lines.map((line) => (line.includes('"') ? (recordOfQuoted.get(line) ?? []) : line.split(delimiter)))
 }
 
 async function* startingWith(first: string, rest: AsyncIterable<string>): AsyncGenerator<string> {

@@ -1,6 +1,6 @@
 import { usage } from '../../../base/errors.js'
-import { readDate } from './dates.js'
-import { isSpreadsheetError, readingsOf } from './numbers.js'
+import { readDateInAnyOrder } from './dates.js'
+import { isSpreadsheetError, possibleNumbers } from './numbers.js'
 import { badTable, HEAD_LINES_MAX, quoted, type Row, rowsOf } from './records.js'
 
 /** Tables as people, spreadsheets and loggers save them. Cells stay text; numbers.ts and dates.ts read them. */
@@ -34,21 +34,24 @@ export function parseTable(text: string, isExpected: (title: string) => boolean)
   const all = rowsOf(text)
   const [first] = all
   if (first === undefined) throw badTable('the file is empty', 'Use a table with a header and rows.')
-  const top = headerOf(all.slice(0, HEAD_LINES_MAX), isExpected)
-  const header = (top ?? first).cells.slice(0, widthOf(top ?? first))
+  const headerRow = headerOf(all.slice(0, HEAD_LINES_MAX), isExpected)
+  const header = (headerRow ?? first).cells.slice(0, widthOf(headerRow ?? first))
   const dropped: Dropped[] = []
-  const rows = all.filter((row) => {
-    const reason = row === top ? undefined : whyNoData(row, top)
-    if (reason !== undefined) dropped.push({ line: row.line, reason })
-    return row !== top && reason === undefined
-  })
+  const rows: Row[] = []
+  for (const row of all) {
+    if (row === headerRow) continue
+    const reason = whyNoData(row, headerRow)
+    if (reason === undefined) rows.push(row)
+    else dropped.push({ line: row.line, reason })
+  }
   refuseOtherWidths(rows, header.length)
-  // Loggers cut rows short. The cells of such a row may be cut or shifted, unless only remarks are missing.
+  // Loggers sometimes truncate a row. One that ends before the last column with numbers is dropped, because its cells
+  // may be incomplete or shifted.
   const needed = rows.reduce(numberWidth, 0)
   for (const { line, cells } of rows) if (cells.length < needed) dropped.push({ line, reason: 'incomplete row', cells })
   return {
-    header: top === undefined ? header.map((_, i) => `column ${i + 1}`) : header,
-    headerLine: top?.line ?? 0,
+    header: headerRow === undefined ? header.map((_, i) => `column ${i + 1}`) : header,
+    headerLine: headerRow?.line ?? 0,
     rows: rows.filter(({ cells }) => cells.length >= needed),
     dropped,
   }
@@ -87,10 +90,10 @@ export const widthOf = ({ cells }: Row): number => cells.findLastIndex((cell) =>
 
 /** Returns the number of cells up to the last number of a row, or `known` if that is more. */
 const numberWidth = (known: number, { cells }: Row): number =>
-  known + cells.slice(known).findLastIndex((cell) => readingsOf(cell).length > 0) + 1
+  known + cells.slice(known).findLastIndex((cell) => possibleNumbers(cell).length > 0) + 1
 
 const isValue = (cell: string): boolean =>
-  readingsOf(cell.replace(/%$/, '').trim()).length > 0 || (readDate(cell, 'dmy') ?? readDate(cell, 'mdy')) !== undefined
+  possibleNumbers(cell.replace(/%$/, '').trim()).length > 0 || readDateInAnyOrder(cell) !== undefined
 
 /** Returns the first row without values that is as wide as the data, preferably one with an expected title. */
 function headerOf(head: readonly Row[], isExpected: (title: string) => boolean): Row | undefined {
@@ -110,7 +113,7 @@ function headerOf(head: readonly Row[], isExpected: (title: string) => boolean):
 export function whyNoData({ line, cells }: Row, header: Row | undefined): string | undefined {
   if (line < (header?.line ?? 0)) return 'above the header'
   const [first = ''] = cells
-  // In a table with several columns, a line that has only `#####` is a rule between comments.
+  // In a table with several columns, a line that has only `#####` separates comments. In a single column, it is a spreadsheet's error.
   const isRule = /^#+$/.test(first) && cells.length === 1 && header?.cells.length !== 1
   if (isRule || (/^#(?!\d|n\/?[adv]$)/i.test(first) && !isSpreadsheetError(first))) return 'comment'
   if (SUMMARY.test(first)) return 'summary'

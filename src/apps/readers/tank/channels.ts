@@ -19,7 +19,7 @@ const VALUE = /^(?:value|wert|messwert|valor)$/
 const UNIT = /^(?:units?|einheit(?:en)?|unidades?)$/
 const LEVEL =
   /\b(?:fuel ?(?:tank ?)?level|tank ?level|(?:tank|kraftstoff)? ?fue?llstand|(?:tank|kraftstoff)(?:stand|inhalt|niveau|pegel)|nivel (?:d[eo] )?(?:combustivel|tanque)|(?:pid ?|0x|01 ?|k)2f)\b/
-/** Titles that mean the level only if no other does. */
+/** Vague titles, which are taken as the level only if no title matches `LEVEL`. */
 const VAGUE_LEVEL = /^(?:fuel|fuel tank|tank|level|nivel|combustivel|tanque|kraftstoff)(?: ?[([%]|$)|^fuel remaining/
 const OTHER_QUANTITY =
   /temp|speed|rpm|load|throttle|pedal|volt|press|trim|oil|\bol\b|oleo|adblue|coolant|batter|warning|status|odomet|distan|time|zeit|drehzahl|geschwind|veloc|consum|verbrauch/
@@ -95,7 +95,8 @@ export function channelsOf({ header, rows }: Table): Channel[] {
   if (name >= 0 && index >= 0) {
     const channels = new Map<string, Channel & { readonly rows: Row[] }>()
     for (const row of rows) {
-      const [title = '', stated = ''] = [row.cells[name], row.cells[unit]]
+      const title = row.cells[name] ?? ''
+      const stated = row.cells[unit] ?? ''
       const key = `${title}\n${stated}`
       const channel = channels.get(key) ?? { name: title, unit: stated.toLowerCase() || unitIn(title), rows: [], index }
       channels.set(key, channel)
@@ -126,7 +127,7 @@ export function namedChannel(channels: readonly Channel[], name: string): Channe
 export function levelChannel(channels: readonly Channel[]): Channel | undefined {
   const clear = channels.filter(({ name }) => isLevel(name, LEVEL))
   const named = clear.length > 0 ? clear : channels.filter(({ name }) => isLevel(name, VAGUE_LEVEL))
-  // Apps compute litres from the sensor's per cent and a tank size that the driver typed.
+  // Per cent is preferred, because apps compute litres from it with a tank size that the driver typed.
   const inPercent = named.filter(({ unit }) => levelUnitOf(unit) === '%')
   const best = inPercent.length > 0 ? inPercent : named
   if (best.length > 1) throw badTable(`several columns may be the level: ${listOf(best)}`, 'Choose one with --column.')

@@ -1,4 +1,4 @@
-import { decimalMarkOf, isBlank, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, isBlank, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { type Channel, namedChannel } from './channels.js'
@@ -8,9 +8,9 @@ import type { Log } from './log.js'
 
 const ODOMETER = /odomet|\bodo\b|kilometerstand|km ?stand|tachostand|laufleistung|quilometragem|mileage|^km km$/
 const DISTANCE = /^(?=.*(?:distan|strecke))(?=.*\b(?:km|mi|miles)\b)/
-/** Distances that do not grow with the way. */
+/** Titles of other quantities, such as the remaining range, the distance with the warning lamp (MIL) on, or km/h. */
 const OTHER_DISTANCE = /empty|remaining|\bmil\b|\brest|\//
-const KM_PER_MILE = 1.609_344
+export const KM_PER_MILE = 1.609_344
 
 /** Distances in km by the lines of the file. Each method throws `cli/bad-table` for a cell that is no number. */
 export interface Distances {
@@ -18,7 +18,7 @@ export interface Distances {
   at(line: number): number | undefined
   /** Returns the range of the readings from one line down to another. */
   over(first: number, last: number): number
-  /** Returns the way from an earlier to a later sample, unless a reading is missing or the counter may have restarted. */
+  /** Returns the distance from an earlier to a later sample, unless a reading is missing or the counter may have restarted. */
   between(earlier: number, later: number): number | undefined
 }
 
@@ -40,8 +40,8 @@ export function distancesOf({ channels, samples }: Log, name: string | undefined
   const reading = (index: number): number | undefined => {
     const { line, text } = cells[index] ?? {}
     if (text === undefined) return undefined
-    // If nothing tells whether `48.030` has decimals, the longer distance is the safe one.
-    const value = readingsWith(text, mark).at(-1)
+    // If nothing tells whether `48.030` has decimals, the larger value is used. At worst, that drops a good refuel.
+    const value = possibleNumbersWith(text, mark).at(-1)
     if (value === undefined) throw badTable(`the row has no distance, but ${quoted(text)}`, 'Correct the cell.', line)
     return value * factor
   }
@@ -50,7 +50,8 @@ export function distancesOf({ channels, samples }: Log, name: string | undefined
   return {
     at: (line) => below(line) ?? above(line),
     over(first, last) {
-      let [low, high] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY]
+      let low = Number.POSITIVE_INFINITY
+      let high = Number.NEGATIVE_INFINITY
       for (let i = firstFrom(cells, first); (cells[i]?.line ?? last + 1) <= last; i += 1) {
         const value = reading(i) ?? 0
         low = Math.min(low, value)
@@ -76,7 +77,8 @@ function distanceChannel(channels: readonly Channel[]): Channel | undefined {
 
 /** Returns the index of the first cell on or after a line. */
 export function firstFrom(cells: readonly { readonly line: number }[], line: number): number {
-  let [low, high] = [0, cells.length]
+  let low = 0
+  let high = cells.length
   while (low < high) {
     const middle = (low + high) >> 1
     if ((cells[middle]?.line ?? line) < line) low = middle + 1

@@ -1,5 +1,5 @@
-import { type Evidence, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './evidence.js'
 import type { Sample } from './log.js'
+import { type LogContext, type Refuel, RISE_SHARE_MIN, SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 import { median } from './side-level.js'
 import {
   beginsWithWave,
@@ -27,13 +27,13 @@ export interface Rises {
 }
 
 /** A log with its levels as shares of the tank. */
-interface Course {
+interface LevelCurve {
   readonly levels: readonly number[]
   /** The levels without spikes. */
   readonly smooth: readonly number[]
   /** Time from the sample before. */
   readonly stepsMs: readonly (number | undefined)[]
-  readonly stands: readonly (boolean | undefined)[]
+  readonly isStationary: readonly (boolean | undefined)[]
 }
 
 /** The indexes of the samples before and after a rise, each from the rise outwards. */
@@ -44,48 +44,50 @@ type Sides = readonly [before: readonly number[], after: readonly number[]]
  * while filling belong to neither side.
  * @param samples the oldest first
  */
-export function findRefuels(samples: readonly Sample[], evidence: Evidence): Rises {
-  const course = courseOf(samples, evidence)
-  const { levels, smooth } = course
+export function findRefuels(samples: readonly Sample[], context: LogContext): Rises {
+  const curve = curveOf(samples, context)
+  const { levels, smooth } = curve
   const refuels: Refuel[] = []
   const unsteady: Sample[] = []
-  let [floor, lastRefuel] = [0, 0]
+  let lastRefuel = 0
+  // The search for the start of a rise goes back no further than the end of the previous one.
+  let minIndex = 0
   let low = Number.POSITIVE_INFINITY
   for (let i = 0; i < samples.length; i += 1) {
     const level = smooth[i] ?? 0
     low = Math.min(low, level)
     if (level - low < RISE_SHARE_MIN) continue
-    const start = nearest(levels, rampEnd(course, i - 1, -1, floor), i - 1)
-    const end = nearest(levels, rampEnd(course, i, 1, samples.length - 1), i)
-    const [before, after] = sidesOf(course, start, end, lastRefuel) ?? [[], []]
+    const start = edgeOfRise(levels, rampEnd(curve, i - 1, -1, minIndex), i - 1)
+    const end = edgeOfRise(levels, rampEnd(curve, i, 1, samples.length - 1), i)
+    const [before, after] = sidesOf(curve, start, end, lastRefuel) ?? [[], []]
     const rise = median(pick(levels, after)) - median(pick(levels, before))
     if (rise >= RISE_SHARE_MIN) {
       refuels.push({ before: pick(samples, before).reverse(), after: pick(samples, after) })
       lastRefuel = after[0] ?? end
     } else unsteady.push(...samples.slice(i, i + 1))
-    floor = Math.max(end, lastRefuel)
-    i = floor
-    low = smooth[floor] ?? 0
+    minIndex = Math.max(end, lastRefuel)
+    i = minIndex
+    low = smooth[minIndex] ?? 0
   }
   return { refuels, unsteady }
 }
 
 const pick = <Item>(all: readonly Item[], indexes: readonly number[]): Item[] => indexes.map((i) => all[i] as Item)
 
-function courseOf(samples: readonly Sample[], { full, timeline, motion }: Evidence): Course {
+function curveOf(samples: readonly Sample[], { full, timeline, motion }: LogContext): LevelCurve {
   const levels = samples.map(({ level }) => level / full)
   const smooth = levels.map((_, i) => {
     const reach = Math.min(2, i, levels.length - 1 - i)
     return median(levels.slice(i - reach, i + reach + 1))
   })
   const stepsMs = samples.map((sample, i) => timeline?.longestStepMs(samples[i - 1] ?? sample, sample))
-  return { levels, smooth, stepsMs, stands: samples.map(motion.stands) }
+  return { levels, smooth, stepsMs, isStationary: samples.map(motion.isStationary) }
 }
 
 /** Follows a rise forwards (1) or backwards (-1), and returns the index at which the level has settled. */
-function rampEnd({ smooth, stands }: Course, from: number, step: 1 | -1, bound: number): number {
+function rampEnd({ smooth, isStationary }: LevelCurve, from: number, step: 1 | -1, bound: number): number {
   // Nobody fills a tank while driving.
-  const isEnd = (i: number): boolean => i === bound || (stands[i] === true && stands[i + step] === false)
+  const isEnd = (i: number): boolean => i === bound || (isStationary[i] === true && isStationary[i + step] === false)
   let at = from
   for (; !isEnd(at); at += step) {
     const here = smooth[at] ?? 0
@@ -93,7 +95,7 @@ function rampEnd({ smooth, stands }: Course, from: number, step: 1 | -1, bound: 
     for (let i = at; !isEnd(i) && ahead.length < SIDE_SAMPLES_MAX; ) {
       i += step
       const gain = ((smooth[i] ?? 0) - here) * step
-      // Beyond a fall lies the next trip, with its own refuel.
+      // A fall means that another trip begins, and a rise beyond it belongs to another refuel.
       if (gain < -DRIFT_SHARE) break
       ahead.push(gain)
     }
@@ -102,8 +104,11 @@ function rampEnd({ smooth, stands }: Course, from: number, step: 1 | -1, bound: 
   return at
 }
 
-/** Noise makes a rise seem longer. Returns the index next to the jump if the level does not change until there. */
-function nearest(levels: readonly number[], settled: number, jump: number): number {
+/**
+ * Returns the index at which a rise begins or ends. Noise can make a rise seem longer than it is, so this is `jump` if the
+ * level is flat between the two indexes, and `settled` otherwise.
+ */
+function edgeOfRise(levels: readonly number[], settled: number, jump: number): number {
   const between = levels.slice(Math.min(settled, jump), Math.max(settled, jump) + 1)
   const isRamp = between.length > 2 && between.every((it, i) => it > (between[i - 1] ?? 0))
   return !isRamp && between.every((it) => Math.abs(it - (levels[settled] ?? 0)) <= SLOSH_SHARE) ? jump : settled
@@ -112,19 +117,19 @@ function nearest(levels: readonly number[], settled: number, jump: number): numb
 /** The samples on one side over which a level must last. */
 interface Window {
   readonly indexes: readonly number[]
-  /** Whether they are so many that no wave is their median. */
+  /** Whether there are enough samples that a single wave cannot shift their median. */
   readonly isLong: boolean
 }
 
-const windowsAt = (course: Course, start: number, end: number, floor: number): Sides => [
-  windowOf(course, start, -1, floor).indexes,
-  windowOf(course, end, 1, floor).indexes,
+const windowsAt = (curve: LevelCurve, start: number, end: number, minIndex: number): Sides => [
+  windowOf(curve, start, -1, minIndex).indexes,
+  windowOf(curve, end, 1, minIndex).indexes,
 ]
 
-function windowOf({ stepsMs }: Course, edge: number, step: 1 | -1, floor: number): Window {
+function windowOf({ stepsMs }: LevelCurve, edge: number, step: 1 | -1, minIndex: number): Window {
   const indexes: number[] = []
   let spanMs = 0
-  for (let i = edge; i >= floor && i < stepsMs.length && indexes.length < LASTING_SAMPLES; i += step) {
+  for (let i = edge; i >= minIndex && i < stepsMs.length && indexes.length < LASTING_SAMPLES; i += step) {
     indexes.push(i)
     const stepMs = stepsMs[step === 1 ? i + 1 : i] ?? 0
     if (spanMs + stepMs > LASTING_MS && indexes.length >= SIDE_SAMPLES_MIN) break
@@ -134,29 +139,29 @@ function windowOf({ stepsMs }: Course, edge: number, step: 1 | -1, floor: number
   return { indexes, isLong }
 }
 
-/** Returns the first indexes that pass a test, as many as a side takes. */
-function leading(indexes: readonly number[], passes: (index: number) => boolean): readonly number[] {
+/** Returns the indexes before the first one that fails a test, but no more than a side may have. */
+function takeWhile(indexes: readonly number[], passes: (index: number) => boolean): readonly number[] {
   const end = indexes.findIndex((index, i) => i === SIDE_SAMPLES_MAX || !passes(index))
   return end < 0 ? indexes : indexes.slice(0, end)
 }
 
 /** Returns the part of a side during which the vehicle stands next to the refuel. It may be empty. */
-const standing = ({ stands }: Course, side: readonly number[]): readonly number[] =>
-  leading(side, (i) => stands[i] === true)
+const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): readonly number[] =>
+  takeWhile(side, (i) => isStationary[i] === true)
 
 /** Returns the sides of a rise, unless it is a wave, the end of a dip, or the start of a peak. */
-function sidesOf(course: Course, start: number, end: number, floor: number): Sides | undefined {
-  const { smooth, stepsMs } = course
-  const windows = windowsAt(course, start, end, floor)
+function sidesOf(curve: LevelCurve, start: number, end: number, minIndex: number): Sides | undefined {
+  const { smooth, stepsMs } = curve
+  const windows = windowsAt(curve, start, end, minIndex)
   const [earlier = [], later = []] = windows.map((indexes) => pick(smooth, indexes))
-  const before = steadySide(smooth, start, -1, floor)
-  const after = steadySide(smooth, end, 1, floor)
+  const before = steadySide(smooth, start, -1, minIndex)
+  const after = steadySide(smooth, end, 1, minIndex)
   const around = [
     smooth.slice(Math.max(0, start - LASTING_SAMPLES), start + 1),
     smooth.slice(end, end + LASTING_SAMPLES),
   ]
   if (sloshes(around) || beginsWithWave(earlier, before.length) || beginsWithWave(later, after.length)) {
-    return sidesAmongWaves(course, windows, floor)
+    return sidesAmongWaves(curve, windows, minIndex)
   }
   if (Math.min(before.length, after.length) < SIDE_SAMPLES_MIN) return undefined
   // Without times, the samples farther away may be those of another day.
@@ -166,37 +171,40 @@ function sidesOf(course: Course, start: number, end: number, floor: number): Sid
     Math.abs(median(side.slice(0, reach)) - level) < (high - low) / 3
   if (isBackAt(high, earlier) || isBackAt(low, later)) return undefined
   const atRest = (side: readonly number[]): readonly number[] =>
-    course.stands[side[0] ?? 0] ? standing(course, side) : side
+    curve.isStationary[side[0] ?? 0] ? stationaryPart(curve, side) : side
   return [atRest(before), atRest(after)]
 }
 
-function steadySide(smooth: readonly number[], edge: number, step: 1 | -1, floor: number): readonly number[] {
+function steadySide(smooth: readonly number[], edge: number, step: 1 | -1, minIndex: number): readonly number[] {
   const indexes = Array.from({ length: SIDE_SAMPLES_MAX }, (_, i) => edge + i * step)
-  return leading(indexes, (i) => i >= floor && Math.abs((smooth[i] ?? -1) - (smooth[edge] ?? 0)) <= DRIFT_SHARE)
+  return takeWhile(indexes, (i) => i >= minIndex && Math.abs((smooth[i] ?? -1) - (smooth[edge] ?? 0)) <= DRIFT_SHARE)
 }
 
 /** Returns the first index of the higher level among the samples of two windows, if their levels differ. */
-function crossingIn({ levels }: Course, [earlier, later]: Sides): number | undefined {
+function crossingIn({ levels }: LevelCurve, [earlier, later]: Sides): number | undefined {
   const [low = 0, high = 0] = [earlier, later].map((indexes) => median(pick(levels, indexes)))
   const [first = 0, last = 0] = [earlier.at(-1), later.at(-1)]
   if (high - low < RISE_SHARE_MIN / 2) return undefined
   return first + crossingOf(levels.slice(first, last + 1), (low + high) / 2)
 }
 
-/** A wave next to a refuel seems to be part of its rise. So this looks for where the usual level changes. */
-function sidesAmongWaves(course: Course, windows: Sides, floor: number): Sides | undefined {
-  const guess = crossingIn(course, windows)
+/**
+ * Returns the sides of a refuel while the fuel sloshes. A wave next to the refuel looks like a part of its rise, so this
+ * searches for the point at which the median level changes.
+ */
+function sidesAmongWaves(curve: LevelCurve, windows: Sides, minIndex: number): Sides | undefined {
+  const guess = crossingIn(curve, windows)
   if (guess === undefined) return undefined
-  // The first windows lie around a wave, and may hardly reach the refuel.
-  const crossing = crossingIn(course, windowsAt(course, guess - 1, guess, floor))
+  // The first windows may be centred on a wave and barely reach the refuel, so the search is repeated around its result.
+  const crossing = crossingIn(curve, windowsAt(curve, guess - 1, guess, minIndex))
   if (crossing === undefined) return undefined
-  const before = roadSide(course, crossing - 1, -1, floor)
-  const after = roadSide(course, crossing, 1, floor)
+  const before = roadSide(curve, crossing - 1, -1, minIndex)
+  const after = roadSide(curve, crossing, 1, minIndex)
   if (Math.min(before.indexes.length, after.indexes.length) < SIDE_SAMPLES_MIN) return undefined
   if (after.usual - before.usual < (before.isLong && after.isLong ? RISE_SHARE_MIN : WAVE_SHARE)) return undefined
-  // Noise can be quiet by chance, but hardly on both sides.
-  const isQuiet = [before, after].every(({ indexes }) => quietCount(pick(course.levels, indexes)) > 0)
-  const [lower, upper] = [before, after].map((side) => calmestPart(course, side, isQuiet))
+  // A few equal levels may be chance on one side, so they show a stop only if both sides have them.
+  const isQuiet = [before, after].every(({ indexes }) => quietCount(pick(curve.levels, indexes)) > 0)
+  const [lower, upper] = [before, after].map((side) => calmestPart(curve, side, isQuiet))
   return lower && upper && [lower, upper]
 }
 
@@ -206,19 +214,22 @@ interface RoadSide extends Window {
 }
 
 /** Returns a window without the samples that were taken while filling. */
-function roadSide(course: Course, edge: number, step: 1 | -1, floor: number): RoadSide {
-  const { indexes, isLong } = windowOf(course, edge, step, floor)
-  const levels = pick(course.levels, indexes)
+function roadSide(curve: LevelCurve, edge: number, step: 1 | -1, minIndex: number): RoadSide {
+  const { indexes, isLong } = windowOf(curve, edge, step, minIndex)
+  const levels = pick(curve.levels, indexes)
   const usual = median(levels)
   return { indexes: indexes.slice(fillingCount(levels, usual, step)), usual, isLong }
 }
 
-/** Returns the samples at rest by the speed, or by a quiet level, or else those beyond the wave next to the refuel. */
-function calmestPart(course: Course, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
-  const { levels } = course
+/**
+ * Returns the best samples of a side: those at which the speed shows a stop, or else those with a constant level, or else
+ * those beyond the wave next to the refuel.
+ */
+function calmestPart(curve: LevelCurve, { indexes, usual }: RoadSide, isQuiet: boolean): readonly number[] | undefined {
+  const { levels } = curve
   const isUsual = (part: readonly number[], share: number): boolean =>
     part.length > 0 && Math.abs(median(pick(levels, part)) - usual) <= share
-  const atRest = standing(course, indexes)
+  const atRest = stationaryPart(curve, indexes)
   if (isUsual(atRest, 2 * USUAL_SHARE)) return atRest
   const quiet = indexes.slice(0, Math.min(SIDE_SAMPLES_MAX, quietCount(pick(levels, indexes))))
   if (isQuiet && isUsual(quiet, USUAL_SHARE)) return quiet

@@ -4,8 +4,8 @@ import { byReason, type DroppedLines } from '../table/dropped.js'
 import { isVolume, type LevelUnit } from './channels.js'
 import { isJson, parseLists } from './json-levels.js'
 import { FULL_PPM, TANK_LITRES_MAX, type TankLogOptions } from './log.js'
-import { type Measured, measureLevels } from './measure.js'
-import { surveyLog } from './survey.js'
+import { refuelsOfLog } from './log-refuels.js'
+import { type MeasuredRefuel, measureLevels } from './measure.js'
 
 export type { LevelUnit, TankLogOptions }
 
@@ -69,7 +69,7 @@ export function readTankLog(text: string, options: TankLogOptions = {}, tankMicr
       notes: levels.notes,
     }
   }
-  const { column, unit, samples, refuels, dropped, notes } = surveyLog(text, options, tankMicrolitre)
+  const { column, unit, samples, refuels, dropped, notes } = refuelsOfLog(text, options, tankMicrolitre)
   const reports = refuels.map((it) => ({
     time: it.time,
     timeText: it.timeText,
@@ -80,7 +80,7 @@ export function readTankLog(text: string, options: TankLogOptions = {}, tankMicr
 }
 
 function amountOf(
-  levels: Measured,
+  levels: MeasuredRefuel,
   unit: LevelUnit,
   tank: number | undefined,
 ): Omit<TankRefuel, 'time' | 'timeText' | 'rows'> {

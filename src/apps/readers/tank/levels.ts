@@ -1,13 +1,13 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { TankLevels } from '../../../client/index.js'
 import { readDate } from '../table/dates.js'
-import { badTable, naming } from '../table/records.js'
+import { badTable, withPathInErrors } from '../table/records.js'
 import { isVolume } from './channels.js'
-import { type Chosen, LEAVE_OUT, refuelInRows } from './chosen-rows.js'
+import { LEAVE_OUT, type RefuelLevels, refuelInRows } from './chosen-rows.js'
 import { isJson, parseLists } from './json-levels.js'
 import { FULL_PPM, type TankLogOptions } from './log.js'
+import { refuelsOfLog } from './log-refuels.js'
 import { measureLevels } from './measure.js'
-import { surveyLog } from './survey.js'
 
 /** The tank levels of one refuel from a file: lists in JSON, or a table. */
 
@@ -20,8 +20,8 @@ export interface LevelOptions extends TankLogOptions {
  * Returns levels in microlitres if their unit is a volume, and otherwise in ppm of the tank.
  * @throws EtalonError `cli/bad-arguments`, `cli/bad-table`, `cli/usage`
  */
-export function readLevels(path: string, text: string, options: LevelOptions): Chosen {
-  return naming(path, () => {
+export function readLevels(path: string, text: string, options: LevelOptions): RefuelLevels {
+  return withPathInErrors(path, () => {
     if (options.rows === undefined && isJson(text)) {
       return { ...measureLevels(parseLists(text, options.percent === true), FULL_PPM), unit: 'ppm' }
     }
@@ -31,7 +31,7 @@ export function readLevels(path: string, text: string, options: LevelOptions): C
 }
 
 /** Returns levels in ppm of a tank. @throws EtalonError `cli/bad-arguments` if they do not fit into it */
-export function inTank(path: string, levels: Chosen, tankMicrolitre: number): TankLevels {
+export function toPpmOfTank(path: string, levels: RefuelLevels, tankMicrolitre: number): TankLevels {
   if (!isVolume(levels.unit)) return levels
   const inPpm = (level: number) => {
     if (level <= tankMicrolitre) return Math.round((level * FULL_PPM) / tankMicrolitre)
@@ -51,11 +51,12 @@ function firstDateIn(text: string): number[] {
   return (['dmy', 'mdy'] as const).flatMap((order) => readDate(date, order)?.ms ?? [])
 }
 
-function onlyRefuel(text: string, options: LevelOptions): Chosen {
-  const { unit, column, notes, refuels, unknown } = surveyLog(text, options)
-  const [[refuel], [dropped]] = [refuels, unknown]
+function onlyRefuel(text: string, options: LevelOptions): RefuelLevels {
+  const { unit, column, notes, refuels, unknown } = refuelsOfLog(text, options)
+  const [refuel] = refuels
+  const [dropped] = unknown
   if (refuel === undefined && dropped !== undefined) throw badTable(dropped.reason, LEAVE_OUT, dropped.line)
-  // A dropped refuel may be the one at this dispenser.
+  // Refuels of unknown volume count too, because one of them may be the refuel that the user means.
   const count = refuels.length + unknown.length
   if (refuel !== undefined && count === 1) {
     return { ...refuel, unit, notes: [...notes, `found a refuel in the column ${column}, rows ${refuel.rows}`] }

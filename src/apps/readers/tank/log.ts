@@ -1,4 +1,4 @@
-import { decimalMarkOf, isBlank, readingsOf, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, isBlank, possibleNumbers, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted, type Row } from '../table/records.js'
 import { type Dropped, parseTable, type Table } from '../table/table.js'
 import {
@@ -82,16 +82,16 @@ export function parseLog(text: string, options: TankLogOptions, isChosen?: (line
   )
   const cells = channel.rows.map((row) => ({ ...row, ...splitUnit(row.cells[channel.index] ?? '') }))
   const used = cells.filter(({ line }) => isUsed(line))
-  // With chosen rows, release 0.1.0 read a title such as `Level (sensor 1)`.
+  // With `--rows`, release 0.1.0 accepted a title such as `Level (sensor 1)`. So brackets that name no unit are ignored then.
   const isRemark = isChosen !== undefined && levelUnitOf(channel.unit) === undefined && !OTHER_UNIT.test(channel.unit)
   const unit = unitOf(isRemark ? { ...channel, unit: '' } : channel, used, options, notes)
   const mark = decimalMarkOf(cells.map((it) => it.text))
   const dropped = [...table.dropped]
   const samples: Sample[] = []
   for (const cell of cells) {
-    // Of the two readings of `25.098`, only one is a possible level.
-    const readings = readingsWith(cell.text, mark)
-    const value = unit === 'ppm' ? readings.at(-1) : readings[0]
+    // `25.098` has two meanings. Only the larger one is a possible level in ppm, and only the smaller one in other units.
+    const numbers = possibleNumbersWith(cell.text, mark)
+    const value = unit === 'ppm' ? numbers.at(-1) : numbers[0]
     const problem = isBlank(cell.text) ? undefined : problemOf(cell.text, value, unit)
     if (problem !== undefined && isUsed(cell.line)) throw badTable(...problem, cell.line)
     const level = problem === undefined && value !== undefined ? Math.round(value * SCALE[unit]) : undefined
@@ -160,7 +160,7 @@ function unitOf(
     throw badTable(why, 'Leave out --percent, or correct the table.')
   }
   if (stated !== undefined) return stated
-  const values = cells.flatMap(({ text }) => readingsOf(text).slice(0, 1)).filter((it) => it > 0)
+  const values = cells.flatMap(({ text }) => possibleNumbers(text).slice(0, 1)).filter((it) => it > 0)
   if (values.length > 0 && values.every((it) => it <= 1)) {
     throw badTable('no level is above 1, so they seem to be fractions of the tank', 'Export them in per cent.')
   }

@@ -1,7 +1,7 @@
 import type { TankLevels } from '../../../client/index.js'
-import { type Evidence, type Refuel, SIDE_SAMPLES_MIN } from './evidence.js'
 import type { Sample } from './log.js'
-import { median, sideLevel, type Way } from './side-level.js'
+import { type LogContext, type Refuel, SIDE_SAMPLES_MIN } from './refuel.js'
+import { median, type SideMotion, sideLevel } from './side-level.js'
 
 /** Measures a refuel. Fuel that was burnt around it lowers the rise, and would count against the dispenser. */
 
@@ -18,11 +18,11 @@ export const PAUSE_MS_MAX = 900_000
 /** Distance that a vehicle is taken to drive with a full tank. */
 const RANGE_KM = 600
 /** Distance within one side up to which the vehicle stands at the station. */
-const STANDING_KM = 0.2
-/** Share of the refuel below which the medians are left as they are. */
+const STATIONARY_KM = 0.2
+/** Share of the refuel up to which a correction for burnt fuel is negligible, so that the plain medians are used. */
 const NEGLIGIBLE_SHARE = 0.001
 
-export interface Measured extends TankLevels {
+export interface MeasuredRefuel extends TankLevels {
   /** Difference of the medians of the levels, which are those at the pump. */
   readonly rise: number
   /** Two standard errors of the rise. */
@@ -41,24 +41,25 @@ const percent = (share: number): string => `${(share * 100).toFixed(1)} %`
 /**
  * Returns the levels at the pump.
  * @param levels the oldest first
- * @param ways those before and after the refuel
+ * @param motions how the vehicle moved before and after the refuel
  */
-export function measureLevels(levels: TankLevels, full: number, ways: readonly Way[] = []): Measured {
+export function measureLevels(levels: TankLevels, full: number, motions: readonly SideMotion[] = []): MeasuredRefuel {
   const [before = [], after = []] = [levels.before, levels.after].map((side) => side.filter((it) => it > 0))
-  const low = sideLevel(before.toReversed(), full, ways[0])
+  const low = sideLevel(before.toReversed(), full, motions[0])
   const high = sideLevel(
     after.map((it) => -it),
     full,
-    ways[1],
+    motions[1],
   )
-  const [from, to] = [Math.max(1, Math.round(low.level)), Math.round(-high.level)]
+  const from = Math.max(1, Math.round(low.level))
+  const to = Math.round(-high.level)
   const plain = median(after) - median(before)
   const rise = to - from
   const scatter = 2 * Math.hypot(low.error, high.error)
   const isNoisy = plain > 0 && scatter > UNSEEN_SHARE_MAX * rise
   const notes = isNoisy ? [`the levels scatter, so the volume is uncertain by ${percent(scatter / rise)}`] : []
   if (plain <= 0 || rise - plain <= NEGLIGIBLE_SHARE * rise) {
-    const isDriving = ways.some(({ kilometres, stands }) => kilometres !== undefined || stands === false)
+    const isDriving = motions.some(({ kilometres, isStationary }) => kilometres !== undefined || isStationary === false)
     return { ...levels, rise: plain, scatter, isMoving: isDriving || (low.sloshes ?? high.sloshes ?? false), notes }
   }
   const where = high.level === -median(after) ? 'before' : low.level === median(before) ? 'after' : 'on both sides of'
@@ -83,21 +84,21 @@ export function measureLevels(levels: TankLevels, full: number, ways: readonly W
 }
 
 /** Returns the levels at the pump, and judges what lies between the two sides. */
-export function measureRefuel(refuel: Refuel, evidence: Evidence): Measured {
-  const measured = measureAcross(refuel, evidence)
+export function measureRefuel(refuel: Refuel, context: LogContext): MeasuredRefuel {
+  const measured = measureAcross(refuel, context)
   const sides = [refuel.before, refuel.after]
-  const isBrief = sides.some((side) => side.length < SIDE_SAMPLES_MIN && side.every(evidence.motion.stands))
+  const isBrief = sides.some((side) => side.length < SIDE_SAMPLES_MIN && side.every(context.motion.isStationary))
   const brief = `a side has fewer than ${SIDE_SAMPLES_MIN} samples at rest, so the fuel may not have settled`
   const [first] = refuel.after
-  const momentsMs = first && evidence.timeline?.momentsOf(first)
+  const momentsMs = first && context.timeline?.momentsOf(first)
   return { ...measured, momentsMs, notes: isBrief ? [...measured.notes, brief] : measured.notes }
 }
 
-function measureAcross({ before, after }: Refuel, evidence: Evidence): Measured {
-  const { full, distances, timeline, motion } = evidence
+function measureAcross({ before, after }: Refuel, context: LogContext): MeasuredRefuel {
+  const { full, distances, timeline, motion } = context
   const levels = { before: before.map(({ level }) => level), after: after.map(({ level }) => level) }
-  const ways = [before.toReversed(), after].map((side) => wayOf(side, evidence))
-  const measured = measureLevels(levels, full, ways)
+  const motions = [before.toReversed(), after].map((side) => sideMotionOf(side, context))
+  const measured = measureLevels(levels, full, motions)
   const [last, next] = [before.at(-1), after[0]]
   if (last === undefined || next === undefined || measured.rise <= 0) return measured
   const km = distances?.between(last.line, next.line)
@@ -105,9 +106,9 @@ function measureAcross({ before, after }: Refuel, evidence: Evidence): Measured 
   const isLong = pauseMs !== undefined && pauseMs > PAUSE_MS_MAX
   const gap = [...(isLong ? [durationText(pauseMs)] : []), ...(km ? [`${Number(km.toFixed(1))} km`] : [])]
   const why = `${gap.join(' and ')} lie between the levels before and after`
-  const isFar = (way: number): boolean => (way / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
+  const isFar = (kilometres: number): boolean => (kilometres / RANGE_KM) * full > UNSEEN_SHARE_MAX * measured.rise
   if (km !== undefined) return isFar(km) ? { ...measured, doubt: { why, isProven: true } } : measured
-  const speed = Math.max(...[last, next].map((it) => (motion.stands(it) ? 0 : (motion.kmPerHour(it) ?? 0))))
+  const speed = Math.max(...[last, next].map((it) => (motion.isStationary(it) ? 0 : (motion.kmPerHour(it) ?? 0))))
   // The vehicle is taken to have driven for half of the pause.
   if (pauseMs !== undefined && isFar((speed * pauseMs) / 2 / 3_600_000)) {
     const driving = `the vehicle drives at ${Math.round(speed)} km/h next to a pause of ${durationText(pauseMs)}`
@@ -118,18 +119,21 @@ function measureAcross({ before, after }: Refuel, evidence: Evidence): Measured 
     side.slice(1).flatMap((it, i) => timeline?.longestStepMs(side[i] ?? it, it) ?? []),
   )
   if (isLong && pauseMs > 1.5 * median(steps)) return { ...measured, doubt: { why, isProven: false } }
-  const open = isLong ? why : 'no time or distance shows what lies between the levels before and after'
-  return { ...measured, notes: [...measured.notes, `${open}; the volume is too low if the vehicle drove meanwhile`] }
+  const uncertainty = isLong ? why : 'no time or distance shows what lies between the levels before and after'
+  return {
+    ...measured,
+    notes: [...measured.notes, `${uncertainty}; the volume is too low if the vehicle drove meanwhile`],
+  }
 }
 
-function wayOf(side: readonly Sample[], { distances, motion }: Evidence): Way {
+function sideMotionOf(side: readonly Sample[], { distances, motion }: LogContext): SideMotion {
   const all = side.flatMap(({ line }) => distances?.at(line) ?? [])
-  const way = all.map((it) => Math.abs(it - (all[0] ?? 0)))
-  const isSteady = way.length === side.length && way.every((it, i) => it >= (way[i - 1] ?? 0))
-  const states = side.map(motion.stands)
+  const travelled = all.map((it) => Math.abs(it - (all[0] ?? 0)))
+  const isSteady = travelled.length === side.length && travelled.every((it, i) => it >= (travelled[i - 1] ?? 0))
+  const states = side.map(motion.isStationary)
   return {
-    kilometres: isSteady && (way.at(-1) ?? 0) > STANDING_KM ? way : undefined,
-    stands: states.includes(undefined) ? undefined : !states.includes(false),
+    kilometres: isSteady && (travelled.at(-1) ?? 0) > STATIONARY_KM ? travelled : undefined,
+    isStationary: states.includes(undefined) ? undefined : !states.includes(false),
   }
 }
 

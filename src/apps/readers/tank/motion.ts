@@ -1,13 +1,13 @@
-import { decimalMarkOf, readingsWith } from '../table/numbers.js'
+import { decimalMarkOf, possibleNumbersWith } from '../table/numbers.js'
 import { plainTitle } from '../table/table.js'
 import type { Channel } from './channels.js'
-import { firstFrom } from './distance.js'
+import { firstFrom, KM_PER_MILE } from './distance.js'
 import type { Log, Sample } from './log.js'
 
 /** The speed and the ignition at each sample, if a log has them. */
 
-/** Speed below which a vehicle stands, km/h. The position of a standing receiver of GPS wanders. */
-const STANDING_KMH = 5
+/** Speed below which a vehicle counts as stationary, km/h. It is above 0, because a GPS position drifts even at rest. */
+const STATIONARY_KMH = 5
 
 const SPEED = /speed|geschwindigkeit|veloci|vitesse|^km ?\/?h\b|^mph\b/
 const OTHER_SPEED = /engine|motor|rpm|fan|turbo|wind|limit|aver|avg|mean|max|durchschn|media|cruise|diff|shaft/
@@ -19,7 +19,7 @@ const ON = /^(?:1(?:[.,]0+)?|on|true|yes|running|an|ein|ja|wahr|ligad[ao]|sim|ve
 export interface Motion {
   kmPerHour(sample: Sample): number | undefined
   /** Returns whether the vehicle stands. Without a speed, that is not known. */
-  stands(sample: Sample): boolean | undefined
+  isStationary(sample: Sample): boolean | undefined
   isIgnitionOff(sample: Sample): boolean
 }
 
@@ -29,7 +29,7 @@ export function motionOf({ channels, samples }: Log): Motion {
     .filter(({ name, unit }) => SPEED.test(plainTitle(name)) && !OTHER_SPEED.test(`${plainTitle(name)} ${unit}`))
     .map(speedsOf)
     // A speed that is always 0 comes from a receiver without a signal.
-    .find((readings) => readings.some(({ value }) => value >= STANDING_KMH))
+    .find((readings) => readings.some(({ value }) => value >= STATIONARY_KMH))
   const states = channels
     .filter(({ name }) => IGNITION.test(plainTitle(name)))
     .map((channel) => readingsIn(channel, (cell) => (OFF.test(cell) ? 0 : ON.test(cell) ? 1 : undefined)))
@@ -39,7 +39,7 @@ export function motionOf({ channels, samples }: Log): Motion {
   return {
     kmPerHour,
     isIgnitionOff,
-    stands: (sample) => speeds && (kmPerHour(sample) ?? 0) < STANDING_KMH,
+    isStationary: (sample) => speeds && (kmPerHour(sample) ?? 0) < STATIONARY_KMH,
   }
 }
 
@@ -57,16 +57,19 @@ function readingsIn({ rows, index }: Channel, read: (cell: string) => number | u
 
 function speedsOf(channel: Channel): Reading[] {
   const words = `${plainTitle(channel.name)} ${channel.unit}`
-  const factor = /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? 1.609_344 : 1
+  const factor = /\bm(?:eters?)?\/s/.test(words) ? 3.6 : /\bmph\b|\bmi(?:les)?\/h/.test(words) ? KM_PER_MILE : 1
   const numberIn = (cell: string): string => cell.replace(/ ?(?:km\/?h|mph)$/i, '')
   const mark = decimalMarkOf(channel.rows.map(({ cells }) => numberIn(cells[channel.index] ?? '')))
   return readingsIn(channel, (cell) => {
-    const [value] = readingsWith(numberIn(cell), mark)
+    const [value] = possibleNumbersWith(numberIn(cell), mark)
     return value === undefined ? undefined : value * factor
   })
 }
 
-/** In the long layout, a quantity stands either above or below the level of its moment, as it does the first time. */
+/**
+ * Returns the value that belongs to the level on a line. In the long layout, it has a row of its own, either above or below
+ * that line. The first rows of the log show which.
+ */
 function valueAt(readings: readonly Reading[], line: number, firstLine: number): number | undefined {
   const isAbove = (readings[0]?.line ?? 0) <= firstLine
   const index = isAbove ? firstFrom(readings, line + 1) - 1 : firstFrom(readings, line)

@@ -1,4 +1,7 @@
-/** The level at the pump, from the samples on one side of a refuel. While fuel is burnt, their median is not that level. */
+/**
+ * Estimates the level at the pump from the samples on one side of a refuel. Their median serves only while no fuel is
+ * burnt. Otherwise a line is fitted through them.
+ */
 
 /** Share of the tank by which a sample differs from its neighbours if it is a spike. */
 const SPIKE_SHARE = 0.02
@@ -6,7 +9,7 @@ const SPIKE_SHARE = 0.02
 const SIGNIFICANT = 3
 /** Share of the tank by which samples scatter if the fuel sloshes. A line through them would follow a wave. */
 const SLOSH_SCATTER_SHARE = 0.015
-/** Parts of a side between which the vehicle may start or stop. */
+/** A side is divided into this many parts. The fit lets the vehicle start or stop at each of their boundaries. */
 const PARTS = 8
 
 export interface SideLevel {
@@ -20,11 +23,11 @@ export interface SideLevel {
 }
 
 /** What a log says about the vehicle during one side. */
-export interface Way {
+export interface SideMotion {
   /** Distance of each sample from the first, if the odometer runs. */
   readonly kilometres?: readonly number[] | undefined
   /** Whether the speed shows that it stood all the time. */
-  readonly stands?: boolean | undefined
+  readonly isStationary?: boolean | undefined
 }
 
 export function median(values: readonly number[]): number {
@@ -36,9 +39,13 @@ const mean = (values: readonly number[]): number => values.reduce((sum, it) => s
 
 /**
  * Returns the level of the first sample without its noise.
- * @param samples the one next to the refuel first, and with the sign that makes them grow with consumption
+ * @param samples ordered away from the refuel. Those after it are negated, so that consumption makes both sides rise.
  */
-export function sideLevel(samples: readonly number[], full: number, { kilometres, stands }: Way = {}): SideLevel {
+export function sideLevel(
+  samples: readonly number[],
+  full: number,
+  { kilometres, isStationary }: SideMotion = {},
+): SideLevel {
   const count = samples.length
   const levels = samples.map((level, i) => {
     const from = Math.max(0, Math.min(i - 1, count - 3))
@@ -51,7 +58,7 @@ export function sideLevel(samples: readonly number[], full: number, { kilometres
   // The median of normal noise scatters a quarter more than its mean.
   const error = (1.25 * deviation) / Math.sqrt(count)
   const atRest = { level: median(samples), error, step: 0 }
-  if (count < 3 || (stands === true && kilometres === undefined)) return atRest
+  if (count < 3 || (isStationary === true && kilometres === undefined)) return atRest
   if (levels.every((level, i) => level >= (levels[i - 1] ?? level))) {
     const isResting = levels[2] === first
     const step = isResting ? 0 : ((levels.at(-1) ?? 0) - first) / (count - 1)
@@ -77,27 +84,27 @@ function bestFit(levels: readonly number[], kilometres: readonly number[] | unde
   const fits = kilometres === undefined ? [] : [lineThrough(kilometres, levels, 0)]
   for (let from = 0; from < PARTS; from += 1) {
     for (let to = from + 1; to <= PARTS; to += 1) {
-      const way = levels.map((_, i) => Math.max(0, Math.min((i * PARTS) / (count - 1), to) - from))
+      const distances = levels.map((_, i) => Math.max(0, Math.min((i * PARTS) / (count - 1), to) - from))
       const bends = Number(from > 0) + Number(to < PARTS)
-      if (count >= PARTS * bends) fits.push(lineThrough(way, levels, bends))
+      if (count >= PARTS * bends) fits.push(lineThrough(distances, levels, bends))
     }
   }
   return fits.sort((a, b) => a.squares - b.squares)[0]
 }
 
-/** Fits a line by least squares. Each bend must pay for itself, because it also fits noise. */
-function lineThrough(way: readonly number[], levels: readonly number[], bends: number): Fit {
+/** Fits a line by least squares. Each bend gets a penalty, because a line with more bends also fits noise better. */
+function lineThrough(distances: readonly number[], levels: readonly number[], bends: number): Fit {
   const count = levels.length
-  const [x, y] = [mean(way), mean(levels)]
-  const spread = mean(way.map((it) => (it - x) ** 2))
-  const slope = mean(way.map((it, i) => (it - x) * ((levels[i] ?? 0) - y))) / spread
+  const [x, y] = [mean(distances), mean(levels)]
+  const spread = mean(distances.map((it) => (it - x) ** 2))
+  const slope = mean(distances.map((it, i) => (it - x) * ((levels[i] ?? 0) - y))) / spread
   const level = y - slope * x
-  const squares = mean(way.map((it, i) => ((levels[i] ?? 0) - level - slope * it) ** 2))
+  const squares = mean(distances.map((it, i) => ((levels[i] ?? 0) - level - slope * it) ** 2))
   const variance = squares / (count - 2)
   return {
     level,
     error: Math.sqrt(variance * (1 + x ** 2 / spread)),
-    step: way[2] === 0 ? 0 : (slope * (way.at(-1) ?? 0)) / (count - 1),
+    step: distances[2] === 0 ? 0 : (slope * (distances.at(-1) ?? 0)) / (count - 1),
     significance: slope / Math.sqrt(variance / spread) - bends / 2,
     squares: squares * (1 + 5 / count) ** bends,
   }

@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import type { Distances } from './distance.js'
-import type { Refuel } from './evidence.js'
 import type { Log, Sample } from './log.js'
+import type { Refuel } from './refuel.js'
 
 /**
  * Distance over which a level sensor may show one value, km. A car with a tank of 50 L burns about 3 L on the way,
@@ -13,13 +13,13 @@ export const STUCK_KM_MAX = 50
 /**
  * Returns a check whether the sensor was stuck before or after a refuel. The level is unknown then, and the difference
  * would be an invented volume. The check returns the error, or `undefined`.
- * @param origin line of row 0
+ * @param rowZeroLine line of row 0
  * @throws EtalonError `cli/bad-table`
  */
 export function stuckCheck(
   { samples }: Log,
   distances: Distances | undefined,
-  origin: number,
+  rowZeroLine: number,
 ): (refuel: Refuel) => EtalonError | undefined {
   if (distances === undefined) return () => undefined
   const indexes = new Map(samples.map((sample, i) => [sample, i]))
@@ -31,7 +31,7 @@ export function stuckCheck(
       if (kilometres <= STUCK_KM_MAX) continue
       return new EtalonError(
         'cli/bad-arguments',
-        `line ${first}: the level sensor showed ${sample.text} over ${Math.round(kilometres)} km (rows ${first - origin} to ${last - origin}), so it was stuck`,
+        `line ${first}: the level sensor showed ${sample.text} over ${Math.round(kilometres)} km (rows ${first - rowZeroLine} to ${last - rowZeroLine}), so it was stuck`,
         { remedy: 'Leave this refuel out. The level at its begin or its end is not known.' },
       )
     }
@@ -41,7 +41,8 @@ export function stuckCheck(
 
 /** Returns the first and the last line around a sample that have the same level. */
 function unchangedAround(samples: readonly Sample[], at: number): readonly [first: number, last: number] {
-  let [first, last] = [at, at]
+  let first = at
+  let last = at
   while (samples[first - 1]?.level === samples[at]?.level) first -= 1
   while (samples[last + 1]?.level === samples[at]?.level) last += 1
   return [samples[first]?.line ?? 0, samples[last]?.line ?? 0]

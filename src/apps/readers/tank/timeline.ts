@@ -1,5 +1,5 @@
-import { type DateOrder, dateOrdersOf, readClock, readDate } from '../table/dates.js'
-import { decimalMarkOf, isBlank, readingsWith } from '../table/numbers.js'
+import { type DateOrder, dateOrdersOf, readClock, readDate, readDateInAnyOrder } from '../table/dates.js'
+import { decimalMarkOf, isBlank, possibleNumbersWith } from '../table/numbers.js'
 import { badTable, quoted } from '../table/records.js'
 import { plainTitle } from '../table/table.js'
 import { DAY_MS } from '../table/zones.js'
@@ -29,7 +29,7 @@ const TIME = /\b(?:time|timestamp|date|datetime|seconds|zeit\w*|\w+zeit|datum|se
 
 /** The time of day in a cell whose date cannot be read. */
 const CLOCK = /(?<![\d:+-])\d\d?:\d\d(?::\d\d(?:[.,]\d+)?)?(?: ?[ap]\.?m\.?)?/i
-/** Unix times begin in 2001, so that no time since the start of a trip is taken for one. */
+/** A number counts as a Unix time only from 2001 on. A smaller one is the time since the start of a trip. */
 const UNIX_MS_MIN = 1e12
 /** Days from the epoch of spreadsheets to 1970. */
 const SPREADSHEET_DAYS = 25_569
@@ -43,28 +43,30 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
   if (order === undefined) throw badTable('some dates have the day first, and others the month', 'Use one form.')
   const isDated = texts.some(isDate)
   const mark = isDated ? undefined : decimalMarkOf(texts)
-  const courses = orders.map((it) => {
+  const candidates = orders.map((it) => {
     const timeIn = (text: string) =>
-      isDated ? readDate(text, it)?.ms : (readingsWith(text, mark)[0] ?? readClock(CLOCK.exec(text)?.[0] ?? text))
+      isDated
+        ? readDate(text, it)?.ms
+        : (possibleNumbersWith(text, mark)[0] ?? readClock(CLOCK.exec(text)?.[0] ?? text))
     const times = texts.map(timeIn)
-    return { times, ...courseOf(times, isDated) }
+    return { times, ...directionOf(times, isDated) }
   })
-  const ordered = courses.filter(({ brokenAt }) => brokenAt === undefined)
-  const [course] = ordered
-  if (course === undefined) {
-    const at = courses[0]?.brokenAt ?? 0
+  const ordered = candidates.filter(({ outOfOrderAt }) => outOfOrderAt === undefined)
+  const [chosen] = ordered
+  if (chosen === undefined) {
+    const at = candidates[0]?.outOfOrderAt ?? 0
     const why = `the time ${quoted(texts[at] ?? '')} is out of order`
     throw badTable(why, 'Sort the rows by time, or choose rows with --rows.', samples[at]?.line)
   }
   const ambiguous = 'the dates can be read with the day or the month first'
-  if (ordered.some(({ isReversed }) => isReversed !== course.isReversed)) {
+  if (ordered.some(({ isReversed }) => isReversed !== chosen.isReversed)) {
     throw badTable(`${ambiguous}, which changes their order`, 'Use --dates dmy or --dates mdy.', samples[0]?.line)
   }
   const indexes = new Map(samples.map(({ line }, i) => [line, i]))
   const isClock = !isDated && texts.some((it) => it.includes(':'))
-  const unitMs = isDated || isClock ? 1 : unitMsOf(title, course.times)
+  const unitMs = isDated || isClock ? 1 : unitMsOf(title, chosen.times)
   const isRead = (text: string, i: number): boolean =>
-    isBlank(text) || (course.times[i] !== undefined && (!isClock || readClock(text) !== undefined))
+    isBlank(text) || (chosen.times[i] !== undefined && (!isClock || readClock(text) !== undefined))
   const unread = texts.find((text, i) => !isRead(text, i))
   return {
     momentsOf({ line }) {
@@ -81,13 +83,13 @@ export function timelineOf({ table, samples }: Log, stated: DateOrder | undefine
       if (steps.length === 0 || (!isClock && steps.some((it) => it < 0))) return undefined
       return steps.reduce((longest, it) => Math.max(longest, it < 0 ? it + DAY_MS : it), 0)
     },
-    samples: course.isReversed ? samples.toReversed() : samples,
+    samples: chosen.isReversed ? samples.toReversed() : samples,
     notes: [
       ...(orders.length > 1 ? [`${ambiguous}, so they are shown as written; use --dates dmy or --dates mdy`] : []),
       ...(unread === undefined
         ? []
         : [`the time ${quoted(unread)} cannot be read in full, so a pause may go unnoticed`]),
-      ...(course.isReversed ? ['the newest row comes first, so the log is read from its end'] : []),
+      ...(chosen.isReversed ? ['the newest row comes first, so the log is read from its end'] : []),
     ],
     timeOf: (sample) => ({
       time: orders.length > 1 ? null : (readDate(textOf(sample), order)?.iso ?? null),
@@ -107,7 +109,7 @@ function unitMsOf(title: string, times: readonly (number | undefined)[]): number
   return known.every((it) => it > 36_000 && it < 60_000) && !known.every(Number.isInteger) ? DAY_MS : 1_000
 }
 
-const isDate = (cell: string): boolean => (readDate(cell, 'dmy') ?? readDate(cell, 'mdy')) !== undefined
+const isDate = (cell: string): boolean => readDateInAnyOrder(cell) !== undefined
 
 /** Returns the title of the time, and a function that finds it in a row. Date and time of day may have a column each. */
 function timeReader(
@@ -127,18 +129,22 @@ function timeReader(
   return { title: plainTitle(header[indexes[0] ?? -1] ?? ''), textOf }
 }
 
-/** Returns the direction of times. Those without a date restart with each trip or day, so they are never broken. */
-function courseOf(
+/**
+ * Returns whether the newest time comes first, and the index of the first time that is out of order. Times without a
+ * date restart with each trip or day, so they never count as out of order.
+ */
+function directionOf(
   times: readonly (number | undefined)[],
   isDated: boolean,
-): { readonly isReversed: boolean; readonly brokenAt: number | undefined } {
+): { readonly isReversed: boolean; readonly outOfOrderAt: number | undefined } {
   let last = times.find((it) => it !== undefined) ?? 0
-  const steps = times.map((time = last) => {
-    const step = time - last
-    last = time
-    return step
-  })
+  const steps: number[] = []
+  for (const time of times) {
+    const current = time ?? last
+    steps.push(current - last)
+    last = current
+  }
   const isReversed = steps.reduce((sum, step) => sum + Math.sign(step), 0) < 0
   const at = isDated ? steps.findIndex((step) => (isReversed ? step : -step) > STEP_BACK_MS_MAX) : -1
-  return { isReversed, brokenAt: at < 0 ? undefined : at }
+  return { isReversed, outOfOrderAt: at < 0 ? undefined : at }
 }

@@ -1,4 +1,4 @@
-import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './evidence.js'
+import { SIDE_SAMPLES_MAX, SIDE_SAMPLES_MIN } from './refuel.js'
 import { median } from './side-level.js'
 
 /**
@@ -8,7 +8,7 @@ import { median } from './side-level.js'
 
 /** Share of the tank by which the level may drift within one side. */
 export const DRIFT_SHARE = 0.03
-/** Share of the tank, and number of rises by it near a refuel, from which the fuel is taken to slosh. */
+/** The fuel is taken to slosh if the level near a refuel rises `SLOSH_RISES` times by more than this share of the tank. */
 export const SLOSH_SHARE = 0.01
 const SLOSH_RISES = 8
 /** Share of the tank by which a level at the pump may differ from the usual one on the road. */
@@ -19,7 +19,10 @@ export function sloshes(lists: readonly (readonly number[])[]): boolean {
   return lists.flatMap((list) => list.filter((it, i) => it - (list[i - 1] ?? it) > SLOSH_SHARE)).length >= SLOSH_RISES
 }
 
-/** Returns whether the first samples leave a level that is steady beyond them. Consumption has no such end. */
+/**
+ * Returns whether the first `count` samples are a wave: they differ from a level that is steady further on. With
+ * consumption, the level would keep changing.
+ */
 export function beginsWithWave(side: readonly number[], count: number): boolean {
   if (side.length < SIDE_SAMPLES_MAX) return false
   const near = median(side.slice(0, SIDE_SAMPLES_MAX))
@@ -28,12 +31,17 @@ export function beginsWithWave(side: readonly number[], count: number): boolean 
   return height > DRIFT_SHARE && Math.abs(far - near) < height / 2
 }
 
-/** Returns the number of levels before the place that best parts those below a middle from those above it. */
+/** Returns the index that best splits the levels into earlier ones below `middle` and later ones above it. */
 export function crossingOf(levels: readonly number[], middle: number): number {
-  let [lead, bestLead, best] = [0, 0, 0]
+  let lead = 0
+  let bestLead = 0
+  let best = 0
   for (const [i, level] of levels.entries()) {
     lead += level < middle ? 1 : -1
-    if (lead > bestLead) [bestLead, best] = [lead, i + 1]
+    if (lead > bestLead) {
+      bestLead = lead
+      best = i + 1
+    }
   }
   return best
 }

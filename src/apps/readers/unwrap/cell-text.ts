@@ -1,11 +1,14 @@
 import { format, getFormatDateInfo, getFormatInfo, isValidFormat, tokenize } from 'numfmt'
 
-/** Numbers of a workbook as text that has one meaning in every language. The format tells what a number is, but never rounds it. */
+/**
+ * Writes the numbers of a workbook as text that means the same in every language. A cell's format tells whether its
+ * number is a date, an id or a quantity. The decimal places of the format are ignored, so that no digit is lost.
+ */
 
 export type NumberText = (value: number) => string
 
 const DAY_MS = 86_400_000
-/** Day 0 of both date systems. That of 1900 holds from March 1900 on, because it counts a 29 February. */
+/** Day 0 of both date systems. The system of 1900 counts a 29 February 1900, so this is right only from March 1900 on. */
 const EPOCH_MS = { 1900: Date.UTC(1899, 11, 30), 1904: Date.UTC(1904, 0, 1) } as const
 const END_MS = Date.UTC(10_000, 0, 1)
 
@@ -28,7 +31,7 @@ export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
         .join('')
         .trim()
   const unit = /[\p{L}%]/u.test(label) ? ` ${label}` : ''
-  // A condition chooses the unit or the scale, such as kWh or MWh.
+  // With a condition, the unit may depend on the value, such as kWh or MWh. We do not evaluate conditions.
   if (unit !== '' && has('CONDITION')) return () => '#UNKNOWN_FORMAT!'
   return (value) =>
     isMask && Number.isInteger(value) && value > 0 && value < EXACT_END
@@ -38,14 +41,14 @@ export function numberText(pattern: string, epoch: 1900 | 1904): NumberText {
 
 /** A spreadsheet keeps 15 digits. */
 const EXACT_END = 1e15
-/** The difference of two readings of a register has binary noise beyond this place. */
+/** Decimal places that are kept. Beyond them, a computed difference of two readings has floating-point errors. */
 const PLACES = 9
 
 function decimalText(value: number): string {
-  // The exponent shows readers that digits are lost.
+  // With an exponent, the readers of lists recognize that the spreadsheet has lost digits.
   if (Math.abs(value) >= EXACT_END) return value.toExponential(14).toUpperCase()
   const text = String(Number(Number(value.toFixed(PLACES)).toPrecision(15)))
-  // The point of 1.234 could also group thousands.
+  // The point of 1.234 could also separate thousands. That of 1.2340 cannot.
   return /^-?[1-9]\d{0,2}\.\d{3}$/.test(text) ? `${text}0` : text
 }
 

@@ -7,7 +7,7 @@ export function isWrapperFile(path: string): boolean {
   return head !== undefined && wrapperFormatOf(head) !== undefined
 }
 
-/** Returns the first bytes of a regular file. A pipe can be read only once. */
+/** Returns the first bytes of a regular file. A pipe gives `undefined`, because reading would consume its bytes. */
 export function headOf(path: string, length: number): Uint8Array | undefined {
   let descriptor: number | undefined
   try {

@@ -1,4 +1,4 @@
-import { beyond } from './part.js'
+import { overLimit } from './part.js'
 
 /** A workbook stores the value of merged cells only in the first of them, although people read it in all. */
 
@@ -8,7 +8,7 @@ import { beyond } from './part.js'
  */
 const MERGED_CELLS_MAX = 8_000_000
 
-/** Stands below a merged number. That may be a sum of its rows, so it must not count in each of them. */
+/** Fills the other cells of a merged number. The number may be the total of its rows, so it must not be repeated in each. */
 export const MERGED_NUMBER = '#MERGED!'
 
 /** Rows and columns, from 0. */
@@ -19,21 +19,23 @@ export interface Range {
   readonly right: number
 }
 
-/** Parts the cells of a row. One text for each row needs far less memory than one for each cell. */
+/** Separates the cells of a row. One string for each row needs far less memory than one for each cell. */
 export const CELL_END = '\0'
 
 const QUANTITY = /^"?[+-]?\d[\d.,']*(?:E[+-]?\d+)?(?: ?%| \p{L}{1,5})?"?$/u
 const isTitle = (cell: string | undefined): boolean => /^"?[\p{L}([%]/u.test(cell ?? '')
 
 /**
- * Repeats the values of merged cells in the rows that have other values, and a title above each title below it.
+ * Copies the value of merged cells down into each of their rows that is not empty. Only the title of a group of columns
+ * is also copied to the right.
  * @param rows the rows of a sheet, of which the empty ones are holes
  * @param spend is told the length of each text that is added
  */
 export function fillMerged(rows: string[], ranges: readonly Range[], spend: (length: number) => void): void {
   const areaOf = ({ top, left, bottom, right }: Range): number =>
     Math.max(1, Math.min(bottom + 1, rows.length) - top) * (right - left + 1)
-  if (ranges.reduce((sum, it) => sum + areaOf(it), 0) > MERGED_CELLS_MAX) throw beyond(MERGED_CELLS_MAX, 'merged cells')
+  if (ranges.reduce((sum, it) => sum + areaOf(it), 0) > MERGED_CELLS_MAX)
+    throw overLimit(MERGED_CELLS_MAX, 'merged cells')
   const opened = new Map<number, string[]>()
   const cellsOf = (row: number): string[] => {
     const cells = opened.get(row) ?? rows[row]?.split(CELL_END) ?? []
@@ -62,7 +64,10 @@ export function fillMerged(rows: string[], ranges: readonly Range[], spend: (len
   for (const [row, cells] of opened) rows[row] = cells.join(CELL_END)
 }
 
-/** The heading of a whole table also spans titles, but it stands alone in its row and begins at the left edge. */
+/**
+ * Returns whether merged cells are a title above the titles of several columns. The heading of a whole table is not:
+ * it is alone in its row, and begins at the left edge.
+ */
 function isGroupTitle(
   { left, right }: Range,
   own: readonly string[],

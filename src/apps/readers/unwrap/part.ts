@@ -34,7 +34,7 @@ export class Refusal extends Error {
   }
 }
 
-export const beyond = (limit: number, what: string): Refusal =>
+export const overLimit = (limit: number, what: string): Refusal =>
   new Refusal(`it has more than ${limit} ${what}`, 'Split the file, or save only the part that you need.')
 
 export const encrypted = (): Refusal =>
@@ -46,7 +46,7 @@ export class Budget {
 
   spend(bytes: number): void {
     this.left -= bytes
-    if (this.left <= 0) throw beyond(UNPACKED_BYTES_MAX, 'bytes when it is unpacked')
+    if (this.left <= 0) throw overLimit(UNPACKED_BYTES_MAX, 'bytes when it is unpacked')
   }
 }
 

@@ -1,6 +1,6 @@
 import { inflateSync } from 'node:zlib'
 import { PDF, PdfArray, PdfDict, PdfName, PdfNumber, type PdfObject, type PdfRef, PdfStream } from '@libpdf/core'
-import { type Budget, beyond, bufferOf, encrypted, PARTS_MAX, type Part, Refusal } from './part.js'
+import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /**
  * Objects of a PDF document, in all its revisions.
@@ -20,7 +20,7 @@ export async function pdfParts(bytes: Uint8Array, budget: Budget): Promise<Attac
   if (pdf.isEncrypted && !pdf.isAuthenticated) throw encrypted()
   // The library reads what it finds in a document that is cut off, which may be an older revision or a part of a file.
   if (isCutOff(bufferOf(bytes))) throw new Error('its end is missing')
-  return bounded(budget, () => attachedTo(pdf, budget))
+  return withinLimits(budget, () => attachedTo(pdf, budget))
 }
 
 /** Each revision ends with `startxref`, and no object follows the last one (ISO 32000-2, 7.5.5). */
@@ -32,7 +32,7 @@ function isCutOff(bytes: Buffer): boolean {
 async function load(bytes: Uint8Array, budget: Budget): Promise<PDF> {
   try {
     // `PDF.load` parses before it returns. If a limit throws first, nothing awaits the promise, so it must not reject.
-    const pdf = await bounded(budget, () => PDF.load(bytes).catch((error: Error) => error))
+    const pdf = await withinLimits(budget, () => PDF.load(bytes).catch((error: Error) => error))
     if (pdf instanceof Error) throw pdf
     return pdf
   } catch (error) {
@@ -51,7 +51,7 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
   // The loop also visits what it adds, and each object only once.
   const objects = new Set<PdfObject | undefined>([pdf.getCatalog()])
   for (const object of objects) {
-    if (objects.size > PDF_OBJECTS_MAX) throw beyond(PDF_OBJECTS_MAX, 'objects')
+    if (objects.size > PDF_OBJECTS_MAX) throw overLimit(PDF_OBJECTS_MAX, 'objects')
     if (object instanceof PdfArray) for (let i = 0; i < object.length; i++) objects.add(object.at(i, resolve))
     if (!(object instanceof PdfDict)) continue
     for (const key of PATHS) objects.add(object.get(key, resolve))
@@ -61,8 +61,8 @@ function attachedTo(pdf: PDF, budget: Budget): Attached {
     const name = (object.getString('UF', resolve) ?? object.getString('F', resolve))?.asString() ?? 'attachment'
     const stream = files.get('UF', resolve) ?? files.get('F', resolve)
     if (!(stream instanceof PdfStream)) throw new Error(`the attachment ${name} has no content`)
-    parts.set(stream, { name, read: async () => bounded(budget, () => stream.getDecodedData()) })
-    if (parts.size > PARTS_MAX) throw beyond(PARTS_MAX, 'attachments')
+    parts.set(stream, { name, read: async () => withinLimits(budget, () => stream.getDecodedData()) })
+    if (parts.size > PARTS_MAX) throw overLimit(PARTS_MAX, 'attachments')
   }
   return { parts: [...parts.values()], isSigned }
 }
@@ -73,15 +73,15 @@ const { getDecodedData } = PdfStream.prototype
  * Runs a synchronous call of the library within the limits. The library has none, and returns a part of a damaged
  * stream. So each stream is checked before the library decodes it, and package.json pins the version.
  */
-function bounded<Result>(budget: Budget, call: () => Result): Result {
+function withinLimits<Result>(budget: Budget, call: () => Result): Result {
   let failure: unknown
   let objects = 0
   PdfStream.prototype.getDecodedData = function (this: PdfStream): Uint8Array {
     try {
       if (failure !== undefined) throw failure
       objects += objectsListedBy(this)
-      if (objects > PDF_OBJECTS_MAX) throw beyond(PDF_OBJECTS_MAX, 'objects')
-      measure(this, budget)
+      if (objects > PDF_OBJECTS_MAX) throw overLimit(PDF_OBJECTS_MAX, 'objects')
+      checkStream(this, budget)
     } catch (error) {
       failure = error
       throw error
@@ -105,7 +105,7 @@ function objectsListedBy(stream: PdfStream): number {
   return [...counts, stream.get('N')].reduce((sum, it) => sum + (it instanceof PdfNumber ? Math.abs(it.value) : 0), 0)
 }
 
-function measure(stream: PdfStream, budget: Budget): void {
+function checkStream(stream: PdfStream, budget: Budget): void {
   const filters = stream.get('Filter')
   let { data } = stream
   for (const filter of filters instanceof PdfArray ? filters : filters ? [filters] : []) {

@@ -1,6 +1,6 @@
 import { type NumberText, numberText } from './cell-text.js'
 import { CELL_END, fillMerged, type Range } from './merged-cells.js'
-import { beyond } from './part.js'
+import { overLimit } from './part.js'
 import { type Element, eachElement } from './xml-elements.js'
 
 /** One sheet of a workbook as CSV with semicolons. Empty rows stay, so that a line has the number of its row. */
@@ -12,7 +12,7 @@ export interface SheetOptions {
   readonly cellBreak?: string
 }
 
-interface Book {
+interface Workbook {
   readonly strings: readonly string[]
   readonly styles: readonly NumberText[]
   /** A program wrote the workbook without computing its formulas. Such programs store 0 as their result. */
@@ -31,23 +31,26 @@ const GENERAL = numberText('General', 1900)
 /** Returns whether an element is text of a cell, and not a guide to its pronunciation. */
 export const isTextRun = ({ name, parent }: Element): boolean => name === 't' && parent?.name !== 'rPh'
 
-export function sheetText(xml: Uint8Array, book: Book, { bytesMax, cellBreak = '\n' }: SheetOptions): string {
+export function sheetText(xml: Uint8Array, workbook: Workbook, { bytesMax, cellBreak = '\n' }: SheetOptions): string {
   const rows: string[] = []
   const ranges: Range[] = []
   let cells: string[] = []
   let cell: Cell = { value: '', isFormula: false }
-  let [row, column, width, length] = [0, 0, 0, 0]
+  let row = 0
+  let column = 0
+  let width = 0
+  let length = 0
   const spend = (more: number): void => {
     length += more
-    if (length + rows.length * width > bytesMax) throw beyond(bytesMax, 'bytes as text')
+    if (length + rows.length * width > bytesMax) throw overLimit(bytesMax, 'bytes as text')
   }
   eachElement(xml, (element) => {
     const { name, attributes } = element
     if (name === 'v' || isTextRun(element)) cell.value += element.text
     else if (name === 'f') cell.isFormula = true
     else if (name === 'c') {
-      column = after(column, attributes.r === undefined ? undefined : columnOf(attributes.r))
-      const text = cellText(cell, attributes, book)
+      column = nextPosition(column, attributes.r === undefined ? undefined : columnOf(attributes.r))
+      const text = cellText(cell, attributes, workbook)
         .replaceAll(/\r*\n|\r/g, cellBreak)
         .replaceAll(CELL_END, '')
       if (text !== '') cells[column - 1] = /[\t\n;|,"]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text
@@ -55,7 +58,7 @@ export function sheetText(xml: Uint8Array, book: Book, { bytesMax, cellBreak = '
       spend(text.length)
       cell = { value: '', isFormula: false }
     } else if (name === 'row' && element.parent?.name === 'sheetData') {
-      row = after(row, attributes.r === undefined ? undefined : Number(attributes.r))
+      row = nextPosition(row, attributes.r === undefined ? undefined : Number(attributes.r))
       if (cells.length > 0) rows[row - 1] = cells.join(CELL_END)
       spend(0)
       cells = []
@@ -78,8 +81,8 @@ function rangeOf(reference: string): Range {
   throw new Error(`${reference} is no range of merged cells`)
 }
 
-/** Returns the number of the next row or column. Otherwise a later cell could replace an earlier one. */
-function after(last: number, next: number = last + 1): number {
+/** Returns the number of the next row or column. It must increase, or a later cell could replace an earlier one. */
+function nextPosition(last: number, next: number = last + 1): number {
   if (Number.isInteger(next) && next > last && next <= LAST_ROW) return next
   throw new Error('its cells are out of order')
 }
@@ -88,13 +91,18 @@ function after(last: number, next: number = last + 1): number {
 const columnOf = (reference: string): number =>
   [...(/^[A-Z]{1,3}(?=\d)/.exec(reference)?.[0] ?? '')].reduce((sum, letter) => sum * 26 + letter.charCodeAt(0) - 64, 0)
 
-function cellText({ value, isFormula }: Cell, { t: type = 'n', s: style }: Element['attributes'], book: Book): string {
-  if (isFormula && type === 'n' && (value === '' || (book.isUncalculated && Number(value) === 0)))
+function cellText(
+  { value, isFormula }: Cell,
+  { t: type = 'n', s: style }: Element['attributes'],
+  workbook: Workbook,
+): string {
+  if (isFormula && type === 'n' && (value === '' || (workbook.isUncalculated && Number(value) === 0)))
     return '#NOT_CALCULATED!'
   if (value.trim() === '') return ''
   if (type === 'b') return value === '0' ? 'FALSE' : 'TRUE'
-  if (type === 'n' && Number.isFinite(Number(value))) return (book.styles[Number(style ?? 0)] ?? GENERAL)(Number(value))
-  const text = type === 's' ? book.strings[Number(value)] : value
+  if (type === 'n' && Number.isFinite(Number(value)))
+    return (workbook.styles[Number(style ?? 0)] ?? GENERAL)(Number(value))
+  const text = type === 's' ? workbook.strings[Number(value)] : value
   if (text === undefined) throw new Error('a cell refers to a text that is missing')
   return text.replaceAll(/_x([\dA-Fa-f]{4})_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)))
 }

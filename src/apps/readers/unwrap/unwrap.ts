@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../../../base/error-catalogue.js'
 import { EtalonError } from '../../../base/errors.js'
-import { Budget, beyond, bufferOf, encrypted, type Part, Refusal, WRAPPER_BYTES_MAX } from './part.js'
+import { Budget, bufferOf, encrypted, overLimit, type Part, Refusal, WRAPPER_BYTES_MAX } from './part.js'
 import type { SheetOptions } from './sheet.js'
 
 /** Takes one file out of a ZIP archive or a PDF document, or one sheet out of a workbook. Each library loads only for its files. */
@@ -47,11 +47,12 @@ export function wrapperFormatOf(bytes: Uint8Array): 'zip' | 'pdf' | 'ole' | unde
 export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<Unwrapped> {
   const wrappers: Wrapper[] = []
   const budget = new Budget()
-  let [bytes, wanted] = [file, options.part]
+  let bytes = file
+  let wanted = options.part
   try {
     while (wrapperFormatOf(bytes) !== undefined) {
-      if (bytes.length > WRAPPER_BYTES_MAX) throw beyond(WRAPPER_BYTES_MAX, 'bytes')
-      if (wrappers.length === WRAPPER_DEPTH_MAX) throw beyond(WRAPPER_DEPTH_MAX, 'wrappers around its content')
+      if (bytes.length > WRAPPER_BYTES_MAX) throw overLimit(WRAPPER_BYTES_MAX, 'bytes')
+      if (wrappers.length === WRAPPER_DEPTH_MAX) throw overLimit(WRAPPER_DEPTH_MAX, 'wrappers around its content')
       const { format, parts, rest = [] } = await open(bytes, budget, wanted, options)
       const { part, inner } = choose(parts, wanted, NOUNS[format])
       bytes = await part.read()
@@ -61,7 +62,7 @@ export async function unwrap(file: Uint8Array, options: UnwrapOptions): Promise<
       wanted = inner
     }
     if (wanted !== undefined) throw new Refusal('it is no workbook, ZIP archive or PDF document', 'Leave out --part.')
-    if (wrappers.length > 0 && bytes.length > options.bytesMax) throw beyond(options.bytesMax, 'bytes')
+    if (wrappers.length > 0 && bytes.length > options.bytesMax) throw overLimit(options.bytesMax, 'bytes')
     return { bytes, wrappers }
   } catch (cause) {
     // A library that is not installed says nothing about the file.
@@ -82,7 +83,7 @@ interface Opened extends Pick<Wrapper, 'format'> {
 const otherOffice = (what: string): Refusal =>
   new Refusal(`it is ${what}, which is not read`, 'Save it as xlsx or CSV.')
 
-/** Office documents in ZIP, by a file that only they have. */
+/** Other office documents that are ZIP archives, each with two files that identify it. */
 const OTHER_OFFICE = [
   ['META-INF/manifest.xml', 'content.xml', 'an OpenDocument file (ods)'],
   ['[Content_Types].xml', 'xl/workbook.bin', 'a binary workbook (xlsb)'],
@@ -133,9 +134,12 @@ function choose(
   const exact = parts.filter(({ name }) => name === wanted)
   const spellingOf = ({ name, aliases = [] }: Part): string | undefined =>
     [name, ...aliases].find((it) => wanted !== undefined && `${wanted}/`.startsWith(`${it}/`))
-  const [named, twin] = exact.length > 0 ? exact : parts.filter((it) => spellingOf(it) !== undefined)
-  if (twin !== undefined)
-    throw new Refusal(`several ${noun}s have the name ${listOf([twin])}`, 'Save the right one with another program.')
+  const [named, duplicate] = exact.length > 0 ? exact : parts.filter((it) => spellingOf(it) !== undefined)
+  if (duplicate !== undefined)
+    throw new Refusal(
+      `several ${noun}s have the name ${listOf([duplicate])}`,
+      'Save the right one with another program.',
+    )
   if (named !== undefined) return { part: named, inner: wanted?.slice(`${spellingOf(named)}/`.length) || undefined }
   const [only, other] =
     noun === 'sheet' || parts.length === 1 ? parts : parts.filter(({ name }) => !COMPANION.test(name))

@@ -1,7 +1,7 @@
 import { posix } from 'node:path'
 import { getFormatFromId } from 'numfmt'
 import { type NumberText, numberText } from './cell-text.js'
-import { beyond, bufferOf, PARTS_MAX, type Part } from './part.js'
+import { bufferOf, overLimit, PARTS_MAX, type Part } from './part.js'
 import { isTextRun, type SheetOptions, sheetText } from './sheet.js'
 import { eachElement } from './xml-elements.js'
 
@@ -27,14 +27,15 @@ export async function sheetParts(
 ): Promise<readonly Part[]> {
   const read = async (target: string): Promise<Uint8Array> => {
     const path = posix.resolve('/xl', target).slice(1).toLowerCase()
-    const [file, twin] = files.filter(({ name }) => name.toLowerCase() === path)
-    if (file === undefined || twin !== undefined) throw new Error(`it needs exactly one ${path}`)
+    const [file, duplicate] = files.filter(({ name }) => name.toLowerCase() === path)
+    if (file === undefined || duplicate !== undefined) throw new Error(`it needs exactly one ${path}`)
     return await file.read()
   }
   const targets = new Map<string | undefined, string>()
   eachElement(await read('_rels/workbook.xml.rels'), ({ attributes: { Id, Type = '', Target = '' } }) => {
-    if (targets.size > 2 * PARTS_MAX) throw beyond(PARTS_MAX, 'parts')
-    targets.set(Id, Target).set(`type ${posix.basename(Type)}`, Target)
+    if (targets.size > 2 * PARTS_MAX) throw overLimit(PARTS_MAX, 'parts')
+    targets.set(Id, Target)
+    targets.set(`type ${posix.basename(Type)}`, Target)
   })
   const sheets: { readonly name: string; readonly target: string }[] = []
   let epoch: 1900 | 1904 = 1900
@@ -43,10 +44,10 @@ export async function sheetParts(
     if (name === 'workbookPr' && isTrue(attributes.date1904)) epoch = 1904
     if (name === 'calcPr') isUncalculated = isTrue(attributes.fullCalcOnLoad)
     if (name === 'sheet') sheets.push({ name: attributes.name ?? '', target: targets.get(attributes.id) ?? '' })
-    if (sheets.length > PARTS_MAX) throw beyond(PARTS_MAX, 'sheets')
+    if (sheets.length > PARTS_MAX) throw overLimit(PARTS_MAX, 'sheets')
   })
   const [strings, styles] = [targets.get('type sharedStrings'), targets.get('type styles')]
-  const book = {
+  const workbook = {
     strings: strings === undefined ? [] : stringsOf(await read(strings)),
     styles: styles === undefined ? [] : stylesOf(await read(styles), epoch),
     isUncalculated,
@@ -56,7 +57,7 @@ export async function sheetParts(
   for (const { name, target } of sheets) {
     const xml = isNamed ? undefined : await read(target)
     if (xml !== undefined && !VALUE.test(bufferOf(xml).toString('latin1').replaceAll('\0', ''))) continue
-    parts.push({ name, read: async () => Buffer.from(sheetText(xml ?? (await read(target)), book, options)) })
+    parts.push({ name, read: async () => Buffer.from(sheetText(xml ?? (await read(target)), workbook, options)) })
   }
   return parts
 }
@@ -80,7 +81,7 @@ function stylesOf(xml: Uint8Array, epoch: 1900 | 1904): readonly NumberText[] {
     // No spreadsheet allows a longer format.
     if (parent?.name === 'numFmts') patterns.set(numFmtId, formatCode.slice(0, 255))
     if (name === 'xf' && parent?.name === 'cellXfs') ids.push(numFmtId)
-    if (Math.max(ids.length, patterns.size) > STYLES_MAX) throw beyond(STYLES_MAX, 'styles')
+    if (Math.max(ids.length, patterns.size) > STYLES_MAX) throw overLimit(STYLES_MAX, 'styles')
   })
   return ids.map((id) => {
     let write: NumberText | undefined

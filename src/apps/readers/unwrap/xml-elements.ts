@@ -35,12 +35,15 @@ export function eachElement(xml: Uint8Array, visit: (element: Element) => void):
   parser.on('openTag', (name, stated, decode) => {
     const attributes: Record<string, string> = {}
     for (const [key, value] of Object.entries(stated())) attributes[local(key)] = decode(withAstral(value))
-    const depth = open.push({ name: local(name), attributes, parent: open.at(-1), text: '' })
-    if (depth > WORKBOOK_DEPTH_MAX) throw new Error('its XML is nested too deeply')
+    open.push({ name: local(name), attributes, parent: open.at(-1), text: '' })
+    if (open.length > WORKBOOK_DEPTH_MAX) throw new Error('its XML is nested too deeply')
   })
   parser.on('text', (text, decode) => append(decode(withAstral(text))))
   parser.on('cdata', append)
-  parser.on('closeTag', () => visit(open.pop() as Element))
+  parser.on('closeTag', () => {
+    const closed = open.pop() as Element
+    visit(closed)
+  })
   parser.parse(fileText(xml))
   if (open.length > 0) throw new Error('its XML is cut off')
 }

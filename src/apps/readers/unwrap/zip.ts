@@ -1,11 +1,12 @@
 import { isUtf8 } from 'node:buffer'
 import { crc32 } from 'node:zlib'
 import yauzl, { type Entry, type ZipFile } from 'yauzl'
-import { type Budget, beyond, bufferOf, encrypted, PARTS_MAX, type Part, Refusal } from './part.js'
+import { type Budget, bufferOf, encrypted, overLimit, PARTS_MAX, type Part, Refusal } from './part.js'
 
 /** Folders, and the files that macOS and Windows add by themselves. */
 const NO_CONTENT = /^$|\/$|(?:^|\/)(?:__MACOSX\/|\._[^/]*$|(?:\.DS_Store|Thumbs\.db|desktop\.ini)$)/
-const [STORED, DEFLATED] = [0, 8]
+const STORED = 0
+const DEFLATED = 8
 const UTF8_FLAG = 0x800
 /** Length of the record that ends an archive, without its comment. */
 const END_BYTES = 22
@@ -17,7 +18,7 @@ export async function zipParts(bytes: Uint8Array, budget: Budget): Promise<reado
     validateEntrySizes: true,
     decodeStrings: false,
   })
-  if (zip.entryCount > PARTS_MAX) throw beyond(PARTS_MAX, 'entries')
+  if (zip.entryCount > PARTS_MAX) throw overLimit(PARTS_MAX, 'entries')
   const parts: Part[] = []
   for await (const entry of zip.eachEntry()) {
     const { fileNameRaw: raw, generalPurposeBitFlag: flags, extraFields } = entry
@@ -51,7 +52,10 @@ async function read(zip: ZipFile, entry: Entry, name: string, budget: Budget): P
   budget.spend(uncompressedSize)
   const bytes = Buffer.alloc(uncompressedSize)
   let length = 0
-  for await (const piece of await zip.openReadStreamPromise(entry)) length += (piece as Buffer).copy(bytes, length)
+  for await (const piece of await zip.openReadStreamPromise(entry)) {
+    const copied = (piece as Buffer).copy(bytes, length)
+    length += copied
+  }
   if (crc32(bytes) !== entry.crc32) throw new Error(`the checksum of ${name} is wrong`)
   return bytes
 }

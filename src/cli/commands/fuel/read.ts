@@ -1,6 +1,6 @@
 import { droppedFields } from '../../../apps/readers/table/dropped.js'
-import { readingsOf } from '../../../apps/readers/table/numbers.js'
-import { naming, quoted, readTableText } from '../../../apps/readers/table/records.js'
+import { possibleNumbers } from '../../../apps/readers/table/numbers.js'
+import { quoted, readTableText, withPathInErrors } from '../../../apps/readers/table/records.js'
 import { readTankLog, type TankLog } from '../../../apps/readers/tank/index.js'
 import { TANK_LITRES_MAX } from '../../../apps/readers/tank/log.js'
 import { command } from '../../command.js'
@@ -20,12 +20,12 @@ export const read = command('read')
   .action(async (path, options) => {
     const tank = options.tankLitres === undefined ? undefined : readTank(options.tankLitres)
     const text = await readTableText(path, options)
-    const report = naming(path, () => readTankLog(text, options, tank))
+    const report = withPathInErrors(path, () => readTankLog(text, options, tank))
     printResult(options.json, report, card(path, fieldsOf(report)))
   })
 
 function readTank(text: string): number {
-  const [litres = 0, other = Number.POSITIVE_INFINITY] = readingsOf(text)
+  const [litres = 0, other = Number.POSITIVE_INFINITY] = possibleNumbers(text)
   if (litres >= 1 && litres <= TANK_LITRES_MAX && other > TANK_LITRES_MAX) return Math.round(litres * 1e6)
   throw usage(`--tank-litres cannot be ${text}`, `Use a number from 1 to ${TANK_LITRES_MAX}, such as 50 or 47.5.`)
 }

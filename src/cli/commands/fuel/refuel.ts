@@ -1,7 +1,7 @@
 import { signDer } from '../../../apps/readers/instrument-key.js'
 import { readTableText } from '../../../apps/readers/table/records.js'
 import { badLevels } from '../../../apps/readers/tank/json-levels.js'
-import { inTank, readLevels } from '../../../apps/readers/tank/levels.js'
+import { readLevels, toPpmOfTank } from '../../../apps/readers/tank/levels.js'
 import { ageWarnings, countingWarnings } from '../../../apps/readers/tank/warnings.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { EtalonError } from '../../../base/errors.js'
@@ -49,7 +49,7 @@ export const commit = submitting('commit')
     const reader = readerOf(options)
     const known = await reader.query('fuel', 'vehicle', { vehicle })
     const limits = await reader.query('fuel', 'parameters', {})
-    const measured = measuredVolume(inTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
+    const measured = measuredVolume(toPpmOfTank(options.levels, levels, known.tankMicrolitre), known.tankMicrolitre)
     if (measured === undefined) throw badLevels(options.levels, 'the level did not rise')
     const opening = commitReading(nativeSuite, {
       vehicle,

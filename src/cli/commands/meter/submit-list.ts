@@ -5,7 +5,7 @@ import { Rehearsal } from '../../../apps/meters/lists/rehearsal.js'
 import { REPORT_TITLES, Report } from '../../../apps/meters/lists/report.js'
 import { METHODS, readerFor, rowsToRun, survey } from '../../../apps/meters/lists/rows.js'
 import { cellsReader } from '../../../apps/readers/lists/cells.js'
-import { type Defaults, demandFields, type ListFile, openList } from '../../../apps/readers/lists/list-file.js'
+import { type Defaults, type ListFile, openList, requireFields } from '../../../apps/readers/lists/list-file.js'
 import { inFile, quoted } from '../../../apps/readers/table/records.js'
 import { titleList } from '../../../apps/readers/table/table.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
@@ -36,7 +36,7 @@ export async function submitList(
   const { organization } = submitting.submitter.identity
   refuseExisting(options.report)
   const list = await openList(path, action.fields, options.column, options).catch(inFile(path))
-  demandFields(list, action, defaults)
+  requireFields(list, action, defaults)
   const read = readerFor(action, cellsReader(list, defaults, options))
   sayColumns(list)
   const [stop, abandon] = [new AbortController(), new AbortController()]

@@ -1,7 +1,7 @@
 import { badTable, quoted } from '../table/records.js'
 import type { Table } from '../table/table.js'
 import { DAY_MS, instantsOf, type Zone } from '../table/zones.js'
-import type { Edge, Stamp } from './timeline.js'
+import type { Edge, WrittenTime } from './timeline.js'
 import { END, HOUR, START, says } from './words.js'
 
 /** Intervals that have a date and a number, such as the hours from 1 to 24. */
@@ -26,18 +26,20 @@ export function numberedColumn({ header, rows }: Table): number {
 export function numberedTimes(
   { header, rows }: Table,
   index: number,
-  days: readonly Stamp[],
+  days: readonly WrittenTime[],
   zone: Zone | undefined,
-): { readonly times: readonly Stamp[]; readonly edge: Edge | undefined } {
+): { readonly times: readonly WrittenTime[]; readonly edge: Edge | undefined } {
   const title = header[index] ?? ''
   const lastOfDay = new Map<number | undefined, number>()
-  const numbers = rows.map(({ cells, line }, i) => {
+  const numbers: number[] = []
+  for (const [i, { cells, line }] of rows.entries()) {
     const number = numberIn(cells[index])
     if (number === undefined)
       throw badTable(`${quoted(cells[index] ?? '')} is not the number of an interval`, 'Correct the row.', line)
-    lastOfDay.set(days[i]?.local, Math.max(number, lastOfDay.get(days[i]?.local) ?? 0))
-    return number
-  })
+    const day = days[i]?.local
+    lastOfDay.set(day, Math.max(number, lastOfDay.get(day) ?? 0))
+    numbers.push(number)
+  }
   const highest = numbers.reduce((a, b) => Math.max(a, b))
   const perHour =
     says(HOUR, title) && highest <= 25 ? 1 : [1, 2, 4, 12].find((it) => highest >= 23 * it && highest <= 25 * it)
@@ -46,16 +48,23 @@ export function numberedTimes(
   const stepMs = 3_600_000 / perHour
   const hasZero = numbers.includes(0)
   let countsFromOne = highest >= 24 * perHour
-  const times = days.map(({ text, local, offset }, i): Stamp => {
+  const times: WrittenTime[] = []
+  for (const [i, { text, local, offset }] of days.entries()) {
     const sinceMs = (numbers[i] ?? 0) * stepMs
     const byClock = { text: `${text} ${numbers[i]}`, local: local + sinceMs, offset }
-    if (zone === undefined || offset !== undefined) return byClock
+    if (zone === undefined || offset !== undefined) {
+      times.push(byClock)
+      continue
+    }
     const [start = 0, end = 0] = [local, local + DAY_MS].map((it) => instantsOf(it, zone, true)[0])
-    if (end - start === DAY_MS || (lastOfDay.get(local) ?? 0) * stepMs !== end - start || hasZero) return byClock
-    // On a day on which clocks change, the intervals are counted through, to 23 or 25 hours.
-    countsFromOne = true
-    return { ...byClock, local: start + sinceMs + zone(start + sinceMs), offset: zone(start + sinceMs) }
-  })
+    // On a day on which clocks change, the numbers may count the elapsed time, and so end at 23 or 25 hours.
+    const countsElapsed = end - start !== DAY_MS && (lastOfDay.get(local) ?? 0) * stepMs === end - start && !hasZero
+    if (countsElapsed) {
+      const instant = start + sinceMs
+      countsFromOne = true
+      times.push({ ...byClock, local: instant + zone(instant), offset: zone(instant) })
+    } else times.push(byClock)
+  }
   const titled = says(END, title) ? 'end' : says(START, title) ? 'start' : undefined
   return { times, edge: titled ?? (hasZero ? 'start' : countsFromOne ? 'end' : undefined) }
 }

@@ -4,58 +4,64 @@ import { DAY_MS } from '../table/zones.js'
 import { READ_PARTS, type Value } from './energies.js'
 import { FACTORS, isPower, type Unit } from './units.js'
 
-/** What the values themselves show. Except for `isSurelyRegister`, these rules only raise doubts. */
+/**
+ * Checks whether the values are plausible. Only `isSurelyRegister` changes how they are read. The other rules lead to a
+ * note or an error.
+ */
 
 /** Returns the values in kWh or kW. */
-const kilosOf = (values: readonly Value[], unit: Unit): number[] =>
+const inKiloUnits = (values: readonly Value[], unit: Unit): number[] =>
   values.map(({ amount }) => (Number(formatDecimal(amount)) * FACTORS[unit]) / 1_000)
 
 const stepsOf = (numbers: readonly number[]): number[] => numbers.slice(1).map((it, i) => it - (numbers[i] ?? 0))
 
 /** Returns the first value that is lower than the one before it. */
 export const firstFall = (values: readonly Value[]): Value | undefined =>
-  values.slice(1)[stepsOf(kilosOf(values, 'kWh')).findIndex((it) => it < 0)]
+  values.slice(1)[stepsOf(inKiloUnits(values, 'kWh')).findIndex((it) => it < 0)]
 
-/** Returns whether values behave as a register does, which may rest, dip, be exchanged, or start again each day. */
+/** Returns whether values behave as a register does, which may stay constant, dip, be exchanged, or restart each day. */
 export function looksLikeRegister(values: readonly Value[], unit: Unit, minutes: number): boolean {
   // Loggers write 0 when they miss a reading.
-  const levels = kilosOf(values, unit).filter((it) => it > 0)
+  const levels = inKiloUnits(values, unit).filter((it) => it > 0)
   const steps = stepsOf(levels)
-  const [rises, falls] = [steps.filter((it) => it > 0).length, steps.filter((it) => it < 0).length]
+  const rises = steps.filter((it) => it > 0).length
+  const falls = steps.filter((it) => it < 0).length
   const isSmall = (step: number, i: number): boolean => Math.abs(step) * 100 < (levels[i] ?? 0)
-  // A load may be constant too, but hardly a large one, or one with many digits.
+  // Consumption can also be nearly constant. That is unlikely above 10 kWh, or above 2 kWh if the value is not round.
   const isHigh = (kWh = 0): boolean => kWh > 10 || (kWh > 2 && Math.round(kWh * 1_000) % 100 !== 0)
   const steady = steps.filter((step, i) => isSmall(step, i) && isHigh(levels[i])).length
   const days = Math.floor((values.length * minutes) / 1_440)
-  // A steady load falls a little about as often as it rises, and by more than the last digit of a register flickers.
-  const sags = steps.filter((step, i) => isSmall(step, i) && -step * 2_000 > (levels[i] ?? 0)).length
-  if (sags >= 4 && sags * 5 >= steps.length && new Set(levels).size > 3) return false
+  // Steady consumption often falls a little. Falls of up to 0.05 % do not count, because a register's last digit may flicker.
+  const smallFalls = steps.filter((step, i) => isSmall(step, i) && -step * 2_000 > (levels[i] ?? 0)).length
+  if (smallFalls >= 4 && smallFalls * 5 >= steps.length && new Set(levels).size > 3) return false
   if (steady > 0 && steady * 3 >= steps.length * 2) return true
   if ((steady >= 3 || (steady > 0 && steps.length < 12)) && falls <= 2) return true
   if (falls > 0) return rises >= 12 && rises >= 7 * falls && falls <= 2 + days
   return rises >= (isHigh(levels[0]) || steps.length >= 23 ? 3 : 12) || (rises > 0 && steps.every(isSmall))
 }
 
-/** No large load rises by small steps twenty times without ever falling. */
+/** Returns whether large values rise by small steps at least twenty times and never fall. Consumption does not do that. */
 export function isSurelyRegister(values: readonly Value[], unit: Unit): boolean {
-  const levels = kilosOf(values, unit)
-  const [steps, first = 0] = [stepsOf(levels), levels[0]]
+  const levels = inKiloUnits(values, unit)
+  const steps = stepsOf(levels)
+  const [first = 0] = levels
   return first > 100 && steps.every((it) => it >= 0 && it * 100 < first) && steps.filter((it) => it > 0).length >= 20
 }
 
 /** Returns whether there is energy in daylight only, and most of it around noon. @param locals local time of each value */
 export function looksLikeSolar(values: readonly Value[], locals: readonly number[]): boolean {
-  const numbers = kilosOf(values, 'kWh')
+  const numbers = inKiloUnits(values, 'kWh')
   const between = (from: number, to: number): number[] =>
     numbers.filter((_, i) => (((locals[i] ?? 0) % DAY_MS) / 3_600_000 + 24 - from) % 24 < (to + 24 - from) % 24)
   const [night, noon] = [between(22, 4), between(10, 15)]
-  const isLit = noon.filter((it) => it > 0).length > noon.length * 0.8 && new Set(noon).size > 2
-  return isLit && night.length >= 4 && night.every((it) => it === 0)
+  const hasEnergyAtNoon = noon.filter((it) => it > 0).length > noon.length * 0.8 && new Set(noon).size > 2
+  return hasEnergyAtNoon && night.length >= 4 && night.every((it) => it === 0)
 }
 
 /**
- * A jump is this many times the next lower energy, and gets a note from the first power. Chargers of trucks draw up to
- * 3.75 MW, so it is refused only from the last power, or from the second if it looks like a code.
+ * A value is a jump if it is more than `times` the next lower one. A jump gets a note if its mean power is above `notedKw`.
+ * It is refused only above `refusedKw`, because chargers of trucks draw up to 3.75 MW, or above `codeKw` if it looks like
+ * an error code.
  */
 const JUMP = { times: 20, notedKw: 30, codeKw: 400, refusedKw: 5_000 } as const
 /** Values with which loggers mark a missing reading: nines, and the highest integers of 16 and 32 bits. */
@@ -73,7 +79,7 @@ export function checkJumps(
   kind: 'register' | 'intervals' | undefined,
   notes: string[],
 ): void {
-  const powers = kilosOf(values, unit).map((it) => (isPower(unit) ? it : (it * 60) / minutes))
+  const powers = inKiloUnits(values, unit).map((it) => (isPower(unit) ? it : (it * 60) / minutes))
   const highest = powers.toSorted((a, b) => b - a).slice(0, 2 + Math.floor(powers.length / 20))
   const power = highest.find((it, i) => it > JUMP.notedKw && it > JUMP.times * (highest[i + 1] ?? it))
   const jump = power === undefined ? undefined : values[powers.findIndex((it) => it >= power)]

@@ -1,21 +1,21 @@
 import { usage } from '../../../base/errors.js'
-import { badTable } from '../table/records.js'
+import { badTable, LINE_BREAK } from '../table/records.js'
 import type { Dropped } from '../table/table.js'
 import { isVolume } from './channels.js'
 import { distancesOf } from './distance.js'
-import type { Evidence, Refuel } from './evidence.js'
-import { trueLog } from './false-levels.js'
+import { withoutFalseLevels } from './false-levels.js'
 import { findRefuels } from './find-refuels.js'
 import { FULL_PPM, type Log, parseLog, type TankLogOptions } from './log.js'
-import { type Measured, measureRefuel } from './measure.js'
+import { type MeasuredRefuel, measureRefuel } from './measure.js'
 import { motionOf } from './motion.js'
+import type { LogContext, Refuel } from './refuel.js'
 import { stuckCheck } from './stuck-sensor.js'
 import { type Timeline, timelineOf } from './timeline.js'
 
 /** The refuels of a whole log, for `fuel read` and for `fuel commit` without `--rows`. */
 
-export interface Survey extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
-  readonly refuels: readonly (Measured & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
+export interface LogRefuels extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropped' | 'notes'> {
+  readonly refuels: readonly (MeasuredRefuel & ReturnType<Timeline['timeOf']> & { readonly rows: string })[]
   /** The rises among the dropped lines whose volume is not known. */
   readonly unknown: readonly Dropped[]
 }
@@ -24,34 +24,35 @@ export interface Survey extends Pick<Log, 'column' | 'unit' | 'samples' | 'dropp
  * Finds the refuels of a log. One next to a stuck sensor is dropped, or refused if the log has no other.
  * @throws EtalonError `cli/bad-table`, `cli/bad-arguments`, `cli/usage`
  */
-export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?: number): Survey {
+export function refuelsOfLog(text: string, options: TankLogOptions, tankMicrolitre?: number): LogRefuels {
   const { dates } = options
   if (dates !== undefined && dates !== 'dmy' && dates !== 'mdy') {
     throw usage(`--dates cannot be ${dates}`, 'Use dmy for the day first, or mdy for the month first.')
   }
   const whole = parseLog(text, options)
   const wholeTimeline = timelineOf(whole, dates)
-  const origin = originOf(text)
-  const wholeEvidence = evidenceOf(whole, wholeTimeline, options, tankMicrolitre)
-  const log = trueLog(whole, wholeTimeline.samples, wholeEvidence)
-  // The time of the false samples is a pause.
+  const rowZeroLine = rowZeroLineOf(text)
+  const wholeContext = contextOf(whole, wholeTimeline, options, tankMicrolitre)
+  const log = withoutFalseLevels(whole, wholeTimeline.samples, wholeContext)
+  // The timeline is built again without the false samples, so that their time counts as a pause of the log.
   const timeline = log === whole ? wholeTimeline : timelineOf(log, dates)
-  const evidence = { ...wholeEvidence, timeline }
-  const found = findRefuels(timeline.samples, evidence)
-  const checked = found.refuels.map(stuckCheck(log, evidence.distances, origin))
+  const context = { ...wholeContext, timeline }
+  const found = findRefuels(timeline.samples, context)
+  const checked = found.refuels.map(stuckCheck(log, context.distances, rowZeroLine))
   const [firstStuck] = checked
   if (firstStuck !== undefined && !checked.includes(undefined)) throw firstStuck
   const unknown: Dropped[] = []
-  const refuels = found.refuels.flatMap((refuel, i) => {
+  const refuels: LogRefuels['refuels'][number][] = []
+  for (const [i, refuel] of found.refuels.entries()) {
     const [first] = refuel.after
-    if (first === undefined) return []
-    const measured = measureRefuel(refuel, evidence)
+    if (first === undefined) continue
+    const measured = measureRefuel(refuel, context)
     const doubt = measured.doubt && `rise of unknown volume, because ${measured.doubt.why}`
     const reason = checked[i] === undefined ? doubt : 'refuel next to a stuck sensor'
-    if (reason === undefined) return { ...measured, ...timeline.timeOf(first), rows: rowsOfRefuel(refuel, origin) }
-    unknown.push({ line: first.line, reason })
-    return []
-  })
+    if (reason === undefined)
+      refuels.push({ ...measured, ...timeline.timeOf(first), rows: rowsOfRefuel(refuel, rowZeroLine) })
+    else unknown.push({ line: first.line, reason })
+  }
   const unsteady = found.unsteady.map(({ line }) => ({ line, reason: 'rise without steady levels around it' }))
   const own = refuels.flatMap(({ rows, notes }) => notes.map((note) => `rows ${rows}: ${note}`))
   const notes = [...log.notes, ...timeline.notes, ...own]
@@ -59,12 +60,12 @@ export function surveyLog(text: string, options: TankLogOptions, tankMicrolitre?
 }
 
 /** @throws EtalonError `cli/bad-table`, `cli/usage` */
-export function evidenceOf(
+export function contextOf(
   log: Log,
   timeline: Timeline | undefined,
   { distance }: TankLogOptions,
   tankMicrolitre?: number,
-): Evidence {
+): LogContext {
   return {
     full: fullLevel(log, tankMicrolitre),
     distances: distancesOf(log, distance),
@@ -74,14 +75,14 @@ export function evidenceOf(
 }
 
 /** Returns the value of `--rows` for a refuel. */
-export function rowsOfRefuel({ before, after }: Refuel, origin: number): string {
-  const sides = [before, after].map((side) => side.map(({ line }) => line - origin))
+export function rowsOfRefuel({ before, after }: Refuel, rowZeroLine: number): string {
+  const sides = [before, after].map((side) => side.map(({ line }) => line - rowZeroLine))
   return sides.map((rows) => `${Math.min(...rows)}-${Math.max(...rows)}`).join()
 }
 
 /** Returns the line of row 0, which is the first line that is not empty. */
-export function originOf(text: string): number {
-  return text.slice(0, text.length - text.trimStart().length).split(/\r{0,2}\n|\r/).length
+export function rowZeroLineOf(text: string): number {
+  return text.slice(0, text.length - text.trimStart().length).split(LINE_BREAK).length
 }
 
 /** Returns the level of a full tank. For litres in a tank of unknown size, this is the highest level. */

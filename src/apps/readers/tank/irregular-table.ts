@@ -10,14 +10,18 @@ import { isLogTitle } from './channels.js'
  * Returns such a file as a regular table with the same line numbers.
  * @returns `undefined` if no chosen line ends in a number, or if a comma may be either a separator or a decimal mark
  */
-export function regularTable(text: string, origin: number, isChosen: (line: number) => boolean): string | undefined {
+export function regularTable(
+  text: string,
+  rowZeroLine: number,
+  isChosen: (line: number) => boolean,
+): string | undefined {
   const lines = text.trimEnd().split(LINE_BREAK)
   const chosen = lines.filter((_, i) => isChosen(i + 1))
   const separator = chosen.some((line) => /[;\t]/.test(line)) ? /[;\t]/ : ','
   const cellsOf = (line: string): string[] => line.split(separator).map((cell) => cell.replaceAll('"', '').trim())
   const levelOf = (line: string): string => cellsOf(line).at(-1) ?? ''
   const hasLevel = (line: string): boolean => /^[+-]?[\d.,]+(?:e[+-]?\d+)?$/i.test(levelOf(line))
-  const titles = cellsOf(lines[origin - 1] ?? '')
+  const titles = cellsOf(lines[rowZeroLine - 1] ?? '')
   const maySplitLevel = (line: string): boolean =>
     /"[\d.]+,\d+"\s*$/.test(line) || (/\d,\d{1,3}\s*$/.test(line) && cellsOf(line).length > titles.length)
   const hasPoints = chosen.some((line) => hasLevel(line) && levelOf(line).includes('.'))
@@ -28,6 +32,6 @@ export function regularTable(text: string, origin: number, isChosen: (line: numb
     header.map((_, i) => (i === header.length - 1 ? cells.at(-1) : cells[i]) ?? '')
   const isRow = (line: string, number: number): boolean => isChosen(number) || hasLevel(line)
   return lines
-    .map((line, i) => (i + 1 === origin ? header : isRow(line, i + 1) ? rowOf(cellsOf(line)) : []).join(';'))
+    .map((line, i) => (i + 1 === rowZeroLine ? header : isRow(line, i + 1) ? rowOf(cellsOf(line)) : []).join(';'))
     .join('\n')
 }

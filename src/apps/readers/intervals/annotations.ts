@@ -8,19 +8,22 @@ import { directionsIn, LABELS, says } from './words.js'
 
 /** What a file says about its values apart from their title: above the header, and in the other columns. */
 
-export interface Statement {
+export interface Annotation {
   readonly line: number
   /** Title of the column, or the label before or above the text. It may be empty. */
   readonly label: string
   readonly text: string
 }
 
-export const cited = ({ line, text }: Statement): string => `line ${line} says ${quoted(text)}`
+export const cited = ({ line, text }: Annotation): string => `line ${line} says ${quoted(text)}`
 
 const isLabel = (cell: string): boolean => !/[:=]./.test(cell) && Object.values(LABELS).some((it) => says(it, cell))
 
-/** Two cells are mostly a label and its value, unless the last is a label, or a date or an address stands below the first. */
-function isNarrowLabels(row: Row, { cells: [below = ''] }: Row): boolean {
+/**
+ * Returns whether a short row has the labels for the row below it. Usually it has a label and its value instead. The signs
+ * of a row of labels are that its last cell is a label too, or that a date or an address is below its first cell.
+ */
+function isShortLabelRow(row: Row, { cells: [below = ''] }: Row): boolean {
   const [first = '', last = ''] = [row.cells[0], row.cells[widthOf(row) - 1]]
   if (widthOf(row) > 2 && isTime(below)) return !row.cells.some((it) => unitIn(it) !== undefined)
   if (/[:=]/.test(below) || /[:=]/.test(first)) return false
@@ -29,16 +32,16 @@ function isNarrowLabels(row: Row, { cells: [below = ''] }: Row): boolean {
 }
 
 /** Reads lines such as `Unit;kW`, `Unit: kW` and `Load in kW`, and a line of labels above a line of values. */
-export function remarkStatements({ remarks }: Layout): Statement[] {
-  const isLabels = (row: Row | undefined, next: Row | undefined): boolean => {
+export function remarkAnnotations({ remarks }: Layout): Annotation[] {
+  const isLabelRow = (row: Row | undefined, next: Row | undefined): boolean => {
     if (row === undefined || next === undefined) return false
-    if ((widthOf(row) < 3 || widthOf(next) < 3) && !isNarrowLabels(row, next)) return false
+    if ((widthOf(row) < 3 || widthOf(next) < 3) && !isShortLabelRow(row, next)) return false
     return row.cells.some(isLabel) && !row.cells.some((it) => /\d|:$/.test(it)) && !isLabel(next.cells[0] ?? '')
   }
-  const statements = remarks.flatMap((row, at): Statement[] => {
+  const annotations = remarks.flatMap((row, at): Annotation[] => {
     const { line } = row
-    if (isLabels(row, remarks[at + 1])) return []
-    if (isLabels(remarks[at - 1], row))
+    if (isLabelRow(row, remarks[at + 1])) return []
+    if (isLabelRow(remarks[at - 1], row))
       return row.cells.map((text, i) => ({ line, label: remarks[at - 1]?.cells[i] ?? '', text }))
     const cells = row.cells
       .flatMap((it) => it.replace(/^#+ */, '').split(/(?<=[\p{L})\]]) ?[:=] */u))
@@ -50,19 +53,24 @@ export function remarkStatements({ remarks }: Layout): Statement[] {
     const rest = cells.filter((it) => !paired.has(it))
     return [...pairs, { line, label: '', text: rest.join(' ') }]
   })
-  return statements.filter(({ label, text }) => !isBlank(text) && !says(LABELS.party, label))
+  return annotations.filter(({ label, text }) => !isBlank(text) && !says(LABELS.party, label))
 }
 
 /** Returns the first filled cells of a column. */
 export function sampleOf(rows: readonly Row[], index: number): string[] {
   const sample: string[] = []
   for (const { cells } of rows) {
-    if (!isBlank(cells[index] ?? '') && sample.push(cells[index] ?? '') === HEAD_LINES_MAX) break
+    const cell = cells[index] ?? ''
+    if (!isBlank(cell)) sample.push(cell)
+    if (sample.length === HEAD_LINES_MAX) break
   }
   return sample
 }
 
-/** Returns the columns that describe the values of a column. Of several with units or statuses, it has the next one. */
+/**
+ * Returns the columns that describe the values of a column. If several columns have units or statuses, the nearest one
+ * to the right belongs to the values, or else the last one. A status may continue in the column after it.
+ */
 export function describingColumns({ header, rows }: Layout, value: number): number[] {
   const foreign = [LABELS.unit, LABELS.status].flatMap((role) => {
     const all = header.flatMap((it, i) => (says(role, it) ? [i] : []))
@@ -77,11 +85,11 @@ export function describingColumns({ header, rows }: Layout, value: number): numb
 }
 
 /** Returns each text of some columns once, with the line on which it first occurs. */
-export function rowStatements(
+export function rowAnnotations(
   header: readonly string[],
   rows: readonly Row[],
   columns: readonly number[],
-): Statement[] {
+): Annotation[] {
   return columns.flatMap((i) => {
     const lines = new Map(rows.toReversed().map(({ cells, line }) => [cells[i] ?? '', line]))
     const all = [...lines].map(([text, line]) => ({ line, label: header[i] ?? '', text }))

@@ -3,7 +3,7 @@ import type { Sample } from './log.js'
 import type { Motion } from './motion.js'
 import type { Timeline } from './timeline.js'
 
-/** What a refuel is, and what a log offers to find and measure one. */
+/** The types and limits for finding and measuring refuels. A side of a refuel is the samples just before it or just after it. */
 
 /**
  * Smallest rise that is a refuel, as a share of the tank. Fuel that sloshes moves the sensor by almost as much.
@@ -25,7 +25,7 @@ export interface Refuel {
 }
 
 /** What a log has besides its levels. */
-export interface Evidence {
+export interface LogContext {
   /** Level of a full tank. */
   readonly full: number
   readonly distances: Distances | undefined
