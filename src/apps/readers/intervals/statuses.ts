@@ -5,7 +5,7 @@ import type { Row } from '../table/records.js'
 import { titleList } from '../table/table.js'
 import { LABELS, NO, type Status, says, statusIn, YES } from './words.js'
 
-/** Values that the file does not mark as measured. They count as they stand in it. */
+/** Values that the file does not mark as measured. They are counted as they are written. */
 export interface MarkedValues {
   /** `unknown`: the reader does not know what the mark means. */
   readonly status: 'substitute' | 'missing' | 'unknown'

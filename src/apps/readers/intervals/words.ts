@@ -129,7 +129,7 @@ const STATUS_WORDS = [
 
 const SUBSTITUTE_CODE = /^(?:[es]\d{0,2}|l[23]|est|67)$/i
 
-/** @param isCode whether the text stands where a status belongs, so that a single letter is one */
+/** @param isCode whether the text is in a column of statuses, where a single letter can be a status */
 export function statusIn(text: string, isCode = false): Status {
   if (isCode && SUBSTITUTE_CODE.test(text)) return 'substitute'
   return STATUS_WORDS.find(([, words]) => says(words, text))?.[0] ?? 'unknown'

@@ -79,7 +79,7 @@ function recurringLevel(excursions: readonly Segment[]): Set<number> {
   return new Set([...counts].filter(([, count]) => count > Math.max(1, excursions.length / 2)).map(([level]) => level))
 }
 
-/** Leaves out the runs at some fixed values, except where the true level arrives at such a value or leaves it. */
+/** Leaves out the segments at some fixed values, except where the true level arrives at such a value or leaves it. */
 function withoutValues(samples: Segment, values: ReadonlySet<number>, full: number): Segment {
   const segments = segmentsOf(samples, (a, b) => Math.abs(a.level - b.level) > SAME_SHARE * full)
   const isFixed = (segment: Segment): boolean => {

@@ -145,7 +145,7 @@ function takeWhile(indexes: readonly number[], passes: (index: number) => boolea
   return end < 0 ? indexes : indexes.slice(0, end)
 }
 
-/** Returns the part of a side during which the vehicle stands next to the refuel. It may be empty. */
+/** Returns the part of a side during which the vehicle is stationary next to the refuel. It may be empty. */
 const stationaryPart = ({ isStationary }: LevelCurve, side: readonly number[]): readonly number[] =>
   takeWhile(side, (i) => isStationary[i] === true)
 

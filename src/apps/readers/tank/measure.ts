@@ -17,7 +17,7 @@ export const UNSEEN_SHARE_MAX = 0.01
 export const PAUSE_MS_MAX = 900_000
 /** Distance that a vehicle is taken to drive with a full tank. */
 const RANGE_KM = 600
-/** Distance within one side up to which the vehicle stands at the station. */
+/** Distance within one side up to which the vehicle counts as stationary. */
 const STATIONARY_KM = 0.2
 /** Share of the refuel up to which a correction for burnt fuel is negligible, so that the plain medians are used. */
 const NEGLIGIBLE_SHARE = 0.001
@@ -27,7 +27,7 @@ export interface MeasuredRefuel extends TankLevels {
   readonly rise: number
   /** Two standard errors of the rise. */
   readonly scatter: number
-  /** Whether the samples show that the vehicle did not stand. */
+  /** Whether the samples show that the vehicle moved. */
   readonly isMoving: boolean
   readonly notes: readonly string[]
   /** The moments that the time after the refuel can mean, ms since 1970. */

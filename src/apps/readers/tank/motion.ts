@@ -18,7 +18,7 @@ const ON = /^(?:1(?:[.,]0+)?|on|true|yes|running|an|ein|ja|wahr|ligad[ao]|sim|ve
 
 export interface Motion {
   kmPerHour(sample: Sample): number | undefined
-  /** Returns whether the vehicle stands. Without a speed, that is not known. */
+  /** Returns whether the vehicle is stationary. Without a speed, that is not known. */
   isStationary(sample: Sample): boolean | undefined
   isIgnitionOff(sample: Sample): boolean
 }

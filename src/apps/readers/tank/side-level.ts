@@ -26,7 +26,7 @@ export interface SideLevel {
 export interface SideMotion {
   /** Distance of each sample from the first, if the odometer runs. */
   readonly kilometres?: readonly number[] | undefined
-  /** Whether the speed shows that it stood all the time. */
+  /** Whether the speed shows that it was stationary all the time. */
   readonly isStationary?: boolean | undefined
 }
 
