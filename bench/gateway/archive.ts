@@ -107,8 +107,8 @@ export async function fill(
       })
     }
     if (!closings(round)) continue
-    await buildClosing(archive, await archive.cut(Date.now()), new AbortController().signal)
-    await archive.settle()
+    await buildClosing(archive, await archive.beginClosing(Date.now()), new AbortController().signal)
+    await archive.finishInterrupted()
   }
   await store.close()
 }

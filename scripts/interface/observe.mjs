@@ -193,7 +193,7 @@ export async function observe(load, main) {
       return JSON.stringify(await answerOf(run, sign.split(' ')))
     }
     const withArchive =
-      (await load('apps/gateway/archive/keeper.js')) &&
+      (await load('apps/gateway/archive/close.js')) &&
       (async (url) => void answers.push(...(await commandAnswers(run, archiveCommands(url)))))
     const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }

@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto'
 import { enqueue } from './inbox.js'
-import type { Observed } from './metrics.js'
+import type { CommonModules } from './metrics.js'
 import { type Aside, type Delivery, KEYS, RANGES, type Reason } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
@@ -35,7 +35,7 @@ export async function retryAside(store: Store, numbers: readonly number[]): Prom
 
 /** Deletes entries, and logs each. @returns how many of them existed */
 export async function discardAside(
-  { store, logger, totals }: Observed,
+  { store, logger, totals }: CommonModules,
   numbers: readonly number[],
   by: '--keep' | 'request',
 ): Promise<number> {

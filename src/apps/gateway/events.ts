@@ -1,11 +1,11 @@
 import type { AnchoringEvents, AsideEvent } from './anchoring/anchored.js'
 import type { Tickets } from './http/deliveries.js'
-import type { Observed } from './metrics.js'
+import type { CommonModules } from './metrics.js'
 import type { SortingEvents } from './sorting/sorter.js'
 import { FINDING_CODES } from './store/rows.js'
 
 /** Passes what the pipeline did on to the log, the metrics, and the requests that wait for it. */
-export function eventsOf({ totals, logger }: Observed, tickets: Tickets): AnchoringEvents & SortingEvents {
+export function eventsOf({ totals, logger }: CommonModules, tickets: Tickets): AnchoringEvents & SortingEvents {
   /** Logs one line for each source and code, because a file can have thousands of records with the same fault. */
   const setAside = (entries: readonly AsideEvent[]): void => {
     const lines = new Map<string, { source: string; code: string; detail: string; entry: number; records: number }>()

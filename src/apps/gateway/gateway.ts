@@ -7,6 +7,7 @@ import { diskOf } from '../../node/machine/disk.js'
 import type { Logger } from '../../protocol/ports.js'
 import { isKnown } from './directory/known.js'
 import { eventsOf } from './events.js'
+import { Health } from './health.js'
 import { archiveRoutes, closingDocument } from './http/archive.js'
 import { asideRoutes } from './http/aside.js'
 import { deliveryRoutes, type Tickets } from './http/deliveries.js'
@@ -20,7 +21,7 @@ import { FolderInput, type FolderOptions } from './inputs/folder.js'
 import type { Input } from './inputs/input.js'
 import type { MqttInput, MqttOptions } from './inputs/mqtt.js'
 import { Leader, type Leadership } from './leader.js'
-import { type Observed, registryOf, roleOf, Totals } from './metrics.js'
+import { type CommonModules, registryOf, roleOf, Totals } from './metrics.js'
 import type { Network } from './network.js'
 import { PASS_MS } from './pipeline.js'
 import { Proofs } from './proofs.js'
@@ -31,7 +32,6 @@ import { Sorter, type SorterOptions } from './sorting/sorter.js'
 import { isDatabase, openStore } from './store/open-store.js'
 import { RowArchive } from './store/row-archive.js'
 import { Store } from './store/store.js'
-import { Trouble } from './trouble.js'
 
 /** Time for which a stop waits for the broker, and then for the replicas, ms. The next start finds what they did. */
 const STOP_WAIT_MS = 3_000
@@ -75,31 +75,31 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const { signal } = stopping
   // Every request that waits for the leader listens to it.
   setMaxListeners(0, signal)
-  const trouble = new Trouble(logger)
+  const health = new Health(logger)
   const disk = folder === undefined ? { freeBytes: async () => Number.POSITIVE_INFINITY } : diskOf(data)
-  const inbox = new Inbox(store, disk, options.backlogMax, { trouble, signal })
-  const observed = { store, inbox, trouble, totals: new Totals(), logger }
+  const inbox = new Inbox(store, disk, options.backlogMax, { health, signal })
+  const common = { store, inbox, health, totals: new Totals(), logger }
   const tickets: Tickets = new Map()
   const recoveries = new Recoveries(network, passMs)
   const spillFolder = folder === undefined ? tmpdir() : data
   const archive = new RowArchive(store, spillFolder)
-  const modules = { ...observed, network, recoveries, archive, spillFolder, events: eventsOf(observed, tickets) }
+  const modules = { ...common, network, recoveries, archive, spillFolder, events: eventsOf(common, tickets) }
   const leadership: Leadership = new (folder === undefined ? Member : Leader)(options, modules, signal)
   const inputs: Input[] = []
   let mqtt: MqttInput | SharedSessions | undefined
 
-  const registry = registryOf(observed)
+  const registry = registryOf(common)
   const knows = (instrument: string): Promise<boolean> => isKnown(modules, instrument)
-  deliveryRoutes(app, observed, tickets, options.outcomeWaitMs)
+  deliveryRoutes(app, common, tickets, options.outcomeWaitMs)
   recordRoutes(app, new Proofs(store, client, recoveries), archive, knows)
   archiveRoutes(app, { archive, ask: leadership.ask, client, knows })
   findingRoutes(app, store)
-  asideRoutes(app, observed)
+  asideRoutes(app, common)
   app.get('/openapi.json', async () => openApiDocument())
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   app.get('/v1/health', async (_, reply) => {
-    const health = await healthOf(observed, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
-    return reply.code(health.healthy ? 200 : 503).send(health)
+    const document = await healthOf(common, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
+    return reply.code(document.healthy ? 200 : 503).send(document)
   })
 
   let running: Promise<unknown> | undefined
@@ -115,16 +115,16 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   }
   try {
     const url = await listen(app, options.http)
-    if (options.folder !== undefined) inputs.push(await FolderInput.start(options.folder, observed))
+    if (options.folder !== undefined) inputs.push(await FolderInput.start(options.folder, common))
     if (options.mqtt !== undefined) {
       const { MqttInput } = await import('./inputs/mqtt.js')
       const { clientId: given, ...settings } = options.mqtt
       const purpose = [networkId, organization, ...settings.topics.filters.toSorted()]
       const connect = (id?: string): MqttInput =>
-        new MqttInput({ ...settings, clientId: new ClientId(id, folder, purpose) }, observed)
+        new MqttInput({ ...settings, clientId: new ClientId(id, folder, purpose) }, common)
       mqtt =
         folder === undefined
-          ? new SharedSessions({ given, broker: settings.url, purpose, passMs }, observed, connect)
+          ? new SharedSessions({ given, broker: settings.url, purpose, passMs }, common, connect)
           : connect(given)
       inputs.push(mqtt)
     }
@@ -148,12 +148,12 @@ async function openDatabase(
 
 /** @param isSubscribed absent without MQTT */
 async function healthOf(
-  { store, inbox, trouble, totals }: Observed,
+  { store, inbox, health, totals }: CommonModules,
   hasCaughtUp: boolean,
   isSubscribed: boolean | undefined,
 ) {
   // Other gateways may have written a moment ago. A database that fails is among the problems.
-  if (!trouble.problems.has('database'))
+  if (!health.problems.has('database'))
     await Promise.race([store.currentCounts().catch(() => 0), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
   const full = await inbox.whyFull()
   const problems = {
@@ -162,17 +162,24 @@ async function healthOf(
     ...(store.counts.migrated === null
       ? {}
       : { migration: 'the gateway is converting the folder of an earlier release' }),
-    ...Object.fromEntries(trouble.problems),
+    ...Object.fromEntries(health.problems),
     ...(full === undefined ? {} : { full }),
   }
   const { aside, instruments, findings } = store.counts
   const closing = totals.closing === undefined ? null : closingDocument(totals.closing)
-  const counts = { backlog: store.backlog, waitingFiles: inbox.pile?.files ?? 0, aside, instruments, findings, closing }
+  const counts = {
+    backlog: store.backlog,
+    waitingFiles: inbox.waitingFiles?.files ?? 0,
+    aside,
+    instruments,
+    findings,
+    closing,
+  }
   return {
     healthy: Object.keys(problems).length === 0,
     problems,
-    warnings: trouble.warnings,
+    warnings: health.warnings,
     ...counts,
-    ...roleOf({ store, trouble }),
+    ...roleOf({ store, health }),
   }
 }

@@ -2,9 +2,9 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { EtalonError } from '../../base/errors.js'
 import type { Disk } from '../../protocol/ports.js'
 import type { TimeMs } from '../../protocol/types/index.js'
+import type { Health } from './health.js'
 import { type Accepted, type Delivery, KEYS, type Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
-import type { Trouble } from './trouble.js'
 
 /** Deliveries in one row, and about the records that are read between two syncs. */
 export const GROUP_SIZE = 256
@@ -64,16 +64,16 @@ export function enqueue(change: Change, queue: Queue, deliveries: readonly Deliv
 }
 
 /** Where an inbox reports a database that fails, and what ends its attempts. */
-interface Watching {
-  readonly trouble: Trouble
+interface Retrying {
+  readonly health: Health
   readonly signal: AbortSignal
 }
 
-interface Gathering {
+interface PendingGroup {
   readonly deliveries: Delivery[]
   readonly synced: Promise<void>
   /** Ends the wait for further deliveries. */
-  readonly hurry: () => void
+  readonly flush: () => void
 }
 
 /** Stores what the inputs receive, unread. Deliveries that arrive together share one sync. */
@@ -84,19 +84,19 @@ export class Inbox {
   /** Deliveries since the start, by input. */
   readonly received = { folder: 0, http: 0, mqtt: 0 }
   /** The files that the folder has found and not yet read, and since when there are any. */
-  pile: { files: number; readonly sinceMs: TimeMs } | undefined
+  waitingFiles: { files: number; readonly sinceMs: TimeMs } | undefined
   /** Why deliveries are waiting for the database. */
   failure: EtalonError | undefined
-  readonly #watching: Watching | undefined
+  readonly #retrying: Retrying | undefined
   /** Rejects each open `offer`. */
   readonly #offers = new Set<(error: EtalonError) => void>()
-  #gathering: Gathering | undefined
+  #pending: PendingGroup | undefined
   #last: Promise<unknown> | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY
 
-  constructor(store: Store, disk: Disk, backlogMax: number, watching?: Watching) {
-    this.#watching = watching
+  constructor(store: Store, disk: Disk, backlogMax: number, retrying?: Retrying) {
+    this.#retrying = retrying
     this.#store = store
     this.#disk = disk
     this.#backlogMax = backlogMax
@@ -105,9 +105,9 @@ export class Inbox {
   /** Resolves when the delivery is safe, however long a database is away. Deliveries of one sync get the same promise. */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
     this.received[input] += 1
-    this.#gathering ??= this.#gather()
-    const { deliveries, synced, hurry } = this.#gathering
-    if (deliveries.push(delivery) === GROUP_SIZE) hurry()
+    this.#pending ??= this.#beginGroup()
+    const { deliveries, synced, flush } = this.#pending
+    if (deliveries.push(delivery) === GROUP_SIZE) flush()
     return synced
   }
 
@@ -121,15 +121,15 @@ export class Inbox {
     })
   }
 
-  #gather(): Gathering {
+  #beginGroup(): PendingGroup {
     const deliveries: Delivery[] = []
-    let hurry = (): void => undefined
+    let flush = (): void => undefined
     const gathered = new Promise<void>((resolve) => {
-      hurry = resolve
+      flush = resolve
       setTimeout(resolve, LINGER_MS)
     })
     const end = (): void => {
-      if (this.#gathering?.deliveries === deliveries) this.#gathering = undefined
+      if (this.#pending?.deliveries === deliveries) this.#pending = undefined
     }
     const write = (change: Change): void => {
       end()
@@ -138,22 +138,22 @@ export class Inbox {
     // No group overtakes one that waits for the database.
     const synced = Promise.all([gathered, this.#last]).then(() => this.#persist(write).finally(end))
     this.#last = synced.catch(() => undefined)
-    return { deliveries, synced, hurry }
+    return { deliveries, synced, flush }
   }
 
   /** A commit whose answer was lost is repeated too. Its records are then found to be duplicates. */
   async #persist(write: (change: Change) => void): Promise<void> {
-    const { trouble, signal } = this.#watching ?? {}
+    const { health, signal } = this.#retrying ?? {}
     for (; ; await sleep(RETRY_MS, undefined, { signal })) {
       try {
         await this.#store.update(write)
         this.failure = undefined
-        return trouble?.clear('inbox')
+        return health?.clear('inbox')
       } catch (error) {
         // A gateway whose folder fails ends.
         if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
         this.failure = new EtalonError('gateway/busy', error.message)
-        trouble?.report('inbox', error)
+        health?.report('inbox', error)
         for (const reject of this.#offers) reject(this.failure)
       }
     }

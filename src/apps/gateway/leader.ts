@@ -1,14 +1,14 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Closing, Erasure, Selection } from './archive/archive-store.js'
-import { Keeper, type KeeperOptions } from './archive/keeper.js'
+import { Archiver, type ArchiverOptions } from './archive/archiver.js'
 import { isKnown } from './directory/known.js'
 import { PASS_MS, Pipeline, type PipelineModules, type PipelineOptions } from './pipeline.js'
 
-export type LeaderOptions = PipelineOptions & KeeperOptions
-export type LeaderModules = Omit<PipelineModules, 'keeper'>
+export type LeaderOptions = PipelineOptions & ArchiverOptions
+export type LeaderModules = Omit<PipelineModules, 'archiver'>
 
 /** The requests that only the leader can serve. Their arguments and results are JSON. */
-export interface Duties {
+export interface LeaderRequests {
   close(): Promise<Closing>
   replace(archive: number): Promise<void>
   /** `unread`: deliveries that could not be read before the erasure. */
@@ -16,10 +16,10 @@ export interface Duties {
   setHold(hold: Selection, isHeld: boolean): Promise<boolean>
 }
 
-export type AskLeader = <D extends keyof Duties>(
+export type AskLeader = <D extends keyof LeaderRequests>(
   duty: D,
-  ...args: Parameters<Duties[D]>
-) => Promise<Awaited<ReturnType<Duties[D]>>>
+  ...args: Parameters<LeaderRequests[D]>
+) => Promise<Awaited<ReturnType<LeaderRequests[D]>>>
 
 /** The leader, whether it is in this process or in another one. */
 export interface Leadership {
@@ -30,9 +30,9 @@ export interface Leadership {
 }
 
 /** The work that one gateway does for all that share an archive: it follows the ledger, anchors, closes and deletes. */
-export class Leader implements Leadership, Duties {
+export class Leader implements Leadership, LeaderRequests {
   readonly #modules: LeaderModules
-  readonly #keeper: Keeper
+  readonly #archiver: Archiver
   readonly #pipeline: Pipeline
   readonly #passMs: number
   readonly #signal: AbortSignal
@@ -40,8 +40,8 @@ export class Leader implements Leadership, Duties {
   /** @param signal ends its work. The next leader continues it */
   constructor(options: LeaderOptions, modules: LeaderModules, signal: AbortSignal) {
     this.#modules = modules
-    this.#keeper = new Keeper(options, modules.archive, modules, signal)
-    this.#pipeline = new Pipeline(options, { ...modules, keeper: this.#keeper })
+    this.#archiver = new Archiver(options, modules.archive, modules, signal)
+    this.#pipeline = new Pipeline(options, { ...modules, archiver: this.#archiver })
     this.#passMs = options.passMs ?? PASS_MS
     this.#signal = signal
   }
@@ -51,29 +51,29 @@ export class Leader implements Leadership, Duties {
   }
 
   run(): Promise<unknown> {
-    return Promise.all([this.#pipeline.run(this.#signal), this.#keeper.run(this.#pipeline, this.#passMs)])
+    return Promise.all([this.#pipeline.run(this.#signal), this.#archiver.run(this.#pipeline, this.#passMs)])
   }
 
   readonly ask: AskLeader = (duty, ...args) => Reflect.apply(this[duty], this, args)
 
   async close(): Promise<Closing> {
     await this.#pipeline.flush()
-    return await this.#keeper.close(await this.#pipeline.networkTime()).catch(unavailable)
+    return await this.#archiver.close(await this.#pipeline.networkTime()).catch(unavailable)
   }
 
   replace(archive: number): Promise<void> {
-    return this.#keeper.replace(archive).catch(unavailable)
+    return this.#archiver.replace(archive).catch(unavailable)
   }
 
-  async erase(selection: Selection): ReturnType<Duties['erase']> {
+  async erase(selection: Selection): ReturnType<LeaderRequests['erase']> {
     const unread = await this.#pipeline.readInbox()
     await this.#demandKnown(selection)
-    return { ...(await this.#keeper.erase(selection)), unread }
+    return { ...(await this.#archiver.erase(selection)), unread }
   }
 
   async setHold(hold: Selection, isHeld: boolean): Promise<boolean> {
     if (isHeld) await this.#demandKnown(hold)
-    return await this.#keeper.setHold(hold, isHeld)
+    return await this.#archiver.setHold(hold, isHeld)
   }
 
   /** A mistyped id must not look like an erasure or a hold that succeeded. */

@@ -2,10 +2,10 @@ import type { Registry } from 'prom-client'
 import { type MetricFamily, registryOfFamilies } from '../../node/monitoring/metric-families.js'
 import type { Logger } from '../../protocol/ports.js'
 import type { Closing } from './archive/archive-store.js'
+import { type Health, PARTS, WARNINGS } from './health.js'
 import type { Inbox } from './inbox.js'
 import type { FindingCode } from './store/rows.js'
 import type { Store } from './store/store.js'
-import { PARTS, type Trouble, WARNINGS } from './trouble.js'
 
 /** Totals since the start. They are plain numbers, because a counter with labels is slow for every record. */
 export class Totals {
@@ -25,23 +25,26 @@ export class Totals {
 }
 
 /** What the parts of a gateway share, and what its health and its metrics show. */
-export interface Observed {
+export interface CommonModules {
   readonly store: Store
   readonly inbox: Inbox
-  readonly trouble: Trouble
+  readonly health: Health
   readonly totals: Totals
   readonly logger: Logger
 }
 
 /** Returns the place of a gateway among those that share its archive. */
-export function roleOf({ store, trouble }: Pick<Observed, 'store' | 'trouble'>): { leader: boolean; members: number } {
+export function roleOf({ store, health }: Pick<CommonModules, 'store' | 'health'>): {
+  leader: boolean
+  members: number
+} {
   const { leader, members } = store.counts.sharing
-  const isLeading = leader?.member === store.engine.member && !trouble.problems.has('database')
+  const isLeading = leader?.member === store.engine.member && !health.problems.has('database')
   return { leader: isLeading, members: Math.max(1, Object.keys(members).length) }
 }
 
 /** All metrics of a gateway. */
-export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
+export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   {
     name: 'etalon_gateway_deliveries_total',
     help: 'Files, requests and messages received.',
@@ -96,7 +99,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
   {
     name: 'etalon_gateway_waiting_files',
     help: 'Files that the gateway has found in its folder and not read yet.',
-    read: ({ inbox }) => inbox.pile?.files ?? 0,
+    read: ({ inbox }) => inbox.waitingFiles?.files ?? 0,
   },
   {
     name: 'etalon_gateway_backlog',
@@ -117,13 +120,13 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
     name: 'etalon_gateway_failing',
     help: '1 while a part fails. The health route says why.',
     label: 'part',
-    read: ({ trouble }) => Object.fromEntries(PARTS.map((part) => [part, Number(trouble.problems.has(part))])),
+    read: ({ health }) => Object.fromEntries(PARTS.map((part) => [part, Number(health.problems.has(part))])),
   },
   {
     name: 'etalon_gateway_warning',
     help: '1 while a warning stands, such as that of a lost session at the broker. The health route has its text.',
     label: 'kind',
-    read: ({ trouble: { warnings } }) => Object.fromEntries(WARNINGS.map((kind) => [kind, Number(kind in warnings)])),
+    read: ({ health: { warnings } }) => Object.fromEntries(WARNINGS.map((kind) => [kind, Number(kind in warnings)])),
   },
   {
     name: 'etalon_gateway_instruments',
@@ -153,6 +156,6 @@ export const GATEWAY_METRICS: readonly MetricFamily<Observed>[] = [
 ]
 
 /** Creates the metrics of a gateway and of its process. */
-export function registryOf(observed: Observed): Registry {
-  return registryOfFamilies(GATEWAY_METRICS, observed)
+export function registryOf(common: CommonModules): Registry {
+  return registryOfFamilies(GATEWAY_METRICS, common)
 }

@@ -6,15 +6,15 @@ import type { AnchoringEvents } from './anchoring/anchored.js'
 import { Batches } from './anchoring/batches.js'
 import { Singles } from './anchoring/singles.js'
 import type { ArchiveStore } from './archive/archive-store.js'
-import type { Intake, Keeper } from './archive/keeper.js'
+import type { Archiver, PipelineStatus } from './archive/archiver.js'
+import { ClockJumpDetector } from './clock-jumps.js'
 import { Follower } from './directory/follower.js'
-import type { Observed } from './metrics.js'
+import type { CommonModules } from './metrics.js'
 import { type Network, witnessesOf } from './network.js'
 import { pause } from './pause.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
 import { keepOfArchive } from './sharing/retention.js'
-import { Steadiness } from './steadiness.js'
 import { type Counts, QUEUES, type Queue } from './store/rows.js'
 import { Trimmer } from './trim.js'
 
@@ -45,11 +45,11 @@ export interface PipelineOptions {
   readonly passMs?: number
 }
 
-export interface PipelineModules extends Observed {
+export interface PipelineModules extends CommonModules {
   readonly network: Network
   readonly recoveries: Recoveries
   readonly archive: ArchiveStore
-  readonly keeper: Keeper
+  readonly archiver: Archiver
   readonly events: AnchoringEvents
 }
 
@@ -60,7 +60,7 @@ const isSorted = (counts: Counts, below: Readonly<Record<Queue, number>>): boole
  * Works in passes: refreshes the directory, admits deliveries to the sorters, and anchors what these have accepted. The store
  * holds all progress, so a failed pass and a killed process need the same remedy: the next pass.
  */
-export class Pipeline implements Intake {
+export class Pipeline implements PipelineStatus {
   readonly #options: PipelineOptions
   readonly #modules: PipelineModules
   readonly #passMs: number
@@ -70,10 +70,10 @@ export class Pipeline implements Intake {
   readonly #repair: Repair
   readonly #trimmer: Trimmer
   readonly #networkClock: NetworkClock
-  readonly #steadiness = new Steadiness()
+  readonly #clock = new ClockJumpDetector()
   #refreshedMs = Number.NEGATIVE_INFINITY
   /** The pages below this one do not wait for a fuller batch. */
-  #hurriedPages = 0
+  #flushBelowPage = 0
   /** Single records that arrived by this time may go, once the inbox is sorted up to this row. */
   #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
   #trimming: Promise<void> | undefined
@@ -84,7 +84,7 @@ export class Pipeline implements Intake {
     this.#options = options
     this.#modules = modules
     this.#passMs = options.passMs ?? PASS_MS
-    this.#follower = new Follower(store, network, modules.trouble)
+    this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
     this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
     // Both run in either mode, because an earlier start may have left records of the other one.
@@ -99,7 +99,7 @@ export class Pipeline implements Intake {
   }
 
   get isReady(): boolean {
-    return this.hasCaughtUp && !this.#repair.isDue && !this.#modules.trouble.problems.has('network')
+    return this.hasCaughtUp && !this.#repair.isDue && !this.#modules.health.problems.has('network')
   }
 
   get recoveries(): number {
@@ -119,7 +119,7 @@ export class Pipeline implements Intake {
     const { store } = this.#modules
     const unread = await this.readInbox(Number.POSITIVE_INFINITY)
     const { next } = store.counts.pages
-    this.#hurriedPages = next
+    this.#flushBelowPage = next
     const isAnchored = await this.#until(({ pages, paged }) => this.isReady && (pages.first >= next || paged === 0))
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
@@ -129,7 +129,7 @@ export class Pipeline implements Intake {
   }
 
   get #obstacle(): string | undefined {
-    const { problems } = this.#modules.trouble
+    const { problems } = this.#modules.health
     return problems.get('network') ?? problems.get('database') ?? problems.get('sorting')
   }
 
@@ -147,7 +147,7 @@ export class Pipeline implements Intake {
 
   /** Runs until the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { trouble } = this.#modules
+    const { health } = this.#modules
     signal.addEventListener('abort', () => {
       this.#hasEnded = true
     })
@@ -155,10 +155,10 @@ export class Pipeline implements Intake {
       const startMs = performance.now()
       try {
         await this.#pass(signal)
-        trouble.clear('network')
+        health.clear('network')
         passes = 1
       } catch (error) {
-        if (!signal.aborted) trouble.report('network', error)
+        if (!signal.aborted) health.report('network', error)
         passes = Math.min(2 * passes, BACKOFF_PASSES)
       }
       const pauseMs = Math.max(0, startMs + passes * this.#passMs - performance.now())
@@ -167,12 +167,12 @@ export class Pipeline implements Intake {
   }
 
   async #pass(signal: AbortSignal): Promise<void> {
-    const { store, trouble, keeper } = this.#modules
-    if (store.counts.migrated !== null) await keeper.settle()
+    const { store, health, archiver } = this.#modules
+    if (store.counts.migrated !== null) await archiver.finishInterrupted()
     const receivedByMs = await this.#singlesDueBy()
     // A record is judged by a directory that is newer than its arrival.
     const { inbox, unread } = await store.currentCounts()
-    await this.#refresh(signal, unread > 0 || trouble.problems.has('network') ? 0 : REFRESH_PASSES)
+    await this.#refresh(signal, unread > 0 || health.problems.has('network') ? 0 : REFRESH_PASSES)
     const admitted = { inbox: inbox.next, retries: store.counts.retries.next }
     if (!isSorted(store.counts, admitted)) {
       const nowMs = await this.networkTime()
@@ -181,7 +181,7 @@ export class Pipeline implements Intake {
     }
     await this.#trimmer.dateAside()
     await this.#trim(signal)
-    await this.#repeat(signal, () => this.#batches.anchor(this.#hurriedPages))
+    await this.#repeat(signal, () => this.#batches.anchor(this.#flushBelowPage))
     const due = receivedByMs === undefined ? undefined : (this.#singlesDue ?? { receivedByMs, inbox: inbox.next })
     this.#singlesDue = due
     if (due === undefined || !isSorted(store.counts, { ...admitted, inbox: due.inbox })) return
@@ -191,16 +191,16 @@ export class Pipeline implements Intake {
 
   /** Deleting a closing may take long, or wait for a backup of the database, so it can outlast the pass. */
   async #trim(signal: AbortSignal): Promise<void> {
-    const { trouble, keeper, store } = this.#modules
+    const { health, archiver, store } = this.#modules
     const keepMs = (): number => keepOfArchive(this.#options.keepMs ?? 0, store.counts.sharing)
     if (keepMs() === 0 || this.#trimming !== undefined) return
     const trim = async (): Promise<void> => {
       try {
-        await this.#repeat(signal, async () => keepMs() > 0 && (await this.#trimmer.trim(keepMs(), keeper)))
-        trouble.withdraw('not-deleting')
+        await this.#repeat(signal, async () => keepMs() > 0 && (await this.#trimmer.trim(keepMs(), archiver)))
+        health.withdraw('not-deleting')
       } catch (error) {
         if (!signal.aborted)
-          trouble.warn('not-deleting', `--keep has failed, and is tried again: ${(error as Error).message}`)
+          health.warn('not-deleting', `--keep has failed, and is tried again: ${(error as Error).message}`)
         await pause(TRIM_BACKOFF_PASSES * this.#passMs, signal)
       }
       this.#trimming = undefined
@@ -211,30 +211,30 @@ export class Pipeline implements Intake {
 
   /** Returns the time after which a single record must wait for those with lower counters, or nothing if all must. */
   async #singlesDueBy(): Promise<TimeMs | undefined> {
-    const { inbox, trouble, store } = this.#modules
+    const { inbox, health, store } = this.#modules
     const { waitMs } = this.#options
     const isFull = (await inbox.whyFull()) !== undefined
-    if (isFull) trouble.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
-    if (!this.#steadiness.hasLasted(waitMs)) return undefined
+    if (isFull) health.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
+    if (!this.#clock.hasRunSteadilyFor(waitMs)) return undefined
     // The files that are still unread may have lower counters. But a full gateway must make room for them.
-    const piles = isFull ? [] : [inbox.pile?.sinceMs ?? [], ...Object.values(store.counts.sharing.piles)].flat()
+    const piles = isFull ? [] : [inbox.waitingFiles?.sinceMs ?? [], ...Object.values(store.counts.sharing.piles)].flat()
     return Math.min(Date.now() - waitMs, ...piles.map((sinceMs) => sinceMs - 1))
   }
 
   /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
   async networkTime(): Promise<TimeMs> {
-    const { trouble } = this.#modules
+    const { health } = this.#modules
     const nowMs = await this.#networkClock.nowMs()
     const { aheadMs } = this.#networkClock
     const how = `${Math.round(Math.abs(aheadMs) / 1_000)} s ${aheadMs > 0 ? 'ahead of' : 'behind'}`
-    if (Math.abs(aheadMs) < CLOCK_WARNING_MS) trouble.withdraw('clock')
-    else trouble.warn('clock', `the clock of this machine is ${how} the network`)
+    if (Math.abs(aheadMs) < CLOCK_WARNING_MS) health.withdraw('clock')
+    else health.warn('clock', `the clock of this machine is ${how} the network`)
     return nowMs
   }
 
   /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
   async #refresh(signal: AbortSignal, passes: number): Promise<void> {
-    const { recoveries, network, keeper, store } = this.#modules
+    const { recoveries, network, archiver, store } = this.#modules
     const repair = this.#repair
     if (!repair.isDue && performance.now() - this.#refreshedMs < passes * this.#passMs) return
     await recoveries.learn()
@@ -244,7 +244,7 @@ export class Pipeline implements Intake {
     if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
     while (repair.isDue) {
       this.#refreshedMs = Number.NEGATIVE_INFINITY
-      await keeper.exclusively(() => repair.run(signal))
+      await archiver.exclusively(() => repair.run(signal))
     }
     this.#refreshedMs = performance.now()
   }

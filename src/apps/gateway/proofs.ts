@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import { type EtalonClient, fleetRecordFile, instrumentStateKey } from '../../client/index.js'
 import { type PagedTree, treeOf } from './anchoring/batches.js'
-import type { Kept } from './archive/archive-store.js'
+import type { ArchivedRecord } from './archive/archive-store.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import {
   type Accepted,
@@ -74,7 +74,7 @@ export class Proofs {
     return { accepted, anchored: batch, inBatch: { batch, index: start + index } }
   }
 
-  #find(rows: Rows, id: string): (Kept & Pick<Single, 'anchored'>) | undefined {
+  #find(rows: Rows, id: string): (ArchivedRecord & Pick<Single, 'anchored'>) | undefined {
     const row = rows.get(KEYS.record(id))
     if (row === 'trimmed') return undefined
     if (isSingle(row)) return row

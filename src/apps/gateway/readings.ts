@@ -8,7 +8,14 @@ import { assess, type SeriesState } from '../../metrology/rules/pki/findings/fin
 import { withVerification } from '../../metrology/rules/pki/findings/verification.js'
 import { type InstrumentRecord, keyOf } from '../../metrology/rules/pki/key-status.js'
 import { judgedTime, judgeKey } from '../../metrology/rules/pki/record-verdict.js'
-import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, timeOf } from './archive/archive-store.js'
+import {
+  type ArchivedRecord,
+  type ArchiveStore,
+  hasContent,
+  isWithin,
+  overlaps,
+  timeOf,
+} from './archive/archive-store.js'
 import { buildClosing } from './archive/close.js'
 import { RowArchive } from './store/row-archive.js'
 import { type Anchored, KEYS, pagesOf, RANGES } from './store/rows.js'
@@ -32,9 +39,13 @@ interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
 export async function* readingsOfBatches(store: Store, folder: string, period: Period): AsyncGenerator<object> {
   const archive = new RowArchive(store, folder)
   const close = async (): Promise<unknown> =>
-    buildClosing(archive, (await archive.openCut()) ?? (await archive.cut(0)), new AbortController().signal)
-  await archive.settle()
-  if ((await archive.openCut()) !== undefined) await close()
+    buildClosing(
+      archive,
+      (await archive.pendingClosing()) ?? (await archive.beginClosing(0)),
+      new AbortController().signal,
+    )
+  await archive.finishInterrupted()
+  if ((await archive.pendingClosing()) !== undefined) await close()
   await close()
   const blocks = await blocksOfPages(store)
   for await (const keys of store.keys(RANGES.instruments, AT_ONCE)) {
@@ -63,35 +74,39 @@ async function blocksOfPages(store: Store): Promise<ReadonlyMap<number, PageBloc
 }
 
 /** Returns the records of a period in the order of their counters. */
-async function recordsOf(archive: ArchiveStore, instrument: string, period: Period): Promise<readonly Kept[]> {
+async function recordsOf(
+  archive: ArchiveStore,
+  instrument: string,
+  period: Period,
+): Promise<readonly ArchivedRecord[]> {
   const summaries = (await archive.summaries(instrument)).filter((it) => overlaps(period, it))
   const runs = await Promise.all(summaries.map((it) => archive.run(instrument, it)))
   return runs
-    .flatMap((run) => run?.entries.filter(isKept) ?? [])
+    .flatMap((run) => run?.entries.filter(hasContent) ?? [])
     .filter((it) => isWithin(period, timeOf(it)))
     .sort((a, b) => a.key - b.key || (a.counter ?? 0) - (b.counter ?? 0) || a.timeMs - b.timeMs)
 }
 
 function* eventsOf(
   keys: InstrumentRecord,
-  records: readonly Kept[],
+  records: readonly ArchivedRecord[],
   erased: readonly Period[],
   blocks: ReadonlyMap<number, PageBlock>,
 ): Generator<object> {
   const { instrument, serial } = keys
   const lasts = new Map<string, { readonly state: SeriesState; readonly timeMs: number }>()
-  for (const kept of records) {
-    const { id, stream, counter, record, place } = kept
-    const key = keyOf(keys, kept.key)
+  for (const archived of records) {
+    const { id, stream, counter, record, place } = archived
+    const key = keyOf(keys, archived.key)
     const signed = key && readCorrectedRecord(key.curve, { ...record, instrument })
     if (key === undefined || signed === undefined || isProblem(signed)) continue
     const block = place && blocks.get(place[0])
     const before = lasts.get(`${key.number} ${stream}`)
     // Erased records are not missing.
-    const isApart = erased.some(({ fromMs, toMs }) => fromMs < timeOf(kept) && toMs > (before?.timeMs ?? 0))
+    const isApart = erased.some(({ fromMs, toMs }) => fromMs < timeOf(archived) && toMs > (before?.timeMs ?? 0))
     const last = isApart ? undefined : before?.state
     const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial, last, latestMs: undefined })
-    lasts.set(`${key.number} ${stream}`, { state, timeMs: timeOf(kept) })
+    lasts.set(`${key.number} ${stream}`, { state, timeMs: timeOf(archived) })
     // A single record is in the tables of the ledger.
     if (place === undefined || block === undefined) continue
     const timeMs = judgedTime(signed) ?? block.timeMs

@@ -1,21 +1,21 @@
 import type { Height, TimeMs } from '../../protocol/types/index.js'
 import type { ArchiveStore } from './archive/archive-store.js'
+import type { Archiver } from './archive/archiver.js'
 import { HoldCache, neededBy } from './archive/holds.js'
-import type { Keeper } from './archive/keeper.js'
 import { expireClosing } from './archive/retention.js'
 import { asidePages, discardAside } from './aside.js'
 import { isoTime } from './http/values.js'
-import type { Observed } from './metrics.js'
+import type { CommonModules } from './metrics.js'
 import type { Network } from './network.js'
-import { anchorsOf, forget, forgetBatch, recordsIn, singlesIn } from './store/anchored.js'
-import { type Done, KEYS, RANGES } from './store/rows.js'
+import { anchorsOf, recordsIn, singlesIn, trimBatch, trimRecord } from './store/anchored.js'
+import { type AnchoredGroup, KEYS, RANGES } from './store/rows.js'
 
 /**
  * Deletes what is older than `--keep`. An age is the time between two proven blocks, so the clock of this machine has no
  * say in it. Waiting and held records always stay.
  */
 export class Trimmer {
-  readonly #modules: Observed
+  readonly #modules: CommonModules
   readonly #network: Network
   readonly #archive: ArchiveStore
   readonly #holds = new HoldCache()
@@ -23,7 +23,7 @@ export class Trimmer {
   /** The entries below `before` were set aside before any block above `height` was known. */
   #undated: { readonly before: number; readonly height: Height } | undefined
 
-  constructor(modules: Observed, network: Network, archive: ArchiveStore) {
+  constructor(modules: CommonModules, network: Network, archive: ArchiveStore) {
     this.#modules = modules
     this.#network = network
     this.#archive = archive
@@ -47,16 +47,16 @@ export class Trimmer {
 
   /**
    * Deletes the oldest records and entries, if they have reached an age.
-   * @param keeper lends its turn for changes to the archive
+   * @param archiver lends its turn for changes to the archive
    * @returns whether more may be due
    */
-  async trim(keepMs: number, keeper: Keeper): Promise<boolean> {
+  async trim(keepMs: number, archiver: Archiver): Promise<boolean> {
     const { height } = this.#modules.store.counts
     if (height === null || height === 0) return false
     const untilMs = (await this.#timeOf(height)) - keepMs
     const trimRecords = async (): Promise<boolean> =>
       (await expireClosing(this.#archive, this.#modules, untilMs, this.#holds)) || (await this.#trimUnclosed(untilMs))
-    return [await keeper.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
+    return [await archiver.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
   }
 
   async #timeOf(height: Height): Promise<TimeMs> {
@@ -68,7 +68,7 @@ export class Trimmer {
 
   /** Finds work only if the gateway does not close, or keeps records for a shorter time than between two closings. */
   async #trimUnclosed(untilMs: TimeMs): Promise<boolean> {
-    const { store, logger, totals, trouble } = this.#modules
+    const { store, logger, totals, health } = this.#modules
     const key = KEYS.done(store.counts.done.first)
     const done = await store.get(key)
     if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
@@ -76,13 +76,13 @@ export class Trimmer {
     const newest = (await store.read((rows) => anchorsOf(rows, done))).toSorted((a, b) => b.height - a.height)[0]
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {
-      trouble.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
+      health.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
       return false
     }
     await store.update((change) => {
       const { counts } = change
-      if ('batch' in done) forgetBatch(change, done.batch)
-      else for (const single of singlesIn(change, done.ids)) forget(change, single)
+      if ('batch' in done) trimBatch(change, done.batch)
+      else for (const single of singlesIn(change, done.ids)) trimRecord(change, single)
       change.delete(key)
       counts.done.first += 1
       counts.trimmedHeight = Math.max(counts.trimmedHeight, newest?.height ?? 0)
@@ -100,7 +100,7 @@ export class Trimmer {
     return true
   }
 
-  async #isHeld(done: Done): Promise<boolean> {
+  async #isHeld(done: AnchoredGroup): Promise<boolean> {
     const holds = await this.#archive.holds()
     if (holds.length === 0) return false
     const ids = new Map<string, Set<string>>(holds.map(({ instrument }) => [instrument, new Set()]))

@@ -82,9 +82,10 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
       [exact, sumOf((energies as readonly SeriesEnergy[]).map(cut))].map((it) =>
         compareDecimals(amount, roundDecimal(it, places, 'half-up')),
       )
-    if (signed !== undefined && orders(signed, (it) => fromCutReadings(it, places)).includes(0)) return 'matches'
-    const isBelow = least !== undefined && orders(least, (it) => cutBound(it, 'down', places)).every((it) => it < 0)
-    const isAbove = most !== undefined && orders(most, (it) => cutBound(it, 'up', places)).every((it) => it > 0)
+    if (signed !== undefined && orders(signed, (it) => fromTruncatedReadings(it, places)).includes(0)) return 'matches'
+    const isBelow =
+      least !== undefined && orders(least, (it) => truncatedBound(it, 'down', places)).every((it) => it < 0)
+    const isAbove = most !== undefined && orders(most, (it) => truncatedBound(it, 'up', places)).every((it) => it > 0)
     return isBelow || isAbove ? 'differs' : 'undecided'
   }
   const own = judge(billed)
@@ -142,16 +143,16 @@ export function total(
 }
 
 /** A bill often subtracts the readings as the display shows them, without their last digits. */
-function fromCutReadings({ basis, first, last, kWh }: SeriesEnergy, places: number): Decimal {
+function fromTruncatedReadings({ basis, first, last, kWh }: SeriesEnergy, places: number): Decimal {
   if (basis !== 'register' || first === null || last === null) return exactDecimal(kWh ?? '0')
   const cut = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
   return subtractDecimals(cut(last.kWh), cut(first.kWh))
 }
 
 /** Returns the least or the most that cut readings can give. Unknown readings can move the difference by almost one digit. */
-function cutBound(energy: SeriesEnergy, end: 'down' | 'up', places: number): Decimal {
+function truncatedBound(energy: SeriesEnergy, end: 'down' | 'up', places: number): Decimal {
   const { basis, kWh, range } = energy
-  if (kWh === range?.leastKWh && kWh === range.mostKWh) return fromCutReadings(energy, places)
+  if (kWh === range?.leastKWh && kWh === range.mostKWh) return fromTruncatedReadings(energy, places)
   const bound = exactDecimal((end === 'down' ? range?.leastKWh : range?.mostKWh) ?? '0')
   return basis === 'register' ? roundDecimal(bound, places, end) : bound
 }

@@ -2,30 +2,30 @@ import { userOf } from '../../metrology/formats/user.js'
 import { type InstrumentRecord, statusAt } from '../../metrology/rules/pki/key-status.js'
 import { operatorsBetween } from '../../metrology/rules/pki/legal-life.js'
 import type { Counted, Counters } from './counters.js'
-import { isOnlyTime, type Register } from './energy.js'
+import { concernsOnlyTime, type Register } from './energy.js'
 import { HOUR_MS, type Period, type SeriesFinding, type SeriesFindingCode } from './findings.js'
 import type { ProvenChain } from './proof.js'
 
 /** Findings on what surrounds the records of a series: the legal life of the meter, its users, and what the file leaves out. */
 
 /** Returns the part of a period that lies between the exchanges of an instrument, and a finding for each. */
-export function placeOf(
+export function periodInPlace(
   { history }: InstrumentRecord,
   asked: Period,
-): { readonly inPlace: Period; readonly seams: readonly SeriesFinding[] } {
+): { readonly inPlace: Period; readonly exchanges: readonly SeriesFinding[] } {
   let { fromMs, toMs } = asked
-  const seams: SeriesFinding[] = []
+  const exchanges: SeriesFinding[] = []
   for (const { event, sinceMs, predecessor, successor } of history) {
     if ((event !== 'installed' && event !== 'exchanged') || sinceMs <= fromMs || sinceMs >= toMs) continue
     if (event === 'installed') fromMs = sinceMs
     else toMs = sinceMs
-    seams.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
+    exchanges.push({ code: event, timeMs: sinceMs, instrument: predecessor ?? successor ?? '' })
   }
-  return { inPlace: { fromMs, toMs }, seams }
+  return { inPlace: { fromMs, toMs }, exchanges }
 }
 
 /** Finds a broken seal or a suspension between the readings. No record need have been signed in that time. */
-export function lifeFindings(
+export function legalStatusFindings(
   keys: InstrumentRecord,
   counted: readonly Counted[],
   used: readonly Counted[],
@@ -116,4 +116,4 @@ const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
 ]
 
 export const concernsSession = (finding: SeriesFinding): boolean =>
-  !ONLY_OF_PERIODS.includes(finding.code) && !isOnlyTime(finding)
+  !ONLY_OF_PERIODS.includes(finding.code) && !concernsOnlyTime(finding)

@@ -14,7 +14,7 @@ export interface Counted extends Shown {
   /** What the records of its charging session share, if the format does not sign their begin and end. */
   readonly session?: string | undefined
   /** How far the true time may be from `timeMs`. Absent if the meter has signed a reliable time. */
-  readonly doubtMs?: number
+  readonly uncertaintyMs?: number
   /** How far the zone of the reader has moved its times. */
   readonly shiftMs?: number
   /** Its own times mean nothing, so all its values have `timeMs`. */

@@ -6,7 +6,7 @@ import { type Bounds, boundsOfIncrease, increase } from './increase.js'
 import {
   type EnergyQuestion,
   errorIn,
-  type Find,
+  type Report,
   riseOf,
   type Source,
   type Step,
@@ -71,7 +71,7 @@ export const hasGapsIn = (findings: readonly SeriesFinding[]): boolean =>
 export interface Register extends Pick<SeriesEnergy, 'register' | 'basis'> {
   readonly steps: readonly Step[]
   /** Why a boundary has no value. */
-  readonly lack: SeriesFindingCode | undefined
+  readonly boundaryProblem: SeriesFindingCode | undefined
   readonly findings: readonly SeriesFinding[]
   boundsOf(hasGaps: boolean): Bounds | undefined
 }
@@ -82,19 +82,19 @@ export function registersOf(streams: readonly Stream[], question: EnergyQuestion
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([register, source]) => {
       const findings: SeriesFinding[] = []
-      const find: Find = (code, { timeMs, counted }) =>
+      const report: Report = (code, { timeMs, counted }) =>
         findings.push({ code, timeMs, counter: counted.counter, register })
       const found =
         question.session === undefined
-          ? ofPeriod(source, question, find)
+          ? ofPeriod(source, question, report)
           : ofSession(source, question, (count) =>
               findings.push({ code: 'session-unclear', timeMs: null, count, register }),
             )
       const faulty = found.steps.map(errorIn).find((it) => it !== undefined)
-      if (faulty !== undefined) find('meter-error', { timeMs: faulty.timeMs, counted: faulty })
+      if (faulty !== undefined) report('meter-error', { timeMs: faulty.timeMs, counted: faulty })
       const [, ofOtherMeter] = found.steps.find(([from, to]) => from.meter !== to.meter) ?? []
-      if (ofOtherMeter !== undefined) find('serial-differs', ofOtherMeter)
-      for (const [from, to] of found.steps) if (compareDecimals(to.kWh, from.kWh) < 0) find('value-decreasing', to)
+      if (ofOtherMeter !== undefined) report('serial-differs', ofOtherMeter)
+      for (const [from, to] of found.steps) if (compareDecimals(to.kWh, from.kWh) < 0) report('value-decreasing', to)
       return { register, findings, ...found }
     })
 }
@@ -103,8 +103,8 @@ type Found = Omit<Register, 'register' | 'findings'>
 
 const UNBOUNDED: Bounds = { least: decimalOf(0), most: undefined }
 
-function ofPeriod(source: Source, question: EnergyQuestion, find: Find): Found {
-  const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, find)
+function ofPeriod(source: Source, question: EnergyQuestion, report: Report): Found {
+  const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, report)
   const isDoubtful = source.values.some(({ counted }) => mayCrossBoundary(counted, question.inPlace))
   return isDoubtful ? { ...found, boundsOf: () => UNBOUNDED } : found
 }
@@ -115,17 +115,17 @@ function ofSession({ values }: Source, question: EnergyQuestion, onUnclear: (cou
   const meant = sessionsAt(sessions, question.session ?? true)
   if (meant.length !== 1) onUnclear(meant.length)
   const steps = meant.length === 1 ? meant : []
-  return { basis: 'transactions', steps, lack: undefined, boundsOf: () => steps.map(boundsOfSession)[0] }
+  return { basis: 'transactions', steps, boundaryProblem: undefined, boundsOf: () => steps.map(boundsOfSession)[0] }
 }
 
-function ofIncrease({ values }: Source, question: EnergyQuestion, find: Find): Found {
-  const found = increase(values, question, find)
-  const [steps, lack] = typeof found === 'string' ? [[], found] : [found, undefined]
-  return { basis: 'register', steps, lack, boundsOf: () => boundsOfIncrease(values, question.inPlace) }
+function ofIncrease({ values }: Source, question: EnergyQuestion, report: Report): Found {
+  const found = increase(values, question, report)
+  const [steps, boundaryProblem] = typeof found === 'string' ? [[], found] : [found, undefined]
+  return { basis: 'register', steps, boundaryProblem, boundsOf: () => boundsOfIncrease(values, question.inPlace) }
 }
 
-function ofTransactions({ values, plain }: Source, question: EnergyQuestion, find: Find): Found {
-  const { steps, least, most } = transactions(values, question, find)
+function ofTransactions({ values, plain }: Source, question: EnergyQuestion, report: Report): Found {
+  const { steps, least, most } = transactions(values, question, report)
   const boundsOf = (hasGaps: boolean): Bounds => {
     const bounds = [most]
     if (hasGaps) bounds.push(mostAcrossGaps(values, question))
@@ -133,7 +133,7 @@ function ofTransactions({ values, plain }: Source, question: EnergyQuestion, fin
     if (plain !== undefined && !question.isFile) bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
     return { least, most: bounds.includes(undefined) ? undefined : (bounds as Decimal[]).sort(compareDecimals).at(-1) }
   }
-  return { basis: 'transactions', steps, lack: undefined, boundsOf }
+  return { basis: 'transactions', steps, boundaryProblem: undefined, boundsOf }
 }
 
 /** Returns the records on which the energies rest: in each stream, from the first one in a step to the last. */
@@ -145,7 +145,7 @@ export function recordsUsed(streams: readonly Stream[], registers: readonly Regi
 }
 
 /** Returns whether a finding `not-signed` concerns only records whose energy counts. */
-export const isOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
+export const concernsOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
 
 /** @param findings those on the records, the counters and the range */
 export function energiesOf(
@@ -153,17 +153,17 @@ export function energiesOf(
   findings: readonly SeriesFinding[],
 ): readonly SeriesEnergy[] {
   const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
-    findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !isOnlyTime(it)))?.code
+    findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !concernsOnlyTime(it)))?.code
   const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
   const hasGaps = hasGapsIn(findings)
-  return registers.map(({ register, basis, steps, lack, findings: own, boundsOf }) => {
+  return registers.map(({ register, basis, steps, boundaryProblem, findings: own, boundsOf }) => {
     const isTrusted = against.transactions === undefined && own.every(({ code }) => code === 'boundary-apart')
     const bounds = isTrusted ? boundsOf(hasGaps) : undefined
     const range =
       bounds === undefined
         ? null
         : { leastKWh: exactText(bounds.least), mostKWh: bounds.most === undefined ? null : exactText(bounds.most) }
-    const undecided = against[basis] ?? lack ?? own[0]?.code
+    const undecided = against[basis] ?? boundaryProblem ?? own[0]?.code
     if (undecided !== undefined)
       return { register, basis, kWh: null, undecided, first: null, last: null, range, steps: [] }
     return {

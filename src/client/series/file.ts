@@ -111,7 +111,7 @@ export const tooLarge = (excess: string): EtalonError => new EtalonError('proof/
  */
 export function parseSeries(content: string): SeriesFile {
   if (content.length > SERIES_LENGTH_MAX) throw tooLarge(`has more than ${SERIES_LENGTH_MAX} characters`)
-  if (isOverbuilt(content)) throw tooLarge('has more values, or more deeply nested ones, than a series can have')
+  if (isTooComplex(content)) throw tooLarge('has more values, or more deeply nested ones, than a series can have')
   const file = parsed(content)
   refuseNewer(newerFormat(file, 'the series'))
   if (file?.format !== 'etalon-series-1') throw notASeries('its format is not etalon-series-1')
@@ -129,7 +129,7 @@ export function parseSeries(content: string): SeriesFile {
 /** More values and levels than a series within its bounds has. Parsing millions of them takes seconds and gigabytes. */
 const [VALUES_MAX, DEPTH_MAX] = [SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10, 64]
 
-function isOverbuilt(content: string): boolean {
+function isTooComplex(content: string): boolean {
   let [values, depth, isInText] = [0, 0, false]
   for (let at = 0; at < content.length && values <= VALUES_MAX && depth <= DEPTH_MAX; at++) {
     const character = content[at]

@@ -1,7 +1,7 @@
 import { type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import { HOUR_MS, type Period, type SeriesFindingCode } from './findings.js'
-import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
+import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 
 /** The energy of a register without transactions: how much it rose in a period. */
 
@@ -41,7 +41,7 @@ function valueAt(values: readonly Value[], boundaryMs: TimeMs): number | SeriesF
 export function increase(
   values: readonly Value[],
   { asked, inPlace }: EnergyQuestion,
-  find: Find,
+  report: Report,
 ): readonly Step[] | SeriesFindingCode {
   // Where an exchange has moved a boundary, the meter cannot have signed beyond it. Its first or last value serves then.
   const [begin, end] = [valueAt(values, inPlace.fromMs), valueAt(values, inPlace.toMs)]
@@ -52,8 +52,8 @@ export function increase(
   // A clock that jumped beyond the end and came back would cut off the rest of the period.
   if (values.slice(high + 1).some(({ timeMs }) => isWithin(timeMs, inPlace))) return 'counter-restarted'
   const [first, last] = [values[low], values[high]] as [Value, Value]
-  if (Math.abs(first.timeMs - inPlace.fromMs) > HOUR_MS) find('boundary-apart', first)
-  if (Math.abs(last.timeMs - inPlace.toMs) > HOUR_MS) find('boundary-apart', last)
+  if (Math.abs(first.timeMs - inPlace.fromMs) > HOUR_MS) report('boundary-apart', first)
+  if (Math.abs(last.timeMs - inPlace.toMs) > HOUR_MS) report('boundary-apart', last)
   return values.slice(low + 1, high + 1).map((value, index) => [values[low + index] as Value, value])
 }
 

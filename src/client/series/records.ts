@@ -51,7 +51,7 @@ export function judgeShown(
 ): { readonly counted: readonly Counted[]; readonly findings: readonly SeriesFinding[] } {
   const counted: Counted[] = []
   const found = new Map<SeriesFindingCode, SeriesFinding>()
-  const find = (code: SeriesFindingCode, { timeMs, closedMs }: Shown, more: Partial<SeriesFinding> = {}): void => {
+  const report = (code: SeriesFindingCode, { timeMs, closedMs }: Shown, more: Partial<SeriesFinding> = {}): void => {
     const known = found.get(code) ?? { code, timeMs: timeMs === 0 ? null : timeMs, ...more }
     const { count = 0, delayMs = 0, ...first } = known
     const delay = code === 'closed-late' ? { delayMs: Math.max(delayMs, closedMs - timeMs) } : {}
@@ -62,29 +62,29 @@ export function judgeShown(
     const { key, signed } = read[index] ?? {}
     const verdict = signed && verdicts[checked++]
     if (key === undefined || signed === undefined || verdict !== 'good') {
-      find(verdict === 'not-checked' ? verdict : 'bad-signature', entry)
+      report(verdict === 'not-checked' ? verdict : 'bad-signature', entry)
       continue
     }
     const fault = faultOf(keys, { key, signed }, entry)
     if (fault !== undefined) {
-      find(fault, entry)
+      report(fault, entry)
       continue
     }
     const { counter = 0, readings, serials = [] } = signed
     let it: Counted = { ...entry, counter, signed, session: sessionOf(entry.record.format, signed) }
     if (hasUncertainTime(it)) {
-      find('not-signed', entry)
+      report('not-signed', entry)
       it = atLikelyTime(it, file.toMs, file.offsetAt)
-    } else if (it.timeMs - it.closedMs > HOUR_MS) find('time-in-future', it)
+    } else if (it.timeMs - it.closedMs > HOUR_MS) report('time-in-future', it)
     counted.push(it)
-    if (it.isUndated !== true && it.closedMs - it.timeMs > LATE_MS) find('closed-late', it)
-    if (isVerificationOver(keys, it.timeMs)) find('verification-expired', it)
-    if (readings.some(({ errors }) => errors === 't')) find('time-flagged', it)
+    if (it.isUndated !== true && it.closedMs - it.timeMs > LATE_MS) report('closed-late', it)
+    if (isVerificationOver(keys, it.timeMs)) report('verification-expired', it)
+    if (readings.some(({ errors }) => errors === 't')) report('time-flagged', it)
     const serial = serials.at(-1)
     if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial))
-      find('serial-differs', it, { serial })
+      report('serial-differs', it, { serial })
   }
-  const placed = counted.filter(({ doubtMs }) => doubtMs !== undefined).length
+  const placed = counted.filter(({ uncertaintyMs }) => uncertaintyMs !== undefined).length
   const findings = [...found.values()].map((it) => (it.code === 'not-signed' && placed > 0 ? { ...it, placed } : it))
   return { counted: beforeSuccessors(counted), findings }
 }

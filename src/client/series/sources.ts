@@ -48,7 +48,7 @@ export const risesSteadily = (values: readonly Value[]): boolean =>
   })
 
 /** Reports a finding on a value of a register. */
-export type Find = (code: SeriesFindingCode, value: Pick<Value, 'timeMs' | 'counted'>) => void
+export type Report = (code: SeriesFindingCode, value: Pick<Value, 'timeMs' | 'counted'>) => void
 
 export const isWithin = (timeMs: TimeMs, { fromMs, toMs }: Period): boolean => timeMs >= fromMs && timeMs <= toMs
 

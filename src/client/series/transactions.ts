@@ -1,7 +1,7 @@
 import { compareDecimals, type Decimal } from '../../metrology/formats/frozen/decimal.js'
 import type { TimeMs } from '../../protocol/types/index.js'
 import type { Bounds } from './increase.js'
-import { type EnergyQuestion, type Find, isWithin, riseOf, risesSteadily, type Step, type Value } from './sources.js'
+import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 import { exactText, sumOf } from './values.js'
 
 /** The energy of a register with transactions: the sum of those that end in a period, each counted once. */
@@ -15,14 +15,18 @@ export interface Transactions extends Bounds {
 const keyOf = ({ meter, statedMs, kWh }: Value): string => `${meter} ${statedMs} ${exactText(kWh)}`
 
 /** Its bounds hold if no record is missing. */
-export function transactions(values: readonly Value[], { asked, inPlace }: EnergyQuestion, find: Find): Transactions {
+export function transactions(
+  values: readonly Value[],
+  { asked, inPlace }: EnergyQuestion,
+  report: Report,
+): Transactions {
   // No later period of the instrument takes a transaction that ends with its exchange.
   const isDue = ({ timeMs }: Value): boolean => isWithin(timeMs, inPlace) && timeMs < asked.toMs
   const steps: Step[] = []
   /** Transactions that each count from zero claim no part of a common register. */
   const ofRegister: Step[] = []
   /** What does not count, but an honest bill may include. `undefined` stands for a transaction whose begin is not shown. */
-  const arguable: (Step | undefined)[] = []
+  const disputable: (Step | undefined)[] = []
   const openByMeter = new Map<number, Value>()
   const endByBegin = new Map<string, Value>()
   const ends = new Set<string>()
@@ -42,22 +46,22 @@ export function transactions(values: readonly Value[], { asked, inPlace }: Energ
     // A session whose begin or end is only assumed may be longer than shown.
     const mayEndLater = value.isAssumed && value.timeMs < inPlace.toMs
     const mayBeginEarlier = begin?.isAssumed === true && value.timeMs >= inPlace.fromMs
-    if (mayBeginEarlier || mayEndLater) arguable.push(undefined)
+    if (mayBeginEarlier || mayEndLater) disputable.push(undefined)
     if (!isDue(value)) {
-      if (isWithin(value.timeMs, inPlace)) arguable.push(begin && [begin, value])
-    } else if (begin === undefined) find('begin-missing', value)
+      if (isWithin(value.timeMs, inPlace)) disputable.push(begin && [begin, value])
+    } else if (begin === undefined) report('begin-missing', value)
     else {
       steps.push([earlier ?? begin, value])
       sessions.set(keyOf(begin), [begin, value])
       if (begin.kWh.unscaled > 0n) ofRegister.push([earlier ?? begin, value])
-      if (earlier !== undefined && !isDue(earlier)) arguable.push([begin, earlier])
+      if (earlier !== undefined && !isDue(earlier)) disputable.push([begin, earlier])
     }
   }
-  for (const [from] of overlapping(ofRegister)) find('value-decreasing', from)
+  for (const [from] of overlapping(ofRegister)) report('value-decreasing', from)
   // A transaction that ends exactly at the begin of the period may be on the bill before.
   const least = sumOf(steps.filter(([, to]) => to.timeMs !== asked.fromMs && !to.isAssumed).map(riseOf))
-  const known = arguable.filter((it) => it !== undefined)
-  const most = known.length < arguable.length ? undefined : sumOf([...steps, ...known].map(riseOf))
+  const known = disputable.filter((it) => it !== undefined)
+  const most = known.length < disputable.length ? undefined : sumOf([...steps, ...known].map(riseOf))
   return { steps, sessions: [...sessions.values()], least, most }
 }
 

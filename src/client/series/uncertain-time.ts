@@ -34,15 +34,15 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
   const { record, signed, closedMs } = it
   if (it.timeMs === 0) {
     const statedMs = statedTimeOf(record, signed, closedMs)
-    if (statedMs !== undefined) return { ...it, timeMs: statedMs, doubtMs: Number.POSITIVE_INFINITY }
-    return { ...it, timeMs: Math.min(closedMs, untilMs - 1), doubtMs: Number.POSITIVE_INFINITY, isUndated: true }
+    if (statedMs !== undefined) return { ...it, timeMs: statedMs, uncertaintyMs: Number.POSITIVE_INFINITY }
+    return { ...it, timeMs: Math.min(closedMs, untilMs - 1), uncertaintyMs: Number.POSITIVE_INFINITY, isUndated: true }
   }
-  if (offsetAt === undefined) return { ...it, doubtMs: ZONES.east - ZONES.west }
+  if (offsetAt === undefined) return { ...it, uncertaintyMs: ZONES.east - ZONES.west }
   const localMs = signed.readings.at(-1)?.localMs ?? it.timeMs
   const timeMs = localMs - offsetAt(localMs - offsetAt(localMs))
   const shiftMs = timeMs - it.timeMs
   // The operator may bill by the unsigned zone in the record, and a meter may ignore summer time.
-  return { ...it, timeMs, shiftMs, doubtMs: Math.abs(shiftMs) + HOUR_MS }
+  return { ...it, timeMs, shiftMs, uncertaintyMs: Math.abs(shiftMs) + HOUR_MS }
 }
 
 /** A record without a date was signed before those with higher counters, so it takes the time of the next if that is earlier. */
@@ -60,5 +60,5 @@ export function beforeSuccessors(counted: readonly Counted[]): readonly Counted[
 }
 
 /** Returns whether a record may truly lie on the other side of a boundary of a period. */
-export const mayCrossBoundary = ({ timeMs, doubtMs }: Counted, { fromMs, toMs }: Period): boolean =>
-  doubtMs !== undefined && Math.min(Math.abs(timeMs - fromMs), Math.abs(timeMs - toMs)) <= doubtMs
+export const mayCrossBoundary = ({ timeMs, uncertaintyMs }: Counted, { fromMs, toMs }: Period): boolean =>
+  uncertaintyMs !== undefined && Math.min(Math.abs(timeMs - fromMs), Math.abs(timeMs - toMs)) <= uncertaintyMs

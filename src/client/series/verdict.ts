@@ -18,9 +18,9 @@ import {
 import {
   concernsSession,
   hiddenFindings,
-  lifeFindings,
+  legalStatusFindings,
   partyFindings,
-  placeOf,
+  periodInPlace,
   rangeFindings,
   spanOf,
 } from './circumstances.js'
@@ -126,19 +126,21 @@ export async function readSeries(
   const { counted, findings: ofRecords } = judgeShown(chain, read, verdicts, { toMs: file.toMs, offsetAt })
 
   const { keys, last, firstClosing } = chain
-  const { inPlace, seams } = placeOf(keys, asked)
+  const { inPlace, exchanges } = periodInPlace(keys, asked)
   const counters = judgeCounters(counted, inPlace)
   const registers = registersOf(counters.streams, { asked, inPlace, session })
   const used = recordsUsed(counters.streams, registers)
   const span = session === undefined ? inPlace : spanOf(registers)
   // A record that was signed in such a time has made the series invalid already.
-  const life = ofRecords.some(({ code }) => code === 'not-entitled') ? [] : lifeFindings(keys, counted, used, span)
+  const life = ofRecords.some(({ code }) => code === 'not-entitled')
+    ? []
+    : legalStatusFindings(keys, counted, used, span)
   const before = [
     ...ofRecords,
     ...counters.findings,
     ...hiddenFindings(chain, counters, used),
     ...rangeFindings(chain, counted, inPlace),
-    ...seams,
+    ...exchanges,
     ...life,
     ...partyFindings(keys, counted, registers, options.serial),
   ].filter((it) => session === undefined || concernsSession(it))
@@ -168,7 +170,7 @@ export async function readSeries(
     findings,
     energy,
     registers: energies.map(({ register, kWh }) => ({ register, kWh })),
-    bill: billed === undefined ? null : compareBill(billed, [energy], session !== undefined || seams.length === 0),
+    bill: billed === undefined ? null : compareBill(billed, [energy], session !== undefined || exchanges.length === 0),
   }
 }
 

@@ -5,7 +5,12 @@ import { Level } from 'level'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
 import { addPages } from '../../../src/apps/gateway/anchoring/batches.js'
-import { type ArchiveStore, type Closing, isKept, type Kept } from '../../../src/apps/gateway/archive/archive-store.js'
+import {
+  type ArchivedRecord,
+  type ArchiveStore,
+  type Closing,
+  hasContent,
+} from '../../../src/apps/gateway/archive/archive-store.js'
 import { buildClosing, extended } from '../../../src/apps/gateway/archive/close.js'
 import { listRecords } from '../../../src/apps/gateway/archive/list.js'
 import { expireClosing } from '../../../src/apps/gateway/archive/retention.js'
@@ -29,7 +34,7 @@ import { fixtureCopies } from '../../stored/support.js'
 interface Opened {
   readonly archive: ArchiveStore
   /** Adds records as if they had been anchored, of a fleet with so many instruments. */
-  anchor(records: readonly Kept[], instruments: number): Promise<void>
+  anchor(records: readonly ArchivedRecord[], instruments: number): Promise<void>
   /** Makes a later write the last one, as if the process were killed after it. 0: none succeeds. */
   killAfter(writes: number): void
   close(): Promise<void>
@@ -129,7 +134,7 @@ const STORES = [
 /** Counter n is signed n seconds after the start of 2025. */
 const timeAt = (n: number): number => Date.UTC(2025, 0, 1) + n * 1_000
 
-function kept(meter: number, counter: number): Kept {
+function kept(meter: number, counter: number): ArchivedRecord {
   const instrument = `m-${meter}`
   const record = { format: 'etalon-2', message: `${counter} µ`, signature: 'AA==', counter } as const
   const facts = {
@@ -143,16 +148,20 @@ function kept(meter: number, counter: number): Kept {
   return { id: `${instrument}~${counter}~${counter.toString(16)}`, instrument, ...facts, record }
 }
 
-const fleet = (meters: number, first: number, last: number): readonly Kept[] =>
+const fleet = (meters: number, first: number, last: number): readonly ArchivedRecord[] =>
   Array.from({ length: meters * (last - first + 1) }, (_, i) => kept(i % meters, last - Math.floor(i / meters)))
 
 const signal = new AbortController().signal
 
-/** As the keeper does. */
+/** As the archiver does. */
 async function close(archive: ArchiveStore): Promise<Closing> {
-  await archive.settle()
-  const closing = await buildClosing(archive, (await archive.openCut()) ?? (await archive.cut(9)), signal)
-  await archive.settle()
+  await archive.finishInterrupted()
+  const closing = await buildClosing(
+    archive,
+    (await archive.pendingClosing()) ?? (await archive.beginClosing(9)),
+    signal,
+  )
+  await archive.finishInterrupted()
   return closing
 }
 
@@ -218,8 +227,8 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       const second = await listRecords(archive, { instrument: 'm-0', fromMs: first.nextMs ?? 0, toMs: timeAt(9_000) })
       expect([first.records.length, second.nextMs]).toEqual([5_000, undefined])
       const all = [...first.records, ...second.records]
-      expect(all.map(({ kept }) => kept.counter)).toEqual(Array.from({ length: 5_100 }, (_, i) => i + 2))
-      expect(all.filter(({ isClosed }) => !isClosed).map(({ kept }) => kept.counter)).toEqual([2, 5_101])
+      expect(all.map(({ archived }) => archived.counter)).toEqual(Array.from({ length: 5_100 }, (_, i) => i + 2))
+      expect(all.filter(({ isClosed }) => !isClosed).map(({ archived }) => archived.counter)).toEqual([2, 5_101])
     }))
 
   it('erases a period, expires a closing except for held instruments, and still proves the rest', () =>
@@ -232,7 +241,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       await archive.erase({ ...selection, fromMs: timeAt(8), toMs: timeAt(8) + 1 })
       expect(await archive.erasures('', 10)).toEqual([{ ...selection, toMs: timeAt(8) + 1 }])
       const second = await close(archive)
-      expect((await entriesOf(archive, 'm-0')).map((it) => (isKept(it) ? it.counter : 'erased'))).toEqual([
+      expect((await entriesOf(archive, 'm-0')).map((it) => (hasContent(it) ? it.counter : 'erased'))).toEqual([
         1,
         2,
         3,
@@ -274,7 +283,7 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
       }
       await archive.saveHolds([{ instrument: 'm-0', fromMs: timeAt(1), toMs: timeAt(2) }])
       while (await expireClosing(archive, { logger: createLogger('silent'), totals: new Totals() }, 1));
-      const kept = (await entriesOf(archive, 'm-0')).map((it) => (isKept(it) ? it.counter : 'hash'))
+      const kept = (await entriesOf(archive, 'm-0')).map((it) => (hasContent(it) ? it.counter : 'hash'))
       expect([kept, await entriesOf(archive, 'm-1')]).toEqual([[1, 2, 3, 'hash', 'hash', 'hash'], []])
     }))
 
@@ -282,14 +291,15 @@ describe.each(STORES)('an archive in $name', ({ isThere, open, content, copy, wr
   it.each([
     [
       'a closing',
-      async (archive: ArchiveStore) => ((await archive.books()).closed === 1 ? close(archive) : archive.settle()),
+      async (archive: ArchiveStore) =>
+        (await archive.state()).closed === 1 ? close(archive) : archive.finishInterrupted(),
     ],
     [
       'an erasure',
       async (archive: ArchiveStore) =>
         (await archive.erasures('', 1)).length === 0
           ? archive.erase(erasure)
-          : archive.settle().then(() => archive.purge()),
+          : archive.finishInterrupted().then(() => archive.purge()),
     ],
   ])('ends like a run without a kill, if it is killed at any write of %s', async (_, task) => {
     const prepared = newPlace()
@@ -331,7 +341,7 @@ describe.each(['batch', 'single'])('the folder of a gateway of 0.2.0 in the mode
       cpSync(original, folder, { recursive: true })
       const first = await openLevel(folder, network)
       first.killAfter(writes)
-      isKilled = await first.archive.settle().then(
+      isKilled = await first.archive.finishInterrupted().then(
         () => false,
         () => true,
       )

@@ -278,7 +278,7 @@ describe.skipIf(!hasPostgres)('a purge that outlasts statement_timeout', () => {
     const vacuums = "SELECT pg_stat_get_vacuum_count('etalon_gateway_records'::regclass)"
     expect(await postgres.query(vacuums, name)).toEqual([[1]])
     const database = connections(url)
-    await database.vacuum('pages', { isPatient: true })
+    await database.vacuum('pages', { liftsTimeout: true })
     const { rows } = await database.transaction('read', (client) => client.query('SHOW statement_timeout'))
     expect(rows).toEqual([{ statement_timeout: '1s' }])
   })

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest'
 import { keepOfArchive, noteKeep } from '../../../src/apps/gateway/sharing/retention.js'
-import { noCounts } from '../../../src/apps/gateway/store/rows.js'
+import { initialCounts } from '../../../src/apps/gateway/store/rows.js'
 
 it('the longest --keep holds until as many gateways agree, also while one is down', () => {
-  const { sharing } = noCounts()
+  const { sharing } = initialCounts()
   const beat = (member: string, keepMs: number, ...others: string[]) => {
     sharing.members = Object.fromEntries([member, ...others].map((it) => [it, 1]))
     noteKeep(sharing, member, keepMs, others)
@@ -14,7 +14,7 @@ it('the longest --keep holds until as many gateways agree, also while one is dow
 })
 
 it('a gateway that has crashed disputes nothing', () => {
-  const { sharing } = noCounts()
+  const { sharing } = initialCounts()
   Object.assign(sharing, { members: { old: 1, new: 2 }, keeps: { old: 400 } })
   noteKeep(sharing, 'new', 40, [])
   expect([keepOfArchive(40, sharing), sharing.disputedKeep]).toEqual([400, undefined])

@@ -5,7 +5,7 @@ import { hasPostgres, Postgres } from '../../../bench/feed/postgres.js'
 import { Inbox } from '../../../src/apps/gateway/inbox.js'
 import { Topics } from '../../../src/apps/gateway/inputs/topics.js'
 import { Term } from '../../../src/apps/gateway/sharing/term.js'
-import { Judges } from '../../../src/apps/gateway/sorting/judges.js'
+import { JudgePool } from '../../../src/apps/gateway/sorting/judge-pool.js'
 import { Database } from '../../../src/apps/gateway/store/postgres/database.js'
 import { PostgresEngine } from '../../../src/apps/gateway/store/postgres/engine.js'
 import { LOCK_CLASS, MIGRATIONS, setUp, TABLES } from '../../../src/apps/gateway/store/postgres/schema.js'
@@ -104,8 +104,11 @@ describe.skipIf(!hasPostgres)('gateways that share a database', () => {
     const meter = newMeter()
     const gateway = await world.start(newPlace())
     await gateway.healthy()
-    const { judge } = Judges.prototype
-    const spy = vi.spyOn(Judges.prototype, 'judge').mockImplementationOnce(async function (this: Judges, judging) {
+    const { judge } = JudgePool.prototype
+    const spy = vi.spyOn(JudgePool.prototype, 'judge').mockImplementationOnce(async function (
+      this: JudgePool,
+      judging,
+    ) {
       const judged = await judge.call(this, judging)
       await world.enrol(meter)
       const height = await world.client().height()

@@ -4,7 +4,7 @@ import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, onTestFinished } from 'vitest'
 import { Postgres } from '../../../bench/feed/postgres.js'
 import { type Gateway, type GatewayOptions, startGateway } from '../../../src/apps/gateway/gateway.js'
-import type { Outcome } from '../../../src/apps/gateway/sorting/placing.js'
+import type { Outcome } from '../../../src/apps/gateway/sorting/placer.js'
 import { verifyEvidence } from '../../../src/apps/verify/index.js'
 import { nativeSuite } from '../../../src/base/crypto/native.js'
 import {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest'
-import { Judges } from '../../../src/apps/gateway/sorting/judges.js'
+import { JudgePool } from '../../../src/apps/gateway/sorting/judge-pool.js'
 import { testKey } from '../../contracts/pki-support.js'
 import { at, hourly, newMeter, outcomes, World } from './support.js'
 
@@ -29,7 +29,7 @@ it('gives the same outcomes with worker threads as without', async () => {
 
 it('fails the job of a worker that dies, or whose directory cannot be read, and judges the next one', async () => {
   let reads = 0
-  const judges = new Judges(1, async (keys) =>
+  const judges = new JudgePool(1, async (keys) =>
     reads++ === 0 ? Promise.reject(new Error('away')) : keys.map(() => undefined),
   )
   onTestFinished(() => judges.close())

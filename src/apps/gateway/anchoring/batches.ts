@@ -78,13 +78,13 @@ export class Batches {
 
   /**
    * Anchors the next batch, if one is due.
-   * @param hurriedPages the pages below this one do not wait for others
+   * @param flushBelowPage the pages below this one do not wait for others
    * @returns whether there was one
    */
-  async anchor(hurriedPages: number): Promise<boolean> {
+  async anchor(flushBelowPage: number): Promise<boolean> {
     if (this.#store.counts.paged === 0) return false
     const begun = await this.#store.get(KEYS.sealed)
-    const batch = begun ?? (await this.#seal(hurriedPages))
+    const batch = begun ?? (await this.#seal(flushBelowPage))
     if (batch === undefined) return false
     const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
     await this.#store.update((change) => {
@@ -107,12 +107,13 @@ export class Batches {
     this.#events.anchored(count)
   }
 
-  async #seal(hurriedPages: number): Promise<Batch | undefined> {
+  async #seal(flushBelowPage: number): Promise<Batch | undefined> {
     const store = this.#store
     const { batchSize, waitMs } = this.#options
     const { paged, pages } = store.counts
     const { writtenMs } = await store.read((rows) => need(rows, KEYS.leaves(pages.first)))
-    if (paged < batchSize && pages.first >= hurriedPages && Math.abs(Date.now() - writtenMs) < waitMs) return undefined
+    if (paged < batchSize && pages.first >= flushBelowPage && Math.abs(Date.now() - writtenMs) < waitMs)
+      return undefined
     let lastPage = pages.first - 1
     for (let count = 0; count < batchSize && lastPage + 1 < pages.next; ) {
       const numbers = numbersIn({ first: lastPage + 1, next: Math.min(lastPage + 1 + PAGES_AT_ONCE, pages.next) })

@@ -7,7 +7,7 @@ import { idName } from '../directory/names.js'
 import { deliveryOf } from '../inbox.js'
 import type { Network } from '../network.js'
 import { singlesIn } from '../store/anchored.js'
-import { afterTurnsOf, isSingle, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
+import { afterInstrumentOf, isSingle, KEYS, RANGES, type Reason, type Single } from '../store/rows.js'
 import type { Change, Store } from '../store/store.js'
 import { type AnchoringEvents, type AsideEvent, anchoredBy } from './anchored.js'
 import { addPages } from './batches.js'
@@ -21,11 +21,11 @@ const IN_FLIGHT_MAX = 256
 /** Queues a record for a transaction of its own. @param timeMs signed time, which orders records of one counter */
 export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0): void {
   change.put(KEYS.record(accepted.id), accepted)
-  change.put(KEYS.turn(accepted, timeMs), accepted.id)
+  change.put(KEYS.waitingSingle(accepted, timeMs), accepted.id)
   change.counts.singles += 1
 }
 
-interface Flight {
+interface Submission {
   readonly turn: string
   readonly single: Single
   readonly transaction: EncodedTransaction
@@ -47,7 +47,7 @@ export class Singles {
   readonly #network: Network
   readonly #events: AnchoringEvents
   /** Where the next round begins, so that every instrument gets its turn. */
-  #after = RANGES.turns.gt
+  #after = RANGES.waitingSingles.gt
 
   constructor(store: Store, network: Network, events: AnchoringEvents) {
     this.#store = store
@@ -64,10 +64,14 @@ export class Singles {
   async anchor(receivedByMs: TimeMs): Promise<boolean> {
     const store = this.#store
     if (store.counts.singles === 0) return false
-    const turns = await store.skim({ ...RANGES.turns, gt: this.#after }, IN_FLIGHT_MAX, afterTurnsOf)
-    const isFromStart = this.#after === RANGES.turns.gt
+    const turns = await store.listSkipping(
+      { ...RANGES.waitingSingles, gt: this.#after },
+      IN_FLIGHT_MAX,
+      afterInstrumentOf,
+    )
+    const isFromStart = this.#after === RANGES.waitingSingles.gt
     const [last] = turns[IN_FLIGHT_MAX - 1] ?? []
-    this.#after = last === undefined ? RANGES.turns.gt : afterTurnsOf(last)
+    this.#after = last === undefined ? RANGES.waitingSingles.gt : afterInstrumentOf(last)
     const waiting = await store.read((rows) =>
       turns.flatMap(([turn, id]) => singlesIn(rows, [id]).map((single) => ({ turn, single }))),
     )
@@ -102,7 +106,7 @@ export class Singles {
     return await this.#network.client.encode('pki', 'anchor', { instrument, key, ...record })
   }
 
-  async #send({ single, transaction }: Flight): Promise<Result> {
+  async #send({ single, transaction }: Submission): Promise<Result> {
     const { client } = this.#network
     const isFirst = single.sent === undefined
     try {
@@ -124,7 +128,7 @@ export class Singles {
 const isGone = (change: Change, { id }: Single): boolean => !isSingle(change.get(KEYS.record(id)))
 
 /** @returns the entry, if the record is set aside */
-function settle(change: Change, { turn, single }: Flight, result: Result): AsideEvent | undefined {
+function settle(change: Change, { turn, single }: Submission, result: Result): AsideEvent | undefined {
   if (result.kind === 'unknown' || isGone(change, single)) return undefined
   const { id, instrument, source, isAgain } = single
   const unsent = { ...single, sent: undefined }
@@ -139,8 +143,8 @@ function settle(change: Change, { turn, single }: Flight, result: Result): Aside
     return undefined
   }
   const { code, detail } = result.reason
-  const isPassedOver = code === 'pki/counter-replayed'
-  if (isPassedOver && isAgain === true) {
+  const isOvertaken = code === 'pki/counter-replayed'
+  if (isOvertaken && isAgain === true) {
     // A later record reached the recovered network first. Only a batch can still give this one a proof.
     addPages(change, [unsent], 1)
     return undefined
@@ -148,6 +152,6 @@ function settle(change: Change, { turn, single }: Flight, result: Result): Aside
   change.delete(KEYS.record(id))
   change.put(KEYS.noted(id), timeOf(single))
   const delivery = { ...deliveryOf(single), again: isAgain === true ? ('single' as const) : undefined }
-  const number = setAside(change, delivery, { code, detail }, isPassedOver ? [] : [idName(instrument)])
+  const number = setAside(change, delivery, { code, detail }, isOvertaken ? [] : [idName(instrument)])
   return { source, number, code, detail }
 }

@@ -8,7 +8,7 @@ import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 /** What an archive needs from its storage. test/apps/gateway/archive-store.test.ts is the suite for all stores. */
 
 /** A record in an archive. */
-export interface Kept {
+export interface ArchivedRecord {
   readonly id: string
   readonly instrument: string
   readonly key: number
@@ -36,7 +36,7 @@ export interface Run {
   readonly sequence: number
   /** Position among the runs of this instrument and closing, from 0. */
   readonly part: number
-  readonly entries: readonly (Kept | Erased)[]
+  readonly entries: readonly (ArchivedRecord | Erased)[]
 }
 
 /** Describes a run. A record without a signed time counts at the time of its arrival. */
@@ -54,7 +54,7 @@ export interface Bucket {
 }
 
 /** The anchored records that the next closing takes. */
-export interface Cut {
+export interface PendingClosing {
   /** At most so many. */
   readonly records: number
   /** Instruments that the store knew when it was made. */
@@ -63,7 +63,7 @@ export interface Cut {
   readonly anchoredMs: TimeMs
 }
 
-export interface Closing extends Pick<Cut, 'anchoredMs'> {
+export interface Closing extends Pick<PendingClosing, 'anchoredMs'> {
   readonly sequence: number
   readonly records: number
   /** Its number in its archive. */
@@ -83,7 +83,7 @@ export interface Closing extends Pick<Cut, 'anchoredMs'> {
 }
 
 /** Where an archive stands. All positions are sequences of closings. */
-export interface Books {
+export interface ArchiveState {
   /** Id of the archive on the ledger. `null` until one is chosen. */
   readonly id: Digest | null
   /** Number of the archive on the ledger that this one may end; 0 for none. */
@@ -123,21 +123,21 @@ export interface Erasure {
  * any number read and records keep arriving.
  */
 export interface ArchiveStore {
-  books(): Promise<Books>
-  saveBooks(changed: Partial<Omit<Books, 'closed'>>): Promise<void>
+  state(): Promise<ArchiveState>
+  saveState(changed: Partial<Omit<ArchiveState, 'closed'>>): Promise<void>
   closing(sequence: number): Promise<Closing | undefined>
   /** Replaces a closing that was committed. */
   saveClosing(closing: Closing): Promise<void>
 
   /** Returns the cut that is not committed yet. */
-  openCut(): Promise<Cut | undefined>
+  pendingClosing(): Promise<PendingClosing | undefined>
   /** Fixes the records of the next closing. There must be no open cut. */
-  cut(nowMs: TimeMs): Promise<Cut>
+  beginClosing(nowMs: TimeMs): Promise<PendingClosing>
   /**
    * Yields the records of the cut, for each prefix of the key hashes in ascending order, in lists of a bounded size. The same
    * cut always gives the same lists.
    */
-  recordsOfCut(prefixBits: number): AsyncIterable<Iterable<readonly Kept[]>>
+  pendingRecords(prefixBits: number): AsyncIterable<Iterable<readonly ArchivedRecord[]>>
   saveRuns(runs: readonly Run[]): Promise<void>
   saveBuckets(sequence: number, part: keyof Bucket, first: number, rows: readonly Uint8Array[]): Promise<void>
   /** Makes a closing the newest one, and ends the cut. */
@@ -147,7 +147,7 @@ export interface ArchiveStore {
   summaries(instrument: string): Promise<readonly RunSummary[]>
   run(instrument: string, summary: RunSummary): Promise<Run | undefined>
   /** Yields the records of an instrument that are in no run, and perhaps others of its records. */
-  unclosed(instrument: string): AsyncIterable<Kept>
+  unclosed(instrument: string): AsyncIterable<ArchivedRecord>
   bucket(sequence: number, prefix: number): Promise<Bucket | undefined>
 
   /** Removes the content of records from all files, and refuses them from then on. There must be no open cut. */
@@ -155,7 +155,7 @@ export interface ArchiveStore {
   /** Lists what was erased, by instrument. */
   erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]>
   /** Completes the changes of rows that a crash has interrupted. */
-  settle(): Promise<void>
+  finishInterrupted(): Promise<void>
   /** Removes from the files what an interrupted erasure, or a second delivery of an erased record, has left there. */
   purge(): Promise<void>
 
@@ -175,15 +175,16 @@ export interface ArchiveStore {
 }
 
 /** Returns whether `--keep` may have deleted records of a closing. */
-export const isTrimmed = ({ expired, trimmed = 0 }: Books, sequence: number): boolean =>
+export const isTrimmed = ({ expired, trimmed = 0 }: ArchiveState, sequence: number): boolean =>
   sequence <= Math.max(expired, trimmed)
 
-export const isKept = (entry: Kept | Erased): entry is Kept => 'record' in entry
+export const hasContent = (entry: ArchivedRecord | Erased): entry is ArchivedRecord => 'record' in entry
 
-type Timed = Pick<Kept, 'timeMs' | 'receivedMs' | 'record' | 'instrument'>
+type Timed = Pick<ArchivedRecord, 'timeMs' | 'receivedMs' | 'record' | 'instrument'>
 
 /** Returns the time by which a record is listed. */
-export const timeOf = ({ timeMs, receivedMs }: Pick<Kept, 'timeMs' | 'receivedMs'>): TimeMs => timeMs || receivedMs
+export const timeOf = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
+  timeMs || receivedMs
 
 /** Returns the time by which a record belongs to a series: the signed one, or a plausible one of a clock that was not set, or 0. */
 export function dateOf({ timeMs, receivedMs, record, instrument }: Timed): TimeMs {
@@ -195,12 +196,12 @@ export function dateOf({ timeMs, receivedMs, record, instrument }: Timed): TimeM
 export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => timeMs >= fromMs && timeMs < toMs
 
 /** Returns whether the meter has signed a time at which the record can have been made. */
-export const hasSoundTime = ({ timeMs, receivedMs }: Pick<Kept, 'timeMs' | 'receivedMs'>): boolean =>
+export const hasPlausibleTime = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): boolean =>
   isPlausible(timeMs, receivedMs)
 
 /** Returns whether a hold or an erasure covers a record. A clock may be wrong, so the arrival counts too unless its time is sound. */
 export const covers = (period: Period, it: Timed): boolean =>
-  isWithin(period, dateOf(it) || it.receivedMs) || (!hasSoundTime(it) && isWithin(period, it.receivedMs))
+  isWithin(period, dateOf(it) || it.receivedMs) || (!hasPlausibleTime(it) && isWithin(period, it.receivedMs))
 
 export const overlaps = ({ fromMs, toMs }: Period, { firstMs, lastMs }: RunSummary): boolean =>
   lastMs >= fromMs && firstMs < toMs

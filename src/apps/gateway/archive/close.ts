@@ -4,7 +4,15 @@ import { EMPTY_HASH } from '../../../base/crypto/sparse-merkle.js'
 import { EtalonError } from '../../../base/errors.js'
 import { fleetLeaf } from '../../../client/index.js'
 import { entryHash, hashBytes, nextLink } from '../../../client/series/chain.js'
-import { type ArchiveStore, type Closing, type Cut, type Erased, isKept, type Kept, type Run } from './archive-store.js'
+import {
+  type ArchivedRecord,
+  type ArchiveStore,
+  type Closing,
+  type Erased,
+  hasContent,
+  type PendingClosing,
+  type Run,
+} from './archive-store.js'
 import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.js'
 
 /**
@@ -16,9 +24,9 @@ const { sha256 } = nativeSuite
 /** A proof hashes one bucket, so a bucket has at most about this many chains. */
 const BUCKET_CHAINS = 64
 /** Records or chains that a share should have. */
-const SHARE_SIZE = 16_384
+const SHARD_SIZE = 16_384
 /** A store may need a file for each share. */
-const SHARE_BITS_MAX = 10
+const SHARD_BITS_MAX = 10
 /** Entries in a run, and about the entries between two writes. The inputs get their turn after each write. */
 const RUN_ENTRIES = 1_024
 const BUCKETS_AT_ONCE = 32
@@ -26,8 +34,8 @@ const BRANCHES_AT_ONCE = 1_024
 
 const bitsFor = (count: number, each: number): number => Math.max(0, Math.ceil(Math.log2(count / each)))
 
-export const leafOf = (entry: Kept | Erased): Uint8Array =>
-  isKept(entry) ? fleetLeaf(sha256, entry) : hashBytes(entry.leaf)
+export const leafOf = (entry: ArchivedRecord | Erased): Uint8Array =>
+  hasContent(entry) ? fleetLeaf(sha256, entry) : hashBytes(entry.leaf)
 
 /** Returns the link after some entries. */
 export const extended = (link: Uint8Array | undefined, entries: Run['entries']): Uint8Array =>
@@ -39,19 +47,23 @@ type Chains = Map<string, Chain>
 const nameOf = (keyHash: Uint8Array): string => Buffer.from(keyHash).toString('latin1')
 
 /** Builds and commits the closing of the open cut. Rejects when the signal aborts. */
-export async function buildClosing(store: ArchiveStore, cut: Cut, signal: AbortSignal): Promise<Closing> {
-  const { closed, before } = await store.books()
+export async function buildClosing(
+  store: ArchiveStore,
+  pending: PendingClosing,
+  signal: AbortSignal,
+): Promise<Closing> {
+  const { closed, before } = await store.state()
   const sequence = closed + 1
   const closing = sequence - before
   const previous = closing === 1 ? undefined : await store.closing(closed)
-  const bits = Math.max(previous?.bits ?? 0, bitsFor(cut.instruments, BUCKET_CHAINS))
-  const size = Math.max(cut.records, cut.instruments)
-  const shareBits = Math.min(bits, SHARE_BITS_MAX, bitsFor(size, SHARE_SIZE))
+  const bits = Math.max(previous?.bits ?? 0, bitsFor(pending.instruments, BUCKET_CHAINS))
+  const size = Math.max(pending.records, pending.instruments)
+  const shardBits = Math.min(bits, SHARD_BITS_MAX, bitsFor(size, SHARD_SIZE))
   const hashes: Uint8Array[] = []
   const counts = { records: 0, chains: 0 }
-  let share = 0
-  for await (const lists of store.recordsOfCut(shareBits)) {
-    const chains = await chainsOf(store, previous, share++, shareBits)
+  let shard = 0
+  for await (const lists of store.pendingRecords(shardBits)) {
+    const chains = await chainsOf(store, previous, shard++, shardBits)
     const parts = new Map<string, number>()
     for (const records of lists) {
       counts.records += records.length
@@ -61,7 +73,7 @@ export async function buildClosing(store: ArchiveStore, cut: Cut, signal: AbortS
       }
     }
     counts.chains += chains.size
-    const buckets = Array.from({ length: 2 ** (bits - shareBits) }, (): Chain[] => [])
+    const buckets = Array.from({ length: 2 ** (bits - shardBits) }, (): Chain[] => [])
     for (const chain of chains.values()) buckets[prefixOf(chain[0], bits) % buckets.length]?.push(chain)
     for (let at = 0; at < buckets.length; at += BUCKETS_AT_ONCE) {
       const built = buckets.slice(at, at + BUCKETS_AT_ONCE).map((it) => buildBucket(closing, bits, it))
@@ -85,7 +97,7 @@ export async function buildClosing(store: ArchiveStore, cut: Cut, signal: AbortS
       Array.from({ length }, (_, i) => top.branch(first + i)),
     )
   }
-  const built = { sequence, closing, root: toHex(top.root), bits, ...counts, anchoredMs: cut.anchoredMs }
+  const built = { sequence, closing, root: toHex(top.root), bits, ...counts, anchoredMs: pending.anchoredMs }
   await store.commit(built)
   return built
 }
@@ -94,19 +106,19 @@ export async function buildClosing(store: ArchiveStore, cut: Cut, signal: AbortS
 async function chainsOf(
   store: ArchiveStore,
   previous: Closing | undefined,
-  share: number,
-  shareBits: number,
+  shard: number,
+  shardBits: number,
 ): Promise<Chains> {
   const chains: Chains = new Map()
   if (previous === undefined) return chains
-  const buckets = 2 ** (previous.bits - shareBits)
-  for (let prefix = Math.floor(share * buckets); prefix < (share + 1) * buckets; prefix++) {
+  const buckets = 2 ** (previous.bits - shardBits)
+  for (let prefix = Math.floor(shard * buckets); prefix < (shard + 1) * buckets; prefix++) {
     const bucket = await store.bucket(previous.sequence, prefix)
     if (bucket === undefined) {
       throw new EtalonError('gateway/store-failed', `the store lacks a part of the tree of closing ${previous.closing}`)
     }
     for (const chain of chainsIn(bucket.chains)) {
-      if (prefixOf(chain[0], shareBits) === share) chains.set(nameOf(chain[0]), chain)
+      if (prefixOf(chain[0], shardBits) === shard) chains.set(nameOf(chain[0]), chain)
     }
   }
   return chains
@@ -114,12 +126,12 @@ async function chainsOf(
 
 /** Extends the chains, and yields the new runs in groups. @param parts number of runs that each instrument has so far */
 function* runsOf(
-  records: readonly Kept[],
+  records: readonly ArchivedRecord[],
   sequence: number,
   parts: Map<string, number>,
   chains: Chains,
 ): Generator<readonly Run[]> {
-  const byInstrument = new Map<string, Kept[]>()
+  const byInstrument = new Map<string, ArchivedRecord[]>()
   for (const it of records) {
     const own = byInstrument.get(it.instrument)
     if (own === undefined) byInstrument.set(it.instrument, [it])

@@ -1,5 +1,12 @@
 import { EtalonError } from '../../../base/errors.js'
-import { type ArchiveStore, covers, isKept, type Kept, overlaps, type Selection } from './archive-store.js'
+import {
+  type ArchivedRecord,
+  type ArchiveStore,
+  covers,
+  hasContent,
+  overlaps,
+  type Selection,
+} from './archive-store.js'
 import { select } from './select.js'
 import { planSeries } from './series.js'
 
@@ -14,26 +21,26 @@ const planOf = (store: ArchiveStore, hold: Selection): ReturnType<typeof planSer
 
 /** The records that the series of a hold needs, once the ledger has all closings. */
 export interface Needed {
-  readonly records: readonly Kept[]
+  readonly records: readonly ArchivedRecord[]
   /** The closings with such records that the ledger lacks. */
-  readonly pending: readonly number[]
+  readonly unpublished: readonly number[]
   readonly plan: Awaited<ReturnType<typeof planSeries>>
 }
 
 export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Needed> {
   const plan = await planOf(store, hold)
-  const candidates: Kept[] = [...(plan?.shown ?? [])]
+  const candidates: ArchivedRecord[] = [...(plan?.shown ?? [])]
   for await (const it of store.unclosed(hold.instrument)) candidates.push(it)
-  const sequences = new Map<Kept, number>()
+  const sequences = new Map<ArchivedRecord, number>()
   for (const summary of (await store.summaries(hold.instrument)).toReversed()) {
     if ((await store.closing(summary.sequence))?.final !== undefined) break
     const run = await store.run(hold.instrument, summary)
-    for (const it of run?.entries.filter(isKept) ?? []) sequences.set(it, summary.sequence)
+    for (const it of run?.entries.filter(hasContent) ?? []) sequences.set(it, summary.sequence)
   }
   const all = [...candidates, ...sequences.keys()]
   const { shown } = select(all, hold)
   const records = all.filter((it) => shown.has(it) || covers(hold, it))
-  return { records, pending: records.flatMap((it) => sequences.get(it) ?? []), plan }
+  return { records, unpublished: records.flatMap((it) => sequences.get(it) ?? []), plan }
 }
 
 /** Returns whether an erasure would remove a record that a hold protects, or keep out the reading at its end. */
@@ -42,11 +49,11 @@ export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hol
   if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true
   const { records } = await neededBy(store, hold)
   if (records.some((it) => covers(erasure, it))) return true
-  // A record without a sound time can belong to two periods.
-  const isOfBoth = (it: Kept): boolean => covers(hold, it) && covers(erasure, it)
+  // A record without a plausible time can belong to two periods.
+  const isOfBoth = (it: ArchivedRecord): boolean => covers(hold, it) && covers(erasure, it)
   for (const summary of await store.summaries(hold.instrument)) {
     if (!overlaps(hold, summary) || !overlaps(erasure, summary)) continue
-    if ((await store.run(hold.instrument, summary))?.entries.filter(isKept).some(isOfBoth)) return true
+    if ((await store.run(hold.instrument, summary))?.entries.filter(hasContent).some(isOfBoth)) return true
   }
   return false
 }
@@ -66,7 +73,7 @@ export class HoldCache {
   async closingsHeld(store: ArchiveStore): Promise<readonly HeldClosings[]> {
     const holds = await store.holds()
     if (holds.length === 0) return []
-    const { closed } = await store.books()
+    const { closed } = await store.state()
     const state = `${closed} ${(await store.closing(closed))?.final?.digest}`
     const known = state === this.#state ? this.#byHold : new Map<string, HeldClosings>()
     const byHold = new Map<string, HeldClosings>()
@@ -82,8 +89,8 @@ export class HoldCache {
 
 async function closingsOf(store: ArchiveStore, hold: Selection): Promise<HeldClosings> {
   const own = (await store.summaries(hold.instrument)).filter((it) => overlaps(hold, it))
-  const { plan, pending } = await neededBy(store, hold)
-  const sequences = [...own.map(({ sequence }) => sequence), ...new Set(pending)]
+  const { plan, unpublished } = await neededBy(store, hold)
+  const sequences = [...own.map(({ sequence }) => sequence), ...new Set(unpublished)]
   const base = Math.min(Math.min(...sequences) - 1, plan?.base ?? Number.POSITIVE_INFINITY)
   return { instrument: hold.instrument, base, last: Math.max(...sequences, plan?.last.sequence ?? 0) }
 }

@@ -1,5 +1,13 @@
 import type { TimeMs } from '../../../protocol/types/index.js'
-import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, type Selection, timeOf } from './archive-store.js'
+import {
+  type ArchivedRecord,
+  type ArchiveStore,
+  hasContent,
+  isWithin,
+  overlaps,
+  type Selection,
+  timeOf,
+} from './archive-store.js'
 
 /**
  * Records on one page of an instrument's list. Those with the time of the last one are added.
@@ -8,7 +16,7 @@ import { type ArchiveStore, isKept, isWithin, type Kept, overlaps, type Selectio
 const RECORDS_LISTED_MAX = 5_000
 
 export interface Listed {
-  readonly kept: Kept
+  readonly archived: ArchivedRecord
   readonly isClosed: boolean
 }
 
@@ -21,24 +29,26 @@ export async function listRecords(
   const byId = new Map<string, Listed>()
   let { toMs } = selection
   const firstPage = (): readonly Listed[] => {
-    const all = [...byId.values()].sort((a, b) => timeOf(a.kept) - timeOf(b.kept) || (a.kept.id < b.kept.id ? -1 : 1))
+    const all = [...byId.values()].sort(
+      (a, b) => timeOf(a.archived) - timeOf(b.archived) || (a.archived.id < b.archived.id ? -1 : 1),
+    )
     const last = all[RECORDS_LISTED_MAX - 1]
-    if (last !== undefined) toMs = timeOf(last.kept) + 1
-    for (const { kept } of all) if (timeOf(kept) >= toMs) byId.delete(kept.id)
+    if (last !== undefined) toMs = timeOf(last.archived) + 1
+    for (const { archived } of all) if (timeOf(archived) >= toMs) byId.delete(archived.id)
     return all.slice(0, byId.size)
   }
-  const add = (kept: Kept, isClosed: boolean): void => {
-    if (!isWithin({ fromMs, toMs }, timeOf(kept))) return
-    if (byId.set(kept.id, { kept, isClosed }).size % (2 * RECORDS_LISTED_MAX) === 0) firstPage()
+  const add = (archived: ArchivedRecord, isClosed: boolean): void => {
+    if (!isWithin({ fromMs, toMs }, timeOf(archived))) return
+    if (byId.set(archived.id, { archived, isClosed }).size % (2 * RECORDS_LISTED_MAX) === 0) firstPage()
   }
   // In this order, a record that is closed meanwhile is not missed.
-  for await (const kept of store.unclosed(instrument)) add(kept, false)
+  for await (const archived of store.unclosed(instrument)) add(archived, false)
   const summaries = await store.summaries(instrument)
-  const { closed } = await store.books()
+  const { closed } = await store.state()
   for (const summary of summaries) {
     if (!overlaps({ fromMs, toMs }, summary)) continue
     const { entries = [] } = (await store.run(instrument, summary)) ?? {}
-    for (const kept of entries.filter(isKept)) add(kept, summary.sequence <= closed)
+    for (const archived of entries.filter(hasContent)) add(archived, summary.sequence <= closed)
   }
   const records = firstPage()
   return { records, nextMs: toMs < selection.toMs ? toMs : undefined }

@@ -6,7 +6,7 @@ import { type ArchiveRecord, type ClosingRecord, NO_DIGEST } from '../../../metr
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import type { Height } from '../../../protocol/types/index.js'
 import type { Network } from '../network.js'
-import type { ArchiveStore, Books } from './archive-store.js'
+import type { ArchiveState, ArchiveStore } from './archive-store.js'
 
 /** Compares an archive with the ledger, and submits what the ledger lacks. It never submits a second version of anything. */
 
@@ -30,25 +30,25 @@ export async function currentArchive(
 export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
   const { client, organization } = network
   for (let minHeight = await client.height(); ; ) {
-    const books = await store.books()
-    const own = books.closed - books.before
+    const state = await store.state()
+    const own = state.closed - state.before
     const current = await currentArchive(network, minHeight)
     let receipt: VerifiedReceipt
-    if (current !== undefined && current.id === books.id) {
-      const previous = await confirm(store, network, books, current)
-      const next = await store.closing(books.before + (current.last?.closing ?? 0) + 1)
+    if (current !== undefined && current.id === state.id) {
+      const previous = await confirm(store, network, state, current)
+      const next = await store.closing(state.before + (current.last?.closing ?? 0) + 1)
       if (next === undefined) return
       const { closing, root } = next
       receipt = await client.submit('pki', 'closeArchive', { id: current.id, closing, previous, root })
     } else {
       const archive = current?.archive ?? 0
-      if (archive !== books.replaces) {
+      if (archive !== state.replaces) {
         const message = `the current archive of ${organization} is number ${archive}, and this gateway does not hold it`
         throw new EtalonError('gateway/other-archive', message)
       }
       if (!opens && own === 0) return
-      const id = books.id ?? newArchiveId()
-      await store.saveBooks({ id })
+      const id = state.id ?? newArchiveId()
+      await store.saveState({ id })
       receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
     }
     // These two show that the state has changed meanwhile, or that a replica was behind.
@@ -63,13 +63,13 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
 async function confirm(
   store: ArchiveStore,
   { client }: Network,
-  books: Books,
+  state: ArchiveState,
   current: ArchiveRecord,
 ): Promise<string> {
   const { organization, archive, last } = current
   if (last === null) return NO_DIGEST
-  const own = books.closed - books.before
-  const shared = own === 0 ? undefined : await store.closing(books.before + Math.min(own, last.closing))
+  const own = state.closed - state.before
+  const shared = own === 0 ? undefined : await store.closing(state.before + Math.min(own, last.closing))
   if (shared !== undefined) {
     const { closing } = shared
     const key = closingStateKey(organization, archive, closing)

@@ -1,5 +1,5 @@
 import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 import type { ArchiveStore } from './archive-store.js'
 import { HoldCache } from './holds.js'
 
@@ -11,12 +11,12 @@ import { HoldCache } from './holds.js'
  */
 export async function expireClosing(
   store: ArchiveStore,
-  { logger, totals }: Pick<Observed, 'logger' | 'totals'>,
+  { logger, totals }: Pick<CommonModules, 'logger' | 'totals'>,
   untilMs: TimeMs,
   cache = new HoldCache(),
 ): Promise<boolean> {
   const holds = await cache.closingsHeld(store)
-  const { expired, dropped, trimmed = 0 } = await store.books()
+  const { expired, dropped, trimmed = 0 } = await store.state()
   const next = await store.closing(expired + 1)
   if (next === undefined || next.anchoredMs > untilMs) return false
   const { sequence, closing } = next
@@ -28,10 +28,10 @@ export async function expireClosing(
     else if (sequence > base) chained.add(instrument)
     needed = Math.min(needed, base)
   }
-  if (sequence > trimmed) await store.saveBooks({ trimmed: sequence })
+  if (sequence > trimmed) await store.saveState({ trimmed: sequence })
   const records = await store.expire(sequence, held, chained)
   for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
-  await store.saveBooks({ expired: sequence, dropped: Math.max(dropped, needed) })
+  await store.saveState({ expired: sequence, dropped: Math.max(dropped, needed) })
   totals.deleted.record += records
   if (records > 0) logger.info({ records, closing, held: held.size }, 'deleted the records of a closing')
   return true

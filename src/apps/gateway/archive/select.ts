@@ -7,42 +7,50 @@ import { sessionOf } from '../../../metrology/formats/user.js'
 import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
 import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
-import { dateOf, type Erased, hasSoundTime, isKept, isWithin, type Kept, timeOf } from './archive-store.js'
+import {
+  type ArchivedRecord,
+  dateOf,
+  type Erased,
+  hasContent,
+  hasPlausibleTime,
+  isWithin,
+  timeOf,
+} from './archive-store.js'
 
 /** Chooses the records that a series shows: those of the period, and no more of the others than a verifier needs. */
 
 export interface Selected {
-  readonly shown: ReadonlySet<Kept>
+  readonly shown: ReadonlySet<ArchivedRecord>
   /** Every entry between these times, both included, must have been among the candidates. Infinite where a record is lacking. */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
 }
 
-type Counted = Kept & { readonly counter: number }
+type Counted = ArchivedRecord & { readonly counter: number }
 
-export function select(entries: readonly (Kept | Erased)[], period: Period): Selected {
+export function select(entries: readonly (ArchivedRecord | Erased)[], period: Period): Selected {
   const originals = new Map(
-    entries.filter(isKept).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
+    entries.filter(hasContent).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
   )
-  const erased = entries.filter((it) => !isKept(it)).map(({ timeMs }) => timeMs)
+  const erased = entries.filter((it) => !hasContent(it)).map(({ timeMs }) => timeMs)
   const { shown, ...times } = selectByDate([...originals.keys()], erased, period)
   return { shown: new Set([...shown].map((it) => originals.get(it) ?? it)), ...times }
 }
 
 /** @param erased the times of the erased entries */
-function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: Period): Selected {
+function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[], period: Period): Selected {
   const { fromMs, toMs } = period
   const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
-  // A record from a moment in which the clock ran wild is no neighbour of those with a sound time.
-  const isWild = (it: Kept): boolean => it.timeMs > 0 && !hasSoundTime(it)
-  const kept = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
-  const names = new Set((shown.size > 0 ? [...shown] : kept).map(({ stream }) => stream))
+  // A record from a moment in which the clock ran wild is no neighbour of those with a plausible time.
+  const isWild = (it: ArchivedRecord): boolean => it.timeMs > 0 && !hasPlausibleTime(it)
+  const archived = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
+  const names = new Set((shown.size > 0 ? [...shown] : archived).map(({ stream }) => stream))
   /** The times that the verifier needs of each stream. */
   const bounds: (readonly [TimeMs, TimeMs])[] = []
   let shownFromMs = fromMs
   for (const name of names) {
-    const isOfStream = (it: Kept): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
-    const stream = kept.filter(isOfStream)
+    const isOfStream = (it: ArchivedRecord): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
+    const stream = archived.filter(isOfStream)
     if (stream.length === 0) continue
     // If the nearest record is erased, the one behind it proves nothing, and belongs to somebody else.
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
@@ -61,7 +69,7 @@ function selectByDate(all: readonly Kept[], erased: readonly TimeMs[], period: P
   // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
   const ends = bounds.map(([, endMs]) => endMs)
   const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
-  for (const it of kept) if (isWithin(range, it.timeMs)) shown.add(it)
+  for (const it of archived) if (isWithin(range, it.timeMs)) shown.add(it)
   return { shown, firstMs: Math.min(...bounds.map(([beginMs]) => beginMs)), lastMs: Math.max(...ends) }
 }
 
@@ -108,16 +116,16 @@ function secondVersions(stream: readonly Counted[], needed: readonly Counted[]):
   })
 }
 
-function read({ record, instrument }: Kept): SignedRecord | undefined {
+function read({ record, instrument }: ArchivedRecord): SignedRecord | undefined {
   const signed = readCorrectedRecord('p256', { ...record, instrument })
   return isProblem(signed) ? undefined : signed
 }
 
-const readingsOf = (kept: Kept): readonly Reading[] => read(kept)?.readings ?? []
+const readingsOf = (archived: ArchivedRecord): readonly Reading[] => read(archived)?.readings ?? []
 
-function sessionIn(kept: Kept | undefined): string | undefined {
-  const signed = kept && read(kept)
-  return signed && sessionOf(kept.record.format, signed)
+function sessionIn(archived: ArchivedRecord | undefined): string | undefined {
+  const signed = archived && read(archived)
+  return signed && sessionOf(archived.record.format, signed)
 }
 
 /**

@@ -16,13 +16,13 @@ import {
 import { HOUR_MS } from '../../../client/series/findings.js'
 import { NO_DIGEST } from '../../../metrology/rules/pki/archive.js'
 import {
+  type ArchivedRecord,
   type ArchiveStore,
   type Bucket,
   type Closing,
   type Erased,
-  isKept,
+  hasContent,
   isTrimmed,
-  type Kept,
   overlaps,
   type Run,
   type RunSummary,
@@ -149,15 +149,15 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   }
   const { shown } = selected
   // Erased entries of the period are listed too, so that the verifier names them.
-  const isNeeded = (it: Kept | Erased): boolean =>
-    isKept(it) ? shown.has(it) : it.timeMs >= selection.fromMs && it.timeMs <= selection.toMs
+  const isNeeded = (it: ArchivedRecord | Erased): boolean =>
+    hasContent(it) ? shown.has(it) : it.timeMs >= selection.fromMs && it.timeMs <= selection.toMs
   const sequences = chain.runs.filter(({ entries }) => entries.some(isNeeded)).map(({ sequence }) => sequence)
   if (sequences.length === 0) return undefined
   const last = await finalOf(
     store,
     sequences.reduce((a, b) => Math.max(a, b)),
   )
-  const earliestMs = [...shown].reduce((it, kept) => Math.min(it, timeOf(kept)), selection.fromMs)
+  const earliestMs = [...shown].reduce((it, archived) => Math.min(it, timeOf(archived)), selection.fromMs)
   let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
   for (; base > last.sequence - last.closing && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
@@ -181,7 +181,7 @@ export async function writeSeries(
   store: ArchiveStore,
   client: Pick<EtalonClient, 'stateFile'>,
   selection: Selection,
-  only?: (kept: Kept) => boolean,
+  only?: (archived: ArchivedRecord) => boolean,
 ): Promise<string> {
   const { instrument, fromMs, toMs } = selection
   const plan = await planSeries(store, selection)
@@ -190,8 +190,8 @@ export async function writeSeries(
   const { base, last, shown } = plan
   if (last.sequence - base >= SERIES_CLOSINGS_MAX)
     throw tooLarge(`would have more than ${SERIES_CLOSINGS_MAX} closings`)
-  const entryOf = (it: Kept | Erased): SeriesEntry => {
-    if (isKept(it) && shown.has(it) && only?.(it) !== false) {
+  const entryOf = (it: ArchivedRecord | Erased): SeriesEntry => {
+    if (hasContent(it) && shown.has(it) && only?.(it) !== false) {
       const { format, message, counter } = it.record
       return [it.timeMs, it.key, format === 'ocmf' && counter === undefined ? message : it.record]
     }
@@ -211,7 +211,7 @@ export async function writeSeries(
     if (sequence === base) {
       start = { digest: closing === 1 ? NO_DIGEST : (await finalOf(store, base - 1)).final.digest, link: toHex(stored) }
     } else if (!equalBytes(extended(link, entries), stored)) {
-      if (isTrimmed(await store.books(), sequence)) expired()
+      if (isTrimmed(await store.state(), sequence)) expired()
       throw new EtalonError('gateway/store-failed', `the records of ${instrument} do not lead to closing ${closing}`)
     }
     link = stored

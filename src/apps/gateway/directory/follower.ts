@@ -5,11 +5,11 @@ import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.j
 import { isSameJson } from '../../../protocol/codec/same-json.js'
 import type { Height } from '../../../protocol/types/index.js'
 import { retryAwaiting } from '../aside.js'
+import type { Health } from '../health.js'
 import { type Network, witnessesOf } from '../network.js'
 import { type DatedEvent, missingIn, noteMissing } from '../sharing/losses.js'
 import { KEYS, RANGES } from '../store/rows.js'
 import type { Store } from '../store/store.js'
-import type { Trouble } from '../trouble.js'
 import { idName, namesOf, putInstrument } from './names.js'
 
 /** Blocks that are requested at the same time. */
@@ -32,10 +32,10 @@ const hasCode = (error: unknown, code: string): boolean => error instanceof Etal
 export class Follower {
   readonly #store: Store
   readonly #network: Network
-  readonly #trouble: Trouble
+  readonly #health: Health
 
-  constructor(store: Store, network: Network, trouble: Trouble) {
-    this.#trouble = trouble
+  constructor(store: Store, network: Network, health: Health) {
+    this.#health = health
     this.#store = store
     this.#network = network
   }
@@ -61,7 +61,7 @@ export class Follower {
         : error
       if (!hasCode(cause, 'block/pruned')) throw error
       const text = `the blocks ${from} to ${tip} were not compared with the database, because some are pruned`
-      if (compares) this.#trouble.warn('blocks-skipped', text)
+      if (compares) this.#health.warn('blocks-skipped', text)
       await this.#fill(tip)
     }
   }

@@ -12,7 +12,7 @@ import type { ReadRecord } from '../unpack.js'
  * Instruments with the same serial number or key in the directory of a gateway.
  * @limit instruments: Further ones are found only by another name, such as their id.
  */
-const NAMESAKES_MAX = 32
+const SAME_NAME_MAX = 32
 /** Longer than any id or serial number on the ledger. */
 const NAME_LENGTH = 100
 
@@ -57,6 +57,6 @@ export function putInstrument(change: Change, record: InstrumentRecord): void {
   change.put(KEYS.instrument(instrument), record)
   for (const name of namesOf(record)) {
     const ids = idsOf(change, name)
-    if (!ids.includes(instrument) && ids.length < NAMESAKES_MAX) change.put(KEYS.name(name), [...ids, instrument])
+    if (!ids.includes(instrument) && ids.length < SAME_NAME_MAX) change.put(KEYS.name(name), [...ids, instrument])
   }
 }

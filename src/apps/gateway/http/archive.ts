@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import type { EtalonClient } from '../../../client/index.js'
 import { isOfUser } from '../../../metrology/formats/user.js'
-import type { ArchiveStore, Closing, Kept, Selection } from '../archive/archive-store.js'
+import type { ArchivedRecord, ArchiveStore, Closing, Selection } from '../archive/archive-store.js'
 import { writeSeries } from '../archive/series.js'
 import type { AskLeader } from '../leader.js'
 import { demandOnly, isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
@@ -90,7 +90,7 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
   })
 }
 
-function filterOf({ user, counters }: OfPeriod['Querystring']): ((kept: Kept) => boolean) | undefined {
+function filterOf({ user, counters }: OfPeriod['Querystring']): ((archived: ArchivedRecord) => boolean) | undefined {
   if (user === undefined && counters === undefined) return undefined
   const wanted = new Set<number | null>(counters?.split(',').map((it) => wholeNumber('a counter', it)))
   return ({ counter, record }) => wanted.has(counter) || (user !== undefined && isOfUser(record, user))

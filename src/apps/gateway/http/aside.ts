@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { asidePages, discardAside, retryAside } from '../aside.js'
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 import { type Aside, KEYS } from '../store/rows.js'
 import { demandOnly, isoTime, wholeNumber } from './values.js'
 
@@ -17,8 +17,8 @@ interface Selection {
 }
 
 /** The routes that list, retry and discard what was set aside. */
-export function asideRoutes(app: FastifyInstance, observed: Observed): void {
-  const { store } = observed
+export function asideRoutes(app: FastifyInstance, common: CommonModules): void {
+  const { store } = common
   const entryOf = async (number = ''): Promise<Aside> => {
     const entry = await store.get(KEYS.aside(wholeNumber('the number of the entry', number)))
     if (entry === undefined) throw new EtalonError('gateway/not-found', `nothing is set aside as ${number}`)
@@ -58,7 +58,7 @@ export function asideRoutes(app: FastifyInstance, observed: Observed): void {
     )
     app.delete<Selection>(
       path,
-      take((numbers) => discardAside(observed, numbers, 'request')),
+      take((numbers) => discardAside(common, numbers, 'request')),
     )
   }
 }

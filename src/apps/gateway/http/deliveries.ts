@@ -3,7 +3,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { recordFileText } from '../../../metrology/formats/containers/file-text.js'
 import type { InputModules } from '../inputs/input.js'
-import type { Outcome } from '../sorting/placing.js'
+import type { Outcome } from '../sorting/placer.js'
 
 /**
  * Time for which a gateway holds a request whose body is safe, to report what became of each record.
@@ -19,7 +19,7 @@ type Request = FastifyRequest<{ Params: { instrument?: string }; Querystring: { 
 /** The routes that take records. */
 export function deliveryRoutes(
   app: FastifyInstance,
-  { inbox, trouble }: InputModules,
+  { inbox, health }: InputModules,
   tickets: Tickets,
   waitMs = OUTCOME_WAIT_MS_MAX,
 ): void {
@@ -31,7 +31,7 @@ export function deliveryRoutes(
     if (body === undefined || body.length === 0) throw new EtalonError('gateway/invalid-request', 'the body is empty')
     const { instrument } = params
     const delivery = { source: `http ${ip}`, receivedMs: Date.now(), text: recordFileText(body), instrument }
-    const ticket = query.wait === 'false' || trouble.problems.has('network') ? undefined : randomUUID()
+    const ticket = query.wait === 'false' || health.problems.has('network') ? undefined : randomUUID()
     const sorted = ticket === undefined ? undefined : outcomesOf(tickets, ticket, waitMs)
     await inbox.offer('http', { ...delivery, ticket })
     const records = await sorted

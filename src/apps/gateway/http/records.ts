@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify'
 import { EtalonError } from '../../../base/errors.js'
 import { SERIES_TIME_MS_MAX } from '../../../client/series/file.js'
-import type { ArchiveStore, Kept } from '../archive/archive-store.js'
+import type { ArchivedRecord, ArchiveStore } from '../archive/archive-store.js'
 import { listRecords } from '../archive/list.js'
 import type { Found, Proofs } from '../proofs.js'
 import { isoTime, type OfPeriod, selectionOf, wholeNumber } from './values.js'
@@ -27,7 +27,7 @@ export function recordRoutes(
     )
   }
   /** A mistyped id must not look like an instrument without records. */
-  const markOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
+  const unknownFlagOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
     records.length > 0 || (await knows(instrument)) ? {} : { known: false }
   const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
     const proof = await proofs.proof(found)
@@ -42,14 +42,18 @@ export function recordRoutes(
     const selection = selectionOf({ params, query: { from: '0', to: String(SERIES_TIME_MS_MAX), ...query } })
     const { records, nextMs } = await listRecords(archive, selection)
     return {
-      records: records.map(({ kept, isClosed }) => ({ ...factsOf(kept), closed: isClosed, record: kept.record })),
+      records: records.map(({ archived, isClosed }) => ({
+        ...factsOf(archived),
+        closed: isClosed,
+        record: archived.record,
+      })),
       next: nextMs === undefined ? null : isoTime(nextMs),
-      ...(await markOf(params.instrument, records)),
+      ...(await unknownFlagOf(params.instrument, records)),
     }
   })
   app.get<ByCounter>('/v1/instruments/:instrument/records/:counter', async ({ params, query }) => {
     const records = (await byCounter(params, query)).map(documentOf)
-    return { records, ...(await markOf(params.instrument, records)) }
+    return { records, ...(await unknownFlagOf(params.instrument, records)) }
   })
   app.get<ByCounter>('/v1/instruments/:instrument/records/:counter/proof', async ({ params, query }, reply) => {
     const all = await byCounter(params, query)
@@ -66,7 +70,7 @@ function notFound(which: string): never {
   throw new EtalonError('gateway/not-found', `the gateway holds no record ${which}`)
 }
 
-function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: Kept): object {
+function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: ArchivedRecord): object {
   // A record of 0.2.0 has no time until it is migrated.
   return {
     id,

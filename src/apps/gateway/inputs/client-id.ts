@@ -6,7 +6,7 @@ import { KEYS, type Key, type SessionNote } from '../store/rows.js'
  * Time after its first connection in which a new gateway gives way to another one with the same default client id.
  * @limit ms: It keeps the id, and both gateways report the conflict.
  */
-const PROBATION_MS = 30_000
+const PROVISIONAL_MS = 30_000
 /**
  * Gateways with the same options that each find a default client id of their own.
  * @limit gateways: Further ones need `--mqtt-client-id`.
@@ -28,7 +28,7 @@ export class ClientId {
   #value: string
   #attempt = 0
   /** Monotonic time until which the id may change. */
-  #probationEndMs = 0
+  #provisionalUntilMs = 0
 
   /**
    * @param folder absent with a database, where the id is always given
@@ -38,7 +38,7 @@ export class ClientId {
     this.#folder = folder
     this.#purpose = purpose
     this.#value = given ?? folder?.id ?? ''
-    if (given === undefined && folder?.isNamed === false) this.moveOn()
+    if (given === undefined && folder?.isNamed === false) this.useNext()
   }
 
   get value(): string {
@@ -50,8 +50,8 @@ export class ClientId {
   }
 
   /** Whether this start has chosen the id, and another gateway may still turn out to have it. */
-  get isOnProbation(): boolean {
-    return performance.now() < this.#probationEndMs
+  get isProvisional(): boolean {
+    return performance.now() < this.#provisionalUntilMs
   }
 
   /** Whether the folder is of a release that did not note its session. */
@@ -60,14 +60,14 @@ export class ClientId {
   }
 
   connected(): void {
-    this.#probationEndMs = Math.min(this.#probationEndMs, performance.now() + PROBATION_MS)
+    this.#provisionalUntilMs = Math.min(this.#provisionalUntilMs, performance.now() + PROVISIONAL_MS)
   }
 
   /** Takes the next id. */
-  moveOn(): void {
+  useNext(): void {
     const id = derivedId(this.#purpose, this.#attempt++)
     this.#folder?.name(id)
     this.#value = id
-    this.#probationEndMs = this.#attempt < SIDE_BY_SIDE_MAX ? Number.POSITIVE_INFINITY : 0
+    this.#provisionalUntilMs = this.#attempt < SIDE_BY_SIDE_MAX ? Number.POSITIVE_INFINITY : 0
   }
 }

@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto'
 import type { Stats } from 'node:fs'
 import { mkdir, opendir, rename, stat } from 'node:fs/promises'
 import { setTimeout as sleep } from 'node:timers/promises'
+import { ClockJumpDetector } from '../clock-jumps.js'
 import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.js'
-import { Steadiness } from '../steadiness.js'
 import type { Delivery } from '../store/rows.js'
 import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
@@ -77,7 +77,7 @@ export class FolderInput implements Input {
   readonly #watchedMs: number
   readonly #scanSize: number
   readonly #modules: InputModules
-  readonly #steadiness = new Steadiness()
+  readonly #clock = new ClockJumpDetector()
   readonly #stop = new AbortController()
   #running: Promise<void> | undefined
   /** First failure of the current look. One bad file does not hold back the others. */
@@ -99,7 +99,7 @@ export class FolderInput implements Input {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
     // An earlier start may have read only a part of the files.
-    modules.inbox.pile = { files: 0, sinceMs: 0 }
+    modules.inbox.waitingFiles = { files: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input
   }
@@ -115,14 +115,14 @@ export class FolderInput implements Input {
 
   async #run(): Promise<void> {
     const { signal } = this.#stop
-    const { trouble, inbox } = this.#modules
+    const { health, inbox } = this.#modules
     for (let scans = 0; !signal.aborted; scans++) {
       this.#failure = undefined
       const isMore = await this.#look(scans % SCANS_PER_SWEEP === 0).catch((error: unknown) => this.#note(error))
       // Files that cannot be moved must not hold single records back for ever.
-      if (isMore !== true || this.#failure !== undefined) inbox.pile = undefined
-      if (this.#failure === undefined) trouble.clear('folder')
-      else if (!signal.aborted) trouble.report('folder', this.#failure)
+      if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
+      if (this.#failure === undefined) health.clear('folder')
+      else if (!signal.aborted) health.report('folder', this.#failure)
       await sleep(this.#settledMs / 2, undefined, { signal }).catch(() => undefined)
     }
   }
@@ -153,13 +153,13 @@ export class FolderInput implements Input {
     if (isSweep) await this.#sweep(add)
     if (found === 0) return false
     if (found > GROUP_SIZE) logger.info({ files: found }, 'found files that wait in the folder')
-    const pile = { files: found, sinceMs: inbox.pile?.sinceMs ?? Date.now() }
-    inbox.pile = pile
+    const waitingFiles = { files: found, sinceMs: inbox.waitingFiles?.sinceMs ?? Date.now() }
+    inbox.waitingFiles = waitingFiles
     for (const group of groupsOf(files.sort(byAge).slice(0, this.#scanSize))) {
       await this.#take(group)
-      pile.files -= group.length
+      waitingFiles.files -= group.length
     }
-    return pile.files > 0
+    return waitingFiles.files > 0
   }
 
   /** Copies keep the time of the content, but not that of the last change. The clock of a share may be ahead. */
@@ -176,7 +176,7 @@ export class FolderInput implements Input {
       if (stats?.isFile() === true) {
         yield { at, name, stats: { size: stats.size, mtimeMs: stats.mtimeMs, ctimeMs: stats.ctimeMs } }
       } else if (stats?.isDirectory() === true && !EXPECTED.includes(at)) {
-        this.#modules.trouble.warn('subfolder', `${this.#path} has subfolders, whose files the gateway does not read`)
+        this.#modules.health.warn('subfolder', `${this.#path} has subfolders, whose files the gateway does not read`)
       }
     }
   }
@@ -186,7 +186,7 @@ export class FolderInput implements Input {
     await mkdir(this.#full('done'), { recursive: true })
     for await (const file of this.#files('taken/')) {
       const [, takenMs, version, name = file.name] = STAMPED.exec(file.name) ?? []
-      const isWatched = this.#steadiness.hasLasted(this.#watchedMs)
+      const isWatched = this.#clock.hasRunSteadilyFor(this.#watchedMs)
       if (version !== versionOf(file.stats)) {
         if (this.#isOlder(file, this.#settledMs)) changed({ ...file, name })
       } else if (isWatched && Math.abs(Date.now() - Number(takenMs)) >= this.#watchedMs) {

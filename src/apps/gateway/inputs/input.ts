@@ -1,6 +1,6 @@
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 
-export type InputModules = Omit<Observed, 'totals'>
+export type InputModules = Omit<CommonModules, 'totals'>
 
 /** A running input. */
 export interface Input {

@@ -78,7 +78,7 @@ export class MqttInput implements Input {
     this.#session = new Session(client, { topics, clientId, pauseMs }, modules)
     let reasonCode: number | undefined
     client.on('connect', (connack) => this.#session.connected(connack))
-    client.on('error', (error) => modules.trouble.report('mqtt', error))
+    client.on('error', (error) => modules.health.report('mqtt', error))
     client.on('disconnect', (packet) => {
       reasonCode = packet.reasonCode
     })

@@ -66,7 +66,7 @@ export class Session {
     const end = new AbortController()
     this.#connection = { sinceMs: performance.now(), end }
     this.#options.clientId.connected()
-    void this.#keep(connack, end.signal)
+    void this.#maintain(connack, end.signal)
   }
 
   /** Ends the work on the connection. */
@@ -76,8 +76,8 @@ export class Session {
     this.#connection = undefined
   }
 
-  async #keep(connack: Connack, signal: AbortSignal): Promise<void> {
-    const { trouble } = this.#modules
+  async #maintain(connack: Connack, signal: AbortSignal): Promise<void> {
+    const { health } = this.#modules
     const { pauseMs } = this.#options
     const missing = new Set(this.#options.topics.filters)
     for (let isExamined = false; !signal.aborted; ) {
@@ -89,9 +89,9 @@ export class Session {
         // Otherwise two gateways with one id would both look healthy half of the time.
         if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
         this.#isSubscribed = true
-        return trouble.clear('mqtt')
+        return health.clear('mqtt')
       } catch (error) {
-        if (!signal.aborted) trouble.report('mqtt', error)
+        if (!signal.aborted) health.report('mqtt', error)
         await pause(pauseMs, signal)
       }
     }
@@ -99,23 +99,23 @@ export class Session {
 
   /** Reports what the broker says of the session. */
   async #examine({ sessionPresent, properties }: Connack): Promise<void> {
-    const { store, trouble, logger } = this.#modules
+    const { store, health, logger } = this.#modules
     const { clientId } = this.#options
     const id = clientId.value
     const known = (await store.get(clientId.noteKey))?.clientId
     logger.info({ clientId: id, resumed: sessionPresent }, 'connected to the broker')
-    if (known !== undefined && known !== id && !clientId.isOnProbation) {
-      trouble.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
+    if (known !== undefined && known !== id && !clientId.isProvisional) {
+      health.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
     }
     if (!sessionPresent && (known === undefined ? clientId.mayHaveHadSession : known === id)) {
       const when = new Date().toISOString()
       const unless = known === undefined ? ', unless the gateway never used this broker' : ''
-      trouble.warn('session-lost', `at ${when} the broker had lost the session ${id} with its queue${unless}`)
+      health.warn('session-lost', `at ${when} the broker had lost the session ${id} with its queue${unless}`)
     }
     const seconds = properties?.sessionExpiryInterval ?? SESSION_NEVER_EXPIRES
-    if (seconds === SESSION_NEVER_EXPIRES) trouble.withdraw('session-expires')
+    if (seconds === SESSION_NEVER_EXPIRES) health.withdraw('session-expires')
     else
-      trouble.warn('session-expires', `the broker drops the session and its queue ${seconds} s after a connection ends`)
+      health.warn('session-expires', `the broker drops the session and its queue ${seconds} s after a connection ends`)
   }
 
   /**
@@ -167,7 +167,7 @@ export class Session {
       const request = filters.slice(at, at + FILTERS_PER_REQUEST)
       await this.#client.unsubscribeAsync(request)
       signal.throwIfAborted()
-      for (const twin of this.#options.topics.twinsOf(request)) missing.add(twin)
+      for (const twin of this.#options.topics.equivalentsOf(request)) missing.add(twin)
       await this.#subscribe(missing, signal)
     }
   }
@@ -180,7 +180,7 @@ export class Session {
   received(topic: string): void {
     const { topics, clientId, pauseMs } = this.#options
     const signal = this.#connection?.end.signal
-    if (signal === undefined || !this.#isSubscribed || clientId.isOnProbation) return
+    if (signal === undefined || !this.#isSubscribed || clientId.isProvisional) return
     const isWanted = topics.matches(topic)
     if (isWanted && !(this.#isInherited && topics.unshared.length > 0)) return
     const nowMs = performance.now()
@@ -188,16 +188,16 @@ export class Session {
     this.#searchedMs = nowMs
     const matching = filtersMatching(topic)
     if (isWanted) this.#isInherited = false
-    else this.#modules.trouble.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
+    else this.#modules.health.warn('old-topic', `an earlier subscription brought a message on ${topic}`)
     if (!isWanted && matching.some((filter) => this.#ended.has(filter))) return
     // A guess must never cost a subscription that is wanted.
-    const guesses = matching.filter((filter) => topics.twinsOf([filter]).length === 0)
+    const guesses = matching.filter((filter) => topics.equivalentsOf([filter]).length === 0)
     this.#unsubscribe(guesses, new Set(), signal).catch(() => undefined)
   }
 
   /** Reports a connection that has ended or failed. @param reasonCode of the broker's DISCONNECT, if it sent one */
   closed(reasonCode: number | undefined): void {
-    const { trouble } = this.#modules
+    const { health } = this.#modules
     const { clientId, pauseMs } = this.#options
     const isShort = performance.now() - (this.#connection?.sinceMs ?? -Infinity) < SHORT_PAUSES * pauseMs
     this.end()
@@ -207,27 +207,27 @@ export class Session {
     const id = clientId.value
     if (this.#shortConnections < SHORT_CONNECTIONS) {
       const reason = reasonCode === undefined ? '' : ` with the reason code ${reasonCode}`
-      if (!trouble.problems.has('mqtt')) trouble.report('mqtt', `the connection to the broker has closed${reason}`)
-    } else if (clientId.isOnProbation && (this.#wasSubscribed || reasonCode !== undefined)) this.#giveWay()
+      if (!health.problems.has('mqtt')) health.report('mqtt', `the connection to the broker has closed${reason}`)
+    } else if (clientId.isProvisional && (this.#wasSubscribed || reasonCode !== undefined)) this.#changeClientId()
     else {
       const how = reasonCode === undefined ? 'the broker closes each connection at once, so probably ' : ''
       const remedy = 'give each gateway its own --mqtt-client-id'
-      trouble.report('mqtt', `${how}another client with the client id ${id} has taken over the session; ${remedy}`)
+      health.report('mqtt', `${how}another client with the client id ${id} has taken over the session; ${remedy}`)
     }
   }
 
-  #giveWay(): void {
-    const { trouble } = this.#modules
+  #changeClientId(): void {
+    const { health } = this.#modules
     const { clientId } = this.#options
     const taken = clientId.value
     try {
-      clientId.moveOn()
+      clientId.useNext()
     } catch (error) {
-      trouble.report('mqtt', error)
+      health.report('mqtt', error)
       return
     }
     this.#client.options.clientId = clientId.value
     this.#shortConnections = 0
-    trouble.warn('client-id', `another gateway has the client id ${taken}, so this one has taken ${clientId.value}`)
+    health.warn('client-id', `another gateway has the client id ${taken}, so this one has taken ${clientId.value}`)
   }
 }

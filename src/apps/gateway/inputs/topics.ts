@@ -42,7 +42,7 @@ export class Topics {
   }
 
   /** Returns the own filters that differ from one of the given ones at most by the prefix of a shared subscription. */
-  twinsOf(others: readonly string[]): readonly string[] {
+  equivalentsOf(others: readonly string[]): readonly string[] {
     return this.filters.filter((filter) => others.map(bare).includes(bare(filter)))
   }
 

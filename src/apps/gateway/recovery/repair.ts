@@ -3,9 +3,9 @@ import type { Batches } from '../anchoring/batches.js'
 import { timeOf } from '../archive/archive-store.js'
 import type { Follower } from '../directory/follower.js'
 import { deliveryOf, enqueue } from '../inbox.js'
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 import { singlesIn } from '../store/anchored.js'
-import { type Accepted, type Batch, type Done, KEYS, type Mode, pagesOf } from '../store/rows.js'
+import { type Accepted, type AnchoredGroup, type Batch, KEYS, type Mode, pagesOf } from '../store/rows.js'
 import { type Change, need } from '../store/store.js'
 import type { Recoveries } from './recoveries.js'
 
@@ -15,12 +15,12 @@ import type { Recoveries } from './recoveries.js'
  * recoveries only at the end, so an interrupted repair simply begins again.
  */
 export class Repair {
-  readonly #modules: Observed
+  readonly #modules: CommonModules
   readonly #recoveries: Recoveries
   readonly #follower: Follower
   readonly #batches: Batches
 
-  constructor(modules: Observed, recoveries: Recoveries, follower: Follower, batches: Batches) {
+  constructor(modules: CommonModules, recoveries: Recoveries, follower: Follower, batches: Batches) {
     this.#modules = modules
     this.#recoveries = recoveries
     this.#follower = follower
@@ -33,7 +33,7 @@ export class Repair {
 
   /** Rejects when the signal aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { store, logger, trouble, totals } = this.#modules
+    const { store, logger, health, totals } = this.#modules
     const { proven } = this.#recoveries
     logger.info(
       { view: proven.at(-1)?.view, base: proven.at(-1)?.height },
@@ -42,12 +42,12 @@ export class Repair {
     await this.#follower.startOver()
     let lost = 0
     for (let number = store.counts.done.first; number < store.counts.done.next; number++) {
-      const records = await this.#checkDone(number)
+      const records = await this.#repairGroup(number)
       lost += records
       totals.leftBehind += records
       signal.throwIfAborted()
     }
-    while (await store.update(returnWaitingPage)) signal.throwIfAborted()
+    while (await store.update(requeueWaitingPage)) signal.throwIfAborted()
     // Passes the blocks of the repair, whose roots are not those of the newest batches.
     await this.#follower.catchUp()
     const { trimmedHeight, recoveries: repaired } = store.counts
@@ -57,7 +57,7 @@ export class Repair {
     if (lost > 0 || isBeyondRepair) {
       const deleted = isBeyondRepair ? '; --keep has deleted others of these blocks, which are not' : ''
       const text = `a recovery to view ${proven.at(-1)?.view} left ${lost} records behind, which are anchored again`
-      trouble.warn('left-behind', text + deleted)
+      health.warn('left-behind', text + deleted)
     }
     await store.update(({ counts }) => {
       counts.recoveries = proven
@@ -66,21 +66,21 @@ export class Repair {
   }
 
   /** Returns the records of a row to the queue if their block is lost. @returns how many were */
-  async #checkDone(number: number): Promise<number> {
+  async #repairGroup(number: number): Promise<number> {
     const { store, logger } = this.#modules
     const key = KEYS.done(number)
     // Requests are served between two rows.
     await new Promise(setImmediate)
     const done = await store.read((rows) => need(rows, key))
     const isClosed = number < store.counts.closedDone
-    const keeping = (ids: readonly string[]): Done => ({ doneMs: done.doneMs, ids })
+    const keeping = (ids: readonly string[]): AnchoredGroup => ({ doneMs: done.doneMs, ids })
     if ('batch' in done) {
       const batch = await store.read((rows) => need(rows, KEYS.batch(done.batch.lastPage)))
       if (!this.#recoveries.isLeftBehind(batch)) return 0
       if (isClosed) await this.#batches.anchorAgain(batch)
       else {
         await store.update((change) => {
-          returnBatch(change, batch)
+          requeueBatch(change, batch)
           change.put(key, keeping([]))
         }, pagesOf(batch).map(KEYS.page))
       }
@@ -93,7 +93,7 @@ export class Repair {
     const ids = lost.map(({ id }) => id)
     if (ids.length === 0) return 0
     await store.update((change) => {
-      returnRecords(change, lost, 'single')
+      requeueRecords(change, lost, 'single')
       change.put(key, keeping(done.ids.filter((id) => !ids.includes(id))))
     })
     logger.warn({ records: ids.length, ids: ids.join(' ') }, 'found records in a lost block')
@@ -101,7 +101,7 @@ export class Repair {
   }
 }
 
-function returnRecords(change: Change, records: readonly Accepted[], again: Mode): void {
+function requeueRecords(change: Change, records: readonly Accepted[], again: Mode): void {
   for (const it of records) {
     change.delete(KEYS.record(it.id))
     if (it.counter !== null) change.put(KEYS.noted(it.id), timeOf(it))
@@ -110,9 +110,9 @@ function returnRecords(change: Change, records: readonly Accepted[], again: Mode
   enqueue(change, 'retries', deliveries)
 }
 
-function returnPage(change: Change, page: number): number {
+function requeuePage(change: Change, page: number): number {
   const records = need(change, KEYS.page(page))
-  returnRecords(
+  requeueRecords(
     change,
     records.filter((it) => it !== null),
     'batch',
@@ -122,8 +122,8 @@ function returnPage(change: Change, page: number): number {
   return records.length
 }
 
-function returnBatch(change: Change, { firstPage, lastPage }: Batch): void {
-  for (let page = firstPage; page <= lastPage; page++) returnPage(change, page)
+function requeueBatch(change: Change, { firstPage, lastPage }: Batch): void {
+  for (let page = firstPage; page <= lastPage; page++) requeuePage(change, page)
   change.delete(KEYS.batch(lastPage))
 }
 
@@ -131,10 +131,10 @@ function returnBatch(change: Change, { firstPage, lastPage }: Batch): void {
  * Returns the last waiting page to the queue, because lost blocks may have entitled its records. A sealed batch stays,
  * since it may be anchored already. @returns whether there was such a page
  */
-function returnWaitingPage(change: Change): boolean {
+function requeueWaitingPage(change: Change): boolean {
   const { counts } = change
   const firstOpen = (change.get(KEYS.sealed)?.lastPage ?? counts.pages.first - 1) + 1
   if (counts.pages.next === firstOpen) return false
-  counts.paged -= returnPage(change, --counts.pages.next)
+  counts.paged -= requeuePage(change, --counts.pages.next)
   return true
 }

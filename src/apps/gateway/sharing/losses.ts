@@ -1,8 +1,8 @@
 import type { Height } from '../../../protocol/types/index.js'
+import { type Health, WARNING_MS } from '../health.js'
 import { isoTime } from '../http/values.js'
 import { KEYS, type Sharing } from '../store/rows.js'
 import type { Rows, Store } from '../store/store.js'
-import { type Trouble, WARNING_MS } from '../trouble.js'
 
 /** Finds and reports what a failover or a restore of the database has lost. */
 
@@ -67,15 +67,15 @@ export function noteMissing(sharing: Sharing, missing: readonly Anchoring[]): vo
 }
 
 /** The database has both findings, so every gateway shows them, also after a restart. */
-export function warnOfLosses({ lostMs, missing }: Sharing, trouble: Trouble): void {
-  if (lostMs === undefined || !isRecent(lostMs)) trouble.withdraw('lost-commits')
+export function warnOfLosses({ lostMs, missing }: Sharing, health: Health): void {
+  if (lostMs === undefined || !isRecent(lostMs)) health.withdraw('lost-commits')
   else {
     const text = `at ${isoTime(lostMs)} the database had lost commits, so acknowledged deliveries may be lost too`
-    trouble.warn('lost-commits', text)
+    health.warn('lost-commits', text)
   }
-  if (missing === undefined || !isRecent(missing.foundMs)) trouble.withdraw('missing-records')
+  if (missing === undefined || !isRecent(missing.foundMs)) health.withdraw('missing-records')
   else {
     const what = `the database lacks ${missing.records} records that the organization anchored in the blocks ${missing.first} to ${missing.last}`
-    trouble.warn('missing-records', `${what}: a failover or a restore has lost them, or another program anchored them`)
+    health.warn('missing-records', `${what}: a failover or a restore has lost them, or another program anchored them`)
   }
 }

@@ -1,12 +1,12 @@
 import { randomUUID } from 'node:crypto'
-import { newestFinal } from '../archive/keeper.js'
+import { newestFinal } from '../archive/archiver.js'
 import { type AskLeader, Leader, type LeaderModules, type LeaderOptions, type Leadership } from '../leader.js'
 import { pause } from '../pause.js'
 import { PASS_MS } from '../pipeline.js'
 import { RowArchive } from '../store/row-archive.js'
 import type { Sharing } from '../store/rows.js'
+import { RequestForwarder } from './forwarding.js'
 import { warnOfLosses } from './losses.js'
-import { Orders } from './orders.js'
 import { noteKeep, warnOfKeep } from './retention.js'
 import { Term } from './term.js'
 
@@ -46,7 +46,7 @@ export class Member implements Leadership {
   readonly #signal: AbortSignal
   readonly #id: string
   readonly #passMs: number
-  readonly #orders: Orders
+  readonly #forwarder: RequestForwarder
   #leading: { readonly term: Term; readonly leader: Leader; readonly running: Promise<unknown> } | undefined
   /** The last commit of each member, and the heartbeats since it was first seen. */
   #watched = new Map<string, { readonly version: number; readonly beats: number }>()
@@ -58,7 +58,7 @@ export class Member implements Leadership {
     this.#signal = signal
     this.#id = modules.store.engine.member ?? ''
     this.#passMs = options.passMs ?? PASS_MS
-    this.#orders = new Orders(modules, this.#passMs / READS_PER_PASS, signal)
+    this.#forwarder = new RequestForwarder(modules, this.#passMs / READS_PER_PASS, signal)
     signal.addEventListener('abort', () => this.#leading?.term.end())
   }
 
@@ -67,7 +67,7 @@ export class Member implements Leadership {
   }
 
   readonly ask: AskLeader = (duty, ...args) => {
-    if (this.#leading === undefined) return this.#orders.ask(duty, ...args)
+    if (this.#leading === undefined) return this.#forwarder.ask(duty, ...args)
     const { leader, term } = this.#leading
     // An error counts only if this gateway still leads. Otherwise the write fails, and the sender tries again.
     return leader
@@ -76,22 +76,22 @@ export class Member implements Leadership {
   }
 
   async run(): Promise<void> {
-    const { store, trouble } = this.#modules
+    const { store, health } = this.#modules
     const signal = this.#signal
     const beatMs = Math.max(this.#passMs, BEAT_MS_MIN)
     const slow = `PostgreSQL has not answered for ${SLOW_MS / 1_000} s; it may wait for a lock or for its standby`
     for (let dueMs = 0; !signal.aborted; await pause(this.#passMs / READS_PER_PASS, signal)) {
-      const timer = setTimeout(() => trouble.report('database', slow), SLOW_MS)
+      const timer = setTimeout(() => health.report('database', slow), SLOW_MS)
       try {
         if (performance.now() < dueMs) await store.currentCounts()
         else {
           await this.#beat()
-          trouble.clear('database')
+          health.clear('database')
           dueMs = performance.now() + beatMs - this.#passMs / READS_PER_PASS / 2
         }
-        if (this.#leading !== undefined) this.#orders.serve(this.#leading.leader, this.#leading.term)
+        if (this.#leading !== undefined) this.#forwarder.serve(this.#leading.leader, this.#leading.term)
       } catch (error) {
-        if (!signal.aborted) trouble.report('database', error)
+        if (!signal.aborted) health.report('database', error)
         await pause(beatMs, signal)
       }
       clearTimeout(timer)
@@ -100,10 +100,10 @@ export class Member implements Leadership {
   }
 
   async #beat(): Promise<void> {
-    const { store, trouble, totals, archive, logger } = this.#modules
-    this.#failingBeats = this.#leading !== undefined && trouble.problems.has('network') ? this.#failingBeats + 1 : 0
+    const { store, health, totals, archive, logger } = this.#modules
+    this.#failingBeats = this.#leading !== undefined && health.problems.has('network') ? this.#failingBeats + 1 : 0
     const token = randomUUID()
-    const sharing = await store.update(({ counts }) => this.#takePart(counts.sharing, token))
+    const sharing = await store.update(({ counts }) => this.#applyBeat(counts.sharing, token))
     const before = this.#watched
     this.#watched = new Map()
     for (const [member, version] of Object.entries(sharing.members)) {
@@ -114,19 +114,19 @@ export class Member implements Leadership {
     if (members !== [...before.keys()].join(' ')) logger.info({ member: this.#id, members }, 'the gateways changed')
     if (sharing.leader?.token === token) this.#lead(new Term(store.engine, token))
     else if (sharing.leader?.member !== this.#id) this.#leading?.term.end()
-    warnOfLosses(sharing, trouble)
-    warnOfKeep(sharing, trouble)
+    warnOfLosses(sharing, health)
+    warnOfKeep(sharing, health)
     if (this.#leading !== undefined) return
     for (const part of LEADERS_PARTS) {
-      if (sharing.report[part] === undefined) trouble.clear(part)
-      else trouble.report(part, sharing.report[part])
+      if (sharing.report[part] === undefined) health.clear(part)
+      else health.report(part, sharing.report[part])
     }
     totals.closing = await newestFinal(archive)
   }
 
   /** @param token begins a term, if this member becomes the leader */
-  #takePart(sharing: Sharing, token: string): Sharing {
-    const { inbox, trouble } = this.#modules
+  #applyBeat(sharing: Sharing, token: string): Sharing {
+    const { inbox, health } = this.#modules
     const id = this.#id
     const { silentBeats = SILENT_BEATS_MAX } = this.#options
     for (const [member, { version, beats }] of this.#watched) {
@@ -136,13 +136,13 @@ export class Member implements Leadership {
       (sharing.members[member] ?? version) > version
     const running = [...this.#watched].filter(hasWritten).map(([member]) => member)
     noteKeep(sharing, id, this.#options.keepMs ?? 0, running)
-    this.#orders.tidy(sharing)
-    if (inbox.pile === undefined) delete sharing.piles[id]
-    else sharing.piles[id] = inbox.pile.sinceMs
+    this.#forwarder.deleteAbandoned(sharing)
+    if (inbox.waitingFiles === undefined) delete sharing.piles[id]
+    else sharing.piles[id] = inbox.waitingFiles.sinceMs
     if (sharing.leader === null || (sharing.leader.member === id && this.#leading === undefined)) {
       sharing.leader = { member: id, token }
     } else if (sharing.leader.member === id) {
-      const [network, archive] = LEADERS_PARTS.map((part) => trouble.problems.get(part))
+      const [network, archive] = LEADERS_PARTS.map((part) => health.problems.get(part))
       sharing.report = { hasCaughtUp: this.hasCaughtUp, network, archive }
       const members = Object.keys(sharing.members)
       const next = members[(members.indexOf(id) + 1) % members.length] ?? id
@@ -152,7 +152,7 @@ export class Member implements Leadership {
   }
 
   #lead(term: Term): void {
-    const { logger, trouble, spillFolder } = this.#modules
+    const { logger, health, spillFolder } = this.#modules
     this.#leading?.term.end()
     if (this.#signal.aborted) return
     const modules = { ...this.#modules, store: term, archive: new RowArchive(term, spillFolder) }
@@ -162,7 +162,7 @@ export class Member implements Leadership {
     term.signal.addEventListener('abort', () => {
       if (this.#signal.aborted) return
       logger.warn({ member: this.#id }, 'ceased to lead')
-      trouble.withdraw('not-deleting')
+      health.withdraw('not-deleting')
       this.#leading = undefined
     })
   }

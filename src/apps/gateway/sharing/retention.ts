@@ -1,5 +1,5 @@
+import type { Health } from '../health.js'
 import type { Sharing } from '../store/rows.js'
-import type { Trouble } from '../trouble.js'
 
 /** Retention belongs to the archive. While its gateways have different values for `--keep`, the longest one holds. */
 
@@ -25,14 +25,14 @@ export function noteKeep(sharing: Sharing, member: string, ownMs: number, runnin
   } else if (values.length >= members) delete sharing.disputedKeep
 }
 
-export function warnOfKeep({ disputedKeep }: Sharing, trouble: Trouble): void {
+export function warnOfKeep({ disputedKeep }: Sharing, health: Health): void {
   if (disputedKeep === undefined) {
-    trouble.withdraw('keep-differs')
+    health.withdraw('keep-differs')
     return
   }
   const { keepMs, members } = disputedKeep
   const kept = keepMs === 0 ? 'for ever' : `for ${Number((keepMs / 86_400_000).toFixed(2))} days`
-  trouble.warn(
+  health.warn(
     'keep-differs',
     `gateways of this archive have run with different --keep, so records stay ${kept} until ${members} run with the same`,
   )

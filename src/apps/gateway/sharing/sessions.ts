@@ -46,15 +46,15 @@ export class SharedSessions implements Input {
   }
 
   async #adjust(): Promise<void> {
-    const { store, trouble, logger } = this.#modules
+    const { store, health, logger } = this.#modules
     const { member = '' } = store.engine
     const wanted = structuredClone(store.counts.sharing)
     if (wanted.members[member] === undefined) return
     this.#claim(wanted, member)
     if (!isSameJson(wanted.sessions, store.counts.sharing.sessions)) {
-      const forsaken = await store.update(({ counts }) => this.#claim(counts.sharing, member))
-      const text = `no gateway has the broker and the topics of ${forsaken.join(', ')}, so nobody takes that queue`
-      if (forsaken.length > 0) trouble.warn('client-id', text)
+      const orphaned = await store.update(({ counts }) => this.#claim(counts.sharing, member))
+      const text = `no gateway has the broker and the topics of ${orphaned.join(', ')}, so nobody takes that queue`
+      if (orphaned.length > 0) health.warn('client-id', text)
     }
     if (this.#stop.signal.aborted) return
     for (const [clientId, session] of Object.entries(store.counts.sharing.sessions)) {
@@ -67,7 +67,7 @@ export class SharedSessions implements Input {
       this.#connections.delete(clientId)
       connection.close().catch(() => undefined)
     }
-    if (this.isSubscribed) trouble.clear('mqtt')
+    if (this.isSubscribed) health.clear('mqtt')
   }
 
   /** Two gateways that were given the same id both connect, and then report each other. */
@@ -97,9 +97,9 @@ export class SharedSessions implements Input {
         .filter(isServed)
         .map((id) => sessions[id]?.purpose),
     )
-    const forsaken = Object.keys(sessions).filter((id) => !served.has(sessions[id]?.purpose))
-    for (const id of forsaken) delete sessions[id]
-    return forsaken
+    const orphaned = Object.keys(sessions).filter((id) => !served.has(sessions[id]?.purpose))
+    for (const id of orphaned) delete sessions[id]
+    return orphaned
   }
 
   async close(): Promise<void> {

@@ -10,7 +10,7 @@ import { type Change, type Rows, Store } from '../store/store.js'
  */
 export class Term extends Store {
   readonly #ended = new AbortController()
-  readonly #turns = new Turns()
+  readonly #writeLock = new Turns()
   #token: string
 
   constructor(engine: Engine, token: string) {
@@ -44,7 +44,7 @@ export class Term extends Store {
       this.signal.throwIfAborted()
       return task(change)
     }
-    return this.#turns.write(async () => {
+    return this.#writeLock.write(async () => {
       this.signal.throwIfAborted()
       const result = await super.update(fenced, expected)
       this.#token = token

@@ -1,13 +1,13 @@
 import { parentPort } from 'node:worker_threads'
 import { resizeKeyCache } from '../../../base/crypto/native.js'
 import { judgeAll } from './judge.js'
-import { GATEWAY_KEY_BYTES_MAX, type JudgeAnswer, type JudgeOrder } from './judges.js'
+import { GATEWAY_KEY_BYTES_MAX, type JudgeAnswer, type JudgeRequest } from './judge-pool.js'
 
 resizeKeyCache(GATEWAY_KEY_BYTES_MAX)
 
 const jobs = new Map<number, ReturnType<typeof judgeAll>>()
 
-parentPort?.on('message', ({ job, judging, rows }: JudgeOrder) => {
+parentPort?.on('message', ({ job, judging, rows }: JudgeRequest) => {
   if (judging !== undefined) jobs.set(job, judgeAll(judging))
   else if (rows === undefined) jobs.delete(job)
   const step = jobs.get(job)?.next(rows ?? [])

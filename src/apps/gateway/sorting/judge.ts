@@ -11,9 +11,9 @@ import { judgedTime, judgeKey } from '../../../metrology/rules/pki/record-verdic
 import { CONTRACT_FORMATS, checkRecord, type SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import { idIn, idName, namesIn } from '../directory/names.js'
+import { type TrackedFacts, trackedFactsOf } from '../findings.js'
 import { type Accepted, type Delivery, idPrefix, KEYS, type Key, type Mode, type Reason } from '../store/rows.js'
 import { type ReadRecord, type Unpacked, unpack } from '../unpack.js'
-import { type Traits, traitsOf } from '../watch.js'
 
 /**
  * The costly part of sorting, which runs in worker threads: reads records, finds their instruments in the directory, and
@@ -32,7 +32,7 @@ export interface Judging {
 /** A record that may be anchored, unless the store has it. */
 export interface Approved {
   readonly accepted: Accepted
-  readonly traits: Traits
+  readonly facts: TrackedFacts
   /** Its leaf in a batch, in base64. */
   readonly leaf: string
   /** Present if it needs a transaction of its own. */
@@ -130,7 +130,7 @@ function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<strin
 
 const approved = (accepted: Accepted, signed: SignedRecord, mode: Mode, objected: readonly Accepted[]): Judgement => ({
   accepted,
-  traits: traitsOf(accepted.record, signed),
+  facts: trackedFactsOf(accepted.record, signed),
   leaf: Buffer.from(fleetLeaf(nativeSuite.sha256, accepted)).toString('base64'),
   single: mode === 'batch' ? undefined : { timeMs: signed.timeMs, namesUser: namesUser(accepted.record) },
   objected,

@@ -1,10 +1,10 @@
 import { isSameJson } from '../../../protocol/codec/same-json.js'
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 import type { Network } from '../network.js'
 import { pause } from '../pause.js'
 import { type Counts, type Mode, QUEUES, type Queue, queuedOfKey, RANGES } from '../store/rows.js'
-import { Judges } from './judges.js'
-import { type JudgedRow, keysFor, Placing, type Sorted } from './placing.js'
+import { JudgePool } from './judge-pool.js'
+import { type JudgedRow, keysFor, Placer, type Sorted } from './placer.js'
 
 /** Rows at the head of a queue among which the gateways divide the work. It bounds how far one runs ahead of another. */
 const ROUND_ROWS = 256
@@ -30,7 +30,7 @@ export interface SortingEvents {
   sorted(sorted: readonly Sorted[]): void
 }
 
-type Modules = Observed & { readonly network: Network; readonly events: SortingEvents }
+type Modules = CommonModules & { readonly network: Network; readonly events: SortingEvents }
 
 /** The rows at the head of a queue. */
 interface Round {
@@ -49,25 +49,25 @@ const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? en
 export class Sorter {
   readonly #options: SorterOptions
   readonly #modules: Modules
-  readonly #judges: Judges
+  readonly #judges: JudgePool
 
   constructor(options: SorterOptions, modules: Modules) {
     this.#options = options
     this.#modules = modules
-    this.#judges = new Judges(options.workers ?? 0, (keys) => modules.store.texts(keys))
+    this.#judges = new JudgePool(options.workers ?? 0, (keys) => modules.store.texts(keys))
   }
 
   /** Runs until the signal aborts. */
   async run(passMs: number, signal: AbortSignal): Promise<void> {
-    const { trouble } = this.#modules
+    const { health } = this.#modules
     while (!signal.aborted) {
       try {
         const round = await this.#nextRound()
         const hasWorked = round !== undefined && (await this.#sort(round, signal))
-        trouble.clear('sorting')
+        health.clear('sorting')
         if (!hasWorked) await pause(passMs / LOOKS_PER_PASS, signal)
       } catch (error) {
-        if (!signal.aborted) trouble.report('sorting', error)
+        if (!signal.aborted) health.report('sorting', error)
         await pause(passMs, signal)
       }
     }
@@ -142,22 +142,22 @@ export class Sorter {
   }
 
   async #write(round: Round, rows: readonly JudgedRow[]): Promise<void> {
-    const { store, events, trouble } = this.#modules
-    const { placing, left } = await store.update(
+    const { store, events, health } = this.#modules
+    const { placer, left } = await store.update(
       (change) => {
-        const placing = new Placing(change)
-        if (!round.isCurrent(change.counts)) return { placing, left: round.left }
-        const gone = new Set(rows.filter((row) => placing.take(row)).map(({ key }) => key))
-        placing.save(this.#options.batchSize)
+        const placer = new Placer(change)
+        if (!round.isCurrent(change.counts)) return { placer, left: round.left }
+        const gone = new Set(rows.filter((row) => placer.take(row)).map(({ key }) => key))
+        placer.save(this.#options.batchSize)
         const left = round.left.filter((key) => !gone.has(key))
         const span = change.counts[round.queue]
         span.first = Math.max(span.first, firstOf({ ...round, left }))
-        return { placing, left }
+        return { placer, left }
       },
       keysFor(rows, store.counts),
     )
     round.left = left
-    if (placing.namesUser) trouble.warn('personal-data', USER_ON_LEDGER)
-    events.sorted(placing.sorted)
+    if (placer.namesUser) health.warn('personal-data', USER_ON_LEDGER)
+    events.sorted(placer.sorted)
   }
 }

@@ -1,10 +1,10 @@
 import { HOUR_MS } from '../../../client/series/findings.js'
-import { hasSoundTime, type Kept } from '../archive/archive-store.js'
+import { type ArchivedRecord, hasPlausibleTime } from '../archive/archive-store.js'
 import {
   type Accepted,
   type Anchored,
+  type AnchoredGroup,
   type Batch,
-  type Done,
   isPlace,
   isSingle,
   KEYS,
@@ -25,16 +25,19 @@ export const singlesIn = (rows: Rows, ids: readonly string[]): readonly Single[]
   ids.map((id) => rows.get(KEYS.record(id))).filter(isSingle)
 
 /** Returns the keys that `anchorsOf` reads. */
-export const anchorKeys = (done: Done): readonly string[] =>
+export const anchorKeys = (done: AnchoredGroup): readonly string[] =>
   'batch' in done ? [KEYS.batch(done.batch.lastPage)] : done.ids.map(KEYS.record)
 
-export function anchorsOf(rows: Rows, done: Done): readonly Anchored[] {
+export function anchorsOf(rows: Rows, done: AnchoredGroup): readonly Anchored[] {
   if ('batch' in done) return [need(rows, KEYS.batch(done.batch.lastPage))]
   return singlesIn(rows, done.ids).flatMap(({ anchored }) => anchored ?? [])
 }
 
 /** Yields the records of a row that is not closed, page by page. */
-export async function* recordsIn(store: Store, done: Done): AsyncGenerator<readonly (Accepted & Kept)[]> {
+export async function* recordsIn(
+  store: Store,
+  done: AnchoredGroup,
+): AsyncGenerator<readonly (Accepted & ArchivedRecord)[]> {
   if (!('batch' in done)) return yield await store.read((rows) => singlesIn(rows, done.ids))
   for (let page = done.batch.firstPage; page <= done.batch.lastPage; ) {
     const pages = pagesOf({ firstPage: page, lastPage: Math.min(page + PAGES_AT_ONCE - 1, done.batch.lastPage) })
@@ -46,7 +49,7 @@ export async function* recordsIn(store: Store, done: Done): AsyncGenerator<reado
 }
 
 /** Yields the records of an instrument that have a page or a row of their own. */
-export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & Kept> {
+export async function* unclosedOf(store: Store, instrument: string): AsyncGenerator<Single & ArchivedRecord> {
   let page: { readonly number: number; readonly records: readonly (Accepted | null)[] | undefined } | undefined
   for await (const keys of store.keys(RANGES.records(`${instrument}~`), INDEX_ROWS)) {
     for (const row of await store.read((rows) => keys.map((key) => rows.get(key) as RecordRow | undefined), keys)) {
@@ -60,9 +63,9 @@ export async function* unclosedOf(store: Store, instrument: string): AsyncGenera
   }
 }
 
-export function forgetBatch(change: Change, { firstPage, lastPage }: Batch): void {
+export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void {
   for (let page = firstPage; page <= lastPage; page++) {
-    for (const accepted of change.get(KEYS.page(page)) ?? []) if (accepted !== null) forget(change, accepted)
+    for (const accepted of change.get(KEYS.page(page)) ?? []) if (accepted !== null) trimRecord(change, accepted)
     change.delete(KEYS.page(page))
     change.delete(KEYS.leaves(page))
   }
@@ -71,16 +74,16 @@ export function forgetBatch(change: Change, { firstPage, lastPage }: Batch): voi
 
 /** Returns whether a trimmed record is recognized by its counter and its time. Of any other, the id is kept. */
 export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
-  accepted.counter !== null && hasSoundTime(accepted)
+  accepted.counter !== null && hasPlausibleTime(accepted)
 
 /** Keeps only what refuses the record if it arrives again. */
-export function forget(change: Change, accepted: Accepted): void {
+export function trimRecord(change: Change, accepted: Accepted): void {
   const { counts } = change
   // An earlier release noted no time, but what it trimmed had arrived before this record.
   if (counts.trimmedUntilMs === null && counts.isTrimmed) counts.hasUntimedFloors = true
   counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
   counts.isTrimmed = true
-  const timeMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
+  const timeMs = hasPlausibleTime(accepted) ? accepted.timeMs : accepted.receivedMs
   counts.trimmedUntilMs = Math.max(counts.trimmedUntilMs, timeMs)
   if (isTrimmedByCounter(accepted)) {
     change.delete(KEYS.record(accepted.id))
@@ -90,13 +93,13 @@ export function forget(change: Change, accepted: Accepted): void {
 
 /**
  * Returns the highest trimmed counter if a record may have been trimmed. A counter can jump or begin again, so a record
- * that is newer than all trimmed ones is new whatever its counter is. One without a sound time is known by its id.
+ * that is newer than all trimmed ones is new whatever its counter is. One without a plausible time is known by its id.
  */
-export function floorAbove(rows: Rows, accepted: Accepted): number | undefined {
+export function trimmedCounterFor(rows: Rows, accepted: Accepted): number | undefined {
   const { isTrimmed, trimmedUntilMs, hasUntimedFloors } = rows.counts
   if (!isTrimmed || accepted.counter === null) return undefined
   if (trimmedUntilMs !== null) {
-    const isNew = hasSoundTime(accepted) ? accepted.timeMs > trimmedUntilMs : hasUntimedFloors !== true
+    const isNew = hasPlausibleTime(accepted) ? accepted.timeMs > trimmedUntilMs : hasUntimedFloors !== true
     if (isNew) return undefined
   }
   const floor = rows.get(KEYS.floor(accepted))

@@ -5,22 +5,22 @@ import { chainTimeOf } from '../../../client/series/chain.js'
 import type { Period } from '../../../client/series/findings.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import {
+  type ArchivedRecord,
   covers,
   type Erased,
   type Erasure,
-  hasSoundTime,
-  isKept,
+  hasContent,
+  hasPlausibleTime,
   isTrimmed,
   isWithin,
-  type Kept,
   type Run,
   type Selection,
 } from '../archive/archive-store.js'
 import { leafOf } from '../archive/close.js'
 import { asidePages, takeAside } from '../aside.js'
 import { idsOf, namesIn } from '../directory/names.js'
+import { dismiss, FindingTracker } from '../findings.js'
 import { unpack } from '../unpack.js'
-import { dismiss, Watch } from '../watch.js'
 import { unclosedOf } from './anchored.js'
 import {
   type Accepted,
@@ -82,10 +82,10 @@ class Tally {
   readonly #erased = new Set<string>()
   /** The lowest and the highest erased counter of each key and stream. */
   readonly #spans = new Map<string, readonly [number, number]>()
-  /** Key and stream, and counter, of the records without a sound time that stay. */
+  /** Key and stream, and counter, of the records without a plausible time that stay. */
   readonly #staying = new Map<string, readonly [string, number]>()
 
-  note({ id, key, stream, counter }: Kept, isErased: boolean): void {
+  note({ id, key, stream, counter }: ArchivedRecord, isErased: boolean): void {
     if (isErased) this.#erased.add(id)
     if (counter === null) return
     const name = `${key} ${stream}`
@@ -109,9 +109,9 @@ export async function finishErasure(store: Store): Promise<Erasure> {
   if (selection === null) return { records: 0, onLedger: 0, aside: 0, outside: 0 }
   const { instrument } = selection
   const tally = new Tally()
-  const isDue = (it: Kept): boolean => {
+  const isDue = (it: ArchivedRecord): boolean => {
     const isCovered = covers(selection, it)
-    if (isCovered || !hasSoundTime(it)) tally.note(it, isCovered)
+    if (isCovered || !hasPlausibleTime(it)) tally.note(it, isCovered)
     return isCovered
   }
   let onLedger = 0
@@ -123,7 +123,7 @@ export async function finishErasure(store: Store): Promise<Erasure> {
   // The index has no arrival of the records that an earlier release closed, so every run is read.
   for (const summary of await store.read((rows) => summariesOf(rows, instrument))) {
     const run = await store.read((rows) => readRun(rows, instrument, summary))
-    const due = new Set(run?.entries.filter(isKept).filter(isDue))
+    const due = new Set(run?.entries.filter(hasContent).filter(isDue))
     if (run !== undefined && due.size > 0) await store.update((change) => eraseInRun(change, run, due, selection))
   }
   await eraseUnlisted(store, instrument)
@@ -136,20 +136,20 @@ export async function finishErasure(store: Store): Promise<Erasure> {
       KEYS.seen(instrument),
       `turn/${instrument} `,
     ]
-    demandPurge(change, [RANGES.pages.gt, ...own])
+    schedulePurge(change, [RANGES.pages.gt, ...own])
     change.counts.erasing = null
   })
   return { ...tally.counts, onLedger, aside }
 }
 
-export const withoutContent = (it: Kept | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
+export const withoutContent = (it: ArchivedRecord | Erased): Erased => ({ timeMs: it.timeMs, leaf: toHex(leafOf(it)) })
 
-function eraseInRun(change: Change, run: Run, due: ReadonlySet<Kept>, selection: Selection): void {
+function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, selection: Selection): void {
   for (const it of due) deleteId(change, it, selection)
-  const entries = run.entries.map((it) => (isKept(it) && due.has(it) ? withoutContent(it) : it))
+  const entries = run.entries.map((it) => (hasContent(it) && due.has(it) ? withoutContent(it) : it))
   const key = KEYS.run(run.sequence, run.instrument, run.part)
   change.put(key, encodeRun(entries))
-  demandPurge(change, [key])
+  schedulePurge(change, [key])
 }
 
 /** `--keep` takes a run out of the index before it deletes it, and a dump of the database can delay the deletion. */
@@ -162,14 +162,14 @@ async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
       if (unlisted.length === 0) continue
       await store.update((change) => {
         for (const key of unlisted) change.delete(key)
-        demandPurge(change, unlisted)
+        schedulePurge(change, unlisted)
       })
     }
   }
 }
 
 /** @param starts of the keys whose old values must leave the files */
-export function demandPurge(change: Change, starts: readonly string[] = []): void {
+export function schedulePurge(change: Change, starts: readonly string[] = []): void {
   if (starts.length > 0) change.put(KEYS.unpurged, [...new Set([...(change.get(KEYS.unpurged) ?? []), ...starts])])
   change.counts.isPurgeDue = true
   change.counts.purgesAsked += 1
@@ -192,23 +192,23 @@ export async function purgeErased(store: Store): Promise<void> {
 }
 
 /** An id has a hash of the content, which can be guessed. */
-function deleteId(change: Change, kept: Kept, selection: Selection): void {
-  change.delete(KEYS.record(kept.id))
-  if (kept.timeMs === 0 || !isWithin(selection, kept.timeMs)) change.put(KEYS.erasedRecord(kept), true)
+function deleteId(change: Change, archived: ArchivedRecord, selection: Selection): void {
+  change.delete(KEYS.record(archived.id))
+  if (archived.timeMs === 0 || !isWithin(selection, archived.timeMs)) change.put(KEYS.erasedRecord(archived), true)
 }
 
-function eraseUnclosed(change: Change, kept: Kept, selection: Selection): void {
+function eraseUnclosed(change: Change, archived: ArchivedRecord, selection: Selection): void {
   // The record may have been anchored or set aside since it was found.
-  const row = change.get(KEYS.record(kept.id))
+  const row = change.get(KEYS.record(archived.id))
   if (isPlace(row)) {
     const [page, index] = row
     change.put(KEYS.page(page), need(change, KEYS.page(page)).with(index, null))
   } else if (isSingle(row) && row.anchored === undefined) {
     const signed = readCorrectedRecord('p256', { ...row.record, instrument: row.instrument })
-    change.delete(KEYS.turn(row, (isProblem(signed) ? undefined : signed.timeMs) ?? 0))
+    change.delete(KEYS.waitingSingle(row, (isProblem(signed) ? undefined : signed.timeMs) ?? 0))
     change.counts.singles -= 1
   }
-  deleteId(change, kept, selection)
+  deleteId(change, archived, selection)
 }
 
 async function eraseAside(store: Store, selection: Selection): Promise<number> {
@@ -242,7 +242,8 @@ function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean
 async function eraseNotes(store: Store, selection: Selection): Promise<void> {
   const { instrument } = selection
   const isOfPeriod = (it: Finding | undefined): boolean =>
-    it !== undefined && (isWithin(selection, it.timeMs) || (!hasSoundTime(it) && isWithin(selection, it.receivedMs)))
+    it !== undefined &&
+    (isWithin(selection, it.timeMs) || (!hasPlausibleTime(it) && isWithin(selection, it.receivedMs)))
   for await (const keys of store.keys(RANGES.findings(instrument), ROWS_AT_ONCE)) {
     await store.update((change) => {
       for (const key of keys) if (isOfPeriod(change.get(key))) dismiss(change, key)
@@ -253,5 +254,5 @@ async function eraseNotes(store: Store, selection: Selection): Promise<void> {
       for (const key of keys) if (isWithin(selection, change.get(key) ?? -1)) change.delete(key)
     })
   }
-  await store.update((change) => new Watch(change).forgetValues(selection))
+  await store.update((change) => new FindingTracker(change).forgetValues(selection))
 }

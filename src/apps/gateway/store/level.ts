@@ -2,7 +2,7 @@ import type { Level } from 'level'
 import { EtalonError } from '../../../base/errors.js'
 import { Turns } from '../../../ledger/turns.js'
 import type { Engine, Transaction, Written } from './engine.js'
-import { type Counts, isBinary, KEYS, noCounts, type Range } from './rows.js'
+import { type Counts, initialCounts, isBinary, KEYS, type Range } from './rows.js'
 
 const AS_BYTES = { valueEncoding: 'view' } as const
 const ROWS_AT_ONCE = 1_024
@@ -13,7 +13,7 @@ export class LevelEngine implements Engine, Transaction {
   readonly failed: Promise<EtalonError>
   counts: Counts
   readonly #level: Level
-  readonly #turns = new Turns()
+  readonly #lock = new Turns()
   #fail: (error: EtalonError) => void = () => undefined
   #isClosed = false
 
@@ -21,7 +21,7 @@ export class LevelEngine implements Engine, Transaction {
     this.#level = level
     const stored = level.getSync(KEYS.counts)
     // The counts of the first format lack the position of the migration.
-    this.counts = stored === undefined ? noCounts() : { ...noCounts(), migrated: '', ...JSON.parse(stored) }
+    this.counts = stored === undefined ? initialCounts() : { ...initialCounts(), migrated: '', ...JSON.parse(stored) }
     this.failed = new Promise((resolve) => {
       this.#fail = resolve
     })
@@ -32,12 +32,12 @@ export class LevelEngine implements Engine, Transaction {
 
   /** LevelDB looks the keys up in another thread, which pays off for more than one. */
   readonly getMany: Transaction['getMany'] = async (keys) =>
-    keys.length <= 1 || keys.some(isBinary) ? keys.map(this.getSync) : this.#turns.read(this.#level.getMany([...keys]))
+    keys.length <= 1 || keys.some(isBinary) ? keys.map(this.getSync) : this.#lock.read(this.#level.getMany([...keys]))
 
-  readonly keys: Transaction['keys'] = (range, limit) => this.#turns.read(this.#level.keys({ ...range, limit }).all())
+  readonly keys: Transaction['keys'] = (range, limit) => this.#lock.read(this.#level.keys({ ...range, limit }).all())
 
   readonly list: Transaction['list'] = (range, limit) =>
-    this.#turns.read(this.#level.iterator({ ...range, limit }).all())
+    this.#lock.read(this.#level.iterator({ ...range, limit }).all())
 
   async read<T>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
     if (this.#isClosed) throw new EtalonError('gateway/busy', 'the gateway is stopping')
@@ -45,7 +45,7 @@ export class LevelEngine implements Engine, Transaction {
   }
 
   write<T extends Written>(task: (transaction: Transaction) => Promise<T>): Promise<T> {
-    return this.#turns.write(async () => {
+    return this.#lock.write(async () => {
       const result = await this.read(task)
       await this.#sync(result)
       this.counts = result.counts
@@ -96,13 +96,13 @@ export class LevelEngine implements Engine, Transaction {
     await this.#delete([])
     await this.compact([counts, ...ranges])
     // An open iterator keeps a replaced table on the disk until the next compaction.
-    await this.#turns.readsEnded()
+    await this.#lock.readsEnded()
     await this.compact([{ gt: '', lt: '' }])
   }
 
   /** Completes the writes that were begun, and refuses later ones. */
   close(): Promise<void> {
-    return this.#turns.write(() => {
+    return this.#lock.write(() => {
       this.#isClosed = true
       return this.#level.close()
     })

@@ -1,7 +1,7 @@
 import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { chainTimeOf } from '../../../client/series/chain.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import { traitsOf, Watch } from '../watch.js'
+import { FindingTracker, trackedFactsOf } from '../findings.js'
 import { type Accepted, isSingle, type Key, RANGES, rangeAfter } from './rows.js'
 import type { Store } from './store.js'
 
@@ -19,12 +19,12 @@ export async function migrate(store: Store): Promise<void> {
     const range = name === 'pages' ? RANGES.pages : RANGES.records('')
     for await (const keys of store.keys(rangeAfter(range, after), AT_ONCE[name])) {
       await store.update((change) => {
-        const watch = new Watch(change)
+        const tracker = new FindingTracker(change)
         const converted = <T extends Accepted>(it: T): T => {
           const signed = readCorrectedRecord('p256', { ...it.record, instrument: it.instrument })
           if (isProblem(signed)) return { ...it, timeMs: 0 }
           const accepted = { ...it, timeMs: chainTimeOf(signed) }
-          watch.note(accepted, traitsOf(it.record, signed))
+          tracker.note(accepted, trackedFactsOf(it.record, signed))
           return accepted
         }
         for (const key of keys as readonly Key<unknown>[]) {
@@ -33,7 +33,7 @@ export async function migrate(store: Store): Promise<void> {
           else if (isSingle(row)) change.put(key, converted(row))
           change.counts.migrated = key
         }
-        watch.save()
+        tracker.save()
       }, keys)
     }
   }

@@ -1,22 +1,22 @@
-import { setImmediate as nextTurn } from 'node:timers/promises'
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import {
+  type ArchivedRecord,
+  type ArchiveState,
   type ArchiveStore,
-  type Books,
   type Bucket,
   type Closing,
-  type Cut,
   type Erasure,
-  isKept,
-  type Kept,
+  hasContent,
+  type PendingClosing,
   type Run,
   type RunSummary,
   type Selection,
 } from '../archive/archive-store.js'
-import { anchorKeys, anchorsOf, forget, forgetBatch, isTrimmedByCounter, recordsIn, unclosedOf } from './anchored.js'
+import { anchorKeys, anchorsOf, isTrimmedByCounter, recordsIn, trimBatch, trimRecord, unclosedOf } from './anchored.js'
 import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
 import { migrate } from './migrate.js'
-import { type Done, KEYS, type Key, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
+import { type AnchoredGroup, KEYS, type Key, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
 import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
@@ -38,11 +38,11 @@ export class RowArchive implements ArchiveStore {
     this.#spillFolder = spillFolder
   }
 
-  async books(): Promise<Books> {
+  async state(): Promise<ArchiveState> {
     return this.#store.counts.books
   }
 
-  saveBooks(changed: Partial<Books>): Promise<void> {
+  saveState(changed: Partial<ArchiveState>): Promise<void> {
     return this.#store.update(({ counts }) => {
       counts.books = { ...counts.books, ...changed }
     })
@@ -56,45 +56,45 @@ export class RowArchive implements ArchiveStore {
     return this.#store.update((change) => change.put(KEYS.closing(closing.sequence), closing))
   }
 
-  async openCut(): Promise<Cut | undefined> {
+  async pendingClosing(): Promise<PendingClosing | undefined> {
     return this.#store.counts.cut ?? undefined
   }
 
-  async cut(nowMs: TimeMs): Promise<Cut> {
+  async beginClosing(nowMs: TimeMs): Promise<PendingClosing> {
     const store = this.#store
     const { done, closedDone, instruments } = store.counts
     const rows = { first: Math.max(done.first, closedDone), next: done.next }
     let records = 0
     let anchoredMs = 0
-    for await (const row of this.#doneIn(rows)) {
+    for await (const row of this.#groupsIn(rows)) {
       records += 'batch' in row ? row.batch.count : row.ids.length
       for (const { timeMs } of await store.read((it) => anchorsOf(it, row), anchorKeys(row)))
         anchoredMs = Math.max(anchoredMs, timeMs)
     }
-    const cut = { records, instruments, anchoredMs: anchoredMs || nowMs, rows }
+    const pending = { records, instruments, anchoredMs: anchoredMs || nowMs, rows }
     await store.update(({ counts }) => {
-      counts.cut = cut
+      counts.cut = pending
       counts.books = { ...counts.books, sinceMs: nowMs }
     })
-    return cut
+    return pending
   }
 
-  async *#doneIn({ first, next }: Readonly<Span>): AsyncGenerator<Done> {
+  async *#groupsIn({ first, next }: Readonly<Span>): AsyncGenerator<AnchoredGroup> {
     for (let at = first; at < next; at += ROWS_AT_ONCE) {
       yield* await this.#store.needAll(numbersIn({ first: at, next: Math.min(at + ROWS_AT_ONCE, next) }).map(KEYS.done))
-      await nextTurn()
+      await yieldToEventLoop()
     }
   }
 
-  async *recordsOfCut(prefixBits: number): AsyncGenerator<Iterable<readonly Kept[]>> {
+  async *pendingRecords(prefixBits: number): AsyncGenerator<Iterable<readonly ArchivedRecord[]>> {
     const store = this.#store
     const { first = 0, next = 0 } = store.counts.cut?.rows ?? {}
     const spill = new Spill(this.#spillFolder, prefixBits)
     try {
-      for await (const done of this.#doneIn({ first, next })) {
+      for await (const done of this.#groupsIn({ first, next })) {
         for await (const records of recordsIn(store, done)) {
           for (const it of records) if (it.isClosed !== true) spill.add(it)
-          await nextTurn()
+          await yieldToEventLoop()
         }
       }
       for (let prefix = 0; prefix < 2 ** prefixBits; prefix++) yield spill.take(prefix)
@@ -110,7 +110,7 @@ export class RowArchive implements ArchiveStore {
       for (const [run, bytes] of encoded) {
         putRun(change, run, bytes)
         // The index of the runs now finds a record by its counter. A single record keeps its row, which has the receipt.
-        for (const { id, counter, place } of run.entries.filter(isKept)) {
+        for (const { id, counter, place } of run.entries.filter(hasContent)) {
           if (place === undefined) continue
           if (counter === null) change.put(KEYS.record(id), { sequence: run.sequence })
           else change.delete(KEYS.record(id))
@@ -145,7 +145,7 @@ export class RowArchive implements ArchiveStore {
     return this.#store.read((rows) => readRun(rows, instrument, summary))
   }
 
-  unclosed(instrument: string): AsyncIterable<Kept> {
+  unclosed(instrument: string): AsyncIterable<ArchivedRecord> {
     return unclosedOf(this.#store, instrument)
   }
 
@@ -166,7 +166,7 @@ export class RowArchive implements ArchiveStore {
     )
   }
 
-  async settle(): Promise<void> {
+  async finishInterrupted(): Promise<void> {
     const store = this.#store
     await migrate(store)
     await this.#deletePages()
@@ -189,7 +189,7 @@ export class RowArchive implements ArchiveStore {
     let lastPage: number | undefined
     const { pagedDone, done: span, closedDone } = store.counts
     let number = Math.max(pagedDone, span.first)
-    for await (const done of this.#doneIn({ first: number, next: closedDone })) {
+    for await (const done of this.#groupsIn({ first: number, next: closedDone })) {
       number += 1
       const pages = 'batch' in done ? pagesOf(done.batch) : []
       lastPage = pages.at(-1) ?? lastPage
@@ -236,13 +236,13 @@ export class RowArchive implements ArchiveStore {
       const due = keys.filter((key) => !kept.has(key))
       const runs = (await store.needAll(due)).map((bytes, index) => {
         const { instrument, part } = runOfKey(due[index] as string)
-        const entries = decodeRun(instrument, bytes).filter(isKept)
+        const entries = decodeRun(instrument, bytes).filter(hasContent)
         records += entries.length
-        return { instrument, part, entries: withTraces(entries) }
+        return { instrument, part, entries: recordsToRemember(entries) }
       })
       await store.update((change) => {
         for (const { instrument, part, entries } of runs) {
-          for (const it of entries) forget(change, it)
+          for (const it of entries) trimRecord(change, it)
           unlistRun(change, instrument, sequence, part)
         }
       })
@@ -255,10 +255,10 @@ export class RowArchive implements ArchiveStore {
   async #keepHashes(key: Key<Uint8Array>): Promise<number> {
     const [bytes] = await this.#store.needAll([key])
     const entries = decodeRun(runOfKey(key).instrument, bytes as Uint8Array)
-    const records = entries.filter(isKept)
+    const records = entries.filter(hasContent)
     if (records.length === 0) return 0
     await this.#store.update((change) => {
-      for (const it of withTraces(records)) forget(change, it)
+      for (const it of recordsToRemember(records)) trimRecord(change, it)
       change.put(key, encodeRun(entries.map(withoutContent)))
     })
     return records.length
@@ -274,7 +274,7 @@ export class RowArchive implements ArchiveStore {
         const key = KEYS.done(counts.done.first++)
         const done = need(change, key)
         for (const { height } of anchorsOf(change, done)) counts.trimmedHeight = Math.max(counts.trimmedHeight, height)
-        if ('batch' in done) forgetBatch(change, done.batch)
+        if ('batch' in done) trimBatch(change, done.batch)
         else for (const id of done.ids) change.delete(KEYS.record(id))
         change.delete(key)
       })
@@ -283,9 +283,9 @@ export class RowArchive implements ArchiveStore {
 }
 
 /** Returns the records of a run that leave a trace: each with a row of its own, the highest counters, and the newest time. */
-function withTraces(entries: readonly Kept[]): readonly Kept[] {
+function recordsToRemember(entries: readonly ArchivedRecord[]): readonly ArchivedRecord[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))
-  const traceOf = (it: Kept): string =>
+  const traceOf = (it: ArchivedRecord): string =>
     it.place !== undefined && isTrimmedByCounter(it) ? `${it.key} ${it.stream}` : it.id
   const newest = entries.filter(isTrimmedByCounter).sort((a, b) => b.timeMs - a.timeMs)
   return [...new Map(ascending.map((it) => [traceOf(it), it])).values(), ...newest.slice(0, 1)]

@@ -3,7 +3,15 @@ import type { ProvenRecovery } from '../../../client/light-client.js'
 import type { Period } from '../../../client/series/findings.js'
 import type { InstrumentRecord } from '../../../metrology/rules/pki/key-status.js'
 import type { Height, TimeMs } from '../../../protocol/types/index.js'
-import type { Books, Bucket, Closing, Cut, Kept, Run, Selection } from '../archive/archive-store.js'
+import type {
+  ArchivedRecord,
+  ArchiveState,
+  Bucket,
+  Closing,
+  PendingClosing,
+  Run,
+  Selection,
+} from '../archive/archive-store.js'
 
 /** Every row in the store of a gateway: its key and the type of its value, which is JSON or bytes. Format `etalon-gateway-2`. */
 
@@ -34,7 +42,7 @@ export interface Delivery {
 }
 
 /** A record whose signature is good. */
-export interface Accepted extends Omit<Kept, 'place'>, Pick<Delivery, 'isClosed'> {}
+export interface Accepted extends Omit<ArchivedRecord, 'place'>, Pick<Delivery, 'isClosed'> {}
 
 /** A record that is anchored by a transaction of its own. */
 export interface Single extends Accepted {
@@ -93,7 +101,7 @@ export const FINDING_CODES = ['counter-conflict', 'counter-gap', 'value-decreasi
 export type FindingCode = (typeof FINDING_CODES)[number]
 
 /** An irregularity, with the times of the record that revealed it. For a gap, `counter` is the first of `count` missing ones. */
-export interface Finding extends Pick<Kept, 'instrument' | 'key' | 'stream' | 'timeMs' | 'receivedMs'> {
+export interface Finding extends Pick<ArchivedRecord, 'instrument' | 'key' | 'stream' | 'timeMs' | 'receivedMs'> {
   readonly code: FindingCode
   readonly counter: number
   readonly count: number
@@ -148,7 +156,10 @@ export interface SessionNote {
 }
 
 /** Anchored records that are trimmed together. `doneMs` is by the clock of the machine, and decides nothing. */
-export type Done = { readonly doneMs: TimeMs } & ({ readonly ids: readonly string[] } | { readonly batch: Batch })
+export type AnchoredGroup = { readonly doneMs: TimeMs } & (
+  | { readonly ids: readonly string[] }
+  | { readonly batch: Batch }
+)
 
 /** The numbers of the rows of a queue: `first` up to, but not including, `next`. */
 export interface Span {
@@ -167,7 +178,7 @@ export interface Admitted extends Readonly<Record<Queue, number>> {
 }
 
 /** A request that a gateway has passed on to the leader. */
-export interface Order {
+export interface ForwardedRequest {
   readonly member: string
   readonly duty: string
   readonly args: readonly unknown[]
@@ -190,7 +201,7 @@ export interface Sharing {
   }
   /** Since when a member has unread files in its folder. */
   piles: Record<string, TimeMs>
-  orders: Record<string, Order>
+  orders: Record<string, ForwardedRequest>
   /** The sessions at brokers by client id. `isOwn`: the member has not merely taken it over from one that is gone. */
   sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
   /** The `--keep` of each member, ms; 0 is for ever. */
@@ -203,7 +214,7 @@ export interface Sharing {
   missing?: { readonly records: number; readonly first: Height; readonly last: Height; readonly foundMs: TimeMs }
 }
 
-/** Positions and totals. They are written with every change. Those that an earlier release lacks start as in `noCounts`. */
+/** Positions and totals. They are written with every change. Those that an earlier release lacks start as in `initialCounts`. */
 export interface Counts {
   inbox: Span
   retries: Span
@@ -227,17 +238,17 @@ export interface Counts {
   /** Progress of a listing of all instruments. */
   filling: { readonly height: Height; readonly after?: string } | null
   isTrimmed: boolean
-  /** The newest sound time of a trimmed record. `null`: none is trimmed, or only by an earlier release. */
+  /** The newest plausible time of a trimmed record. `null`: none is trimmed, or only by an earlier release. */
   trimmedUntilMs: TimeMs | null
-  /** Whether 0.3.0 or 0.2.0 has trimmed records. They kept only the counter, also of a record without a sound time. */
+  /** Whether 0.3.0 or 0.2.0 has trimmed records. They kept only the counter, also of a record without a plausible time. */
   hasUntimedFloors?: true
   /** Newest block with a trimmed record. */
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */
   recoveries: readonly Recovery[]
-  books: Books
+  books: ArchiveState
   /** The closing that is being built, with its rows of `done`. */
-  cut: (Cut & { readonly rows: Readonly<Span> }) | null
+  cut: (PendingClosing & { readonly rows: Readonly<Span> }) | null
   /** The rows of `done` below this one are closed. */
   closedDone: number
   /** Those below this one have no pages any more. */
@@ -255,7 +266,7 @@ export interface Counts {
   sharing: Sharing
 }
 
-export const noCounts = (): Counts => ({
+export const initialCounts = (): Counts => ({
   inbox: { first: 0, next: 0 },
   retries: { first: 0, next: 0 },
   admitted: null,
@@ -328,17 +339,17 @@ export const KEYS = {
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
   /** Names that have changed in the directory, until the entries that await them are retried. */
   changedNames: 'changed-names' as Key<readonly string[]>,
-  /** `trimmed` remains of a record without a counter or without a sound time. */
+  /** `trimmed` remains of a record without a counter or without a plausible time. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
-  turn: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
+  waitingSingle: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
     `turn/${instrument} ${sorted(key)} ${sorted(counter ?? 0)} ${sorted(Math.max(0, timeMs))} ${id}`,
   /** `null`: erased. */
   page: (number: number): Key<readonly (Accepted | null)[]> => `page/${sorted(number)}`,
   leaves: (page: number): Key<PageLeaves> => `leaves/${sorted(page)}`,
   batch: (lastPage: number): Key<Batch & Anchored> => `batch/${sorted(lastPage)}`,
-  done: (number: number): Key<Done> => `done/${sorted(number)}`,
-  /** Highest counter of the trimmed records that have a sound time. */
+  done: (number: number): Key<AnchoredGroup> => `done/${sorted(number)}`,
+  /** Highest counter of the trimmed records that have a plausible time. */
   floor: ({ instrument, key, stream }: Accepted): Key<number> => `floor/${instrument} ${key} ${stream}`,
   aside: (number: number): Key<Aside> => `aside/${sorted(number)}`,
   /** Number of the entry with this content. */
@@ -399,7 +410,7 @@ export const RANGES = {
   erasures: within<readonly Period[]>(KEYS.erasures('')),
   /** Where the text of a delivery can be. */
   deliveries: ['inbox/', 'retries/', 'aside'].map((prefix) => within<unknown>(prefix)),
-  turns: within<string>('turn/'),
+  waitingSingles: within<string>('turn/'),
   /** Batches that end with this page or a later one. */
   batchesFrom: (page: number): Range<Batch & Anchored> => ({ gt: KEYS.batch(page - 1), lt: `batch/${END}` }),
   aside: (after: number, before: number): Range<Aside> => ({ gt: KEYS.aside(after), lt: KEYS.aside(before) }),
@@ -410,7 +421,7 @@ export const RANGES = {
 } as const
 
 /** Returns a key that sorts after all turns of the same instrument, and before those of the next one. */
-export const afterTurnsOf = (turn: string): string => `${turn.slice(0, turn.indexOf(' '))}!`
+export const afterInstrumentOf = (turn: string): string => `${turn.slice(0, turn.indexOf(' '))}!`
 
 export function queuedOfKey(key: string): { readonly number: number; readonly member: string | undefined } {
   const [, number, member] = key.split(/[/ ]/)

@@ -1,11 +1,11 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
 import {
+  type ArchivedRecord,
   dateOf,
   type Erased,
-  hasSoundTime,
-  isKept,
-  type Kept,
+  hasContent,
+  hasPlausibleTime,
   type Run,
   type RunSummary,
 } from '../archive/archive-store.js'
@@ -18,7 +18,7 @@ import type { Change, Rows } from './store.js'
 const COMPRESSED_LENGTH_MIN = 2_048
 const COMPRESSED = 0
 
-type KeptRow = readonly [
+type ArchivedRow = readonly [
   timeMs: number,
   key: number,
   stream: string,
@@ -26,25 +26,25 @@ type KeptRow = readonly [
   idHash: string,
   source: string,
   receivedMs: number,
-  place: Kept['place'] | null,
+  place: ArchivedRecord['place'] | null,
   record: BareRecord,
 ]
-type EntryRow = KeptRow | readonly [timeMs: number, leaf: string]
+type EntryRow = ArchivedRow | readonly [timeMs: number, leaf: string]
 
-export function rowOf(it: Kept | Erased): EntryRow {
-  if (!isKept(it)) return [it.timeMs, it.leaf]
+export function rowOf(it: ArchivedRecord | Erased): EntryRow {
+  if (!hasContent(it)) return [it.timeMs, it.leaf]
   const { id, timeMs, key, stream, counter, source, receivedMs, place = null, record } = it
   return [timeMs, key, stream, counter, id.slice(id.lastIndexOf('~') + 1), source, receivedMs, place, record]
 }
 
-export function entryOf(instrument: string, row: EntryRow): Kept | Erased {
+export function entryOf(instrument: string, row: EntryRow): ArchivedRecord | Erased {
   if (row.length === 2) return { timeMs: row[0], leaf: row[1] }
   const [timeMs, key, stream, counter, idHash, source, receivedMs, place, record] = row
   const id = idPrefix(instrument, counter) + idHash
   return { id, instrument, key, stream, counter, timeMs, source, receivedMs, record, place: place ?? undefined }
 }
 
-export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Kept | Erased)[] {
+export function decodeRun(instrument: string, bytes: Uint8Array): readonly (ArchivedRecord | Erased)[] {
   const text = (bytes[0] === COMPRESSED ? inflateRawSync(bytes.subarray(1)) : Buffer.from(bytes)).toString()
   return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
 }
@@ -73,9 +73,11 @@ export function encodeRun(entries: Run['entries']): Uint8Array {
 /** Adds a new run, or the same one again. */
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
-  const kept = run.entries.filter(isKept)
-  const times = kept.flatMap((it) => (hasSoundTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs]))
-  const counters = kept.flatMap(({ counter }) => counter ?? [])
+  const archived = run.entries.filter(hasContent)
+  const times = archived.flatMap((it) =>
+    hasPlausibleTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs],
+  )
+  const counters = archived.flatMap(({ counter }) => counter ?? [])
   const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
   const key = KEYS.runIndex(instrument, sequence)
   const index = change.get(key) ?? []
@@ -120,13 +122,13 @@ export function* closedRecords(
   instrument: string,
   counter: number | null,
   sequence?: number,
-): Generator<Kept> {
+): Generator<ArchivedRecord> {
   for (const it of indexOf(rows, instrument)) {
     const [own, , , , low, high] = it
     if (counter === null ? own !== sequence : low === null || high === null || !(counter >= low && counter <= high))
       continue
     for (const entry of readRun(rows, instrument, summaryOf(it))?.entries ?? []) {
-      if (isKept(entry) && entry.counter === counter) yield entry
+      if (hasContent(entry) && entry.counter === counter) yield entry
     }
   }
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import { appendFileSync, closeSync, openSync, readSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Kept } from '../archive/archive-store.js'
+import type { ArchivedRecord } from '../archive/archive-store.js'
 import { keyHashOf, prefixOf } from '../archive/tree.js'
 import { entryOf, rowOf } from './runs.js'
 
@@ -24,9 +24,9 @@ export class Spill {
     this.#bits = bits
   }
 
-  add(kept: Kept): void {
-    const prefix = this.#bits === 0 ? 0 : prefixOf(keyHashOf(kept.instrument), this.#bits)
-    const line = `${kept.instrument} ${JSON.stringify(rowOf(kept))}\n`
+  add(archived: ArchivedRecord): void {
+    const prefix = this.#bits === 0 ? 0 : prefixOf(keyHashOf(archived.instrument), this.#bits)
+    const line = `${archived.instrument} ${JSON.stringify(rowOf(archived))}\n`
     const lines = this.#lines.get(prefix)
     if (lines === undefined) this.#lines.set(prefix, [line])
     else lines.push(line)
@@ -51,7 +51,7 @@ export class Spill {
   }
 
   /** Yields the records with a prefix in the order in which they were added, and deletes their file. */
-  *take(prefix: number): Generator<readonly Kept[]> {
+  *take(prefix: number): Generator<readonly ArchivedRecord[]> {
     this.#flush()
     const file = this.#files.get(prefix)
     if (file === undefined) return
@@ -60,12 +60,15 @@ export class Spill {
     try {
       for (let position = 0; ; ) {
         const read = buffer.subarray(0, readSync(file, buffer, 0, LIST_BYTES, position))
-        const records: Kept[] = []
+        const records: ArchivedRecord[] = []
         let at = 0
         for (let end = read.indexOf(10); end !== -1; at = end + 1, end = read.indexOf(10, at)) {
           const space = read.indexOf(32, at)
           records.push(
-            entryOf(read.toString('latin1', at, space), JSON.parse(read.toString('utf8', space, end))) as Kept,
+            entryOf(
+              read.toString('latin1', at, space),
+              JSON.parse(read.toString('utf8', space, end)),
+            ) as ArchivedRecord,
           )
         }
         if (at === 0) break

@@ -153,7 +153,11 @@ export class Store {
   }
 
   /** Like `list`, but leaves rows out. @param skipTo returns the key after which to continue behind a row */
-  async skim<T>(range: Range<T>, limit: number, skipTo: (key: string) => string): Promise<(readonly [string, T])[]> {
+  async listSkipping<T>(
+    range: Range<T>,
+    limit: number,
+    skipTo: (key: string) => string,
+  ): Promise<(readonly [string, T])[]> {
     const rows: (readonly [string, T])[] = []
     for (let gt: string = range.gt, isMore = true; isMore && rows.length < limit; ) {
       const page = await this.list<T>({ ...range, gt }, limit)

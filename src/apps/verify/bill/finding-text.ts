@@ -1,4 +1,4 @@
-import { isOnlyTime } from '../../../client/series/energy.js'
+import { concernsOnlyTime } from '../../../client/series/energy.js'
 import { HOUR_MS, type SeriesFinding, type SeriesFindingCode } from '../../../client/series/findings.js'
 import type { Translated, Wording } from './wording.js'
 
@@ -251,7 +251,7 @@ export function findingText(finding: SeriesFinding, wording: Wording): string {
     placing: wording.fill(timeMs === null ? BY_CLOCK : ofZone, { zone: wording.zone.name }),
   }
   const [, ...usual] = FINDINGS[code]
-  if (isOnlyTime(finding)) return wording.fill(PLACED, values)
+  if (concernsOnlyTime(finding)) return wording.fill(PLACED, values)
   return wording.fill(code === 'serial-differs' && serial === '' ? MIXED_METERS : usual, values)
 }
 

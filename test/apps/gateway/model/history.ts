@@ -86,7 +86,7 @@ export class History {
 
   async #start(): Promise<void> {
     this.#site = new Site(await this.#open(), this.#ledger, this.#spillFolder)
-    await this.#site.keeper.settle()
+    await this.#site.archiver.finishInterrupted()
   }
 
   #step(): Promise<unknown> {
@@ -121,7 +121,7 @@ export class History {
 
   async #close(): Promise<void> {
     await this.#site.anchor()
-    await this.#site.keeper.close(this.#ledger.nowMs)
+    await this.#site.archiver.close(this.#ledger.nowMs)
     this.#closedMs = this.#ledger.nowMs
   }
 
@@ -183,7 +183,7 @@ export class History {
     const period = this.#period()
     this.#note('period', period)
     try {
-      await this.#interruptible('erase', () => this.#site.keeper.erase(period))
+      await this.#interruptible('erase', () => this.#site.archiver.erase(period))
     } catch (error) {
       expect(error.code).toBe('gateway/held')
       expect(this.#holds.some(({ instrument }) => instrument === period.instrument)).toBe(true)
@@ -193,7 +193,7 @@ export class History {
       it.instrument === period.instrument && it.fromMs <= period.fromMs && it.toMs >= period.toMs
     // The operator repeats an erasure that has failed, or finds that it never began.
     if (!(await this.#site.archive.erasures('', 10)).some(isDone)) return
-    await this.#site.keeper.erase(period)
+    await this.#site.archiver.erase(period)
     this.#erasures.push(period)
     for (const it of this.#records) if (it.state !== 'refused' && belongsTo(period, it)) it.state = 'erased'
   }
@@ -201,7 +201,7 @@ export class History {
   async #hold(): Promise<void> {
     const period = this.#period()
     this.#note('hold', period)
-    if (await this.#site.keeper.setHold(period, true)) this.#holds.push({ ...period, needed: [], wasWhole: false })
+    if (await this.#site.archiver.setHold(period, true)) this.#holds.push({ ...period, needed: [], wasWhole: false })
   }
 
   async #release(): Promise<void> {
@@ -209,7 +209,7 @@ export class History {
     if (hold === undefined) return
     const { instrument, fromMs, toMs } = hold
     this.#note('release', { instrument, fromMs, toMs })
-    await this.#site.keeper.setHold({ instrument, fromMs, toMs }, false)
+    await this.#site.archiver.setHold({ instrument, fromMs, toMs }, false)
     this.#holds = others
   }
 

@@ -1,5 +1,5 @@
 import type { Engine } from '../../../../src/apps/gateway/store/engine.js'
-import { noCounts } from '../../../../src/apps/gateway/store/rows.js'
+import { initialCounts } from '../../../../src/apps/gateway/store/rows.js'
 
 /** Rows in memory. Histories run many times faster on it, so a search can try more of them. */
 export function memoryEngine(): Engine {
@@ -7,7 +7,7 @@ export function memoryEngine(): Engine {
   const keysOf = ({ gt, lt }) => [...rows.keys()].filter((key) => key > gt && key < lt).sort()
   const nothing = async () => undefined
   const engine = {
-    counts: noCounts(),
+    counts: initialCounts(),
     getSync: (key) => rows.get(key),
     getMany: async (keys) => keys.map((key) => rows.get(key)),
     keys: async (range, limit) => keysOf(range).slice(0, limit),

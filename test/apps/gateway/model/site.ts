@@ -1,19 +1,19 @@
 import { createHash } from 'node:crypto'
 import { Batches } from '../../../../src/apps/gateway/anchoring/batches.js'
-import { isKept, type Selection } from '../../../../src/apps/gateway/archive/archive-store.js'
-import { Keeper } from '../../../../src/apps/gateway/archive/keeper.js'
+import { hasContent, type Selection } from '../../../../src/apps/gateway/archive/archive-store.js'
+import { Archiver } from '../../../../src/apps/gateway/archive/archiver.js'
 import { listRecords } from '../../../../src/apps/gateway/archive/list.js'
 import { writeSeries } from '../../../../src/apps/gateway/archive/series.js'
+import { trackedFactsOf } from '../../../../src/apps/gateway/findings.js'
+import { Health } from '../../../../src/apps/gateway/health.js'
 import { enqueue } from '../../../../src/apps/gateway/inbox.js'
 import { Totals } from '../../../../src/apps/gateway/metrics.js'
-import { Placing } from '../../../../src/apps/gateway/sorting/placing.js'
+import { Placer } from '../../../../src/apps/gateway/sorting/placer.js'
 import { RowArchive } from '../../../../src/apps/gateway/store/row-archive.js'
 import { idPrefix, isBinary, KEYS, RANGES, runOfKey } from '../../../../src/apps/gateway/store/rows.js'
 import { decodeRun } from '../../../../src/apps/gateway/store/runs.js'
 import type { Store } from '../../../../src/apps/gateway/store/store.js'
 import { Trimmer } from '../../../../src/apps/gateway/trim.js'
-import { Trouble } from '../../../../src/apps/gateway/trouble.js'
-import { traitsOf } from '../../../../src/apps/gateway/watch.js'
 import { nativeSuite } from '../../../../src/base/crypto/native.js'
 import { readCorrectedRecord } from '../../../../src/client/corrected-record.js'
 import { fleetLeaf } from '../../../../src/client/index.js'
@@ -65,13 +65,13 @@ function judged({ instrument, text, receivedMs }: Sent) {
   const timeMs = chainTimeOf(signed)
   const accepted = { id, instrument, key: 1, stream, counter, timeMs, source: 'test', receivedMs, record }
   const leaf = Buffer.from(fleetLeaf(nativeSuite.sha256, accepted)).toString('base64')
-  return { accepted, traits: traitsOf(record, signed), leaf, objected: [] }
+  return { accepted, facts: trackedFactsOf(record, signed), leaf, objected: [] }
 }
 
 export class Site {
   readonly store: Store
   readonly archive: RowArchive
-  readonly keeper: Keeper
+  readonly archiver: Archiver
   readonly #ledger: Ledger
   readonly #trimmer: Trimmer
   readonly #batches: Batches
@@ -79,11 +79,11 @@ export class Site {
   constructor(store: Store, ledger: Ledger, spillFolder: string) {
     const logger = createLogger('silent')
     const network = { client: ledger, organization: 'utility', urls: [] }
-    const modules = { store, network, logger, totals: new Totals(), trouble: new Trouble(logger) }
+    const modules = { store, network, logger, totals: new Totals(), health: new Health(logger) }
     this.store = store
     this.#ledger = ledger
     this.archive = new RowArchive(store, spillFolder)
-    this.keeper = new Keeper({}, this.archive, modules, new AbortController().signal)
+    this.archiver = new Archiver({}, this.archive, modules, new AbortController().signal)
     this.#trimmer = new Trimmer(modules, network, this.archive)
     this.#batches = new Batches({ batchSize: 4, waitMs: 0 }, store, network, { anchored() {} })
   }
@@ -110,11 +110,11 @@ export class Site {
     await this.store.update((change) => enqueue(change, 'inbox', deliveries))
     const row = { key, text: JSON.stringify(deliveries), deliveries: sent.map((it) => ({ records: [judged(it)] })) }
     return await this.store.update((change) => {
-      const placing = new Placing(change)
-      placing.take(row)
-      placing.save(4)
+      const placer = new Placer(change)
+      placer.take(row)
+      placer.save(4)
       change.counts.inbox.first += 1
-      return placing.sorted.map(({ outcomes: [it] }) => it.code ?? it.outcome)
+      return placer.sorted.map(({ outcomes: [it] }) => it.code ?? it.outcome)
     })
   }
 
@@ -125,13 +125,13 @@ export class Site {
   async trim(keepMs: number): Promise<void> {
     const { height } = this.#ledger.advance()
     await this.store.update(({ counts }) => Object.assign(counts, { height }))
-    while (await this.#trimmer.trim(keepMs, this.keeper));
+    while (await this.#trimmer.trim(keepMs, this.archiver));
   }
 
   /** Returns the texts of the records that the archive lists. */
   async listed(instrument: string): Promise<readonly string[]> {
     const { records } = await listRecords(this.archive, { instrument, fromMs: 0, toMs: Number.MAX_SAFE_INTEGER })
-    return records.map(({ kept }) => kept.record.message)
+    return records.map(({ archived }) => archived.record.message)
   }
 
   /** Returns the texts of the records that a series shows, or nothing if the period has no series. */
@@ -157,7 +157,7 @@ export class Site {
       for await (const keys of store.keys(range, 1_000)) {
         const values = await store.engine.read((it) => it.getMany(keys))
         for (const [i, key] of keys.entries()) {
-          const run = isBinary(key) && decodeRun(runOfKey(key).instrument, values[i]).filter(isKept)
+          const run = isBinary(key) && decodeRun(runOfKey(key).instrument, values[i]).filter(hasContent)
           texts.push(run ? JSON.stringify(run) : values[i])
         }
       }

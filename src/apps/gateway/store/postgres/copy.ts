@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Transaction, Value } from '../engine.js'
 import { movedError, openStore } from '../open-store.js'
-import { type Counts, KEYS, noCounts } from '../rows.js'
+import { type Counts, initialCounts, KEYS } from '../rows.js'
 import { type Address, Database } from './database.js'
 import { countsIn } from './engine.js'
 import { CURRENT, type Header, refused, TABLES, usedAlready } from './schema.js'
@@ -36,7 +36,7 @@ async function* rowsOf(source: Pick<Transaction, 'keys' | 'getMany'>): AsyncGene
   }
 }
 
-const unshared = (counts: Counts): Counts => ({ ...counts, sharing: noCounts().sharing })
+const unshared = (counts: Counts): Counts => ({ ...counts, sharing: initialCounts().sharing })
 
 export interface Moved {
   readonly rows: number
@@ -103,7 +103,7 @@ export async function copyDatabase(address: Address, path: string): Promise<stri
   const database = new Database(address, {})
   return await database
     .transaction('copy', async (client, header) => {
-      const source = new Statements(client, database.named, noCounts())
+      const source = new Statements(client, database.named, initialCounts())
       const tables = TABLES.filter((table) => table !== CURRENT || header.schema_version > 1)
       const [stored] = tables.includes(CURRENT) ? await source.getMany([KEYS.counts]) : [header.counts]
       const counts = unshared(countsIn({ ...header, counts: typeof stored === 'string' ? stored : null }))

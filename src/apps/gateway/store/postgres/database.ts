@@ -140,12 +140,12 @@ export class Database {
 
   /**
    * A table that autovacuum is working on is left to it.
-   * @param isPatient lifts `statement_timeout`, except behind a pooler
+   * @param liftsTimeout lifts `statement_timeout`, except behind a pooler
    */
-  async vacuum(table: string, { isPatient = false } = {}): Promise<void> {
+  async vacuum(table: string, { liftsTimeout = false } = {}): Promise<void> {
     const vacuum = async (client: pg.Client): Promise<void> => {
       // VACUUM runs in no transaction, so only a setting of the session reaches it. A failure ends that session.
-      const isLifted = isPatient && (await hasOwnSession(client))
+      const isLifted = liftsTimeout && (await hasOwnSession(client))
       if (isLifted) await client.query('SET statement_timeout = 0')
       await client.query(`VACUUM (SKIP_LOCKED, INDEX_CLEANUP ON) ${this.named(table)}`)
       if (isLifted) await client.query('RESET statement_timeout')

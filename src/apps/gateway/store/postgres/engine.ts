@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto'
 import { EtalonError } from '../../../../base/errors.js'
 import { Turns } from '../../../../ledger/turns.js'
 import type { Engine, Transaction, Written } from '../engine.js'
-import { type Counts, noCounts, type Range } from '../rows.js'
+import { type Counts, initialCounts, type Range } from '../rows.js'
 import { type Address, Database } from './database.js'
 import { type Header, type Owner, refused } from './schema.js'
-import { placeOf, Statements } from './statements.js'
+import { relationOf, Statements } from './statements.js'
 
 /** @throws EtalonError `gateway/store-failed` while the tables are being filled, or if they are damaged */
 export function countsIn({ counts, moving }: Header): Counts {
@@ -13,21 +13,21 @@ export function countsIn({ counts, moving }: Header): Counts {
     throw refused('the move of an archive into this database is not complete', 'Run `etalon gateway move` again.')
   }
   if (counts === null) throw refused('the archive lacks the row counts', 'Restore the database from a backup.')
-  return { ...noCounts(), ...JSON.parse(counts) }
+  return { ...initialCounts(), ...JSON.parse(counts) }
 }
 
-const placesOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
-  new Set(ranges.map(({ gt }) => placeOf(gt)))
+const relationsOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
+  new Set(ranges.map(({ gt }) => relationOf(gt)))
 
 /** The rows of an archive in PostgreSQL, which any number of gateways share. */
 export class PostgresEngine implements Engine {
   readonly member = randomBytes(6).toString('hex')
   /** A database may always come back. */
   readonly failed = new Promise<EtalonError>(() => undefined)
-  counts = noCounts()
+  counts = initialCounts()
   epoch = ''
   readonly #database: Database
-  readonly #turns = new Turns()
+  readonly #writeLock = new Turns()
   /** Version of the last commit of this process. */
   #committed = 0
   #hasPurgeFailed = false
@@ -70,7 +70,7 @@ export class PostgresEngine implements Engine {
   }
 
   #locked<T extends Pick<Written, 'counts'>>(task: (statements: Statements) => Promise<T>): Promise<T> {
-    return this.#turns.write(async () => {
+    return this.#writeLock.write(async () => {
       const result = await this.#database.transaction('write', (client, header) => {
         const counts = countsIn(header)
         const { sharing } = counts
@@ -94,7 +94,7 @@ export class PostgresEngine implements Engine {
 
   async compact(ranges: readonly Range<unknown>[]): Promise<void> {
     try {
-      for (const table of placesOf(ranges)) {
+      for (const table of relationsOf(ranges)) {
         await this.#database.vacuum(table)
         await this.#database.shrinkIndexes(table)
       }
@@ -106,10 +106,10 @@ export class PostgresEngine implements Engine {
 
   /** The first attempt keeps to `statement_timeout`, because a request waits for it. The attempt after a failure does not. */
   async purge(ranges: readonly Range<unknown>[]): Promise<void> {
-    const isPatient = this.#hasPurgeFailed
+    const liftsTimeout = this.#hasPurgeFailed
     this.#hasPurgeFailed = false
     try {
-      for (const table of placesOf(ranges)) await this.#database.vacuum(table, { isPatient })
+      for (const table of relationsOf(ranges)) await this.#database.vacuum(table, { liftsTimeout })
     } catch (error) {
       this.#hasPurgeFailed = true
       throw error

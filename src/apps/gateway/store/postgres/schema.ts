@@ -1,6 +1,6 @@
 import pg from 'pg'
 import { EtalonError } from '../../../../base/errors.js'
-import { KEYS, noCounts } from '../rows.js'
+import { initialCounts, KEYS } from '../rows.js'
 
 /** The tables of an archive in PostgreSQL. docs/how-to/share-an-archive.md describes them. */
 
@@ -143,7 +143,7 @@ export async function setUp(
   if (!exists) {
     const insert = `INSERT INTO ${named()} (id, schema_version, network, counts) VALUES ('etalon' || right(gen_random_uuid()::text, 12), 0, $1, '')`
     await client.query(insert, [owner.network])
-    await client.query(`INSERT INTO ${named(CURRENT)} VALUES ($1, $2)`, [KEYS.counts, JSON.stringify(noCounts())])
+    await client.query(`INSERT INTO ${named(CURRENT)} VALUES ($1, $2)`, [KEYS.counts, JSON.stringify(initialCounts())])
   }
   const update = `UPDATE ${named()} SET schema_version = $1, organization = coalesce(organization, $2)`
   await client.query(update, [migrations.length, owner.organization])

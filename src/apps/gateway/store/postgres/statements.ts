@@ -41,7 +41,7 @@ function byTable(keys: Iterable<string>): ReadonlyMap<string, readonly string[]>
 const closingOf = (key: string): string => key.slice(0, key.indexOf(' ') + 1)
 
 /** Returns the table or the partition that holds a row. */
-export const placeOf = (key: string): string =>
+export const relationOf = (key: string): string =>
   isBinary(key) ? `${tableOf(key)}_${Number(closingOf(key).split('/')[1])}` : tableOf(key)
 
 /** The statements of one transaction. Each works on a set of rows. */
@@ -130,7 +130,7 @@ export class Statements implements Transaction {
 
   /** Unlike CREATE TABLE … PARTITION OF, these two steps wait for no reader, such as pg_dump. */
   async #addPartition(closing: string): Promise<void> {
-    const [parent, partition] = [this.#named(tableOf(closing)), this.#named(placeOf(closing))]
+    const [parent, partition] = [this.#named(tableOf(closing)), this.#named(relationOf(closing))]
     if ((await this.#rows('SELECT WHERE to_regclass($1) IS NULL', partition)).length === 0) return
     const [from, to] = [closing, `${closing}\u007f`].map(pg.escapeLiteral)
     await this.#client.query(`CREATE TABLE ${partition} (LIKE ${parent} INCLUDING ALL);
@@ -142,7 +142,7 @@ export class Statements implements Transaction {
     const keys = [...kept]
     const values = await this.getMany(keys)
     // All readers queue behind a DROP that waits.
-    await this.#client.query(`SET LOCAL lock_timeout = '2s'; DROP TABLE IF EXISTS ${this.#named(placeOf(gt))}`)
+    await this.#client.query(`SET LOCAL lock_timeout = '2s'; DROP TABLE IF EXISTS ${this.#named(relationOf(gt))}`)
     await this.write({ counts: this.counts, written: new Map(keys.map((key, index) => [key, values[index]])) })
   }
 }

@@ -10,7 +10,7 @@ export const GATEWAY_KEY_BYTES_MAX = 96 * 1024 * 1024
 type Rows = readonly (string | undefined)[]
 
 /** A message to a worker. It begins a job, brings the rows that the job asked for, or, with neither, abandons it. */
-export interface JudgeOrder {
+export interface JudgeRequest {
   readonly job: number
   readonly judging?: Judging
   readonly rows?: Rows
@@ -28,7 +28,7 @@ interface Thread {
 }
 
 /** Runs `judgeAll` in worker threads, which start when they are needed. One that dies fails its jobs, and is replaced. */
-export class Judges {
+export class JudgePool {
   readonly #count: number
   readonly #read: (keys: readonly string[]) => Promise<Rows>
   readonly #threads = new Set<Thread>()
@@ -56,7 +56,7 @@ export class Judges {
       return JSON.parse(answer)
     } finally {
       thread.jobs -= 1
-      thread.worker.postMessage({ job } satisfies JudgeOrder)
+      thread.worker.postMessage({ job } satisfies JudgeRequest)
     }
   }
 
@@ -77,9 +77,9 @@ export class Judges {
   }
 }
 
-const send = ({ worker, pending, failure }: Thread, order: JudgeOrder): Promise<JudgeAnswer> =>
+const send = ({ worker, pending, failure }: Thread, request: JudgeRequest): Promise<JudgeAnswer> =>
   new Promise((resolve, reject) => {
     if (failure !== undefined) throw failure
     pending.push({ resolve, reject })
-    worker.postMessage(order)
+    worker.postMessage(request)
   })

@@ -2,12 +2,12 @@
 const TOLERANCE_MS = 1_000
 
 /** Notices when the clock of the machine is set. Times of day can be compared only if it was not set between them. */
-export class Steadiness {
+export class ClockJumpDetector {
   #sinceMs = performance.now()
   #offsetMs = Date.now() - performance.now()
 
   /** Returns whether the clock has run without a jump for a time. Nothing is known of the time before the start. */
-  hasLasted(ms: number): boolean {
+  hasRunSteadilyFor(ms: number): boolean {
     const nowMs = performance.now()
     const offsetMs = Date.now() - nowMs
     if (Math.abs(offsetMs - this.#offsetMs) > TOLERANCE_MS) this.#sinceMs = nowMs

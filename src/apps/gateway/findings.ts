@@ -1,7 +1,7 @@
 import { energyValuesOf, exactText } from '../../client/series/values.js'
 import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { hasSoundTime, isWithin, type Selection, timeOf } from './archive/archive-store.js'
+import { hasPlausibleTime, isWithin, type Selection, timeOf } from './archive/archive-store.js'
 import {
   type Accepted,
   type CounterRange,
@@ -27,14 +27,14 @@ const WATCHED_REGISTERS_MAX = 16
 const NONE: readonly FindingCode[] = []
 
 /** What the watch needs to know of a record's content. It passes between threads as JSON. */
-export interface Traits {
+export interface TrackedFacts {
   readonly countsTransactions: boolean | undefined
   readonly firstCounter: number | undefined
   readonly isOfTransaction: boolean
   readonly values: readonly (readonly [register: string, kWh: string, isBegin: boolean])[]
 }
 
-export const traitsOf = (record: BareRecord, signed: SignedRecord): Traits => ({
+export const trackedFactsOf = (record: BareRecord, signed: SignedRecord): TrackedFacts => ({
   countsTransactions: signed.countsTransactions,
   firstCounter: signed.firstCounter,
   isOfTransaction: signed.readings.some((it) => it.reason),
@@ -66,7 +66,7 @@ export function dismiss(change: Change, key: Key<Finding>): boolean {
 }
 
 /** Follows the counters and registers of each instrument within one change, and lists conflicts, gaps and decreases. */
-export class Watch {
+export class FindingTracker {
   readonly #change: Change
   readonly #read = new Map<string, Record<string, Seen>>()
   readonly #changed = new Set<string>()
@@ -87,7 +87,7 @@ export class Watch {
   }
 
   /** Notes a record that the store did not have. @returns what it reveals */
-  note(accepted: Accepted, traits: Traits): readonly FindingCode[] {
+  note(accepted: Accepted, facts: TrackedFacts): readonly FindingCode[] {
     const { id, instrument, key, stream, counter } = accepted
     if (counter === null) return NONE
     const streams = this.#streams(instrument)
@@ -101,9 +101,9 @@ export class Watch {
         this.#change.delete(KEYS.noted(id))
         return NONE
       }
-      if (traits.countsTransactions !== true && counter >= (exactFrom ?? 0)) found.push('counter-conflict')
+      if (facts.countsTransactions !== true && counter >= (exactFrom ?? 0)) found.push('counter-conflict')
     } else {
-      ranges = withRange(ranges, [Math.min(counter, traits.firstCounter ?? counter), counter])
+      ranges = withRange(ranges, [Math.min(counter, facts.firstCounter ?? counter), counter])
       if (ranges.length > seen.ranges.length && seen.ranges.length > 0) found.push('counter-gap')
       if (ranges.length > 1 || seen.ranges.length > 1) this.#listGaps(accepted, gapsIn(seen.ranges), gapsIn(ranges))
       const [first, second] = ranges
@@ -115,11 +115,11 @@ export class Watch {
     const isNewest = counter >= highest
     const values = isNewest ? { ...seen.values } : seen.values
     // After a gap, the begin of a transaction may be missing, at which a register can start again.
-    const isComparable = counter > highest && (found.length === 0 || !traits.isOfTransaction)
-    if (isNewest && decreases(values, traits) && isComparable) found.push('value-decreasing')
+    const isComparable = counter > highest && (found.length === 0 || !facts.isOfTransaction)
+    if (isNewest && decreases(values, facts) && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
     // An erasure finds the last values by this time.
-    const ownMs = hasSoundTime(accepted) ? accepted.timeMs : accepted.receivedMs
+    const ownMs = hasPlausibleTime(accepted) ? accepted.timeMs : accepted.receivedMs
     const timeMs = isNewest ? ownMs : seen.timeMs
     streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
     this.#changed.add(instrument)
@@ -162,7 +162,7 @@ export class Watch {
 }
 
 /** Puts the values of a record in the place of the last ones. @returns whether one is lower */
-function decreases(last: Record<string, string>, { values }: Traits): boolean {
+function decreases(last: Record<string, string>, { values }: TrackedFacts): boolean {
   let isLower = false
   for (const [register, kWh, isBegin] of values) {
     const [before, now] = [parseDecimal(last[register] ?? ''), parseDecimal(kWh)]

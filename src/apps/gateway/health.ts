@@ -37,7 +37,7 @@ const isOfDatabase = (error: unknown): boolean =>
   error instanceof EtalonError && error.code.startsWith('gateway/database-')
 
 /** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */
-export class Trouble {
+export class Health {
   /** By the part that met the problem. */
   readonly #problems = new Map<Part, readonly [cause: Part, text: string]>()
   readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()

@@ -1,13 +1,13 @@
 import { addPages } from '../anchoring/batches.js'
 import { addSingle } from '../anchoring/singles.js'
 import { setAside } from '../aside.js'
-import { floorAbove } from '../store/anchored.js'
-import { demandPurge, isErased } from '../store/erase.js'
+import { FindingTracker } from '../findings.js'
+import { trimmedCounterFor } from '../store/anchored.js'
+import { isErased, schedulePurge } from '../store/erase.js'
 import { type Accepted, type Delivery, type FindingCode, KEYS, type Reason } from '../store/rows.js'
 import { closedRecords } from '../store/runs.js'
 import type { Change } from '../store/store.js'
 import { type Unpacked, unpack } from '../unpack.js'
-import { Watch } from '../watch.js'
 import type { Approved, Judged, Judgement } from './judge.js'
 
 /** What became of one record of a delivery. */
@@ -46,18 +46,18 @@ export function keysFor(rows: readonly JudgedRow[], { isTrimmed, hasErased }: Ch
  * Passes each judged record on to be anchored, or sets it aside. The same change removes its delivery, so neither a crash
  * nor a second gateway loses or repeats a record.
  */
-export class Placing {
+export class Placer {
   readonly sorted: Sorted[] = []
   /** Whether a record with the id of a user is about to go on the ledger. */
   namesUser = false
   readonly #change: Change
-  readonly #watch: Watch
+  readonly #tracker: FindingTracker
   /** The records for batches by their id, which are written at the end. */
   readonly #paged = new Map<string, Approved>()
 
   constructor(change: Change) {
     this.#change = change
-    this.#watch = new Watch(change)
+    this.#tracker = new FindingTracker(change)
   }
 
   /** @returns whether the row has left its queue. It stays if the directory has changed under a refusal */
@@ -89,15 +89,15 @@ export class Placing {
     const change = this.#change
     for (const it of 'accepted' in judged ? [...judged.objected, judged.accepted] : judged.objected) {
       if (isErased(change, it)) {
-        demandPurge(change)
+        schedulePurge(change)
         return { outcome: 'duplicate', id: it.id, erased: true }
       }
       if (this.#isStored(it)) return { outcome: 'duplicate', id: it.id }
     }
     if ('reason' in judged) return judged.reason
-    const { accepted, traits, single } = judged
+    const { accepted, facts, single } = judged
     const { id, counter } = accepted
-    const floor = isAgain ? undefined : floorAbove(change, accepted)
+    const floor = isAgain ? undefined : trimmedCounterFor(change, accepted)
     if (floor !== undefined) {
       return { code: 'gateway/too-old', detail: `its counter is ${counter}, and those up to ${floor} are trimmed` }
     }
@@ -108,14 +108,14 @@ export class Placing {
       addSingle(change, isAgain ? { ...accepted, isAgain } : accepted, single.timeMs)
       this.namesUser ||= single.namesUser
     }
-    const findings = this.#watch.note(accepted, traits)
+    const findings = this.#tracker.note(accepted, facts)
     return findings.length === 0 ? { outcome: 'accepted', id } : { outcome: 'accepted', id, findings }
   }
 
   #isStored(accepted: Accepted): boolean {
     const { id, instrument, counter, isClosed } = accepted
     // Most records have a counter that is new, and need no lookup.
-    if (counter !== null && !this.#watch.hasSeen(accepted, counter)) return false
+    if (counter !== null && !this.#tracker.hasSeen(accepted, counter)) return false
     if (this.#paged.has(id) || this.#change.get(KEYS.record(id)) !== undefined) return true
     if (counter === null || isClosed === true) return false
     for (const it of closedRecords(this.#change, instrument, counter)) if (it.id === id) return true
@@ -132,6 +132,6 @@ export class Placing {
       batchSize,
       leaves,
     )
-    this.#watch.save()
+    this.#tracker.save()
   }
 }

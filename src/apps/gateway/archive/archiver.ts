@@ -1,7 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import { Turns } from '../../../ledger/turns.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
-import type { Observed } from '../metrics.js'
+import type { CommonModules } from '../metrics.js'
 import type { Network } from '../network.js'
 import { pause } from '../pause.js'
 import type { ArchiveStore, Closing, Erasure, Selection } from './archive-store.js'
@@ -18,13 +18,13 @@ const HOLDS_MAX = 4_096
 const CHECK_PASSES = 60
 const RETRY_PASSES = 8
 
-export interface KeeperOptions {
+export interface ArchiverOptions {
   /** A closing is due at each multiple of this time, ms. Absent or 0: only on request. */
   readonly closeEveryMs?: number | undefined
 }
 
 /** What the keeper needs from the pipeline. */
-export interface Intake {
+export interface PipelineStatus {
   /** Whether the network answers, and the store reflects its recoveries. */
   readonly isReady: boolean
   /** Changes with each recovery of the network. */
@@ -37,17 +37,17 @@ const isSame = (a: Selection, b: Selection): boolean =>
 
 /** Returns the newest closing that the ledger has. */
 export async function newestFinal(store: ArchiveStore): Promise<Closing | undefined> {
-  const { closed } = await store.books()
+  const { closed } = await store.state()
   const newest = await store.closing(closed)
   return newest?.final === undefined ? await store.closing(closed - 1) : newest
 }
 
 /** Makes all changes to an archive, one at a time: closings, erasures and holds. Records keep arriving meanwhile. */
-export class Keeper {
-  readonly #options: KeeperOptions
+export class Archiver {
+  readonly #options: ArchiverOptions
   readonly #store: ArchiveStore
   readonly #network: Network
-  readonly #observed: Observed
+  readonly #modules: CommonModules
   readonly #signal: AbortSignal
   readonly #turns = new Turns()
   /** Waiting for the network must not hold up an erasure, so these have turns of their own. */
@@ -56,54 +56,54 @@ export class Keeper {
 
   /** @param signal ends the work of the keeper. The next start continues it */
   constructor(
-    options: KeeperOptions,
+    options: ArchiverOptions,
     store: ArchiveStore,
-    modules: Observed & { readonly network: Network },
+    modules: CommonModules & { readonly network: Network },
     signal: AbortSignal,
   ) {
     this.#options = options
     this.#store = store
     this.#network = modules.network
-    this.#observed = modules
+    this.#modules = modules
     this.#signal = signal
   }
 
   /** Runs a task while nothing else changes the archive, and after all that was interrupted is complete. */
   exclusively<T>(task: () => Promise<T>): Promise<T> {
     return this.#turns.write(async () => {
-      await this.#store.settle()
-      const cut = await this.#store.openCut()
-      if (cut !== undefined) await buildClosing(this.#store, cut, this.#signal)
+      await this.#store.finishInterrupted()
+      const pending = await this.#store.pendingClosing()
+      if (pending !== undefined) await buildClosing(this.#store, pending, this.#signal)
       return await task()
     })
   }
 
   /** Completes what was interrupted. */
-  settle(): Promise<void> {
-    return this.exclusively(() => this.#showNewest())
+  finishInterrupted(): Promise<void> {
+    return this.exclusively(() => this.#updateNewestClosing())
   }
 
   /** Closes on time, and keeps the ledger in line with the archive, until the signal aborts. */
-  async run(intake: Intake, passMs: number): Promise<void> {
+  async run(pipeline: PipelineStatus, passMs: number): Promise<void> {
     const signal = this.#signal
-    const { trouble } = this.#observed
+    const { health } = this.#modules
     let checked = { recoveries: -1, dueMs: 0 }
     let hasFailed = false
     while (!signal.aborted) {
-      const { recoveries } = intake
+      const { recoveries } = pipeline
       const isDue = recoveries !== checked.recoveries || performance.now() >= checked.dueMs
       const checkIn = (passes: number): void => {
         checked = { recoveries, dueMs: performance.now() + passes * passMs }
       }
       try {
-        await this.settle()
-        if (intake.isReady && (isDue || !hasFailed)) {
-          if (isDue || trouble.problems.has('archive')) {
+        await this.finishInterrupted()
+        if (pipeline.isReady && (isDue || !hasFailed)) {
+          if (isDue || health.problems.has('archive')) {
             checkIn(CHECK_PASSES)
             await this.#check()
           }
           hasFailed = false
-          const nowMs = await this.#dueAt(intake)
+          const nowMs = await this.#dueAt(pipeline)
           if (nowMs !== undefined) await this.close(nowMs)
         }
       } catch (error) {
@@ -117,13 +117,13 @@ export class Keeper {
 
   /** The rows are deleted already, so a failure keeps nothing else from going on. */
   async #purge(): Promise<void> {
-    const { store, trouble } = this.#observed
+    const { store, health } = this.#modules
     try {
       await this.#store.purge()
-      if (!store.counts.isPurgeDue) trouble.withdraw('not-purged')
+      if (!store.counts.isPurgeDue) health.withdraw('not-purged')
     } catch (error) {
       if (this.#signal.aborted) return
-      trouble.warn(
+      health.warn(
         'not-purged',
         `erased records may still be in the files, and their removal is tried again: ${(error as Error).message}`,
       )
@@ -131,47 +131,47 @@ export class Keeper {
   }
 
   async #check(): Promise<void> {
-    const { id } = await this.#store.books()
+    const { id } = await this.#store.state()
     if (id !== null || (this.#options.closeEveryMs ?? 0) > 0) await this.#publish(false)
-    else this.#observed.trouble.clear('archive')
+    else this.#modules.health.clear('archive')
   }
 
   /** Returns the time of the network if a closing is due. */
-  async #dueAt(intake: Intake): Promise<TimeMs | undefined> {
+  async #dueAt(pipeline: PipelineStatus): Promise<TimeMs | undefined> {
     const { closeEveryMs = 0 } = this.#options
-    const { closed, sinceMs } = await this.#store.books()
+    const { closed, sinceMs } = await this.#store.state()
     // A gateway that never got a record must not take the archive of its organization.
-    if (closeEveryMs === 0 || (closed === 0 && this.#observed.store.counts.done.next === 0)) return undefined
-    const nowMs = await intake.networkTime()
-    if (sinceMs === null) await this.exclusively(() => this.#store.saveBooks({ sinceMs: nowMs }))
+    if (closeEveryMs === 0 || (closed === 0 && this.#modules.store.counts.done.next === 0)) return undefined
+    const nowMs = await pipeline.networkTime()
+    if (sinceMs === null) await this.exclusively(() => this.#store.saveState({ sinceMs: nowMs }))
     return Math.floor(nowMs / closeEveryMs) > Math.floor((sinceMs ?? nowMs) / closeEveryMs) ? nowMs : undefined
   }
 
   /** Shows a failure in the health. @returns whether it lasts until somebody acts */
   #report(error: unknown): boolean {
-    const { trouble } = this.#observed
+    const { health } = this.#modules
     const { code, message } = error as EtalonError
     const isForeign = code === 'gateway/other-archive'
     if (!isForeign && code !== 'runtime/unknown-method') {
-      trouble.report('archive', error)
+      health.report('archive', error)
       return code === 'gateway/archive-behind'
     }
     // Such a gateway still does all that those of 0.2.0 did, so it stays healthy.
-    trouble.clear('archive')
-    trouble.warn('not-closing', `the gateway does not close: ${isForeign ? message : 'the network lacks pki 2.2.0'}`)
+    health.clear('archive')
+    health.warn('not-closing', `the gateway does not close: ${isForeign ? message : 'the network lacks pki 2.2.0'}`)
     return true
   }
 
   async #publish(opens: boolean): Promise<void> {
-    const { trouble } = this.#observed
+    const { health } = this.#modules
     await this.#publishing.write(() => publish(this.#store, this.#network, opens))
-    await this.#showNewest()
-    trouble.clear('archive')
-    if (opens) trouble.withdraw('not-closing')
+    await this.#updateNewestClosing()
+    health.clear('archive')
+    if (opens) health.withdraw('not-closing')
   }
 
-  async #showNewest(): Promise<void> {
-    const { totals } = this.#observed
+  async #updateNewestClosing(): Promise<void> {
+    const { totals } = this.#modules
     totals.closing = await newestFinal(this.#store)
   }
 
@@ -183,16 +183,18 @@ export class Keeper {
     const store = this.#store
     const close = async (): Promise<Closing> => {
       // The ledger must have all earlier closings, so that an archive which is behind builds on nothing wrong.
-      await this.settle()
+      await this.finishInterrupted()
       await this.#publish(true)
       const startMs = performance.now()
-      const { sequence } = await this.exclusively(async () => buildClosing(store, await store.cut(nowMs), this.#signal))
+      const { sequence } = await this.exclusively(async () =>
+        buildClosing(store, await store.beginClosing(nowMs), this.#signal),
+      )
       await this.#publish(true)
-      await this.settle()
+      await this.finishInterrupted()
       const closing = (await store.closing(sequence)) as Closing
       const { records, chains, final } = closing
       const facts = { archive: final?.archive, closing: closing.closing, records, chains, height: final?.height }
-      this.#observed.logger.info({ ...facts, ms: Math.round(performance.now() - startMs) }, 'closed the archive')
+      this.#modules.logger.info({ ...facts, ms: Math.round(performance.now() - startMs) }, 'closed the archive')
       return closing
     }
     return this.#closing.write(close).catch((error: unknown) => {
@@ -216,17 +218,17 @@ export class Keeper {
         )
       }
       const renew = async (): Promise<void> =>
-        this.#store.saveBooks({ id: newArchiveId(), replaces, before: (await this.#store.books()).closed })
+        this.#store.saveState({ id: newArchiveId(), replaces, before: (await this.#store.state()).closed })
       await this.#publishing.write(() => this.exclusively(renew))
       await this.#publish(true)
-      this.#observed.logger.warn({ archive: replaces + 1 }, 'opened a new archive')
+      this.#modules.logger.warn({ archive: replaces + 1 }, 'opened a new archive')
     })
   }
 
   /** @throws EtalonError `gateway/held` */
   erase(selection: Selection): Promise<Erasure> {
     const { instrument, fromMs, toMs } = selection
-    const { logger, totals } = this.#observed
+    const { logger, totals } = this.#modules
     return this.exclusively(async () => {
       for (const hold of await this.#store.holds()) {
         if (!(await isAgainstHold(this.#store, selection, hold))) continue
@@ -251,10 +253,10 @@ export class Keeper {
         throw new EtalonError('gateway/invalid-request', `the gateway has ${HOLDS_MAX} holds; release one first`)
       }
       // The closings that the hold has outlived are due again.
-      const { expired, dropped, trimmed = 0 } = await store.books()
-      if (!isHeld) await store.saveBooks({ expired: dropped, trimmed: Math.max(trimmed, expired) })
+      const { expired, dropped, trimmed = 0 } = await store.state()
+      if (!isHeld) await store.saveState({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))
-      this.#observed.logger.info({ ...hold }, isHeld ? 'began a hold' : 'released a hold')
+      this.#modules.logger.info({ ...hold }, isHeld ? 'began a hold' : 'released a hold')
       return true
     })
   }
