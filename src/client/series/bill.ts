@@ -17,7 +17,7 @@ export interface BillVerdict {
   readonly billedKWh: string
   /**
    * `matches`: the bill has the signed energy, rounded half up to the places that it states, or the difference of the
-   * readings cut to those places. `differs`: no energy in the range gives the bill, so no missing record can explain it.
+   * readings truncated to those places. `differs`: no energy in the range gives the bill, so no missing record can explain it.
    */
   readonly verdict: 'matches' | 'differs' | 'undecided'
   /** Billed minus signed, or minus the nearer end of the range if no energy is signed. `null` if the bill is undecided. */
@@ -62,8 +62,10 @@ export function withDecimalPoint(text: string, hasDecimalComma: boolean): string
     : /^([1-9]\d{0,2}(?:,\d{3})+)(?:\.(\d+))?(?=\s*[a-z]*$)/i
   const [number, whole = '', fraction] = form.exec(text) ?? []
   if (number === undefined) return text
+  const digits = whole.replaceAll(/\D/g, '')
+  const unit = text.slice(number.length)
   // A leading zero shows `parseBilled` that the point cannot separate thousands.
-  return `${fraction === undefined ? '' : '0'}${whole.replaceAll(/\D/g, '')}${fraction === undefined ? '' : `.${fraction}`}${text.slice(number.length)}`
+  return fraction === undefined ? `${digits}${unit}` : `0${digits}.${fraction}${unit}`
 }
 
 /**
@@ -77,15 +79,15 @@ export function compareBill(billed: Billed, energies: readonly (SeriesEnergy | n
   const most = isCovered ? total(energies, (it) => it.range?.mostKWh) : undefined
   const judge = (amount: Decimal): BillVerdict['verdict'] => {
     const { places } = amount
-    /** Compares the amount with each way in which an honest bill writes a total. */
-    const orders = (exact: Decimal, cut: (energy: SeriesEnergy) => Decimal): number[] =>
-      [exact, sumOf((energies as readonly SeriesEnergy[]).map(cut))].map((it) =>
+    /** Compares the amount with both ways in which an honest bill gets a total: exactly, or from truncated readings. */
+    const compare = (exact: Decimal, truncated: (energy: SeriesEnergy) => Decimal): number[] =>
+      [exact, sumOf((energies as readonly SeriesEnergy[]).map(truncated))].map((it) =>
         compareDecimals(amount, roundDecimal(it, places, 'half-up')),
       )
-    if (signed !== undefined && orders(signed, (it) => fromTruncatedReadings(it, places)).includes(0)) return 'matches'
+    if (signed !== undefined && compare(signed, (it) => fromTruncatedReadings(it, places)).includes(0)) return 'matches'
     const isBelow =
-      least !== undefined && orders(least, (it) => truncatedBound(it, 'down', places)).every((it) => it < 0)
-    const isAbove = most !== undefined && orders(most, (it) => truncatedBound(it, 'up', places)).every((it) => it > 0)
+      least !== undefined && compare(least, (it) => truncatedBound(it, 'down', places)).every((it) => it < 0)
+    const isAbove = most !== undefined && compare(most, (it) => truncatedBound(it, 'up', places)).every((it) => it > 0)
     return isBelow || isAbove ? 'differs' : 'undecided'
   }
   const own = judge(billed)
@@ -120,13 +122,19 @@ export function usualRegisters(energies: readonly SeriesEnergy[]): readonly Seri
   return others.length === 1 ? others : []
 }
 
-/** Drops an export that nobody named while records are missing, because the import may be in those. */
+/**
+ * Returns `null` for a register of export if records are missing. Callers use it where the bill names no register: it then
+ * more likely means the import, which may be in the missing records.
+ */
 export const unlessImportIsLost = (
   energy: SeriesEnergy | null,
   findings: readonly SeriesFinding[],
 ): SeriesEnergy | null => (energy !== null && EXPORTED.test(energy.register) && hasGapsIn(findings) ? null : energy)
 
-/** A station may sign its energy with and without the loss in its cable, and a bill does not say which it means. */
+/**
+ * Returns the energy that fits a bill best. A station may sign its energy with and without the loss in its cable, and a
+ * bill does not say which it means.
+ */
 export function bestFitting(billed: Billed | undefined, energies: readonly SeriesEnergy[]): SeriesEnergy | undefined {
   const withVerdict = (verdict: BillVerdict['verdict']): SeriesEnergy | undefined =>
     billed && energies.find((it) => compareBill(billed, [it]).verdict === verdict)
@@ -145,11 +153,14 @@ export function total(
 /** A bill often subtracts the readings as the display shows them, without their last digits. */
 function fromTruncatedReadings({ basis, first, last, kWh }: SeriesEnergy, places: number): Decimal {
   if (basis !== 'register' || first === null || last === null) return exactDecimal(kWh ?? '0')
-  const cut = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
-  return subtractDecimals(cut(last.kWh), cut(first.kWh))
+  const truncate = (text: string): Decimal => roundDecimal(exactDecimal(text), places, 'down')
+  return subtractDecimals(truncate(last.kWh), truncate(first.kWh))
 }
 
-/** Returns the least or the most that cut readings can give. Unknown readings can move the difference by almost one digit. */
+/**
+ * Returns the least or the most that truncated readings can give. If the readings are unknown, truncating them can move
+ * their difference by almost one unit of the last place.
+ */
 function truncatedBound(energy: SeriesEnergy, end: 'down' | 'up', places: number): Decimal {
   const { basis, kWh, range } = energy
   if (kWh === range?.leastKWh && kWh === range.mostKWh) return fromTruncatedReadings(energy, places)

@@ -24,7 +24,7 @@ export function periodInPlace(
   return { inPlace: { fromMs, toMs }, exchanges }
 }
 
-/** Finds a broken seal or a suspension between the readings. No record need have been signed in that time. */
+/** Finds a broken seal or a suspension between the readings, even if no record was signed during it. */
 export function legalStatusFindings(
   keys: InstrumentRecord,
   counted: readonly Counted[],
@@ -53,7 +53,7 @@ export function hiddenFindings(
   return within.length === 0 ? [] : [{ code: 'record-hidden', timeMs: within[0] ?? null, count: within.length }]
 }
 
-/** Checks that the series begins early enough, in the only books that count for the period. */
+/** Checks that the series begins early enough, that its archive is the one for the period, and that its keys are recent enough. */
 export function rangeFindings(
   { keys, height, last, startMs }: ProvenChain,
   counted: readonly Counted[],
@@ -62,9 +62,10 @@ export function rangeFindings(
   const findings: SeriesFinding[] = []
   const earliestMs = counted.reduce((it, { timeMs }) => Math.min(it, timeMs), fromMs)
   // A closing may have records up to an hour ahead of its own time.
-  if (startMs !== undefined && startMs + HOUR_MS >= earliestMs)
+  if (startMs !== undefined && startMs + HOUR_MS >= earliestMs) {
     findings.push({ code: 'closings-missing', timeMs: startMs })
-  // The first archive of an organization has no rival for the time before it.
+  }
+  // An organization's first archive also counts for the time before it was opened, because no other can have those records.
   const isLater = last.archive > 1 && last.openedMs > fromMs
   if (isLater || operatorsBetween(keys, fromMs, toMs).some((it) => it !== last.organization)) {
     findings.push({ code: 'other-archive', timeMs: null })
@@ -109,10 +110,18 @@ export function spanOf(registers: readonly Register[]): Period {
   return { fromMs: times[0] ?? 0, toMs: times.at(-1) ?? 0 }
 }
 
-/** These say that other records may exist, or that the meter served for only a part of the period. */
+/** These findings do not concern one session. They say that other records may exist, or that the meter was exchanged. */
 const ONLY_OF_PERIODS: readonly SeriesFindingCode[] = [
-  ...(['begin-unproven', 'end-unproven', 'counter-gap', 'counter-restarted', 'record-repeated'] as const),
-  ...(['record-hidden', 'closings-missing', 'other-archive', 'installed', 'exchanged'] as const),
+  'begin-unproven',
+  'end-unproven',
+  'counter-gap',
+  'counter-restarted',
+  'record-repeated',
+  'record-hidden',
+  'closings-missing',
+  'other-archive',
+  'installed',
+  'exchanged',
 ]
 
 export const concernsSession = (finding: SeriesFinding): boolean =>

@@ -17,7 +17,7 @@ export interface Counted extends Shown {
   readonly uncertaintyMs?: number
   /** How far the zone of the reader has moved its times. */
   readonly shiftMs?: number
-  /** Its own times mean nothing, so all its values have `timeMs`. */
+  /** The times in the record are implausible, so all its values count at `timeMs`. */
   readonly isUndated?: boolean
 }
 
@@ -54,32 +54,37 @@ export function follows(before: Counted, { key, counter, signed }: Counted): boo
   return step === 1 || (step < 1 && key === before.key)
 }
 
+/** Returns the position before the first item that is later than a time, or the last position if none is. */
+export function lastUntil(items: readonly { readonly timeMs: TimeMs }[], timeMs: TimeMs): number {
+  const later = items.findIndex((item) => item.timeMs > timeMs)
+  return (later === -1 ? items.length : later) - 1
+}
+
 /**
- * Returns the positions of the records that enclose a period: the one before the first that is later than its begin, and
- * the one after the last that is earlier than its end. One that is missing is just outside the list.
+ * Returns the positions of the items that enclose a period: the one before the first that is later than its begin, and
+ * the one after the last that is earlier than its end. If there is no such item, its position is just outside the list.
  */
-export function enclosing(times: readonly TimeMs[], { fromMs, toMs }: Period): readonly [number, number] {
-  const later = times.findIndex((timeMs) => timeMs > fromMs)
-  return [(later === -1 ? times.length : later) - 1, times.findLastIndex((timeMs) => timeMs < toMs) + 1]
+export function enclosing(
+  items: readonly { readonly timeMs: TimeMs }[],
+  { fromMs, toMs }: Period,
+): readonly [number, number] {
+  return [lastUntil(items, fromMs), items.findLastIndex(({ timeMs }) => timeMs < toMs) + 1]
 }
 
 export function judgeCounters(counted: readonly Counted[], period: Period): Counters {
   const findings: SeriesFinding[] = []
   const names = [...new Set(counted.map(({ signed }) => signed.stream))].sort()
-  const streams = names.map((name) =>
-    distinct(
-      counted.filter(({ signed }) => signed.stream === name),
-      findings,
-    ),
-  )
+  const streams: Stream[] = []
+  for (const name of names) {
+    const records = counted.filter(({ signed }) => signed.stream === name)
+    streams.push(distinct(records, findings))
+  }
   const segments: SeriesSegment[] = []
   const begins: TimeMs[] = []
   const ends: TimeMs[] = []
+  // A series without records is judged as one empty stream, so that both boundaries are reported as unproven.
   for (const stream of streams.length === 0 ? [[]] : streams) {
-    const [low, high] = enclosing(
-      stream.map(({ timeMs }) => timeMs),
-      period,
-    )
+    const [low, high] = enclosing(stream, period)
     if (low < 0) findings.push({ code: 'begin-unproven', timeMs: period.fromMs })
     if (high >= stream.length) findings.push({ code: 'end-unproven', timeMs: period.toMs })
     begins.push(stream[low]?.timeMs ?? period.fromMs)
@@ -89,7 +94,7 @@ export function judgeCounters(counted: readonly Counted[], period: Period): Coun
   return { streams, segments, firstMs: Math.max(...begins), lastMs: Math.min(...ends), findings }
 }
 
-/** Sorts the records of a stream and drops repetitions. Reports each counter that stands twice. */
+/** Sorts the records of a stream and drops repetitions. Reports each counter that occurs twice. */
 function distinct(records: readonly Counted[], findings: SeriesFinding[]): Stream {
   const stream: Counted[] = []
   for (const it of records.toSorted(byCounter)) {
@@ -101,7 +106,7 @@ function distinct(records: readonly Counted[], findings: SeriesFinding[]): Strea
         findings.push({ code: 'record-repeated', timeMs, counter })
         continue
       }
-      // Where the counter counts transactions, all records of one have the same.
+      // Some meters count transactions instead of records, so all records of one transaction have the same counter.
       const isProgress = signed.countsTransactions === true && leavesOpen(before.signed.readings) === true
       if (!isProgress) findings.push({ code: 'counter-conflict', timeMs, counter })
     }
@@ -110,22 +115,27 @@ function distinct(records: readonly Counted[], findings: SeriesFinding[]): Strea
   return stream
 }
 
-/** Splits records into segments, and reports each seam. */
+/** Splits records into segments, and reports each break between two of them. */
 function addSegments(records: Stream, period: Period, segments: SeriesSegment[], findings: SeriesFinding[]): void {
   for (const [index, it] of records.entries()) {
     const { key, counter, timeMs, signed } = it
     const before = records[index - 1]
-    const seam = before && seamBetween(before, it, period)
-    if (seam !== undefined) findings.push(seam)
-    const begun = before !== undefined && seam === undefined ? segments.pop() : undefined
-    const { firstCounter = counter, firstMs = timeMs } = begun ?? {}
-    segments.push({ stream: signed.stream, key, firstCounter, lastCounter: counter, firstMs, lastMs: timeMs })
+    const finding = before && breakBetween(before, it, period)
+    if (finding !== undefined) findings.push(finding)
+    const current = segments.at(-1)
+    if (before !== undefined && finding === undefined && current !== undefined) {
+      segments[segments.length - 1] = { ...current, lastCounter: counter, lastMs: timeMs }
+    } else {
+      const { stream } = signed
+      segments.push({ stream, key, firstCounter: counter, lastCounter: counter, firstMs: timeMs, lastMs: timeMs })
+    }
   }
 }
 
-function seamBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
+/** Returns why two consecutive records of a stream are not in one segment. */
+function breakBetween(before: Counted, after: Counted, { toMs }: Period): SeriesFinding | undefined {
   const { key, counter, timeMs, signed } = after
-  // A record beyond the end may be hidden, so another series could have another one in its place.
+  // The clock went back into the period. Records beyond its end may be hidden, so the one before proves no continuity.
   if (before.timeMs > toMs && timeMs <= toMs) return { code: 'counter-restarted', timeMs, counter }
   if (follows(before, after)) return key === before.key ? undefined : { code: 'key-changed', timeMs, counter }
   const count = (signed.firstCounter ?? counter) - before.counter - 1

@@ -52,7 +52,10 @@ const AGAINST_ALL: readonly SeriesFindingCode[] = [
   'seal-broken',
   'suspended',
 ]
-/** A transaction that is not shown only lowers the sum, but a reading that is not shown may be that of a boundary. */
+/**
+ * With these findings, the increase of a register is undecided. A hidden reading may be that of a boundary, whereas a
+ * hidden transaction only lowers a sum.
+ */
 const AGAINST_REGISTER: readonly SeriesFindingCode[] = [...AGAINST_ALL, 'record-hidden', 'closings-missing']
 /** With these findings, transactions may be missing. */
 const GAPS: readonly SeriesFindingCode[] = [
@@ -84,12 +87,11 @@ export function registersOf(streams: readonly Stream[], question: EnergyQuestion
       const findings: SeriesFinding[] = []
       const report: Report = (code, { timeMs, counted }) =>
         findings.push({ code, timeMs, counter: counted.counter, register })
+      const onUnclear = (count: number): void => {
+        findings.push({ code: 'session-unclear', timeMs: null, count, register })
+      }
       const found =
-        question.session === undefined
-          ? ofPeriod(source, question, report)
-          : ofSession(source, question, (count) =>
-              findings.push({ code: 'session-unclear', timeMs: null, count, register }),
-            )
+        question.session === undefined ? ofPeriod(source, question, report) : ofSession(source, question, onUnclear)
       const faulty = found.steps.map(errorIn).find((it) => it !== undefined)
       if (faulty !== undefined) report('meter-error', { timeMs: faulty.timeMs, counted: faulty })
       const [, ofOtherMeter] = found.steps.find(([from, to]) => from.meter !== to.meter) ?? []
@@ -104,7 +106,7 @@ type Found = Omit<Register, 'register' | 'findings'>
 const UNBOUNDED: Bounds = { least: decimalOf(0), most: undefined }
 
 function ofPeriod(source: Source, question: EnergyQuestion, report: Report): Found {
-  const found = (source.hasTransactions ? ofTransactions : ofIncrease)(source, question, report)
+  const found = source.hasTransactions ? ofTransactions(source, question, report) : ofIncrease(source, question, report)
   const isDoubtful = source.values.some(({ counted }) => mayCrossBoundary(counted, question.inPlace))
   return isDoubtful ? { ...found, boundsOf: () => UNBOUNDED } : found
 }
@@ -120,8 +122,9 @@ function ofSession({ values }: Source, question: EnergyQuestion, onUnclear: (cou
 
 function ofIncrease({ values }: Source, question: EnergyQuestion, report: Report): Found {
   const found = increase(values, question, report)
-  const [steps, boundaryProblem] = typeof found === 'string' ? [[], found] : [found, undefined]
-  return { basis: 'register', steps, boundaryProblem, boundsOf: () => boundsOfIncrease(values, question.inPlace) }
+  const boundsOf = (): Bounds | undefined => boundsOfIncrease(values, question.inPlace)
+  if (typeof found === 'string') return { basis: 'register', steps: [], boundaryProblem: found, boundsOf }
+  return { basis: 'register', steps: found, boundaryProblem: undefined, boundsOf }
 }
 
 function ofTransactions({ values, plain }: Source, question: EnergyQuestion, report: Report): Found {
@@ -131,7 +134,8 @@ function ofTransactions({ values, plain }: Source, question: EnergyQuestion, rep
     if (hasGaps) bounds.push(mostAcrossGaps(values, question))
     // A household's meter may sign a transaction too, and its bill is still for the whole rise of the register.
     if (plain !== undefined && !question.isFile) bounds.push(boundsOfIncrease(plain, question.inPlace)?.most)
-    return { least, most: bounds.includes(undefined) ? undefined : (bounds as Decimal[]).sort(compareDecimals).at(-1) }
+    if (bounds.includes(undefined)) return { least, most: undefined }
+    return { least, most: (bounds as Decimal[]).sort(compareDecimals).at(-1) }
   }
   return { basis: 'transactions', steps, boundaryProblem: undefined, boundsOf }
 }
@@ -144,7 +148,7 @@ export function recordsUsed(streams: readonly Stream[], registers: readonly Regi
   return streams.flatMap((stream) => stream.slice(stream.findIndex(isUsed), stream.findLastIndex(isUsed) + 1))
 }
 
-/** Returns whether a finding `not-signed` concerns only records whose energy counts. */
+/** Returns whether a finding `not-signed` concerns only records whose time is uncertain, and whose energy still counts. */
 export const concernsOnlyTime = ({ count, placed }: SeriesFinding): boolean => placed !== undefined && placed === count
 
 /** @param findings those on the records, the counters and the range */
@@ -152,9 +156,9 @@ export function energiesOf(
   registers: readonly Register[],
   findings: readonly SeriesFinding[],
 ): readonly SeriesEnergy[] {
-  const stands = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
+  const firstOf = (codes: readonly SeriesFindingCode[]): SeriesFindingCode | undefined =>
     findings.find((it) => makesInvalid(it) || (codes.includes(it.code) && !concernsOnlyTime(it)))?.code
-  const against = { register: stands(AGAINST_REGISTER), transactions: stands(AGAINST_ALL) }
+  const against = { register: firstOf(AGAINST_REGISTER), transactions: firstOf(AGAINST_ALL) }
   const hasGaps = hasGapsIn(findings)
   return registers.map(({ register, basis, steps, boundaryProblem, findings: own, boundsOf }) => {
     const isTrusted = against.transactions === undefined && own.every(({ code }) => code === 'boundary-apart')
@@ -164,8 +168,9 @@ export function energiesOf(
         ? null
         : { leastKWh: exactText(bounds.least), mostKWh: bounds.most === undefined ? null : exactText(bounds.most) }
     const undecided = against[basis] ?? boundaryProblem ?? own[0]?.code
-    if (undecided !== undefined)
+    if (undecided !== undefined) {
       return { register, basis, kWh: null, undecided, first: null, last: null, range, steps: [] }
+    }
     return {
       register,
       basis,

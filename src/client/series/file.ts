@@ -127,17 +127,29 @@ export function parseSeries(content: string): SeriesFile {
 }
 
 /** More values and levels than a series within its bounds has. Parsing millions of them takes seconds and gigabytes. */
-const [VALUES_MAX, DEPTH_MAX] = [SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10, 64]
+const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
+const DEPTH_MAX = 64
 
+/** Counts the values and levels of JSON without parsing it. */
 function isTooComplex(content: string): boolean {
-  let [values, depth, isInText] = [0, 0, false]
+  let values = 0
+  let depth = 0
+  let isInText = false
   for (let at = 0; at < content.length && values <= VALUES_MAX && depth <= DEPTH_MAX; at++) {
     const character = content[at]
-    if (character === '"') isInText = !isInText
-    else if (isInText) at += character === '\\' ? 1 : 0
-    else if (character === '[' || character === '{') [values, depth] = [values + 1, depth + 1]
-    else if (character === ']' || character === '}') depth -= 1
-    else if (character === ',') values += 1
+    if (character === '"') {
+      isInText = !isInText
+    } else if (isInText) {
+      // An escaped character cannot end the text.
+      if (character === '\\') at += 1
+    } else if (character === '[' || character === '{') {
+      values += 1
+      depth += 1
+    } else if (character === ']' || character === '}') {
+      depth -= 1
+    } else if (character === ',') {
+      values += 1
+    }
   }
   return values > VALUES_MAX || depth > DEPTH_MAX
 }

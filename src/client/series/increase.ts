@@ -1,5 +1,6 @@
 import { type Decimal, decimalOf } from '../../metrology/formats/frozen/decimal.js'
 import type { TimeMs } from '../../protocol/types/index.js'
+import { enclosing, lastUntil } from './counters.js'
 import { HOUR_MS, type Period, type SeriesFindingCode } from './findings.js'
 import { type EnergyQuestion, isWithin, type Report, riseOf, risesSteadily, type Step, type Value } from './sources.js'
 
@@ -15,22 +16,17 @@ export interface Bounds {
   readonly most: Decimal | undefined
 }
 
-/** Returns the position before the first value that is later than a time, or the last one if none is. */
-function lastUntil(values: readonly Value[], timeMs: TimeMs): number {
-  const later = values.findIndex((value) => value.timeMs > timeMs)
-  return (later === -1 ? values.length : later) - 1
-}
-
 /**
  * Returns the position of the value that serves for a boundary, or why there is none. Adjacent periods take the same
  * value, so their energies add up.
  */
 function valueAt(values: readonly Value[], boundaryMs: TimeMs): number | SeriesFindingCode {
   const index = lastUntil(values, boundaryMs)
-  const [value, next] = [values[index], values[index + 1]]
+  const value = values[index]
+  const next = values[index + 1]
   if (value?.timeMs === boundaryMs) return index
   if (next === undefined) return value === undefined ? 'begin-unproven' : 'end-unproven'
-  const isConnected = value?.run === next.run
+  const isConnected = value?.breaks === next.breaks
   const lateMs = next.timeMs - boundaryMs
   if (lateMs <= LATE_MS && (!isConnected || lateMs < boundaryMs - value.timeMs)) return index + 1
   if (isConnected) return index
@@ -43,15 +39,17 @@ export function increase(
   { asked, inPlace }: EnergyQuestion,
   report: Report,
 ): readonly Step[] | SeriesFindingCode {
-  // Where an exchange has moved a boundary, the meter cannot have signed beyond it. Its first or last value serves then.
-  const [begin, end] = [valueAt(values, inPlace.fromMs), valueAt(values, inPlace.toMs)]
+  const begin = valueAt(values, inPlace.fromMs)
+  const end = valueAt(values, inPlace.toMs)
+  // A meter signs nothing before it is installed or after it is removed. So its first or last value serves for such a boundary.
   const low = begin === 'begin-unproven' && inPlace.fromMs !== asked.fromMs ? 0 : begin
   const high = end === 'end-unproven' && inPlace.toMs !== asked.toMs ? values.length - 1 : end
   if (typeof low === 'string') return low
   if (typeof high === 'string') return high
   // A clock that jumped beyond the end and came back would cut off the rest of the period.
   if (values.slice(high + 1).some(({ timeMs }) => isWithin(timeMs, inPlace))) return 'counter-restarted'
-  const [first, last] = [values[low], values[high]] as [Value, Value]
+  const first = values[low] as Value
+  const last = values[high] as Value
   if (Math.abs(first.timeMs - inPlace.fromMs) > HOUR_MS) report('boundary-apart', first)
   if (Math.abs(last.timeMs - inPlace.toMs) > HOUR_MS) report('boundary-apart', last)
   return values.slice(low + 1, high + 1).map((value, index) => [values[low + index] as Value, value])
@@ -62,8 +60,7 @@ export function increase(
  * values around it. Returns nothing if these values do not rise steadily.
  */
 export function boundsOfIncrease(values: readonly Value[], period: Period): Bounds | undefined {
-  const low = lastUntil(values, period.fromMs)
-  const high = values.findLastIndex(({ timeMs }) => timeMs < period.toMs) + 1
+  const [low, high] = enclosing(values, period)
   const around = values.slice(Math.max(0, low), high + 1)
   if (!risesSteadily(around)) return undefined
   const within = around.filter(({ timeMs }) => isWithin(timeMs, period))

@@ -23,7 +23,7 @@ export interface SignatureCheck {
   readonly signed: SignedRecord
 }
 
-/** Daily closings take every record of a meter that is online within half of this. */
+/** Twice the delay within which daily closings take every record of a meter that is online. */
 const LATE_MS = 48 * HOUR_MS
 
 /** Reads the shown records. @returns nothing for one that is unreadable, or names no key of the instrument */
@@ -60,7 +60,8 @@ export function judgeShown(
   let checked = 0
   for (const [index, entry] of shown.entries()) {
     const { key, signed } = read[index] ?? {}
-    const verdict = signed && verdicts[checked++]
+    const verdict = signed && verdicts[checked]
+    if (signed !== undefined) checked += 1
     if (key === undefined || signed === undefined || verdict !== 'good') {
       report(verdict === 'not-checked' ? verdict : 'bad-signature', entry)
       continue
@@ -75,14 +76,17 @@ export function judgeShown(
     if (hasUncertainTime(it)) {
       report('not-signed', entry)
       it = atLikelyTime(it, file.toMs, file.offsetAt)
-    } else if (it.timeMs - it.closedMs > HOUR_MS) report('time-in-future', it)
+    } else if (it.timeMs - it.closedMs > HOUR_MS) {
+      report('time-in-future', it)
+    }
     counted.push(it)
     if (it.isUndated !== true && it.closedMs - it.timeMs > LATE_MS) report('closed-late', it)
     if (isVerificationOver(keys, it.timeMs)) report('verification-expired', it)
     if (readings.some(({ errors }) => errors === 't')) report('time-flagged', it)
     const serial = serials.at(-1)
-    if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial))
+    if (serial !== undefined && keys.serial !== null && !serials.includes(keys.serial)) {
       report('serial-differs', it, { serial })
+    }
   }
   const placed = counted.filter(({ uncertaintyMs }) => uncertaintyMs !== undefined).length
   const findings = [...found.values()].map((it) => (it.code === 'not-signed' && placed > 0 ? { ...it, placed } : it))

@@ -22,8 +22,8 @@ export interface Value extends EnergyValue {
   readonly statedMs: TimeMs
   /** It is the first or last shown value of its session, but the record beyond it is missing, and may be of the session too. */
   readonly isAssumed: boolean
-  /** Changes at each break of the counters. */
-  readonly run: number
+  /** Number of breaks of the counters before it. No record is missing between two values with the same number. */
+  readonly breaks: number
   /** Number of its meter. A controller can sign for several with one key. */
   readonly meter: number
   /** The records of its stream that report an error, and how many of them come before its own record and up to it. */
@@ -79,13 +79,12 @@ export function sourcesOf(streams: readonly Stream[], period: Period): ReadonlyM
 
 function valuesByRegister(stream: Stream, period: Period): ReadonlyMap<string, readonly Value[]> {
   const byRegister = new Map<string, Value[]>()
-  const times = stream.map(({ timeMs }) => timeMs)
-  const [low, high] = enclosing(times, period)
+  const [low, high] = enclosing(stream, period)
   const meterOf = meterNumbers()
   const withErrors: Counted[] = []
-  let run = 0
+  let breaks = 0
   for (const [index, counted] of stream.entries()) {
-    if (!follows(stream[index - 1] ?? counted, counted)) run += 1
+    if (!follows(stream[index - 1] ?? counted, counted)) breaks += 1
     const mayBeHidden = (index < low || index > high) && !isWithin(counted.timeMs, period)
     const { values, hasError } = energyValuesOf(counted.record, counted.signed)
     const before = withErrors.length
@@ -97,7 +96,7 @@ function valuesByRegister(stream: Stream, period: Period): ReadonlyMap<string, r
       const timeMs = counted.isUndated ? counted.timeMs : value.timeMs + (counted.shiftMs ?? 0)
       if (mayBeHidden && isWithin(timeMs, period)) continue
       const known = byRegister.get(value.register) ?? []
-      known.push({ ...value, ...place, timeMs, statedMs: value.timeMs, counted, run, meter, errors })
+      known.push({ ...value, ...place, timeMs, statedMs: value.timeMs, counted, breaks, meter, errors })
       byRegister.set(value.register, known)
     }
   }
@@ -108,12 +107,16 @@ const OUTSIDE_SESSIONS = { isAssumed: false } as const
 
 /** Where a format only names the session of each record, the first record of a session is its begin, and the last its end. */
 function placeInSession(stream: Stream, index: number): Pick<Value, 'isAssumed'> & Partial<Value> {
-  const [before, it, after] = [stream[index - 1], stream[index] as Counted, stream[index + 1]]
+  const before = stream[index - 1]
+  const it = stream[index] as Counted
+  const after = stream[index + 1]
   if (it.session === undefined) return OUTSIDE_SESSIONS
-  if (before?.session !== it.session)
+  if (before?.session !== it.session) {
     return { isPlain: false, marks: 'begin', isAssumed: before === undefined || !follows(before, it) }
-  if (after?.session !== it.session)
+  }
+  if (after?.session !== it.session) {
     return { isPlain: false, marks: 'end', isAssumed: after === undefined || !follows(it, after) }
+  }
   return { isPlain: false, isAssumed: false }
 }
 
@@ -132,7 +135,7 @@ function meterNumbers(): (serials: readonly string[]) => number {
     const compared = meters.slice(0, COMPARED_METERS_MAX)
     const same = compared.findIndex((it) => includesAll(it, serials) || includesAll(serials, it))
     const number = same === -1 ? meters.length : same
-    // The longer list tells this meter from the next one.
+    // The longer list is kept, because it tells this meter from others more exactly.
     if (serials.length >= (meters[number]?.length ?? 0)) meters[number] = serials
     numbers.set(key, number)
     return number

@@ -14,18 +14,18 @@ export interface Transactions extends Bounds {
 
 const keyOf = ({ meter, statedMs, kWh }: Value): string => `${meter} ${statedMs} ${exactText(kWh)}`
 
-/** Its bounds hold if no record is missing. */
+/** Finds the transactions that end in a period. The bounds of the result hold only if no record is missing. */
 export function transactions(
   values: readonly Value[],
   { asked, inPlace }: EnergyQuestion,
   report: Report,
 ): Transactions {
-  // No later period of the instrument takes a transaction that ends with its exchange.
+  // A transaction that ends exactly when the meter is removed counts here, because the meter has no later period.
   const isDue = ({ timeMs }: Value): boolean => isWithin(timeMs, inPlace) && timeMs < asked.toMs
   const steps: Step[] = []
-  /** Transactions that each count from zero claim no part of a common register. */
+  /** The steps that must not overlap. A transaction that counts from zero is left out, as it shares no register with others. */
   const ofRegister: Step[] = []
-  /** What does not count, but an honest bill may include. `undefined` stands for a transaction whose begin is not shown. */
+  /** Steps that do not count, but that an honest bill may include. `undefined` stands for one of unknown size. */
   const disputable: (Step | undefined)[] = []
   const openByMeter = new Map<number, Value>()
   const endByBegin = new Map<string, Value>()
@@ -39,7 +39,7 @@ export function transactions(
     // A record may repeat the end, or the whole transaction.
     if (ends.has(keyOf(value))) continue
     ends.add(keyOf(value))
-    const begin = open?.run === value.run ? open : undefined
+    const begin = open?.breaks === value.breaks ? open : undefined
     // A transaction that was signed at a power failure is signed again at its end. Only the rest counts then.
     const earlier = begin && endByBegin.get(keyOf(begin))
     if (begin !== undefined) endByBegin.set(keyOf(begin), value)
@@ -49,8 +49,9 @@ export function transactions(
     if (mayBeginEarlier || mayEndLater) disputable.push(undefined)
     if (!isDue(value)) {
       if (isWithin(value.timeMs, inPlace)) disputable.push(begin && [begin, value])
-    } else if (begin === undefined) report('begin-missing', value)
-    else {
+    } else if (begin === undefined) {
+      report('begin-missing', value)
+    } else {
       steps.push([earlier ?? begin, value])
       sessions.set(keyOf(begin), [begin, value])
       if (begin.kWh.unscaled > 0n) ofRegister.push([earlier ?? begin, value])
@@ -101,12 +102,14 @@ function overlapping(steps: readonly Step[]): readonly Step[] {
 export function mostAcrossGaps(values: readonly Value[], { inPlace, isFile }: EnergyQuestion): Decimal | undefined {
   const low = isFile ? 0 : values.findLastIndex(({ timeMs, marks }) => marks !== undefined && timeMs < inPlace.fromMs)
   const high = isFile ? values.length - 1 : values.findLastIndex(({ timeMs }) => timeMs < inPlace.toMs) + 1
-  const [first, last] = [values[low], values[high]]
+  const first = values[low]
+  const last = values[high]
   // A register that begins at zero may do so in each transaction.
   if (first === undefined || last === undefined || first.kWh.unscaled === 0n) return undefined
   // A controller can sign for several meters, and the missing records may be of another one.
-  if (values.some(({ meter, counted }) => meter !== first.meter || new Set(counted.signed.serials).size > 1))
+  if (values.some(({ meter, counted }) => meter !== first.meter || new Set(counted.signed.serials).size > 1)) {
     return undefined
+  }
   const around = values.slice(low, high + 1)
   // The record of an end often repeats the begin.
   const distinct = [...new Map(around.map((it) => [keyOf(it), it])).values()]

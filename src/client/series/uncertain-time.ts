@@ -39,7 +39,9 @@ export function atLikelyTime(it: Counted, untilMs: TimeMs, offsetAt: OffsetAt | 
   }
   if (offsetAt === undefined) return { ...it, uncertaintyMs: ZONES.east - ZONES.west }
   const localMs = signed.readings.at(-1)?.localMs ?? it.timeMs
-  const timeMs = localMs - offsetAt(localMs - offsetAt(localMs))
+  // The offset depends on the instant that is sought. A first estimate finds the right one near a change to summer time.
+  const estimateMs = localMs - offsetAt(localMs)
+  const timeMs = localMs - offsetAt(estimateMs)
   const shiftMs = timeMs - it.timeMs
   // The operator may bill by the unsigned zone in the record, and a meter may ignore summer time.
   return { ...it, timeMs, shiftMs, uncertaintyMs: Math.abs(shiftMs) + HOUR_MS }

@@ -53,10 +53,11 @@ export function energyValuesOf(
   for (const reading of readingsOf(record, signed)) {
     const { obis, accumulating, timeMs, unit = '', value = '', meter, errors, reason } = reading
     hasError ||= !['G', 'unread', ''].includes(meter) || !['', 't'].includes(errors)
-    const [decimal, places] = [parseDecimal(value), UNITS.get(unit)]
+    const decimal = parseDecimal(value)
+    const places = UNITS.get(unit)
     if (decimal === undefined || places === undefined || timeMs === undefined) continue
     if (obis !== undefined && !accumulating) continue
-    // An event needs no state of the meter, but a value does.
+    // A reading may omit the state of the meter only if it has no value of energy.
     hasError ||= meter === ''
     const kWh = { unscaled: decimal.unscaled, places: decimal.places + places }
     const marks = isBegin(reading) ? 'begin' : isEnd(reading) ? 'end' : undefined

@@ -131,7 +131,7 @@ export async function readSeries(
   const registers = registersOf(counters.streams, { asked, inPlace, session })
   const used = recordsUsed(counters.streams, registers)
   const span = session === undefined ? inPlace : spanOf(registers)
-  // A record that was signed in such a time has made the series invalid already.
+  // A record that was signed under a broken seal or a suspension is `not-entitled`, which needs no second finding.
   const life = ofRecords.some(({ code }) => code === 'not-entitled')
     ? []
     : legalStatusFindings(keys, counted, used, span)
