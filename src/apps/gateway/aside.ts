@@ -9,7 +9,7 @@ import type { Change, Store } from './store/store.js'
 /** Entries that are read at once. Each can be as large as a delivery. */
 const ASIDE_PAGE_SIZE = 16
 
-/** A delivery without content differs from others only by where it came from, and why it has none. */
+/** Hashes what makes two deliveries equal. The source counts only for one without text, which has little else. */
 const hashOf = ({ text, instrument, publicKey, problem, source }: Delivery): string =>
   hash('sha256', JSON.stringify([text, instrument, publicKey, problem, text === '' && source]))
 
@@ -28,7 +28,7 @@ export function setAside(change: Change, delivery: Delivery, reason: Reason, awa
   return number
 }
 
-/** Puts entries before the inbox. @returns how many of them existed */
+/** Moves entries to the queue of retries, which is read before the inbox. @returns how many of them existed */
 export async function retryAside(store: Store, numbers: readonly number[]): Promise<number> {
   return (await takeAside(store, numbers, 'retry')).length
 }
@@ -47,6 +47,7 @@ export async function discardAside(
   return entries.length
 }
 
+/** Removes entries from the list, and queues their deliveries again if they are to be retried. @returns those that existed */
 export function takeAside(
   store: Store,
   numbers: readonly number[],
@@ -69,26 +70,34 @@ export function takeAside(
 /** Yields the entries after a number in pages, oldest first. Leaves out those that are set aside meanwhile. */
 export async function* asidePages(store: Store, after = 0): AsyncGenerator<readonly Aside[], undefined> {
   const before = (await store.currentCounts()).nextAside
-  for (let last: number | undefined = after; last !== undefined; ) {
-    const page: readonly Aside[] = (await store.list(RANGES.aside(last, before), ASIDE_PAGE_SIZE)).map(([, it]) => it)
+  let last: number | undefined = after
+  while (last !== undefined) {
+    const rows = await store.list<Aside>(RANGES.aside(last, before), ASIDE_PAGE_SIZE)
+    const page: readonly Aside[] = rows.map(([, entry]) => entry)
     if (page.length > 0) yield page
     last = page[ASIDE_PAGE_SIZE - 1]?.number
   }
 }
 
+/** Orders keys as the store does: by their bytes in UTF-8. */
+const compareKeys = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
+
 /** Retries the entries that wait for a name which has changed in the directory. */
 export async function retryAwaiting(store: Store): Promise<void> {
   const names = await store.get(KEYS.changedNames)
   if (names === undefined) return
-  const order = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b))
-  let ranges = names.map(RANGES.awaiting).sort((a, b) => order(a.gt, b.gt))
-  // Each read also shows which of the following names nobody waits for.
-  for (let [range] = ranges; range !== undefined; [range] = ranges) {
-    const { gt, lt } = range
+  let ranges = names.map(RANGES.awaiting).sort((a, b) => compareKeys(a.gt, b.gt))
+  while (ranges[0] !== undefined) {
+    const { gt, lt } = ranges[0]
+    // The read may go on to the end of the last range, so that one read can rule out many empty ranges.
     const rows = await store.list<number>({ gt, lt: ranges.at(-1)?.lt ?? lt }, ASIDE_PAGE_SIZE)
     const numbers = rows.filter(([key]) => key.startsWith(gt)).map(([, number]) => number)
-    if (numbers.length > 0) await retryAside(store, numbers)
-    else ranges = ranges.filter((it) => rows[0] !== undefined && order(it.lt, rows[0][0]) > 0)
+    if (numbers.length > 0) {
+      await retryAside(store, numbers)
+      continue
+    }
+    const nextKey = rows[0]?.[0]
+    ranges = nextKey === undefined ? [] : ranges.filter((range) => compareKeys(range.lt, nextKey) > 0)
   }
   await store.update((change) => change.delete(KEYS.changedNames))
 }

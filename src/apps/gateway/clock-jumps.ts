@@ -1,7 +1,7 @@
 /** Smaller steps of the clock do not count, ms. */
 const TOLERANCE_MS = 1_000
 
-/** Notices when the clock of the machine is set. Times of day can be compared only if it was not set between them. */
+/** Notices when the clock of the machine is set. Two of its times can be compared only if it did not jump between them. */
 export class ClockJumpDetector {
   #sinceMs = performance.now()
   #offsetMs = Date.now() - performance.now()

@@ -10,9 +10,10 @@ export function eventsOf({ totals, logger }: CommonModules, tickets: Tickets): A
   const setAside = (entries: readonly AsideEvent[]): void => {
     const lines = new Map<string, { source: string; code: string; detail: string; entry: number; records: number }>()
     for (const { source, code, detail, number } of entries) {
-      const line = lines.get(`${code} ${source}`) ?? { source, code, detail, entry: number, records: 0 }
+      const key = `${code} ${source}`
+      const line = lines.get(key) ?? { source, code, detail, entry: number, records: 0 }
       line.records += 1
-      lines.set(`${code} ${source}`, line)
+      lines.set(key, line)
       totals.addAside(code)
     }
     for (const line of lines.values()) logger.warn(line, 'set records aside')
@@ -23,9 +24,14 @@ export function eventsOf({ totals, logger }: CommonModules, tickets: Tickets): A
       const before = { ...totals.findings }
       for (const { delivery, outcomes } of all) {
         for (const it of outcomes) {
-          if (it.outcome === 'set-aside') entries.push({ ...it, source: delivery.source })
-          else totals.records[it.outcome === 'duplicate' && it.erased ? 'erased' : it.outcome] += 1
-          if (it.outcome === 'accepted') for (const code of it.findings ?? []) totals.findings[code] += 1
+          if (it.outcome === 'set-aside') {
+            entries.push({ ...it, source: delivery.source })
+          } else if (it.outcome === 'duplicate') {
+            totals.records[it.erased ? 'erased' : 'duplicate'] += 1
+          } else {
+            totals.records.accepted += 1
+            for (const code of it.findings ?? []) totals.findings[code] += 1
+          }
         }
         if (delivery.ticket !== undefined) tickets.get(delivery.ticket)?.(outcomes)
       }

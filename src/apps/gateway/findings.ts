@@ -1,15 +1,17 @@
 import { energyValuesOf, exactText } from '../../client/series/values.js'
 import { compareDecimals, parseDecimal } from '../../metrology/formats/frozen/decimal.js'
 import type { BareRecord, SignedRecord } from '../../metrology/rules/pki/signed-record.js'
-import { hasPlausibleTime, isWithin, type Selection, timeOf } from './archive/archive-store.js'
+import { isWithin, plausibleTimeOf, type Selection, timeOf } from './archive/archive-store.js'
 import {
   type Accepted,
   type CounterRange,
+  containsCounter,
   type Finding,
   type FindingCode,
   KEYS,
   type Key,
   type Seen,
+  streamName,
 } from './store/rows.js'
 import type { Change } from './store/store.js'
 
@@ -26,7 +28,7 @@ const WATCHED_REGISTERS_MAX = 16
 
 const NONE: readonly FindingCode[] = []
 
-/** What the watch needs to know of a record's content. It passes between threads as JSON. */
+/** What the tracker needs to know of a record's content. It passes between threads as JSON. */
 export interface TrackedFacts {
   readonly countsTransactions: boolean | undefined
   readonly firstCounter: number | undefined
@@ -43,12 +45,10 @@ export const trackedFactsOf = (record: BareRecord, signed: SignedRecord): Tracke
     .map(({ register, kWh, marks }) => [register, exactText(kWh), marks === 'begin']),
 })
 
-const has = (ranges: readonly CounterRange[], counter: number): boolean =>
-  ranges.some(([low, high]) => counter >= low && counter <= high)
-
 const gapsIn = (ranges: readonly CounterRange[]): readonly CounterRange[] =>
   ranges.slice(1).map(([low], index) => [(ranges[index] as CounterRange)[1] + 1, low - 1])
 
+/** Adds a range to sorted ranges, and merges it with those that it overlaps or touches. */
 function withRange(ranges: readonly CounterRange[], [first, last]: CounterRange): readonly CounterRange[] {
   const before = ranges.filter(([, high]) => high < first - 1)
   const after = ranges.filter(([low]) => low > last + 1)
@@ -56,7 +56,7 @@ function withRange(ranges: readonly CounterRange[], [first, last]: CounterRange)
   return [...before, [Math.min(first, touched[0]?.[0] ?? first), Math.max(last, touched.at(-1)?.[1] ?? last)], ...after]
 }
 
-/** Takes a finding off the list. */
+/** Takes a finding off the list. @returns whether it was listed */
 export function dismiss(change: Change, key: Key<Finding>): boolean {
   const finding = change.get(key)
   if (finding === undefined) return false
@@ -82,21 +82,22 @@ export class FindingTracker {
   }
 
   /** Returns whether a record with this counter may have arrived before. */
-  hasSeen({ instrument, key, stream }: Accepted, counter: number): boolean {
-    return has(this.#streams(instrument)[`${key} ${stream}`]?.ranges ?? [], counter)
+  hasSeen(accepted: Accepted, counter: number): boolean {
+    return containsCounter(this.#streams(accepted.instrument)[streamName(accepted)]?.ranges ?? [], counter)
   }
 
   /** Notes a record that the store did not have. @returns what it reveals */
   note(accepted: Accepted, facts: TrackedFacts): readonly FindingCode[] {
-    const { id, instrument, key, stream, counter } = accepted
+    const { id, instrument, counter } = accepted
     if (counter === null) return NONE
     const streams = this.#streams(instrument)
-    const name = `${key} ${stream}`
+    const name = streamName(accepted)
     const seen = streams[name] ?? { ranges: [], values: {}, timeMs: 0 }
     const highest = seen.ranges.at(-1)?.[1] ?? -1
     const found: FindingCode[] = []
     let { ranges, exactFrom } = seen
-    if (has(ranges, counter)) {
+    if (containsCounter(ranges, counter)) {
+      // The counter is that of this very record if the network refused it earlier, or a recovery left it behind.
       if (this.#change.get(KEYS.noted(id)) !== undefined) {
         this.#change.delete(KEYS.noted(id))
         return NONE
@@ -113,21 +114,23 @@ export class FindingTracker {
       }
     }
     const isNewest = counter >= highest
-    const values = isNewest ? { ...seen.values } : seen.values
-    // After a gap, the begin of a transaction may be missing, at which a register can start again.
+    const { values, hasDecreased } = isNewest
+      ? updatedValues(seen.values, facts)
+      : { values: seen.values, hasDecreased: false }
+    // A register can start again at the begin of a transaction. After a gap, that begin may be among the missing records.
     const isComparable = counter > highest && (found.length === 0 || !facts.isOfTransaction)
-    if (isNewest && decreases(values, facts) && isComparable) found.push('value-decreasing')
+    if (hasDecreased && isComparable) found.push('value-decreasing')
     for (const code of found) if (code !== 'counter-gap') this.#list(accepted, code, counter)
     // An erasure finds the last values by this time.
-    const ownMs = hasPlausibleTime(accepted) ? accepted.timeMs : accepted.receivedMs
-    const timeMs = isNewest ? ownMs : seen.timeMs
+    const timeMs = isNewest ? plausibleTimeOf(accepted) : seen.timeMs
     streams[name] = exactFrom === undefined ? { ranges, values, timeMs } : { ranges, values, timeMs, exactFrom }
     this.#changed.add(instrument)
     return found
   }
 
   #listGaps(accepted: Accepted, before: readonly CounterRange[], after: readonly CounterRange[]): void {
-    const [old, current] = [new Map(before), new Map(after)]
+    const old = new Map(before)
+    const current = new Map(after)
     for (const [first, last] of before) {
       if (current.get(first) !== last) dismiss(this.#change, KEYS.finding(accepted, first, 'counter-gap'))
     }
@@ -148,9 +151,10 @@ export class FindingTracker {
     const streams = this.#streams(selection.instrument)
     for (const [name, seen] of Object.entries(streams)) {
       if (seen.timeMs < selection.fromMs) continue
-      // A register that the newest record lacks has the value of an earlier one.
-      if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1)
+      // With several registers, a value may stem from an earlier record than the newest, and thus from the period.
+      if (isWithin(selection, seen.timeMs) || Object.keys(seen.values).length > 1) {
         streams[name] = { ...seen, values: {} }
+      }
       this.#changed.add(selection.instrument)
     }
     this.save()
@@ -161,14 +165,19 @@ export class FindingTracker {
   }
 }
 
-/** Puts the values of a record in the place of the last ones. @returns whether one is lower */
-function decreases(last: Record<string, string>, { values }: TrackedFacts): boolean {
-  let isLower = false
-  for (const [register, kWh, isBegin] of values) {
-    const [before, now] = [parseDecimal(last[register] ?? ''), parseDecimal(kWh)]
-    if (before === undefined && Object.keys(last).length >= WATCHED_REGISTERS_MAX) continue
-    if (before !== undefined && now !== undefined && !isBegin && compareDecimals(now, before) < 0) isLower = true
-    last[register] = kWh
+/** Returns the last value of each register after a record, and whether the record has lowered one. */
+function updatedValues(
+  last: Seen['values'],
+  facts: TrackedFacts,
+): { readonly values: Seen['values']; readonly hasDecreased: boolean } {
+  const values = { ...last }
+  let hasDecreased = false
+  for (const [register, kWh, isBegin] of facts.values) {
+    const before = parseDecimal(values[register] ?? '')
+    const now = parseDecimal(kWh)
+    if (before === undefined && Object.keys(values).length >= WATCHED_REGISTERS_MAX) continue
+    if (before !== undefined && now !== undefined && !isBegin && compareDecimals(now, before) < 0) hasDecreased = true
+    values[register] = kWh
   }
-  return isLower
+  return { values, hasDecreased }
 }

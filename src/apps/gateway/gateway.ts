@@ -33,9 +33,9 @@ import { isDatabase, openStore } from './store/open-store.js'
 import { RowArchive } from './store/row-archive.js'
 import { Store } from './store/store.js'
 
-/** Time for which a stop waits for the broker, and then for the replicas, ms. The next start finds what they did. */
+/** Time for which a stop waits for each of its steps, such as closing the inputs, ms. The next start continues the rest. */
 const STOP_WAIT_MS = 3_000
-/** Time for which the health waits for the database, ms. */
+/** Time for which the health route waits for the database, ms. */
 const HEALTH_WAIT_MS = 500
 
 export interface GatewayOptions extends MemberOptions, SorterOptions {
@@ -43,7 +43,7 @@ export interface GatewayOptions extends MemberOptions, SorterOptions {
   readonly data: string
   /** Schema in that database. */
   readonly schema?: string | undefined
-  /** Waiting records from which the inputs take nothing. */
+  /** Size of the backlog at which the inputs pause, records. */
   readonly backlogMax: number
   readonly http: HttpOptions
   /** Replaces `OUTCOME_WAIT_MS_MAX`. */
@@ -84,7 +84,8 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   const spillFolder = folder === undefined ? tmpdir() : data
   const archive = new RowArchive(store, spillFolder)
   const modules = { ...common, network, recoveries, archive, spillFolder, events: eventsOf(common, tickets) }
-  const leadership: Leadership = new (folder === undefined ? Member : Leader)(options, modules, signal)
+  const leadership: Leadership =
+    folder === undefined ? new Member(options, modules, signal) : new Leader(options, modules, signal)
   const inputs: Input[] = []
   let mqtt: MqttInput | SharedSessions | undefined
 
@@ -98,7 +99,7 @@ export async function startGateway(options: GatewayOptions, network: Network, lo
   app.get('/openapi.json', async () => openApiDocument())
   app.get('/metrics', async (_, reply) => reply.type(registry.contentType).send(await registry.metrics()))
   app.get('/v1/health', async (_, reply) => {
-    const document = await healthOf(common, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
+    const document = await healthDocument(common, leadership.hasCaughtUp, options.mqtt && mqtt?.isSubscribed === true)
     return reply.code(document.healthy ? 200 : 503).send(document)
   })
 
@@ -147,14 +148,15 @@ async function openDatabase(
 }
 
 /** @param isSubscribed absent without MQTT */
-async function healthOf(
+async function healthDocument(
   { store, inbox, health, totals }: CommonModules,
   hasCaughtUp: boolean,
   isSubscribed: boolean | undefined,
 ) {
-  // Other gateways may have written a moment ago. A database that fails is among the problems.
-  if (!health.problems.has('database'))
-    await Promise.race([store.currentCounts().catch(() => 0), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
+  // The counts are read again, because other gateways may have written. A failure is ignored: the heartbeat reports it.
+  if (!health.problems.has('database')) {
+    await Promise.race([store.currentCounts().catch(() => undefined), sleep(HEALTH_WAIT_MS, 0, { ref: false })])
+  }
   const full = await inbox.whyFull()
   const problems = {
     ...(hasCaughtUp ? {} : { network: 'the gateway is reading the instruments from the ledger' }),
@@ -167,14 +169,8 @@ async function healthOf(
   }
   const { aside, instruments, findings } = store.counts
   const closing = totals.closing === undefined ? null : closingDocument(totals.closing)
-  const counts = {
-    backlog: store.backlog,
-    waitingFiles: inbox.waitingFiles?.files ?? 0,
-    aside,
-    instruments,
-    findings,
-    closing,
-  }
+  const waitingFiles = inbox.waitingFiles?.count ?? 0
+  const counts = { backlog: store.backlog, waitingFiles, aside, instruments, findings, closing }
   return {
     healthy: Object.keys(problems).length === 0,
     problems,

@@ -36,10 +36,10 @@ export const WARNING_MS = 43_200_000
 const isOfDatabase = (error: unknown): boolean =>
   error instanceof EtalonError && error.code.startsWith('gateway/database-')
 
-/** What does not work at the moment, and what went wrong lately. Logs each change, but not each attempt between. */
+/** Keeps the current problems and the recent warnings of a gateway. It logs each change, but not each failed retry. */
 export class Health {
-  /** By the part that met the problem. */
-  readonly #problems = new Map<Part, readonly [cause: Part, text: string]>()
+  /** By the part that met the problem. `part` is the one that causes it, which may be the database. */
+  readonly #problems = new Map<Part, { readonly part: Part; readonly problem: string }>()
   readonly #warnings = new Map<Warning, { readonly text: string; readonly seenMs: number }>()
   readonly #logger: Logger
 
@@ -47,22 +47,22 @@ export class Health {
     this.#logger = logger
   }
 
-  /** By the part that causes them. */
+  /** The texts of the current problems, by the part that causes them. */
   get problems(): ReadonlyMap<Part, string> {
-    return new Map(this.#problems.values())
+    return new Map([...this.#problems.values()].map(({ part, problem }) => [part, problem]))
   }
 
   report(origin: Part, error: unknown): void {
     const { code, message = String(error) } = error as NodeJS.ErrnoException
     const problem = typeof code !== 'string' || message.includes(code) ? message : `${code}: ${message}`
     const part = isOfDatabase(error) ? 'database' : origin
-    const isKnown = [...this.#problems.values()].some((it) => it[0] === part && it[1] === problem)
+    const isKnown = [...this.#problems.values()].some((known) => known.part === part && known.problem === problem)
     if (!isKnown) this.#logger.warn({ part, problem }, 'a part failed, and is tried again')
-    this.#problems.set(origin, [part, problem])
+    this.#problems.set(origin, { part, problem })
   }
 
   clear(origin: Part): void {
-    const [part] = this.#problems.get(origin) ?? []
+    const part = this.#problems.get(origin)?.part
     this.#problems.delete(origin)
     if (part !== undefined && !this.problems.has(part)) this.#logger.info({ part }, 'a part recovered')
   }
@@ -80,6 +80,7 @@ export class Health {
 
   /** Withdraws a warning whose cause has gone. */
   withdraw(kind: Warning): void {
-    if (this.#warnings.delete(kind)) this.#logger.info({ warning: kind }, 'the cause of a warning ended')
+    const wasStanding = this.#warnings.delete(kind)
+    if (wasStanding) this.#logger.info({ warning: kind }, 'the cause of a warning ended')
   }
 }

@@ -6,7 +6,7 @@ import type { Health } from './health.js'
 import { type Accepted, type Delivery, KEYS, type Queue } from './store/rows.js'
 import type { Change, Store } from './store/store.js'
 
-/** Deliveries in one row, and about the records that are read between two syncs. */
+/** Most deliveries in one row of a queue. Once so many have arrived, they are written without waiting for more. */
 export const GROUP_SIZE = 256
 /** A row ends once its texts have so many characters. */
 const GROUP_LENGTH = 256 * 1024
@@ -27,7 +27,7 @@ const DISK_FREE_BYTES_MIN = 256 * 1024 * 1024
  */
 export const DELIVERY_BYTES_MAX = 4 * 1024 * 1024
 
-/** Returns the delivery that stands for something which an input could not read. */
+/** Returns a delivery without text, which reports something that an input could not read. */
 export const unreadable = (source: string, problem: string): Delivery => ({
   source,
   receivedMs: Date.now(),
@@ -47,28 +47,35 @@ export const deliveryOf = ({ source, receivedMs, instrument, record, isClosed }:
   text: JSON.stringify(record),
 })
 
-/** Appends deliveries to a queue. @param member the gateway that has their tickets, if it is one of several */
+/**
+ * Appends deliveries to a queue.
+ * @param member the gateway at which requests wait for their outcomes, if it is one of several
+ */
 export function enqueue(change: Change, queue: Queue, deliveries: readonly Delivery[], member?: string): void {
   let group: Delivery[] = []
   let length = 0
   for (const [index, delivery] of deliveries.entries()) {
     group.push(delivery)
     length += delivery.text.length
-    if (group.length < GROUP_SIZE && length < GROUP_LENGTH && index < deliveries.length - 1) continue
+    const isFull = group.length >= GROUP_SIZE || length >= GROUP_LENGTH
+    if (!isFull && index < deliveries.length - 1) continue
     const hasTickets = group.some(({ ticket }) => ticket !== undefined)
-    change.put(KEYS.queued(queue, change.counts[queue].next++, hasTickets ? member : undefined), group)
+    const span = change.counts[queue]
+    change.put(KEYS.queued(queue, span.next, hasTickets ? member : undefined), group)
+    span.next += 1
     group = []
     length = 0
   }
   change.counts.unread += deliveries.length
 }
 
-/** Where an inbox reports a database that fails, and what ends its attempts. */
+/** Where an inbox reports that its database fails, and the signal that ends its retries. */
 interface Retrying {
   readonly health: Health
   readonly signal: AbortSignal
 }
 
+/** Deliveries that will be written with one sync. */
 interface PendingGroup {
   readonly deliveries: Delivery[]
   readonly synced: Promise<void>
@@ -83,15 +90,16 @@ export class Inbox {
   readonly #backlogMax: number
   /** Deliveries since the start, by input. */
   readonly received = { folder: 0, http: 0, mqtt: 0 }
-  /** The files that the folder has found and not yet read, and since when there are any. */
-  waitingFiles: { files: number; readonly sinceMs: TimeMs } | undefined
+  /** The files that the folder input has found and not yet read, and the time since which files have been waiting. */
+  waitingFiles: { count: number; readonly sinceMs: TimeMs } | undefined
   /** Why deliveries are waiting for the database. */
   failure: EtalonError | undefined
   readonly #retrying: Retrying | undefined
   /** Rejects each open `offer`. */
   readonly #offers = new Set<(error: EtalonError) => void>()
   #pending: PendingGroup | undefined
-  #last: Promise<unknown> | undefined
+  /** Resolves when the write of the newest group has ended. */
+  #lastWrite: Promise<unknown> | undefined
   #freeBytes = Number.POSITIVE_INFINITY
   #measuredMs = Number.NEGATIVE_INFINITY
 
@@ -102,12 +110,13 @@ export class Inbox {
     this.#backlogMax = backlogMax
   }
 
-  /** Resolves when the delivery is safe, however long a database is away. Deliveries of one sync get the same promise. */
+  /** Resolves when the delivery is durable, however long the database is away. Deliveries of one sync share the promise. */
   accept(input: keyof Inbox['received'], delivery: Delivery): Promise<void> {
     this.received[input] += 1
     this.#pending ??= this.#beginGroup()
     const { deliveries, synced, flush } = this.#pending
-    if (deliveries.push(delivery) === GROUP_SIZE) flush()
+    deliveries.push(delivery)
+    if (deliveries.length === GROUP_SIZE) flush()
     return synced
   }
 
@@ -135,27 +144,29 @@ export class Inbox {
       end()
       enqueue(change, 'inbox', deliveries, this.#store.engine.member)
     }
-    // No group overtakes one that waits for the database.
-    const synced = Promise.all([gathered, this.#last]).then(() => this.#persist(write).finally(end))
-    this.#last = synced.catch(() => undefined)
+    // A group is written only after the one before it, so that deliveries keep their order while the database is away.
+    const synced = Promise.all([gathered, this.#lastWrite]).then(() => this.#persist(write).finally(end))
+    this.#lastWrite = synced.catch(() => undefined)
     return { deliveries, synced, flush }
   }
 
-  /** A commit whose answer was lost is repeated too. Its records are then found to be duplicates. */
+  /** Retries until the write succeeds. If only the answer to a commit was lost, the sorter drops the second copies. */
   async #persist(write: (change: Change) => void): Promise<void> {
     const { health, signal } = this.#retrying ?? {}
-    for (; ; await sleep(RETRY_MS, undefined, { signal })) {
+    for (;;) {
       try {
         await this.#store.update(write)
         this.failure = undefined
-        return health?.clear('inbox')
+        health?.clear('inbox')
+        return
       } catch (error) {
-        // A gateway whose folder fails ends.
+        // Only a shared database can come back. A gateway whose data folder fails shuts down.
         if (this.#store.engine.member === undefined || !(error instanceof EtalonError)) throw error
         this.failure = new EtalonError('gateway/busy', error.message)
         health?.report('inbox', error)
         for (const reject of this.#offers) reject(this.failure)
       }
+      await sleep(RETRY_MS, undefined, { signal })
     }
   }
 

@@ -17,7 +17,7 @@ export interface LeaderRequests {
 }
 
 export type AskLeader = <D extends keyof LeaderRequests>(
-  duty: D,
+  name: D,
   ...args: Parameters<LeaderRequests[D]>
 ) => Promise<Awaited<ReturnType<LeaderRequests[D]>>>
 
@@ -54,7 +54,7 @@ export class Leader implements Leadership, LeaderRequests {
     return Promise.all([this.#pipeline.run(this.#signal), this.#archiver.run(this.#pipeline, this.#passMs)])
   }
 
-  readonly ask: AskLeader = (duty, ...args) => Reflect.apply(this[duty], this, args)
+  readonly ask: AskLeader = (name, ...args) => Reflect.apply(this[name], this, args)
 
   async close(): Promise<Closing> {
     await this.#pipeline.flush()
@@ -76,17 +76,19 @@ export class Leader implements Leadership, LeaderRequests {
     return await this.#archiver.setHold(hold, isHeld)
   }
 
-  /** A mistyped id must not look like an erasure or a hold that succeeded. */
+  /** Refuses an unknown instrument, because a mistyped id must not look like an erasure or a hold that succeeded. */
   async #demandKnown({ instrument }: Selection): Promise<void> {
     if (await isKnown(this.#modules, instrument)) return
     throw new EtalonError('gateway/not-found', `the gateway knows no instrument ${instrument}`)
   }
 }
 
-/** The errors of the client have statuses that would blame the request. */
+/** Turns an error of the client into one of the gateway. Its own HTTP status would wrongly blame the request. */
 function unavailable(cause: Error): never {
   if (cause instanceof EtalonError && cause.code.startsWith('gateway/')) throw cause
-  const isOld = cause instanceof EtalonError && cause.code === 'runtime/unknown-method'
-  if (isOld) throw new EtalonError('gateway/not-closed', 'closings need pki 2.2.0, which the network does not run yet')
+  const lacksMethod = cause instanceof EtalonError && cause.code === 'runtime/unknown-method'
+  if (lacksMethod) {
+    throw new EtalonError('gateway/not-closed', 'closings need pki 2.2.0, which the network does not run yet')
+  }
   throw new EtalonError('gateway/busy', `the ledger has not taken it yet: ${cause.message}`, { cause })
 }

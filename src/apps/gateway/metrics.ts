@@ -7,7 +7,7 @@ import type { Inbox } from './inbox.js'
 import type { FindingCode } from './store/rows.js'
 import type { Store } from './store/store.js'
 
-/** Totals since the start. They are plain numbers, because a counter with labels is slow for every record. */
+/** Totals since the start. They are plain numbers, because a labelled Prometheus counter is too slow to update per record. */
 export class Totals {
   readonly records = { accepted: 0, duplicate: 0, anchored: 0, erased: 0 }
   /** By code. */
@@ -24,7 +24,7 @@ export class Totals {
   }
 }
 
-/** What the parts of a gateway share, and what its health and its metrics show. */
+/** The modules that all parts of a gateway use. Its health route and its metrics read them too. */
 export interface CommonModules {
   readonly store: Store
   readonly inbox: Inbox
@@ -33,7 +33,7 @@ export interface CommonModules {
   readonly logger: Logger
 }
 
-/** Returns the place of a gateway among those that share its archive. */
+/** Returns whether a gateway leads, and how many gateways share its archive. */
 export function roleOf({ store, health }: Pick<CommonModules, 'store' | 'health'>): {
   leader: boolean
   members: number
@@ -99,7 +99,7 @@ export const GATEWAY_METRICS: readonly MetricFamily<CommonModules>[] = [
   {
     name: 'etalon_gateway_waiting_files',
     help: 'Files that the gateway has found in its folder and not read yet.',
-    read: ({ inbox }) => inbox.waitingFiles?.files ?? 0,
+    read: ({ inbox }) => inbox.waitingFiles?.count ?? 0,
   },
   {
     name: 'etalon_gateway_backlog',

@@ -12,3 +12,6 @@ export interface Network {
 
 /** Returns f + 1: so many replicas include a correct one. */
 export const witnessesOf = ({ client }: Network): number => quorumOf(client.light.view.replicas.length).join
+
+/** Returns how many replicas must answer a question: f + 1, or all that the gateway knows if these are fewer. */
+export const answersNeeded = (network: Network): number => Math.min(witnessesOf(network), network.urls.length)

@@ -10,7 +10,7 @@ import type { Archiver, PipelineStatus } from './archive/archiver.js'
 import { ClockJumpDetector } from './clock-jumps.js'
 import { Follower } from './directory/follower.js'
 import type { CommonModules } from './metrics.js'
-import { type Network, witnessesOf } from './network.js'
+import { answersNeeded, type Network } from './network.js'
 import { pause } from './pause.js'
 import type { Recoveries } from './recovery/recoveries.js'
 import { Repair } from './recovery/repair.js'
@@ -58,7 +58,7 @@ const isSorted = (counts: Counts, below: Readonly<Record<Queue, number>>): boole
 
 /**
  * Works in passes: refreshes the directory, admits deliveries to the sorters, and anchors what these have accepted. The store
- * holds all progress, so a failed pass and a killed process need the same remedy: the next pass.
+ * holds all progress, so the next pass continues the work of a pass that failed, or of a process that was killed.
  */
 export class Pipeline implements PipelineStatus {
   readonly #options: PipelineOptions
@@ -74,7 +74,7 @@ export class Pipeline implements PipelineStatus {
   #refreshedMs = Number.NEGATIVE_INFINITY
   /** The pages below this one do not wait for a fuller batch. */
   #flushBelowPage = 0
-  /** Single records that arrived by this time may go, once the inbox is sorted up to this row. */
+  /** Single records that arrived by `receivedByMs` may be anchored as soon as the rows below `inbox` are sorted. */
   #singlesDue: { readonly receivedByMs: TimeMs; readonly inbox: number } | undefined
   #trimming: Promise<void> | undefined
   #hasEnded = false
@@ -86,7 +86,7 @@ export class Pipeline implements PipelineStatus {
     this.#passMs = options.passMs ?? PASS_MS
     this.#follower = new Follower(store, network, modules.health)
     this.#trimmer = new Trimmer(modules, network, modules.archive)
-    this.#networkClock = new NetworkClock(network.urls, {}, () => Math.min(witnessesOf(network), network.urls.length))
+    this.#networkClock = new NetworkClock(network.urls, {}, () => answersNeeded(network))
     // Both run in either mode, because an earlier start may have left records of the other one.
     this.#singles = new Singles(store, network, events)
     this.#batches = new Batches(options, store, network, events)
@@ -106,7 +106,7 @@ export class Pipeline implements PipelineStatus {
     return this.#modules.store.counts.recoveries.length
   }
 
-  /** Waits a while until the deliveries that have arrived are read. @returns how many deliveries are unread otherwise */
+  /** Waits until the deliveries that have arrived are sorted. @returns 0 if they are, or else the number of unread ones */
   async readInbox(waitMs = READ_WAIT_MS): Promise<number> {
     const { store } = this.#modules
     const { next } = (await store.currentCounts()).inbox
@@ -124,10 +124,11 @@ export class Pipeline implements PipelineStatus {
     if (unread > 0 || !isAnchored) {
       throw new EtalonError('gateway/busy', this.#obstacle ?? 'the gateway is stopping')
     }
-    // Single records have no order among each other, and new ones may never stop.
+    // No position shows which single records arrived before this call, and new ones may keep coming. So this wait is limited.
     await this.#until(({ singles }) => singles === 0, this.#options.waitMs + READ_WAIT_MS)
   }
 
+  /** The problem that keeps the pipeline from making progress, if there is one. */
   get #obstacle(): string | undefined {
     const { problems } = this.#modules.health
     return problems.get('network') ?? problems.get('database') ?? problems.get('sorting')
@@ -137,10 +138,12 @@ export class Pipeline implements PipelineStatus {
   async #until(isReached: (counts: Counts) => boolean, waitMs = Number.POSITIVE_INFINITY): Promise<boolean> {
     const { store } = this.#modules
     const startMs = performance.now()
-    for (let workedMs = startMs; !isReached(store.counts); await sleep(this.#passMs / 10)) {
+    let lastHealthyMs = startMs
+    while (!isReached(store.counts)) {
       const nowMs = performance.now()
-      if (this.#obstacle === undefined) workedMs = nowMs
-      if (this.#hasEnded || nowMs - workedMs > OUTAGE_WAIT_MS || nowMs - startMs > waitMs) return false
+      if (this.#obstacle === undefined) lastHealthyMs = nowMs
+      if (this.#hasEnded || nowMs - lastHealthyMs > OUTAGE_WAIT_MS || nowMs - startMs > waitMs) return false
+      await sleep(this.#passMs / 10)
     }
     return true
   }
@@ -151,17 +154,18 @@ export class Pipeline implements PipelineStatus {
     signal.addEventListener('abort', () => {
       this.#hasEnded = true
     })
-    for (let passes = 1; !signal.aborted; ) {
+    let backoff = 1
+    while (!signal.aborted) {
       const startMs = performance.now()
       try {
         await this.#pass(signal)
         health.clear('network')
-        passes = 1
+        backoff = 1
       } catch (error) {
         if (!signal.aborted) health.report('network', error)
-        passes = Math.min(2 * passes, BACKOFF_PASSES)
+        backoff = Math.min(2 * backoff, BACKOFF_PASSES)
       }
-      const pauseMs = Math.max(0, startMs + passes * this.#passMs - performance.now())
+      const pauseMs = Math.max(0, startMs + backoff * this.#passMs - performance.now())
       await pause(pauseMs, signal)
     }
   }
@@ -170,13 +174,15 @@ export class Pipeline implements PipelineStatus {
     const { store, health, archiver } = this.#modules
     if (store.counts.migrated !== null) await archiver.finishInterrupted()
     const receivedByMs = await this.#singlesDueBy()
-    // A record is judged by a directory that is newer than its arrival.
+    // The end of the inbox is read before the refresh, so each record is judged by a directory that is newer than its arrival.
     const { inbox, unread } = await store.currentCounts()
     await this.#refresh(signal, unread > 0 || health.problems.has('network') ? 0 : REFRESH_PASSES)
     const admitted = { inbox: inbox.next, retries: store.counts.retries.next }
     if (!isSorted(store.counts, admitted)) {
       const nowMs = await this.networkTime()
-      await store.update(({ counts }) => Object.assign(counts, { admitted: { ...admitted, nowMs } }))
+      await store.update(({ counts }) => {
+        counts.admitted = { ...admitted, nowMs }
+      })
       await this.#until((counts) => isSorted(counts, admitted), this.#passMs / 2)
     }
     await this.#trimmer.dateAside()
@@ -199,8 +205,9 @@ export class Pipeline implements PipelineStatus {
         await this.#repeat(signal, async () => keepMs() > 0 && (await this.#trimmer.trim(keepMs(), archiver)))
         health.withdraw('not-deleting')
       } catch (error) {
-        if (!signal.aborted)
+        if (!signal.aborted) {
           health.warn('not-deleting', `--keep has failed, and is tried again: ${(error as Error).message}`)
+        }
         await pause(TRIM_BACKOFF_PASSES * this.#passMs, signal)
       }
       this.#trimming = undefined
@@ -209,16 +216,20 @@ export class Pipeline implements PipelineStatus {
     await Promise.race([this.#trimming, pause(this.#passMs, signal)])
   }
 
-  /** Returns the time after which a single record must wait for those with lower counters, or nothing if all must. */
+  /**
+   * Returns the latest time of arrival at which a single record may be anchored now. Later ones wait, because a record with
+   * a lower counter may still arrive. Returns nothing after a start or a jump of the clock, when all must wait.
+   */
   async #singlesDueBy(): Promise<TimeMs | undefined> {
     const { inbox, health, store } = this.#modules
     const { waitMs } = this.#options
     const isFull = (await inbox.whyFull()) !== undefined
     if (isFull) health.warn('paused', 'the inputs had to pause, because the backlog or the disk was full')
     if (!this.#clock.hasRunSteadilyFor(waitMs)) return undefined
-    // The files that are still unread may have lower counters. But a full gateway must make room for them.
-    const piles = isFull ? [] : [inbox.waitingFiles?.sinceMs ?? [], ...Object.values(store.counts.sharing.piles)].flat()
-    return Math.min(Date.now() - waitMs, ...piles.map((sinceMs) => sinceMs - 1))
+    // Unread files may have lower counters, so records also wait for them. A full gateway cannot: it must make room first.
+    const ownSinceMs = inbox.waitingFiles?.sinceMs ?? []
+    const filesWaitingSince = isFull ? [] : [ownSinceMs, ...Object.values(store.counts.sharing.piles)].flat()
+    return Math.min(Date.now() - waitMs, ...filesWaitingSince.map((sinceMs) => sinceMs - 1))
   }
 
   /** Returns the time on which the replicas agree. A wrong clock here must not make a key count as expired. */
@@ -233,13 +244,13 @@ export class Pipeline implements PipelineStatus {
   }
 
   /** Refreshes the directory if it has reached an age, in passes. Repairs the store after a recovery. */
-  async #refresh(signal: AbortSignal, passes: number): Promise<void> {
+  async #refresh(signal: AbortSignal, agePasses: number): Promise<void> {
     const { recoveries, network, archiver, store } = this.#modules
     const repair = this.#repair
-    if (!repair.isDue && performance.now() - this.#refreshedMs < passes * this.#passMs) return
+    if (!repair.isDue && performance.now() - this.#refreshedMs < agePasses * this.#passMs) return
     await recoveries.learn()
     recoveries.demandSameViews()
-    // After a start, the client knows the recoveries of the store only once a replica has answered.
+    // A client that has just started knows no recovery, so a repair may only seem due. An answer of a replica settles that.
     if (repair.isDue) await network.client.height()
     if (!repair.isDue) await this.#follower.catchUp(store.engine.member !== undefined)
     while (repair.isDue) {
@@ -249,9 +260,12 @@ export class Pipeline implements PipelineStatus {
     this.#refreshedMs = performance.now()
   }
 
-  /** Repeats a step while it finds work, for about the time of one pass. Any answer can reveal a recovery, which ends it. */
+  /** Repeats a step while it finds work, for about one pass. Stops early if an answer of a replica reveals a recovery. */
   async #repeat(signal: AbortSignal, step: () => Promise<boolean>): Promise<void> {
     const endMs = performance.now() + this.#passMs
-    while (!signal.aborted && !this.#repair.isDue && (await step()) && performance.now() < endMs);
+    while (!signal.aborted && !this.#repair.isDue) {
+      const hasWorked = await step()
+      if (!hasWorked || performance.now() >= endMs) return
+    }
   }
 }

@@ -67,7 +67,8 @@ export class Proofs {
     if (accepted.place === undefined) return { accepted, anchored: accepted.anchored }
     const [page, index] = accepted.place
     if (page >= store.counts.pages.first) return { accepted, anchored: undefined }
-    const [[, batch] = []] = await store.list(RANGES.batchesFrom(page), 1)
+    const [first] = await store.list(RANGES.batchesFrom(page), 1)
+    const batch = first?.[1]
     // The batch may have been trimmed meanwhile.
     if (batch === undefined || batch.firstPage > page) return undefined
     const start = (await this.#tree(batch)).starts.get(page) ?? 0
@@ -93,9 +94,12 @@ export class Proofs {
   /** Several records share a counter if they have different keys or streams, or if the instrument has repeated it. */
   async byCounter(instrument: string, counter: number): Promise<readonly Found[]> {
     const rows = await this.#store.list(RANGES.records(idPrefix(instrument, counter)), SAME_COUNTER_MAX)
-    const ids = await this.#store.read((closed) => {
+    const ids = await this.#store.read((stored) => {
       const all = new Set(rows.map(([key]) => key.slice(KEYS.record('').length)))
-      for (const { id } of closedRecords(closed, instrument, counter)) if (all.add(id).size >= SAME_COUNTER_MAX) break
+      for (const { id } of closedRecords(stored, instrument, counter)) {
+        all.add(id)
+        if (all.size >= SAME_COUNTER_MAX) break
+      }
       return all
     })
     const found = await Promise.all([...ids].sort().map((id) => this.byId(id)))

@@ -18,12 +18,12 @@ import {
 } from './archive/archive-store.js'
 import { buildClosing } from './archive/close.js'
 import { RowArchive } from './store/row-archive.js'
-import { type Anchored, KEYS, pagesOf, RANGES } from './store/rows.js'
+import { type Anchored, KEYS, pagesOf, RANGES, streamName } from './store/rows.js'
 import type { Store } from './store/store.js'
 
 /** Describes the records of batches as `pki.anchor` describes a single one, so that both fit one table. */
 
-const AT_ONCE = 256
+const ROWS_AT_ONCE = 256
 
 /** A page in its batch. `start`: the position of its first record. */
 interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
@@ -38,17 +38,16 @@ interface PageBlock extends Pick<Anchored, 'height' | 'timeMs'> {
  */
 export async function* readingsOfBatches(store: Store, folder: string, period: Period): AsyncGenerator<object> {
   const archive = new RowArchive(store, folder)
-  const close = async (): Promise<unknown> =>
-    buildClosing(
-      archive,
-      (await archive.pendingClosing()) ?? (await archive.beginClosing(0)),
-      new AbortController().signal,
-    )
+  const close = async (): Promise<void> => {
+    const pending = (await archive.pendingClosing()) ?? (await archive.beginClosing(0))
+    await buildClosing(archive, pending, new AbortController().signal)
+  }
   await archive.finishInterrupted()
+  // A closing that the gateway had begun lacks the newest records, so a second one must follow it.
   if ((await archive.pendingClosing()) !== undefined) await close()
   await close()
   const blocks = await blocksOfPages(store)
-  for await (const keys of store.keys(RANGES.instruments, AT_ONCE)) {
+  for await (const keys of store.keys(RANGES.instruments, ROWS_AT_ONCE)) {
     for (const instrument of await store.needAll(keys)) {
       const erased = (await store.get(KEYS.erasures(instrument.instrument))) ?? []
       yield* eventsOf(instrument, await recordsOf(archive, instrument.instrument, period), erased, blocks)
@@ -58,13 +57,12 @@ export async function* readingsOfBatches(store: Store, folder: string, period: P
 
 async function blocksOfPages(store: Store): Promise<ReadonlyMap<number, PageBlock>> {
   const blocks = new Map<number, PageBlock>()
-  for await (const keys of store.keys(RANGES.batchesFrom(0), AT_ONCE)) {
+  for await (const keys of store.keys(RANGES.batchesFrom(0), ROWS_AT_ONCE)) {
     for (const { firstPage, lastPage, height, timeMs, receipt, organization } of await store.needAll(keys)) {
       const transactionIndex = (JSON.parse(receipt) as { readonly proof: { readonly index: number } }).proof.index
+      const pages = await store.needAll(pagesOf({ firstPage, lastPage }).map(KEYS.leaves))
       let start = 0
-      for (const [index, { count }] of (
-        await store.needAll(pagesOf({ firstPage, lastPage }).map(KEYS.leaves))
-      ).entries()) {
+      for (const [index, { count }] of pages.entries()) {
         blocks.set(firstPage + index, { height, timeMs, transactionIndex, organization, start })
         start += count
       }
@@ -94,20 +92,21 @@ function* eventsOf(
   blocks: ReadonlyMap<number, PageBlock>,
 ): Generator<object> {
   const { instrument, serial } = keys
-  const lasts = new Map<string, { readonly state: SeriesState; readonly timeMs: number }>()
+  const lastByStream = new Map<string, { readonly state: SeriesState; readonly timeMs: number }>()
   for (const archived of records) {
     const { id, stream, counter, record, place } = archived
     const key = keyOf(keys, archived.key)
     const signed = key && readCorrectedRecord(key.curve, { ...record, instrument })
     if (key === undefined || signed === undefined || isProblem(signed)) continue
     const block = place && blocks.get(place[0])
-    const before = lasts.get(`${key.number} ${stream}`)
-    // Erased records are not missing.
-    const isApart = erased.some(({ fromMs, toMs }) => fromMs < timeOf(archived) && toMs > (before?.timeMs ?? 0))
-    const last = isApart ? undefined : before?.state
+    const name = streamName({ key: key.number, stream })
+    const before = lastByStream.get(name)
+    // A record is not compared with the one before an erased period, because the erased records would look like a gap.
+    const followsErasure = erased.some(({ fromMs, toMs }) => fromMs < timeOf(archived) && toMs > (before?.timeMs ?? 0))
+    const last = followsErasure ? undefined : before?.state
     const { findings: own, gap, state } = assess(signed, { curve: key.curve, serial, last, latestMs: undefined })
-    lasts.set(`${key.number} ${stream}`, { state, timeMs: timeOf(archived) })
-    // A single record is in the tables of the ledger.
+    lastByStream.set(name, { state, timeMs: timeOf(archived) })
+    // A record with a transaction of its own is left out, because the export of the ledger has it.
     if (place === undefined || block === undefined) continue
     const timeMs = judgedTime(signed) ?? block.timeMs
     const findings = withVerification(own, keys, signed, block.timeMs)
@@ -119,11 +118,16 @@ function* eventsOf(
     const { organization, transactionIndex } = block
     const facts = { instrument, key: key.number, counter, counterSigned: signed.counterSigned, format: record.format }
     yield {
-      ...{ header: block, transactionIndex, transaction: { id }, eventIndex: block.start + place[1] },
+      header: block,
+      transactionIndex,
+      transaction: { id },
+      eventIndex: block.start + place[1],
       data: { ...facts, gap, findings, organization, messageHash: hash('sha256', record.message) },
       result: {
         legal: { verdict: legal.verdict, timeMs },
-        ...{ quality: qualityOf(signed, findings), quantity: quantityOf(signed), readings: readingsOf(signed) },
+        quality: qualityOf(signed, findings),
+        quantity: quantityOf(signed),
+        readings: readingsOf(signed),
       },
     }
   }

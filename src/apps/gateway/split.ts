@@ -34,9 +34,14 @@ export interface Piece {
 export function* split(text: string): Generator<Piece | Problem> {
   const damaged: string[] = []
   for (const piece of piecesOf(text.trim(), undefined, 0)) {
-    if (!isProblem(piece)) yield piece
-    else if (damaged.push(piece.problem) === DAMAGED_MAX) {
-      return yield { problem: `it was read only up to its ${DAMAGED_MAX}th damaged place; the first: ${damaged[0]}` }
+    if (!isProblem(piece)) {
+      yield piece
+      continue
+    }
+    damaged.push(piece.problem)
+    if (damaged.length === DAMAGED_MAX) {
+      yield { problem: `it was read only up to its ${DAMAGED_MAX}th damaged place; the first: ${damaged[0]}` }
+      return
     }
   }
   if (damaged.length > 0) yield { problem: damaged.join('; ') }
@@ -44,7 +49,10 @@ export function* split(text: string): Generator<Piece | Problem> {
 
 function* piecesOf(text: string, outerKey: string | undefined, depth: number): Generator<Piece | Problem> {
   const lines = jsonRecords(text)
-  if (lines !== undefined) return yield* lines.map((line) => ({ text: line }))
+  if (lines !== undefined) {
+    yield* lines.map((line) => ({ text: line }))
+    return
+  }
   for (const content of contentsOf(text)) {
     if (isProblem(content)) {
       yield content
@@ -53,8 +61,9 @@ function* piecesOf(text: string, outerKey: string | undefined, depth: number): G
     const piece = { text: content.text.trim(), publicKey: content.publicKey ?? outerKey }
     const isRecord = piece.text.length <= RECORD_LENGTH_MAX && formatOf(piece.text) !== undefined
     const inner = isRecord ? undefined : readContainer(piece.text)
+    const containsRecords = Array.isArray(inner) && inner.length > 0
     if (isTooLarge(inner) && depth < CONTAINER_DEPTH_MAX) yield* piecesOf(piece.text, piece.publicKey, depth + 1)
-    else if (isRecord || content.doubt !== 'guess' || (Array.isArray(inner) && inner.length > 0)) yield piece
+    else if (isRecord || containsRecords || content.doubt !== 'guess') yield piece
   }
 }
 
@@ -76,10 +85,14 @@ function* elementsOf(xml: string, tooMany: Problem): Found {
   let end = 0
   for (const { 1: tag, 2: value, index } of xml.matchAll(ELEMENT)) {
     if (index < end || (value !== undefined && !isValues)) continue
-    const close = new RegExp(`</${tag}\\s*>`, 'g')
-    close.lastIndex = index
-    if (!close.test(xml)) return yield { problem: 'the XML ends too early' }
-    end = close.lastIndex
+    const endTag = new RegExp(`</${tag}\\s*>`, 'g')
+    endTag.lastIndex = index
+    const match = endTag.exec(xml)
+    if (match === null) {
+      yield { problem: 'the XML ends too early' }
+      return
+    }
+    end = match.index + match[0].length
     const element = xml.slice(index, end)
     const found = xmlRecords(value === undefined ? element : `<values>${element}</values>`)
     yield* isProblem(found) ? [found] : found

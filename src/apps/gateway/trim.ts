@@ -11,8 +11,8 @@ import { anchorsOf, recordsIn, singlesIn, trimBatch, trimRecord } from './store/
 import { type AnchoredGroup, KEYS, RANGES } from './store/rows.js'
 
 /**
- * Deletes what is older than `--keep`. An age is the time between two proven blocks, so the clock of this machine has no
- * say in it. Waiting and held records always stay.
+ * Deletes what is older than `--keep`. An age is the time between two proven blocks, so a wrong clock on this machine
+ * deletes nothing early. Records that are held or not yet anchored always stay.
  */
 export class Trimmer {
   readonly #modules: CommonModules
@@ -47,16 +47,19 @@ export class Trimmer {
 
   /**
    * Deletes the oldest records and entries, if they have reached an age.
-   * @param archiver lends its turn for changes to the archive
+   * @param archiver keeps other changes to the archive out while records are deleted
    * @returns whether more may be due
    */
   async trim(keepMs: number, archiver: Archiver): Promise<boolean> {
     const { height } = this.#modules.store.counts
     if (height === null || height === 0) return false
     const untilMs = (await this.#timeOf(height)) - keepMs
-    const trimRecords = async (): Promise<boolean> =>
-      (await expireClosing(this.#archive, this.#modules, untilMs, this.#holds)) || (await this.#trimUnclosed(untilMs))
-    return [await archiver.exclusively(trimRecords), await this.#trimAside(untilMs)].includes(true)
+    const hasTrimmedRecords = await archiver.exclusively(async () => {
+      const hasExpired = await expireClosing(this.#archive, this.#modules, untilMs, this.#holds)
+      return hasExpired || (await this.#trimUnclosed(untilMs))
+    })
+    const hasTrimmedAside = await this.#trimAside(untilMs)
+    return hasTrimmedRecords || hasTrimmedAside
   }
 
   async #timeOf(height: Height): Promise<TimeMs> {
@@ -72,8 +75,9 @@ export class Trimmer {
     const key = KEYS.done(store.counts.done.first)
     const done = await store.get(key)
     if (done === undefined || store.counts.done.first < store.counts.closedDone) return false
-    // A row has none after a recovery has taken all its records.
-    const newest = (await store.read((rows) => anchorsOf(rows, done))).toSorted((a, b) => b.height - a.height)[0]
+    const anchors = await store.read((rows) => anchorsOf(rows, done))
+    // A group has no anchors if a recovery or an erasure has taken all its records.
+    const [newest] = anchors.toSorted((a, b) => b.height - a.height)
     if (newest !== undefined && newest.timeMs > untilMs) return false
     if (await this.#isHeld(done)) {
       health.warn('held', 'a held record is in no closing, so --keep deletes none that was anchored with it or later')
@@ -118,7 +122,8 @@ export class Trimmer {
 
   async #trimAside(untilMs: TimeMs): Promise<boolean> {
     const { store } = this.#modules
-    const [[, date] = []] = await store.list(RANGES.asideDates, 1)
+    const [oldest] = await store.list(RANGES.asideDates, 1)
+    const date = oldest?.[1]
     if (date === undefined || date.timeMs > untilMs) return false
     const { value: page = [] } = await asidePages(store).next()
     const old = page.filter(({ number }) => number < date.before).map(({ number }) => number)

@@ -24,7 +24,7 @@ export interface Unpacked {
 
 export interface ReadRecord {
   readonly record: BareRecord
-  /** As read without an instrument, for a key on P-256. */
+  /** The instrument is not known yet, so the record is read without an id, and as if its key were on P-256. */
   readonly signed: SignedRecord
 }
 
@@ -69,7 +69,8 @@ function recordsOf(delivery: Delivery, isPiece = false): readonly Unpacked[] {
 function inPieces(delivery: Delivery): readonly Unpacked[] {
   const records: Unpacked[] = []
   for (const piece of split(delivery.text)) {
-    records.push(...(isProblem(piece) ? [{ delivery, read: piece }] : recordsOf({ ...delivery, ...piece }, true)))
+    if (isProblem(piece)) records.push({ delivery, read: piece })
+    else records.push(...recordsOf({ ...delivery, ...piece }, true))
     if (records.length > DELIVERY_RECORDS_MAX) return [{ delivery, read: { problem: TOO_MANY } }]
   }
   return records

@@ -5,9 +5,9 @@ const MIB = 1024 * 1024
 
 /** The main thread of a gateway cannot keep more workers busy. */
 export const USUAL_WORKERS = 4
-/** Memory that is set aside for the main thread, with its store and a closing. */
+/** Memory that is reserved for the main thread, with its store and a closing. */
 const MAIN_MEMORY_BYTES = 512 * MIB
-/** Memory that is set aside for each worker: a full cache of keys, and as much again for its heap. */
+/** Memory that is reserved for each worker: a full cache of keys, and as much again for its heap. */
 const WORKER_MEMORY_BYTES = 192 * MIB
 
 /** Returns the number of threads that check records if the operator names none. With 0, the main thread checks them. */

@@ -7,13 +7,13 @@ import {
   fleetLeaf,
   type VerifiedReceipt,
 } from '../../../client/index.js'
+import { hashesIn } from '../archive/tree.js'
 import { GROUP_SIZE } from '../inbox.js'
 import type { Network } from '../network.js'
 import { type Accepted, type Batch, KEYS, numbersIn, pagesOf } from '../store/rows.js'
 import { type Change, need, type Store } from '../store/store.js'
 import { type AnchoringEvents, anchoredBy } from './anchored.js'
 
-const HASH_BYTES = 32
 const PAGES_AT_ONCE = 32
 
 /** Queues records for batches. They are stored in pages, and a batch consists of whole pages. */
@@ -46,8 +46,7 @@ export async function treeOf(store: Store, span: Pick<Batch, 'firstPage' | 'last
   const starts = new Map<number, number>()
   for (const page of await store.needAll(pagesOf(span).map(KEYS.leaves))) {
     starts.set(span.firstPage + starts.size, leaves.length)
-    const bytes = Buffer.from(page.leaves, 'base64')
-    for (let at = 0; at < bytes.length; at += HASH_BYTES) leaves.push(bytes.subarray(at, at + HASH_BYTES))
+    leaves.push(...hashesIn(Buffer.from(page.leaves, 'base64')))
   }
   return { ...fleetBatchOf(nativeSuite.sha256, leaves), starts }
 }
@@ -83,15 +82,18 @@ export class Batches {
    */
   async anchor(flushBelowPage: number): Promise<boolean> {
     if (this.#store.counts.paged === 0) return false
-    const begun = await this.#store.get(KEYS.sealed)
-    const batch = begun ?? (await this.#seal(flushBelowPage))
+    const earlier = await this.#store.get(KEYS.sealed)
+    const batch = earlier ?? (await this.#seal(flushBelowPage))
     if (batch === undefined) return false
-    const receipt = (begun && (await this.#receiptOf(begun))) ?? (await this.#submit(batch))
+    // An earlier attempt may have anchored the batch, and failed before it stored the receipt.
+    const known = earlier === undefined ? undefined : await this.#receiptOf(earlier)
+    const receipt = known ?? (await this.#submit(batch))
     await this.#store.update((change) => {
       const { counts } = change
       change.delete(KEYS.sealed)
       change.put(KEYS.batch(batch.lastPage), { ...batch, ...anchoredBy(receipt) })
-      change.put(KEYS.done(counts.done.next++), { doneMs: Date.now(), batch })
+      change.put(KEYS.done(counts.done.next), { doneMs: Date.now(), batch })
+      counts.done.next += 1
       counts.pages.first = batch.lastPage + 1
       counts.paged -= batch.count
     })
@@ -107,15 +109,18 @@ export class Batches {
     this.#events.anchored(count)
   }
 
+  /** Fixes and stores the content of the next batch. Returns nothing while the batch should wait for more records. */
   async #seal(flushBelowPage: number): Promise<Batch | undefined> {
     const store = this.#store
     const { batchSize, waitMs } = this.#options
     const { paged, pages } = store.counts
     const { writtenMs } = await store.read((rows) => need(rows, KEYS.leaves(pages.first)))
-    if (paged < batchSize && pages.first >= flushBelowPage && Math.abs(Date.now() - writtenMs) < waitMs)
-      return undefined
+    const mayWait = pages.first >= flushBelowPage && Math.abs(Date.now() - writtenMs) < waitMs
+    if (paged < batchSize && mayWait) return undefined
     let lastPage = pages.first - 1
-    for (let count = 0; count < batchSize && lastPage + 1 < pages.next; ) {
+    // The batch takes pages while they fit, and always the first one.
+    let count = 0
+    while (count < batchSize && lastPage + 1 < pages.next) {
       const numbers = numbersIn({ first: lastPage + 1, next: Math.min(lastPage + 1 + PAGES_AT_ONCE, pages.next) })
       for (const page of await store.needAll(numbers.map(KEYS.leaves))) {
         if (count === 0 || count + page.count <= batchSize) lastPage += 1

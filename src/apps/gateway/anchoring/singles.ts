@@ -26,7 +26,8 @@ export function addSingle(change: Change, accepted: Single, timeMs: TimeMs = 0):
 }
 
 interface Submission {
-  readonly turn: string
+  /** The row that lists the record as waiting. */
+  readonly waitingKey: string
   readonly single: Single
   readonly transaction: EncodedTransaction
 }
@@ -35,7 +36,8 @@ type Result =
   | { readonly kind: 'anchored'; readonly receipt: VerifiedReceipt }
   | { readonly kind: 'refused'; readonly reason: Reason }
   /** The transaction was not executed and never will be, so the record needs another one. */
-  | { readonly kind: 'void'; readonly error?: unknown }
+  | { readonly kind: 'not-executed'; readonly error?: unknown }
+  /** The transaction may still be executed, so the next round asks for its outcome. */
   | { readonly kind: 'unknown'; readonly error: unknown }
 
 /**
@@ -46,7 +48,7 @@ export class Singles {
   readonly #store: Store
   readonly #network: Network
   readonly #events: AnchoringEvents
-  /** Where the next round begins, so that every instrument gets its turn. */
+  /** The key after which the next round begins, so that the rounds reach every instrument. */
   #after = RANGES.waitingSingles.gt
 
   constructor(store: Store, network: Network, events: AnchoringEvents) {
@@ -64,40 +66,49 @@ export class Singles {
   async anchor(receivedByMs: TimeMs): Promise<boolean> {
     const store = this.#store
     if (store.counts.singles === 0) return false
-    const turns = await store.listSkipping(
+    const heads = await store.listSkipping(
       { ...RANGES.waitingSingles, gt: this.#after },
       IN_FLIGHT_MAX,
       afterInstrumentOf,
     )
     const isFromStart = this.#after === RANGES.waitingSingles.gt
-    const [last] = turns[IN_FLIGHT_MAX - 1] ?? []
+    const last = heads[IN_FLIGHT_MAX - 1]?.[0]
     this.#after = last === undefined ? RANGES.waitingSingles.gt : afterInstrumentOf(last)
     const waiting = await store.read((rows) =>
-      turns.flatMap(([turn, id]) => singlesIn(rows, [id]).map((single) => ({ turn, single }))),
+      heads.flatMap(([waitingKey, id]) => singlesIn(rows, [id]).map((single) => ({ waitingKey, single }))),
     )
     // A time in the future shows that the clock was set back.
     const due = waiting.filter(({ single }) => single.receivedMs <= receivedByMs || single.receivedMs > Date.now())
     if (due.length === 0) return last !== undefined || !isFromStart
     const encoded = await Promise.all(due.map(async (it) => ({ ...it, transaction: await this.#encode(it.single) })))
-    const flights = await store.update((change) => {
-      const kept = encoded.filter(({ single }) => !isGone(change, single))
-      for (const { single, transaction } of kept) {
+    const submissions = await store.update((change) => {
+      const remaining = encoded.filter(({ single }) => !isGone(change, single))
+      for (const { single, transaction } of remaining) {
         const sent = { ...transaction, bytes: Buffer.from(transaction.bytes).toString('base64') }
         if (single.sent === undefined) change.put(KEYS.record(single.id), { ...single, sent })
       }
-      return kept
+      return remaining
     })
-    const landed = await Promise.all(flights.map(async (flight) => ({ ...flight, result: await this.#send(flight) })))
+    const answered = await Promise.all(submissions.map(async (it) => ({ ...it, result: await this.#send(it) })))
+    const ids = answered.filter(({ result }) => result.kind === 'anchored').map(({ single }) => single.id)
     const refused = await store.update((change) => {
-      const ids = landed.flatMap(({ single, result }) => (result.kind === 'anchored' ? single.id : []))
-      if (ids.length > 0) change.put(KEYS.done(change.counts.done.next++), { doneMs: Date.now(), ids })
-      return landed.flatMap((flight) => settle(change, flight, flight.result) ?? [])
+      const { done } = change.counts
+      if (ids.length > 0) {
+        change.put(KEYS.done(done.next), { doneMs: Date.now(), ids })
+        done.next += 1
+      }
+      const entries: AsideEvent[] = []
+      for (const submission of answered) {
+        const entry = storeResult(change, submission, submission.result)
+        if (entry !== undefined) entries.push(entry)
+      }
+      return entries
     })
-    for (const { result } of landed) if (result.kind === 'anchored') this.#events.anchored(1)
+    for (const { result } of answered) if (result.kind === 'anchored') this.#events.anchored(1)
     this.#events.setAside(refused)
-    const [failure] = landed.flatMap(({ result }) => ('error' in result ? [result.error] : []))
-    // A few failures must not slow the other instruments down.
-    if (failure !== undefined && !landed.some(({ result }) => result.kind === 'anchored')) throw failure
+    const [failure] = answered.flatMap(({ result }) => ('error' in result ? [result.error] : []))
+    // An error makes the pipeline back off, and a few failures must not slow the other instruments down.
+    if (failure !== undefined && ids.length === 0) throw failure
     return true
   }
 
@@ -111,32 +122,32 @@ export class Singles {
     const isFirst = single.sent === undefined
     try {
       const receipt = isFirst ? await client.submitEncoded(transaction) : await client.outcome(transaction)
-      if (receipt === undefined) return { kind: 'void' }
+      if (receipt === undefined) return { kind: 'not-executed' }
       return receipt.status === 'done' ? { kind: 'anchored', receipt } : { kind: 'refused', reason: receipt }
     } catch (error) {
       if (!isFirst || error instanceof OutcomeUnknownError || !(error instanceof EtalonError)) {
         return { kind: 'unknown', error }
       }
       // Any other rejection concerns the gateway or the network, and not this record.
-      if (error.code !== 'runtime/invalid-arguments') return { kind: 'void', error }
+      if (error.code !== 'runtime/invalid-arguments') return { kind: 'not-executed', error }
       return { kind: 'refused', reason: { code: error.code, detail: error.message } }
     }
   }
 }
 
-/** An erasure can take a record at any time. */
+/** Returns whether an erasure has removed a record, which can happen at any time. */
 const isGone = (change: Change, { id }: Single): boolean => !isSingle(change.get(KEYS.record(id)))
 
-/** @returns the entry, if the record is set aside */
-function settle(change: Change, { turn, single }: Submission, result: Result): AsideEvent | undefined {
+/** Stores what became of a transaction. @returns the entry, if the record is set aside */
+function storeResult(change: Change, { waitingKey, single }: Submission, result: Result): AsideEvent | undefined {
   if (result.kind === 'unknown' || isGone(change, single)) return undefined
   const { id, instrument, source, isAgain } = single
   const unsent = { ...single, sent: undefined }
-  if (result.kind === 'void') {
+  if (result.kind === 'not-executed') {
     change.put(KEYS.record(id), unsent)
     return undefined
   }
-  change.delete(turn)
+  change.delete(waitingKey)
   change.counts.singles -= 1
   if (result.kind === 'anchored') {
     change.put(KEYS.record(id), { ...unsent, anchored: anchoredBy(result.receipt) })

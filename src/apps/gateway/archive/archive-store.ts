@@ -2,7 +2,7 @@ import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import type { Period } from '../../../client/series/findings.js'
 import { isPlausible, statedTimeOf } from '../../../client/series/uncertain-time.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
-import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
+import type { BareRecord, SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 
 /** What an archive needs from its storage. test/apps/gateway/archive-store.test.ts is the suite for all stores. */
@@ -53,13 +53,13 @@ export interface Bucket {
   readonly branch: Uint8Array
 }
 
-/** The anchored records that the next closing takes. */
+/** The next closing, whose records are fixed, but which is not built and committed yet. */
 export interface PendingClosing {
-  /** At most so many. */
+  /** An upper bound on the number of its records. */
   readonly records: number
-  /** Instruments that the store knew when it was made. */
+  /** Instruments that the store knew when the closing was begun. */
   readonly instruments: number
-  /** Time of the newest block with one of the records, or that of the cut if there are none. */
+  /** Time of the newest block with one of its records. Without records, the time at which it was begun. */
   readonly anchoredMs: TimeMs
 }
 
@@ -98,7 +98,7 @@ export interface ArchiveState {
   readonly trimmed?: number
   /** The trees before this closing are deleted. */
   readonly dropped: number
-  /** Time of the network at the last cut, or at which the store began to wait for the first one. */
+  /** Time of the network at which the last closing was begun, or at which the store began to wait for the first one. */
   readonly sinceMs: TimeMs | null
 }
 
@@ -129,18 +129,18 @@ export interface ArchiveStore {
   /** Replaces a closing that was committed. */
   saveClosing(closing: Closing): Promise<void>
 
-  /** Returns the cut that is not committed yet. */
+  /** Returns the closing that was begun and is not committed yet. */
   pendingClosing(): Promise<PendingClosing | undefined>
-  /** Fixes the records of the next closing. There must be no open cut. */
+  /** Fixes the records of the next closing. No other closing may be pending. */
   beginClosing(nowMs: TimeMs): Promise<PendingClosing>
   /**
-   * Yields the records of the cut, for each prefix of the key hashes in ascending order, in lists of a bounded size. The same
-   * cut always gives the same lists.
+   * Yields the records of the pending closing, for each prefix of the key hashes in ascending order, in lists of a bounded
+   * size. The same closing always gives the same lists.
    */
   pendingRecords(prefixBits: number): AsyncIterable<Iterable<readonly ArchivedRecord[]>>
   saveRuns(runs: readonly Run[]): Promise<void>
   saveBuckets(sequence: number, part: keyof Bucket, first: number, rows: readonly Uint8Array[]): Promise<void>
-  /** Makes a closing the newest one, and ends the cut. */
+  /** Makes the pending closing the newest one. */
   commit(closing: Closing): Promise<void>
 
   /** Lists the runs of an instrument in the order of its chain. It may include those of a closing that is not committed. */
@@ -150,7 +150,7 @@ export interface ArchiveStore {
   unclosed(instrument: string): AsyncIterable<ArchivedRecord>
   bucket(sequence: number, prefix: number): Promise<Bucket | undefined>
 
-  /** Removes the content of records from all files, and refuses them from then on. There must be no open cut. */
+  /** Removes the content of records from all files, and refuses them from then on. No closing may be pending. */
   erase(selection: Selection): Promise<Erasure>
   /** Lists what was erased, by instrument. */
   erasures(afterInstrument: string, instruments: number): Promise<readonly Selection[]>
@@ -186,11 +186,23 @@ type Timed = Pick<ArchivedRecord, 'timeMs' | 'receivedMs' | 'record' | 'instrume
 export const timeOf = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
   timeMs || receivedMs
 
-/** Returns the time by which a record belongs to a series: the signed one, or a plausible one of a clock that was not set, or 0. */
-export function dateOf({ timeMs, receivedMs, record, instrument }: Timed): TimeMs {
-  if (timeMs > 0) return timeMs
+/** Reads what a stored record states, without checking its signature. Like `unpack`, it assumes a key on P-256. */
+export function signedOf({
+  record,
+  instrument,
+}: Pick<ArchivedRecord, 'record' | 'instrument'>): SignedRecord | undefined {
   const signed = readCorrectedRecord('p256', { ...record, instrument })
-  return (isProblem(signed) ? undefined : statedTimeOf(record, signed, receivedMs)) ?? 0
+  return isProblem(signed) ? undefined : signed
+}
+
+/**
+ * Returns the time by which a record belongs to a series. That is its signed time. If the meter's clock was not set, it is
+ * the time that the record states, provided that this is plausible, and otherwise 0.
+ */
+export function dateOf(timed: Timed): TimeMs {
+  if (timed.timeMs > 0) return timed.timeMs
+  const signed = signedOf(timed)
+  return signed === undefined ? 0 : (statedTimeOf(timed.record, signed, timed.receivedMs) ?? 0)
 }
 
 export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => timeMs >= fromMs && timeMs < toMs
@@ -199,7 +211,11 @@ export const isWithin = ({ fromMs, toMs }: Period, timeMs: TimeMs): boolean => t
 export const hasPlausibleTime = ({ timeMs, receivedMs }: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): boolean =>
   isPlausible(timeMs, receivedMs)
 
-/** Returns whether a hold or an erasure covers a record. A clock may be wrong, so the arrival counts too unless its time is sound. */
+/** Returns the signed time of a record if it is plausible, and otherwise the time of its arrival. */
+export const plausibleTimeOf = (it: Pick<ArchivedRecord, 'timeMs' | 'receivedMs'>): TimeMs =>
+  hasPlausibleTime(it) ? it.timeMs : it.receivedMs
+
+/** Returns whether a hold or an erasure covers a record. Without a plausible signed time, its arrival counts too. */
 export const covers = (period: Period, it: Timed): boolean =>
   isWithin(period, dateOf(it) || it.receivedMs) || (!hasPlausibleTime(it) && isWithin(period, it.receivedMs))
 

@@ -1,6 +1,7 @@
 import { EtalonError } from '../../../base/errors.js'
 import { Turns } from '../../../ledger/turns.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
+import { isoTime } from '../http/values.js'
 import type { CommonModules } from '../metrics.js'
 import type { Network } from '../network.js'
 import { pause } from '../pause.js'
@@ -14,8 +15,9 @@ import { currentArchive, newArchiveId, publish } from './publish.js'
  * @limit holds: `gateway/invalid-request`
  */
 const HOLDS_MAX = 4_096
-/** Age from which an archive is compared with the ledger again, and pause after a failure, in passes. */
+/** Time after which an archive is compared with the ledger again, in passes. */
 const CHECK_PASSES = 60
+/** Pause after a failure that may end by itself, in passes. */
 const RETRY_PASSES = 8
 
 export interface ArchiverOptions {
@@ -23,7 +25,7 @@ export interface ArchiverOptions {
   readonly closeEveryMs?: number | undefined
 }
 
-/** What the keeper needs from the pipeline. */
+/** What the archiver needs from the pipeline. */
 export interface PipelineStatus {
   /** Whether the network answers, and the store reflects its recoveries. */
   readonly isReady: boolean
@@ -34,6 +36,10 @@ export interface PipelineStatus {
 
 const isSame = (a: Selection, b: Selection): boolean =>
   a.instrument === b.instrument && a.fromMs === b.fromMs && a.toMs === b.toMs
+
+/** Returns whether a failure lasts until somebody acts, so that an early retry is useless. */
+const needsOperator = (error: unknown): boolean =>
+  ['gateway/other-archive', 'gateway/archive-behind', 'runtime/unknown-method'].includes((error as EtalonError).code)
 
 /** Returns the newest closing that the ledger has. */
 export async function newestFinal(store: ArchiveStore): Promise<Closing | undefined> {
@@ -49,12 +55,12 @@ export class Archiver {
   readonly #network: Network
   readonly #modules: CommonModules
   readonly #signal: AbortSignal
-  readonly #turns = new Turns()
-  /** Waiting for the network must not hold up an erasure, so these have turns of their own. */
-  readonly #publishing = new Turns()
-  readonly #closing = new Turns()
+  readonly #changeLock = new Turns()
+  /** Publishing and closing wait for the network. They have locks of their own, so that they do not delay an erasure. */
+  readonly #publishLock = new Turns()
+  readonly #closeLock = new Turns()
 
-  /** @param signal ends the work of the keeper. The next start continues it */
+  /** @param signal ends the work of the archiver. The next start continues it */
   constructor(
     options: ArchiverOptions,
     store: ArchiveStore,
@@ -70,7 +76,7 @@ export class Archiver {
 
   /** Runs a task while nothing else changes the archive, and after all that was interrupted is complete. */
   exclusively<T>(task: () => Promise<T>): Promise<T> {
-    return this.#turns.write(async () => {
+    return this.#changeLock.write(async () => {
       await this.#store.finishInterrupted()
       const pending = await this.#store.pendingClosing()
       if (pending !== undefined) await buildClosing(this.#store, pending, this.#signal)
@@ -87,19 +93,19 @@ export class Archiver {
   async run(pipeline: PipelineStatus, passMs: number): Promise<void> {
     const signal = this.#signal
     const { health } = this.#modules
-    let checked = { recoveries: -1, dueMs: 0 }
+    let lastCheck = { recoveries: -1, nextDueMs: 0 }
     let hasFailed = false
     while (!signal.aborted) {
       const { recoveries } = pipeline
-      const isDue = recoveries !== checked.recoveries || performance.now() >= checked.dueMs
-      const checkIn = (passes: number): void => {
-        checked = { recoveries, dueMs: performance.now() + passes * passMs }
+      const isCheckDue = recoveries !== lastCheck.recoveries || performance.now() >= lastCheck.nextDueMs
+      const scheduleCheck = (passes: number): void => {
+        lastCheck = { recoveries, nextDueMs: performance.now() + passes * passMs }
       }
       try {
         await this.finishInterrupted()
-        if (pipeline.isReady && (isDue || !hasFailed)) {
-          if (isDue || health.problems.has('archive')) {
-            checkIn(CHECK_PASSES)
+        if (pipeline.isReady && (isCheckDue || !hasFailed)) {
+          if (isCheckDue || health.problems.has('archive')) {
+            scheduleCheck(CHECK_PASSES)
             await this.#check()
           }
           hasFailed = false
@@ -108,14 +114,15 @@ export class Archiver {
         }
       } catch (error) {
         hasFailed = true
-        checkIn(signal.aborted || this.#report(error) ? CHECK_PASSES : RETRY_PASSES)
+        if (!signal.aborted) this.#report(error)
+        scheduleCheck(signal.aborted || needsOperator(error) ? CHECK_PASSES : RETRY_PASSES)
       }
       await this.#purge()
       await pause(passMs, signal)
     }
   }
 
-  /** The rows are deleted already, so a failure keeps nothing else from going on. */
+  /** Removes erased records from the files. Their rows are deleted already, so a failure is only a warning. */
   async #purge(): Promise<void> {
     const { store, health } = this.#modules
     try {
@@ -130,6 +137,7 @@ export class Archiver {
     }
   }
 
+  /** Compares the archive with the ledger, unless this gateway has never closed and does so only on request. */
   async #check(): Promise<void> {
     const { id } = await this.#store.state()
     if (id !== null || (this.#options.closeEveryMs ?? 0) > 0) await this.#publish(false)
@@ -147,24 +155,23 @@ export class Archiver {
     return Math.floor(nowMs / closeEveryMs) > Math.floor((sinceMs ?? nowMs) / closeEveryMs) ? nowMs : undefined
   }
 
-  /** Shows a failure in the health. @returns whether it lasts until somebody acts */
-  #report(error: unknown): boolean {
+  /** Shows a failure in the health of the gateway. */
+  #report(error: unknown): void {
     const { health } = this.#modules
     const { code, message } = error as EtalonError
     const isForeign = code === 'gateway/other-archive'
     if (!isForeign && code !== 'runtime/unknown-method') {
       health.report('archive', error)
-      return code === 'gateway/archive-behind'
+      return
     }
-    // Such a gateway still does all that those of 0.2.0 did, so it stays healthy.
+    // A gateway that cannot close still anchors, which is all that release 0.2.0 did. So it stays healthy.
     health.clear('archive')
     health.warn('not-closing', `the gateway does not close: ${isForeign ? message : 'the network lacks pki 2.2.0'}`)
-    return true
   }
 
   async #publish(opens: boolean): Promise<void> {
     const { health } = this.#modules
-    await this.#publishing.write(() => publish(this.#store, this.#network, opens))
+    await this.#publishLock.write(() => publish(this.#store, this.#network, opens))
     await this.#updateNewestClosing()
     health.clear('archive')
     if (opens) health.withdraw('not-closing')
@@ -182,7 +189,7 @@ export class Archiver {
   close(nowMs: TimeMs): Promise<Closing> {
     const store = this.#store
     const close = async (): Promise<Closing> => {
-      // The ledger must have all earlier closings, so that an archive which is behind builds on nothing wrong.
+      // Publishing first finds out whether the ledger is ahead of this archive, before a closing is built on a stale one.
       await this.finishInterrupted()
       await this.#publish(true)
       const startMs = performance.now()
@@ -197,7 +204,7 @@ export class Archiver {
       this.#modules.logger.info({ ...facts, ms: Math.round(performance.now() - startMs) }, 'closed the archive')
       return closing
     }
-    return this.#closing.write(close).catch((error: unknown) => {
+    return this.#closeLock.write(close).catch((error: unknown) => {
       if (!this.#signal.aborted) this.#report(error)
       throw error
     })
@@ -209,7 +216,7 @@ export class Archiver {
    */
   replace(replaces: number): Promise<void> {
     const { client, organization } = this.#network
-    return this.#closing.write(async () => {
+    return this.#closeLock.write(async () => {
       const { archive = 0 } = (await currentArchive(this.#network, await client.height())) ?? {}
       if (archive !== replaces) {
         throw new EtalonError(
@@ -217,9 +224,11 @@ export class Archiver {
           `the current archive of ${organization} is ${archive}, not ${replaces}`,
         )
       }
-      const renew = async (): Promise<void> =>
-        this.#store.saveState({ id: newArchiveId(), replaces, before: (await this.#store.state()).closed })
-      await this.#publishing.write(() => this.exclusively(renew))
+      const renew = async (): Promise<void> => {
+        const { closed } = await this.#store.state()
+        await this.#store.saveState({ id: newArchiveId(), replaces, before: closed })
+      }
+      await this.#publishLock.write(() => this.exclusively(renew))
       await this.#publish(true)
       this.#modules.logger.warn({ archive: replaces + 1 }, 'opened a new archive')
     })
@@ -232,13 +241,12 @@ export class Archiver {
     return this.exclusively(async () => {
       for (const hold of await this.#store.holds()) {
         if (!(await isAgainstHold(this.#store, selection, hold))) continue
-        const period = [hold.fromMs, hold.toMs].map((it) => new Date(it).toISOString()).join(' until ')
+        const period = `${isoTime(hold.fromMs)} until ${isoTime(hold.toMs)}`
         throw new EtalonError('gateway/held', `the hold from ${period} needs records of ${instrument} in this period`)
       }
       const erasure = await this.#store.erase(selection)
       totals.deleted.erased += erasure.records
-      const [from, to] = [fromMs, toMs].map((it) => new Date(it).toISOString())
-      logger.info({ instrument, from, to, ...erasure }, 'erased records')
+      logger.info({ instrument, from: isoTime(fromMs), to: isoTime(toMs), ...erasure }, 'erased records')
       return erasure
     })
   }
@@ -252,7 +260,7 @@ export class Archiver {
       if (isHeld && holds.length >= HOLDS_MAX) {
         throw new EtalonError('gateway/invalid-request', `the gateway has ${HOLDS_MAX} holds; release one first`)
       }
-      // The closings that the hold has outlived are due again.
+      // After a release, `--keep` must visit the expired closings again, because the hold has kept records in them.
       const { expired, dropped, trimmed = 0 } = await store.state()
       if (!isHeld) await store.saveState({ expired: dropped, trimmed: Math.max(trimmed, expired) })
       await store.saveHolds(isHeld ? [...holds, hold] : holds.filter((it) => !isSame(it, hold)))

@@ -16,22 +16,24 @@ import {
 import { buildBucket, buildTop, type Chain, chainsIn, keyHashOf, prefixOf } from './tree.js'
 
 /**
- * Builds a closing: extends the chains by the records of a cut, and builds the tree over all chains. It holds one share of the
- * instruments in memory at a time. Nothing counts before the commit, and a second attempt writes the same rows.
+ * Builds a closing: extends the chains by its records, and builds the tree over all chains. It divides the instruments into
+ * shards by their key hashes, and holds one shard in memory at a time. Nothing counts before the commit, and a second attempt
+ * writes the same rows.
  */
 
 const { sha256 } = nativeSuite
 /** A proof hashes one bucket, so a bucket has at most about this many chains. */
 const BUCKET_CHAINS = 64
-/** Records or chains that a share should have. */
+/** Records or chains that a shard should have. */
 const SHARD_SIZE = 16_384
-/** A store may need a file for each share. */
+/** A store may need a file for each shard. */
 const SHARD_BITS_MAX = 10
-/** Entries in a run, and about the entries between two writes. The inputs get their turn after each write. */
+/** Most entries in a run, and about the number in one write. The inputs can write between two such writes. */
 const RUN_ENTRIES = 1_024
 const BUCKETS_AT_ONCE = 32
 const BRANCHES_AT_ONCE = 1_024
 
+/** Returns the bits of a prefix that divide `count` items into groups of at most about `each`. */
 const bitsFor = (count: number, each: number): number => Math.max(0, Math.ceil(Math.log2(count / each)))
 
 export const leafOf = (entry: ArchivedRecord | Erased): Uint8Array =>
@@ -41,12 +43,12 @@ export const leafOf = (entry: ArchivedRecord | Erased): Uint8Array =>
 export const extended = (link: Uint8Array | undefined, entries: Run['entries']): Uint8Array =>
   entries.reduce((before, it) => nextLink(sha256, before, entryHash(sha256, it.timeMs, leafOf(it))), link ?? EMPTY_HASH)
 
-/** The chains of one share, by their key hashes as text. */
+/** The chains of one shard, by their key hashes as text. */
 type Chains = Map<string, Chain>
 
 const nameOf = (keyHash: Uint8Array): string => Buffer.from(keyHash).toString('latin1')
 
-/** Builds and commits the closing of the open cut. Rejects when the signal aborts. */
+/** Builds and commits the pending closing. Rejects when the signal aborts. */
 export async function buildClosing(
   store: ArchiveStore,
   pending: PendingClosing,
@@ -63,7 +65,8 @@ export async function buildClosing(
   const counts = { records: 0, chains: 0 }
   let shard = 0
   for await (const lists of store.pendingRecords(shardBits)) {
-    const chains = await chainsOf(store, previous, shard++, shardBits)
+    const chains = await chainsOf(store, previous, shard, shardBits)
+    shard += 1
     const parts = new Map<string, number>()
     for (const records of lists) {
       counts.records += records.length
@@ -77,12 +80,8 @@ export async function buildClosing(
     for (const chain of chains.values()) buckets[prefixOf(chain[0], bits) % buckets.length]?.push(chain)
     for (let at = 0; at < buckets.length; at += BUCKETS_AT_ONCE) {
       const built = buckets.slice(at, at + BUCKETS_AT_ONCE).map((it) => buildBucket(closing, bits, it))
-      await store.saveBuckets(
-        sequence,
-        'chains',
-        hashes.length,
-        built.map(([row]) => row),
-      )
+      const rows = built.map(([row]) => row)
+      await store.saveBuckets(sequence, 'chains', hashes.length, rows)
       hashes.push(...built.map(([, hash]) => hash))
       signal.throwIfAborted()
     }
@@ -90,19 +89,15 @@ export async function buildClosing(
   const top = buildTop(hashes)
   for (let first = 0; first < hashes.length; first += BRANCHES_AT_ONCE) {
     const length = Math.min(BRANCHES_AT_ONCE, hashes.length - first)
-    await store.saveBuckets(
-      sequence,
-      'branch',
-      first,
-      Array.from({ length }, (_, i) => top.branch(first + i)),
-    )
+    const branches = Array.from({ length }, (_, i) => top.branch(first + i))
+    await store.saveBuckets(sequence, 'branch', first, branches)
   }
   const built = { sequence, closing, root: toHex(top.root), bits, ...counts, anchoredMs: pending.anchoredMs }
   await store.commit(built)
   return built
 }
 
-/** Reads the chains of a share from the closing before. */
+/** Reads the chains of a shard from the closing before. */
 async function chainsOf(
   store: ArchiveStore,
   previous: Closing | undefined,
@@ -140,7 +135,7 @@ function* runsOf(
   let runs: Run[] = []
   let size = 0
   for (const [instrument, own] of byInstrument) {
-    // The order of arrival would tell a reader more than the records do.
+    // The records are sorted, because a series would otherwise disclose the order in which they arrived.
     own.sort((a, b) => a.timeMs - b.timeMs || (a.counter ?? 0) - (b.counter ?? 0))
     const keyHash = keyHashOf(instrument)
     const name = nameOf(keyHash)

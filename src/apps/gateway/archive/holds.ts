@@ -43,7 +43,7 @@ export async function neededBy(store: ArchiveStore, hold: Selection): Promise<Ne
   return { records, unpublished: records.flatMap((it) => sequences.get(it) ?? []), plan }
 }
 
-/** Returns whether an erasure would remove a record that a hold protects, or keep out the reading at its end. */
+/** Returns whether an erasure would remove a record that a hold protects, or refuse the reading at the hold's end. */
 export async function isAgainstHold(store: ArchiveStore, erasure: Selection, hold: Selection): Promise<boolean> {
   if (hold.instrument !== erasure.instrument) return false
   if (hold.fromMs < erasure.toMs && hold.toMs >= erasure.fromMs) return true

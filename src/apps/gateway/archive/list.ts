@@ -28,7 +28,8 @@ export async function listRecords(
   const { instrument, fromMs } = selection
   const byId = new Map<string, Listed>()
   let { toMs } = selection
-  const firstPage = (): readonly Listed[] => {
+  /** Keeps only the first page of the records that were found, and moves the end of the period to the end of that page. */
+  const shrinkToPage = (): readonly Listed[] => {
     const all = [...byId.values()].sort(
       (a, b) => timeOf(a.archived) - timeOf(b.archived) || (a.archived.id < b.archived.id ? -1 : 1),
     )
@@ -39,9 +40,10 @@ export async function listRecords(
   }
   const add = (archived: ArchivedRecord, isClosed: boolean): void => {
     if (!isWithin({ fromMs, toMs }, timeOf(archived))) return
-    if (byId.set(archived.id, { archived, isClosed }).size % (2 * RECORDS_LISTED_MAX) === 0) firstPage()
+    byId.set(archived.id, { archived, isClosed })
+    if (byId.size % (2 * RECORDS_LISTED_MAX) === 0) shrinkToPage()
   }
-  // In this order, a record that is closed meanwhile is not missed.
+  // The unclosed records are read before the runs, so that a record which is closed meanwhile is not missed.
   for await (const archived of store.unclosed(instrument)) add(archived, false)
   const summaries = await store.summaries(instrument)
   const { closed } = await store.state()
@@ -50,6 +52,6 @@ export async function listRecords(
     const { entries = [] } = (await store.run(instrument, summary)) ?? {}
     for (const archived of entries.filter(hasContent)) add(archived, summary.sequence <= closed)
   }
-  const records = firstPage()
+  const records = shrinkToPage()
   return { records, nextMs: toMs < selection.toMs ? toMs : undefined }
 }

@@ -23,13 +23,14 @@ export async function currentArchive(
 }
 
 /**
- * Returns when the ledger has all closings of the store. After a recovery of the network, that takes the lost ones again.
+ * Returns when the ledger has all closings of the store. After a recovery of the network, it submits the lost ones again.
  * @param opens whether to open the archive although it has no closing yet
  * @throws EtalonError `gateway/other-archive`, `gateway/archive-behind`, and the errors of the client
  */
 export async function publish(store: ArchiveStore, network: Network, opens: boolean): Promise<void> {
   const { client, organization } = network
-  for (let minHeight = await client.height(); ; ) {
+  let minHeight = await client.height()
+  for (;;) {
     const state = await store.state()
     const own = state.closed - state.before
     const current = await currentArchive(network, minHeight)
@@ -51,7 +52,7 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
       await store.saveState({ id })
       receipt = await client.submit('pki', 'openArchive', { archive: archive + 1, id })
     }
-    // These two show that the state has changed meanwhile, or that a replica was behind.
+    // These two refusals show that the state has changed meanwhile, or that a replica was behind. The loop then reads it again.
     if (!['', 'pki/wrong-archive', 'pki/wrong-closing'].includes(receipt.code)) {
       throw EtalonError.reported(receipt.code, receipt.detail)
     }
@@ -59,7 +60,7 @@ export async function publish(store: ArchiveStore, network: Network, opens: bool
   }
 }
 
-/** Stores the block of the newest closing that both sides have. @returns its root */
+/** Stores the block of the newest closing that both the store and the ledger have. @returns its root */
 async function confirm(
   store: ArchiveStore,
   { client }: Network,
@@ -75,13 +76,15 @@ async function confirm(
     const key = closingStateKey(organization, archive, closing)
     const { root, digest, height, timeMs } =
       closing === last.closing ? last : ((await client.state(key, { minHeight: last.height })).value as ClosingRecord)
-    if (root !== shared.root)
+    if (root !== shared.root) {
       throw behind(`its closing ${closing} differs from that of archive ${archive} on the ledger`)
+    }
     const final = { organization, archive, digest, height, timeMs }
     if (!isSameJson(final, shared.final)) await store.saveClosing({ ...shared, final })
   }
-  if (last.closing > own)
+  if (last.closing > own) {
     throw behind(`it has ${own} closings of archive ${archive}, and the ledger has ${last.closing}`)
+  }
   return last.root
 }
 

@@ -22,16 +22,16 @@ export async function expireClosing(
   const { sequence, closing } = next
   const held = new Set<string>()
   const chained = new Set<string>()
-  let needed = sequence
+  let dropUpTo = sequence
   for (const { instrument, base, last } of holds) {
     if (sequence > base && sequence <= last) held.add(instrument)
     else if (sequence > base) chained.add(instrument)
-    needed = Math.min(needed, base)
+    dropUpTo = Math.min(dropUpTo, base)
   }
   if (sequence > trimmed) await store.saveState({ trimmed: sequence })
   const records = await store.expire(sequence, held, chained)
-  for (let at = dropped + 1; at <= needed; at++) await store.drop(at)
-  await store.saveState({ expired: sequence, dropped: Math.max(dropped, needed) })
+  for (let at = dropped + 1; at <= dropUpTo; at++) await store.drop(at)
+  await store.saveState({ expired: sequence, dropped: Math.max(dropped, dropUpTo) })
   totals.deleted.record += records
   if (records > 0) logger.info({ records, closing, held: held.size }, 'deleted the records of a closing')
   return true

@@ -1,11 +1,8 @@
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { byCounter } from '../../../client/series/counters.js'
 import type { Period } from '../../../client/series/findings.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
 import type { Reading } from '../../../metrology/formats/frozen/reading.js'
 import { sessionOf } from '../../../metrology/formats/user.js'
 import { endsEarlier, isBegin } from '../../../metrology/rules/pki/findings/transaction.js'
-import type { SignedRecord } from '../../../metrology/rules/pki/signed-record.js'
 import type { TimeMs } from '../../../protocol/types/index.js'
 import {
   type ArchivedRecord,
@@ -14,6 +11,7 @@ import {
   hasContent,
   hasPlausibleTime,
   isWithin,
+  signedOf,
   timeOf,
 } from './archive-store.js'
 
@@ -21,7 +19,10 @@ import {
 
 export interface Selected {
   readonly shown: ReadonlySet<ArchivedRecord>
-  /** Every entry between these times, both included, must have been among the candidates. Infinite where a record is lacking. */
+  /**
+   * The selection is final only if the candidates included every entry from `firstMs` to `lastMs`. A time is infinite if
+   * no candidate serves for that boundary.
+   */
   readonly firstMs: TimeMs
   readonly lastMs: TimeMs
 }
@@ -29,6 +30,7 @@ export interface Selected {
 type Counted = ArchivedRecord & { readonly counter: number }
 
 export function select(entries: readonly (ArchivedRecord | Erased)[], period: Period): Selected {
+  // A record without a signed time takes part as a copy with its date, which this map leads back to the original.
   const originals = new Map(
     entries.filter(hasContent).map((it) => [it.timeMs > 0 ? it : { ...it, timeMs: dateOf(it) }, it]),
   )
@@ -41,24 +43,25 @@ export function select(entries: readonly (ArchivedRecord | Erased)[], period: Pe
 function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[], period: Period): Selected {
   const { fromMs, toMs } = period
   const shown = new Set(all.filter((it) => isWithin(period, timeOf(it))))
-  // A record from a moment in which the clock ran wild is no neighbour of those with a plausible time.
-  const isWild = (it: ArchivedRecord): boolean => it.timeMs > 0 && !hasPlausibleTime(it)
-  const archived = [...shown].some(isWild) ? all : all.filter((it) => !isWild(it))
-  const names = new Set((shown.size > 0 ? [...shown] : archived).map(({ stream }) => stream))
+  // Records with an implausible time cannot serve for a boundary, unless the period itself has such records.
+  const isImplausible = (it: ArchivedRecord): boolean => it.timeMs > 0 && !hasPlausibleTime(it)
+  const candidates = [...shown].some(isImplausible) ? all : all.filter((it) => !isImplausible(it))
+  const names = new Set((shown.size > 0 ? [...shown] : candidates).map(({ stream }) => stream))
   /** The times that the verifier needs of each stream. */
   const bounds: (readonly [TimeMs, TimeMs])[] = []
   let shownFromMs = fromMs
   for (const name of names) {
     const isOfStream = (it: ArchivedRecord): it is Counted => it.stream === name && it.timeMs > 0 && it.counter !== null
-    const stream = archived.filter(isOfStream)
+    const stream = candidates.filter(isOfStream)
     if (stream.length === 0) continue
-    // If the nearest record is erased, the one behind it proves nothing, and belongs to somebody else.
+    // An erased entry can be the nearest one. The record beyond it would prove nothing, and may be another customer's.
     const times = [...stream.map(({ timeMs }) => timeMs), ...erased.filter((timeMs) => timeMs > 0)]
-    const openingMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
-    const closingMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
-    const beginMs = withOtherRegisters(stream, openingMs, -1)
-    const endMs = withOtherRegisters(stream, closingMs, 1)
-    const own = stream.sort(byCounter).filter(({ timeMs }) => timeMs >= beginMs && timeMs <= endMs)
+    const beforeMs = times.reduce((best, it) => (it <= fromMs && it > best ? it : best), Number.NEGATIVE_INFINITY)
+    const afterMs = times.reduce((best, it) => (it >= toMs && it < best ? it : best), Number.POSITIVE_INFINITY)
+    const beginMs = withOtherRegisters(stream, beforeMs, -1)
+    const endMs = withOtherRegisters(stream, afterMs, 1)
+    stream.sort(byCounter)
+    const own = stream.filter(({ timeMs }) => timeMs >= beginMs && timeMs <= endMs)
     const begun = beginOfTransaction(stream, own, period)
     const needed = [...(begun ?? []), ...own]
     shownFromMs = needed.reduce((it, { timeMs }) => Math.min(it, timeMs), shownFromMs)
@@ -69,7 +72,7 @@ function selectByDate(all: readonly ArchivedRecord[], erased: readonly TimeMs[],
   // Between the records on which the energy rests, the verifier accepts no hidden entry of any stream.
   const ends = bounds.map(([, endMs]) => endMs)
   const range = { fromMs: shownFromMs, toMs: Math.min(...ends.map((it) => (Number.isFinite(it) ? it : toMs))) + 1 }
-  for (const it of archived) if (isWithin(range, it.timeMs)) shown.add(it)
+  for (const it of candidates) if (isWithin(range, it.timeMs)) shown.add(it)
   return { shown, firstMs: Math.min(...bounds.map(([beginMs]) => beginMs)), lastMs: Math.max(...ends) }
 }
 
@@ -109,22 +112,19 @@ function secondVersions(stream: readonly Counted[], needed: readonly Counted[]):
   const byTime = stream.toSorted((a, b) => a.timeMs - b.timeMs)
   const continues = (before: Counted | undefined, after: Counted | undefined): boolean =>
     before !== undefined && after?.key === before.key && after.counter === before.counter + 1
+  const unlessNeeded = (it: Counted | undefined): Counted | undefined => (it && own.has(it) ? undefined : it)
   return byTime.filter((it, i) => {
     if (own.has(it) || !counters.has(`${it.key} ${it.counter}`)) return false
-    const [before, after] = [byTime[i - 1], byTime[i + 1]].map((other) => (other && own.has(other) ? undefined : other))
+    const before = unlessNeeded(byTime[i - 1])
+    const after = unlessNeeded(byTime[i + 1])
     return !continues(before, it) && !continues(it, after)
   })
 }
 
-function read({ record, instrument }: ArchivedRecord): SignedRecord | undefined {
-  const signed = readCorrectedRecord('p256', { ...record, instrument })
-  return isProblem(signed) ? undefined : signed
-}
-
-const readingsOf = (archived: ArchivedRecord): readonly Reading[] => read(archived)?.readings ?? []
+const readingsOf = (archived: ArchivedRecord): readonly Reading[] => signedOf(archived)?.readings ?? []
 
 function sessionIn(archived: ArchivedRecord | undefined): string | undefined {
-  const signed = archived && read(archived)
+  const signed = archived && signedOf(archived)
   return signed && sessionOf(archived.record.format, signed)
 }
 
@@ -138,12 +138,12 @@ function beginOfTransaction(
   period: Period,
 ): readonly Counted[] | undefined {
   const [first] = own
-  // Reading a month of records costs more than all the rest, and this stream has no transactions.
+  // The stream `ocmf-F` has no transactions. Parsing a month of its records would cost more than the rest of the selection.
   if (first === undefined || first.stream === 'ocmf-F') return []
   const before = stream.slice(0, stream.indexOf(first))
   const session = sessionIn(first)
   if (session !== undefined && session === sessionIn(own[1])) {
-    // Such a format does not sign which record is the begin, so the last one of the session before has to show it.
+    // Such a format does not sign which record begins a session. The last record of the session before proves it instead.
     const other = before.findLastIndex((earlier) => sessionIn(earlier) !== session)
     return other === -1 ? undefined : before.slice(other)
   }

@@ -43,9 +43,12 @@ const NEIGHBOURS_MAX = 64
 
 type Final = Closing & Required<Pick<Closing, 'final'>>
 
+/** Returns the sequence after which the archive of a closing begins. */
+const beforeArchiveOf = ({ sequence, closing }: Closing): number => sequence - closing
+
 /** What a series consists of. */
 interface Plan {
-  /** Sequence of the closing before its first entries. For a series that begins with the empty archive, that is none of its closings. */
+  /** Sequence of the closing before its first entries. If the series begins with the empty archive, the file omits it. */
   readonly base: number
   readonly last: Final
   readonly shown: Selected['shown']
@@ -116,11 +119,12 @@ async function summariesFor(store: ArchiveStore, selection: Selection): Promise<
       all = all.filter(({ sequence }) => sequence !== chosen.sequence)
       continue
     }
-    const before = chosen.sequence - closing.closing
+    const before = beforeArchiveOf(closing)
     const own = all.filter(({ sequence }) => sequence > before)
-    for (let last = own.at(-1); last !== undefined; last = own.at(-1)) {
-      const it = await store.closing(last.sequence)
-      if (it?.final !== undefined && it.sequence - it.closing === before) break
+    // The runs of later archives, and of closings that the ledger lacks, are at the end.
+    while (own.length > 0) {
+      const it = await store.closing((own.at(-1) as RunSummary).sequence)
+      if (it?.final !== undefined && beforeArchiveOf(it) === before) break
       own.pop()
     }
     return own
@@ -135,16 +139,14 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
   const earlier = summaries.filter(({ lastMs }) => lastMs < selection.fromMs).sort((a, b) => b.lastMs - a.lastMs)
   const later = summaries.filter(({ firstMs }) => firstMs >= selection.toMs).sort((a, b) => a.firstMs - b.firstMs)
   let selected: Selected
-  for (let round = 0; ; round++) {
-    selected = select(
-      chain.runs.flatMap(({ entries }) => entries),
-      selection,
-    )
-    const wanted = [
-      ...(earlier[0] !== undefined && earlier[0].lastMs >= selected.firstMs ? earlier.splice(0, 2 ** round) : []),
-      ...(later[0] !== undefined && later[0].firstMs <= selected.lastMs ? later.splice(0, 2 ** round) : []),
-    ]
-    if (wanted.length === 0 || 2 ** round > NEIGHBOURS_MAX / 2) break
+  // Each round reads twice as many runs on each side that the selection still reaches into.
+  for (let count = 1; ; count *= 2) {
+    const entries = chain.runs.flatMap((run) => run.entries)
+    selected = select(entries, selection)
+    const wanted: RunSummary[] = []
+    if (earlier[0] !== undefined && earlier[0].lastMs >= selected.firstMs) wanted.push(...earlier.splice(0, count))
+    if (later[0] !== undefined && later[0].firstMs <= selected.lastMs) wanted.push(...later.splice(0, count))
+    if (wanted.length === 0 || count > NEIGHBOURS_MAX / 2) break
     for (const it of wanted) await chain.read(it)
   }
   const { shown } = selected
@@ -153,19 +155,21 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
     hasContent(it) ? shown.has(it) : it.timeMs >= selection.fromMs && it.timeMs <= selection.toMs
   const sequences = chain.runs.filter(({ entries }) => entries.some(isNeeded)).map(({ sequence }) => sequence)
   if (sequences.length === 0) return undefined
-  const last = await finalOf(
-    store,
-    sequences.reduce((a, b) => Math.max(a, b)),
-  )
+  const lastSequence = sequences.reduce((a, b) => Math.max(a, b))
+  const last = await finalOf(store, lastSequence)
   const earliestMs = [...shown].reduce((it, archived) => Math.min(it, timeOf(archived)), selection.fromMs)
   let base = sequences.reduce((a, b) => Math.min(a, b)) - 1
-  for (; base > last.sequence - last.closing && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
+  // A verifier demands that the series begins with a closing which is too old to contain any of its records.
+  for (; base > beforeArchiveOf(last) && last.sequence - base < SERIES_CLOSINGS_MAX; base--) {
     const closing = await finalOf(store, base)
     if (closing.final.timeMs + HOUR_MS < earliestMs) break
     // The series cannot begin before a run that `--keep` has deleted.
     const before = closing.closing === 1 ? EMPTY_HASH : await chain.link(await finalOf(store, base - 1))
     const hasRun = summaries.some(({ sequence }) => sequence === base)
-    if (before === undefined || !(hasRun || equalBytes(before, (await chain.link(closing)) ?? expired()))) break
+    if (before === undefined) break
+    if (hasRun) continue
+    const after = (await chain.link(closing)) ?? expired()
+    if (!equalBytes(before, after)) break
   }
   const runsIn = (sequence: number): Promise<readonly Run[]> =>
     Promise.all(summaries.filter((it) => it.sequence === sequence).map((it) => chain.read(it)))
@@ -174,7 +178,7 @@ export async function planSeries(store: ArchiveStore, selection: Selection): Pro
 
 /**
  * Returns the text of a series.
- * @param only hides all other records with their times, as those of other customers
+ * @param only selects the records to show. All others are hidden together with their times, as they may be other customers'
  * @throws EtalonError `gateway/not-closed`, `gateway/not-found`, `gateway/busy`, `proof/too-large`
  */
 export async function writeSeries(
@@ -185,11 +189,13 @@ export async function writeSeries(
 ): Promise<string> {
   const { instrument, fromMs, toMs } = selection
   const plan = await planSeries(store, selection)
-  if (plan === undefined)
+  if (plan === undefined) {
     throw new EtalonError('gateway/not-closed', `the archive has no closed record of ${instrument}`)
+  }
   const { base, last, shown } = plan
-  if (last.sequence - base >= SERIES_CLOSINGS_MAX)
+  if (last.sequence - base >= SERIES_CLOSINGS_MAX) {
     throw tooLarge(`would have more than ${SERIES_CLOSINGS_MAX} closings`)
+  }
   const entryOf = (it: ArchivedRecord | Erased): SeriesEntry => {
     if (hasContent(it) && shown.has(it) && only?.(it) !== false) {
       const { format, message, counter } = it.record
@@ -203,7 +209,7 @@ export async function writeSeries(
   const closings: SeriesClosing[] = []
   let start: SeriesFile['start']
   let link: Uint8Array = EMPTY_HASH
-  for (let sequence = Math.max(base, last.sequence - last.closing + 1); sequence <= last.sequence; sequence++) {
+  for (let sequence = Math.max(base, beforeArchiveOf(last) + 1); sequence <= last.sequence; sequence++) {
     const { closing, root, bits, final } = await finalOf(store, sequence)
     const bucket = (await store.bucket(sequence, prefixOf(keyHash, bits))) ?? expired()
     const stored = linkIn(bucket, keyHash) ?? EMPTY_HASH
@@ -223,7 +229,8 @@ export async function writeSeries(
     })
   }
   const states = await statesOf(client, instrument, last)
-  const text = `${JSON.stringify({ format: 'etalon-series-1', instrument, fromMs, toMs, states, start, closings } satisfies SeriesFile)}\n`
+  const file: SeriesFile = { format: 'etalon-series-1', instrument, fromMs, toMs, states, start, closings }
+  const text = `${JSON.stringify(file)}\n`
   if (text.length > SERIES_LENGTH_MAX) throw tooLarge(`would have more than ${SERIES_LENGTH_MAX} characters`)
   return text
 }

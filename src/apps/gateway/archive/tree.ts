@@ -30,6 +30,13 @@ export const keyHashOf = (instrument: string): Uint8Array => stateKeyHash(sha256
 export const prefixOf = ([a = 0, b = 0, c = 0]: Uint8Array, bits: number): number =>
   ((a << 16) | (b << 8) | c) >> (24 - bits)
 
+/** Splits concatenated hashes. */
+export function hashesIn(bytes: Uint8Array): Uint8Array[] {
+  const hashes: Uint8Array[] = []
+  for (let at = 0; at < bytes.length; at += HASH_BYTES) hashes.push(bytes.subarray(at, at + HASH_BYTES))
+  return hashes
+}
+
 export function chainsIn(bytes: Uint8Array): readonly Chain[] {
   const hashAt = (at: number): Uint8Array => bytes.subarray(at, at + HASH_BYTES)
   return Array.from({ length: bytes.length / CHAIN_BYTES }, (_, i) => [
@@ -85,9 +92,7 @@ export const linkIn = (bucket: Bucket, keyHash: Uint8Array): Uint8Array | undefi
 
 /** Returns the proof of a chain, or of its absence. */
 export function proofIn(closing: number, bucket: Bucket, keyHash: Uint8Array): SeriesClosing['proof'] {
-  const { branch } = bucket
-  const hashes: Uint8Array[] = []
-  for (let at = 0; at < branch.length; at += HASH_BYTES) hashes.push(branch.subarray(at, at + HASH_BYTES))
+  const hashes = hashesIn(bucket.branch)
   let chains = chainsIn(bucket.chains)
   while (chains.length > 1) {
     const depth = hashes.length

@@ -16,12 +16,12 @@ import { idName, namesOf, putInstrument } from './names.js'
 const BLOCKS_AT_ONCE = 8
 /** Blocks after which the position is stored. */
 const BLOCKS_PER_WRITE = 32
-/** Missed blocks up to which it is always cheap enough to read them. */
+/** Missed blocks that are always read one by one, because that is cheap enough. */
 const FEW_BLOCKS = 100
 /** Rows of the directory that are deleted in one write. */
 const ROWS_AT_ONCE = 4_096
 /** Events that name an instrument and leave its record as it is. */
-const OF_RECORDS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
+const UNCHANGING_EVENTS: ReadonlySet<string> = new Set(['pki/anchored', 'pki/batch-anchored'])
 
 const hasCode = (error: unknown, code: string): boolean => error instanceof EtalonError && error.code === code
 
@@ -48,14 +48,14 @@ export class Follower {
     const tip = await this.#network.client.height()
     const { height, filling, instruments, aside } = this.#store.counts
     if (aside > 0) await retryAwaiting(this.#store)
-    // A block costs about as much as a page of instruments.
+    // Reading a block costs about as much as listing a page of instruments, so listing all can be the cheaper way.
     const isFar = height === null || (!compares && tip - height > Math.max(FEW_BLOCKS, instruments / PAGE_MAX))
     if (filling !== null || isFar) await this.#fill(tip)
     try {
       await this.#follow(tip, compares)
     } catch (error) {
       const from = (this.#store.counts.height ?? 0) + 1
-      // A replica that is away may still have the blocks, but the gateway can do without them.
+      // An unreachable replica may be the only one that has the blocks. If the others have pruned them, the gateway does not wait.
       const cause = hasCode(error, 'client/unreachable')
         ? await this.#network.client.block(from).catch((it) => it)
         : error
@@ -69,19 +69,25 @@ export class Follower {
   /** Forgets all instruments, and lists them again. A recovery can undo registrations, which no block does. */
   async startOver(): Promise<void> {
     const store = this.#store
-    await store.update(({ counts }) =>
-      Object.assign(counts, { admitted: null, height: null, filling: null, instruments: 0 }),
-    )
+    await store.update(({ counts }) => {
+      counts.admitted = null
+      counts.height = null
+      counts.filling = null
+      counts.instruments = 0
+    })
     for (const range of RANGES.directory) {
-      for (let rows = await store.list(range, 1); rows.length > 0; rows = await store.list(range, ROWS_AT_ONCE)) {
+      let rows = await store.list(range, 1)
+      while (rows.length > 0) {
         await store.update((change) => {
           for (const [key] of rows) change.delete(key)
         })
+        rows = await store.list(range, ROWS_AT_ONCE)
       }
     }
     await this.catchUp()
   }
 
+  /** Lists all instruments page by page, or continues a listing that was interrupted. */
   async #fill(tip: Height): Promise<void> {
     const { height, after: begun } = this.#store.counts.filling ?? { height: tip }
     let after = begun
@@ -152,6 +158,6 @@ export class Follower {
 /** Returns the instruments whose record these events have changed. */
 function changedIn(events: readonly DatedEvent[]): readonly string[] {
   return events
-    .filter(({ name }) => name.startsWith('pki/') && !OF_RECORDS.has(name))
+    .filter(({ name }) => name.startsWith('pki/') && !UNCHANGING_EVENTS.has(name))
     .flatMap(({ data }) => (data as { readonly instrument?: string }).instrument ?? [])
 }

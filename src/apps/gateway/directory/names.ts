@@ -29,8 +29,11 @@ export const namesOf = ({ serial, keys }: InstrumentRecord): readonly string[] =
 
 /** Yields the names in a record, cheapest first. An id that the sender gave excludes all others. */
 export function* namesIn({ instrument, publicKey }: Delivery, { record, signed }: ReadRecord): Generator<string> {
-  if (instrument !== undefined) return yield idName(instrument)
-  // OCMF names the gateway of the station before its meter.
+  if (instrument !== undefined) {
+    yield idName(instrument)
+    return
+  }
+  // OCMF names the gateway of the station first, but its meter is more likely the instrument.
   const serials = (signed.serials ?? []).toReversed()
   yield* serials.map(serialName)
   for (const text of [publicKey, signed.publicKey]) {

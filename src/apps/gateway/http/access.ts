@@ -18,7 +18,7 @@ export function demandAccess({ operator, sender }: Tokens, request: FastifyReque
   const { method, headers, hostname, routeOptions } = request
   if (routeOptions.url === '/v1/health' || routeOptions.url === '/openapi.json') return
   if (operator === undefined) {
-    // A web page can make a browser on this machine send requests, also under a name of its own.
+    // A web page can make a browser on this machine send requests, even under its own host name (DNS rebinding).
     if (headers.origin === undefined && isLoopback(hostname.replace(/^\[|\]$/g, ''))) return
     throw new EtalonError(
       'gateway/unauthorized',

@@ -64,7 +64,7 @@ export function archiveRoutes(app: FastifyInstance, modules: ArchiveModules): vo
     const asked = selectionOf(request)
     const nowMs = Date.now()
     if (asked.fromMs >= nowMs) throw new EtalonError('gateway/invalid-request', 'the period has not begun')
-    // The period stays closed to new records, so a distant end would keep out those of the next customer.
+    // The gateway refuses later records of an erased period, so a distant end would lose those of the next customer.
     const selection = { ...asked, toMs: asked.toMs > nowMs + ERASED_AHEAD_MS_MAX ? nowMs : asked.toMs }
     return { ...selectionDocument(selection), ...(await ask('erase', selection)) }
   })

@@ -30,6 +30,7 @@ export function asideRoutes(app: FastifyInstance, common: CommonModules): void {
       yield page.filter((entry) => code === undefined || entry.code === code)
     }
   }
+  /** Returns a handler that applies an action to one entry, or to all that the query selects. */
   const take =
     (action: (numbers: readonly number[]) => Promise<number>) =>
     async (request: { params: Selection['Params']; query: Selection['Querystring'] }) => {
@@ -44,7 +45,10 @@ export function asideRoutes(app: FastifyInstance, common: CommonModules): void {
 
   app.get<Selection>('/v1/aside', async ({ query }) => {
     const entries: ReturnType<typeof summaryOf>[] = []
-    for await (const page of selected(query)) if (entries.push(...page.map(summaryOf)) >= LISTED_MAX) break
+    for await (const page of selected(query)) {
+      entries.push(...page.map(summaryOf))
+      if (entries.length >= LISTED_MAX) break
+    }
     return { entries: entries.slice(0, LISTED_MAX), after: entries[LISTED_MAX - 1]?.number ?? null }
   })
   app.get<Selection>('/v1/aside/:number', async ({ params }) => {

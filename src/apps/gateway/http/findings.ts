@@ -32,7 +32,10 @@ export function findingRoutes(app: FastifyInstance, store: Store): void {
 
   app.get<Selection>('/v1/findings', async ({ query }) => {
     const keys: Key<Finding>[] = []
-    for await (const page of selected(query)) if (keys.push(...page) >= FINDINGS_LISTED_MAX) break
+    for await (const page of selected(query)) {
+      keys.push(...page)
+      if (keys.length >= FINDINGS_LISTED_MAX) break
+    }
     const findings = await store.read((rows) =>
       keys.slice(0, FINDINGS_LISTED_MAX).flatMap((key) => rows.get(key) ?? []),
     )
@@ -49,7 +52,14 @@ export function findingRoutes(app: FastifyInstance, store: Store): void {
   app.delete<Selection>('/v1/findings', async ({ query }) => {
     let count = 0
     for await (const keys of selected(query)) {
-      count += await store.update((change) => keys.filter((key) => dismiss(change, key)).length)
+      count += await store.update((change) => {
+        let dismissed = 0
+        for (const key of keys) {
+          const wasListed = dismiss(change, key)
+          if (wasListed) dismissed += 1
+        }
+        return dismissed
+      })
     }
     return { count }
   })

@@ -22,11 +22,11 @@ export function recordRoutes(
   const byCounter = async ({ instrument, counter }: ByCounter['Params'], { key, stream }: ByCounter['Querystring']) => {
     const all = await proofs.byCounter(instrument, wholeNumber('the counter', counter))
     const number = key === undefined ? undefined : wholeNumber('key', key)
-    return all.filter(
-      ({ accepted }) => (number ?? accepted.key) === accepted.key && (stream ?? accepted.stream) === accepted.stream,
-    )
+    return all
+      .filter(({ accepted }) => number === undefined || accepted.key === number)
+      .filter(({ accepted }) => stream === undefined || accepted.stream === stream)
   }
-  /** A mistyped id must not look like an instrument without records. */
+  /** Flags an unknown instrument, because a mistyped id must not look like an instrument without records. */
   const unknownFlagOf = async (instrument: string, records: readonly unknown[]): Promise<{ readonly known?: false }> =>
     records.length > 0 || (await knows(instrument)) ? {} : { known: false }
   const sendProof = async (reply: FastifyReply, found: Found): Promise<FastifyReply> => {
@@ -71,7 +71,7 @@ function notFound(which: string): never {
 }
 
 function factsOf({ id, instrument, key, stream, counter, timeMs, source, receivedMs }: ArchivedRecord): object {
-  // A record of 0.2.0 has no time until it is migrated.
+  // A record that release 0.2.0 stored has no time until it is migrated.
   return {
     id,
     instrument,

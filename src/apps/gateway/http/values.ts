@@ -12,11 +12,15 @@ export function wholeNumber(what: string, text: string): number {
 
 export const isoTime = (timeMs: TimeMs): string => new Date(timeMs).toISOString()
 
-/** A misspelled filter must not select everything. @throws EtalonError `gateway/invalid-request` */
+/**
+ * Refuses unknown and repeated parameters, because a misspelled filter would select everything.
+ * @throws EtalonError `gateway/invalid-request`
+ */
 export function demandOnly(query: object, names: readonly string[]): void {
   for (const [name, value] of Object.entries(query)) {
-    if (!names.includes(name))
+    if (!names.includes(name)) {
       throw new EtalonError('gateway/invalid-request', `unknown parameter ${name.slice(0, 64)}`)
+    }
     if (typeof value !== 'string') throw new EtalonError('gateway/invalid-request', `the parameter ${name} is repeated`)
   }
 }
@@ -33,9 +37,11 @@ export function selectionOf(
   others: readonly string[] = [],
 ): Selection {
   demandOnly(query, ['from', 'to', ...others])
-  if (!/^[A-Za-z0-9][\w.:-]{0,95}$/.test(instrument))
+  if (!/^[A-Za-z0-9][\w.:-]{0,95}$/.test(instrument)) {
     throw new EtalonError('gateway/invalid-request', 'no instrument has such an id')
-  const [fromMs, toMs] = [timeIn('from', query.from), timeIn('to', query.to)]
+  }
+  const fromMs = timeIn('from', query.from)
+  const toMs = timeIn('to', query.to)
   if (fromMs >= toMs) throw new EtalonError('gateway/invalid-request', 'from is not before to')
   return { instrument, fromMs, toMs }
 }

@@ -13,14 +13,14 @@ const PROVISIONAL_MS = 30_000
  */
 const SIDE_BY_SIDE_MAX = 16
 
-/** Every broker accepts 23 letters and digits. */
+/** Derives a client id. It has at most 23 letters and digits, which every broker must accept. */
 export const derivedId = (purpose: readonly string[], attempt: number): string =>
   `etalon${hash('sha256', JSON.stringify([...purpose, attempt])).slice(0, 16)}`
 
 /**
- * The name of a gateway's session at the broker. A new data folder derives it from what the gateway takes for whom, so
- * that a replacement finds the queue of a gateway whose folder is lost. Gateways that run side by side with the same
- * options count up until each has an id of its own. From then on, the folder keeps it.
+ * The name of a gateway's session at the broker. A new data folder derives it from the network, the organization and the
+ * topics, so that a replacement finds the queue of a gateway whose folder is lost. Gateways that run side by side with the
+ * same options try further ids until each has one of its own. From then on, the folder keeps it.
  */
 export class ClientId {
   readonly #folder: DataFolder | undefined
@@ -54,7 +54,7 @@ export class ClientId {
     return performance.now() < this.#provisionalUntilMs
   }
 
-  /** Whether the folder is of a release that did not note its session. */
+  /** Whether the folder is of a release that did not store whether it had a session. */
   get mayHaveHadSession(): boolean {
     return this.#folder !== undefined && this.#folder.isNamed === undefined
   }
@@ -65,7 +65,8 @@ export class ClientId {
 
   /** Takes the next id. */
   useNext(): void {
-    const id = derivedId(this.#purpose, this.#attempt++)
+    const id = derivedId(this.#purpose, this.#attempt)
+    this.#attempt += 1
     this.#folder?.name(id)
     this.#value = id
     this.#provisionalUntilMs = this.#attempt < SIDE_BY_SIDE_MAX ? Number.POSITIVE_INFINITY : 0

@@ -17,7 +17,7 @@ export async function fileDeliveries(path: Buffer, source: string, size: number)
   const bytes = await readFile(path)
   const text = recordFileText(bytes)
   if (bytes.length <= DELIVERY_BYTES_MAX) return [{ source, receivedMs: Date.now(), text }]
-  // A binary file is in hexadecimal now, and a search in it would need many times its size in memory.
+  // `recordFileText` turns a binary file into hexadecimal. Searching that would need many times the file's size in memory.
   const wrapper = wrapperOf(text) ?? (text.length > bytes.length ? `binary, and has ${size} bytes` : undefined)
   return wrapper === undefined ? inPieces(text, source, size) : [unreadable(source, `the file is ${wrapper}`)]
 }

@@ -1,9 +1,9 @@
 import { randomBytes } from 'node:crypto'
 import type { Stats } from 'node:fs'
 import { mkdir, opendir, rename, stat } from 'node:fs/promises'
-import { setTimeout as sleep } from 'node:timers/promises'
 import { ClockJumpDetector } from '../clock-jumps.js'
 import { DELIVERY_BYTES_MAX, GROUP_SIZE } from '../inbox.js'
+import { pause } from '../pause.js'
 import type { Delivery } from '../store/rows.js'
 import { fileDeliveries } from './file-deliveries.js'
 import type { Input, InputModules } from './input.js'
@@ -23,14 +23,14 @@ const WATCHED_MS = 600_000
  * @limit files: Newer ones wait for the next look.
  */
 const SCAN_SIZE = 50_000
-/** Looks at the folder for each look at the files that were read. */
+/** One scan in so many also checks the files that were read already. */
 const SCANS_PER_SWEEP = 10
 /** Leaves room for the stamp within the 255 bytes of a name. */
 const NAME_BYTES = 160
 
 /** Hidden files, and the names that programs use while they write. */
 const TEMPORARY = /^[.~]|(?:~|\.(?:tmp|temp|part|partial|filepart|crdownload|swp))$|^(?:thumbs\.db|desktop\.ini)$/i
-/** A file that was read: when, as which version, a random part that 0.2.0 did not write, and its own name. */
+/** The name of a file that was read: the time of reading, its version, a random part (absent in 0.2.0), and its own name. */
 const STAMPED = /^(\d+)-(\d+--?\d+)(?:-[\da-f]+)?_(.*)$/s
 /** Subfolders that hold no new records. */
 const EXPECTED = ['taken', 'done', 'lost+found']
@@ -52,9 +52,9 @@ interface File {
   readonly stats: Pick<Stats, 'size' | 'mtimeMs' | 'ctimeMs'>
 }
 
-/** Some file systems number a file anew when it is renamed, so its number does not count. */
+/** Tells whether a file has changed. The inode is left out, because some file systems change it when a file is renamed. */
 const versionOf = ({ size, mtimeMs }: File['stats']): string => `${size}-${Math.round(mtimeMs)}`
-const shown = (name: string): string => Buffer.from(name, 'latin1').toString()
+const displayName = (name: string): string => Buffer.from(name, 'latin1').toString()
 
 const byName = new Intl.Collator('en', { numeric: true }).compare
 /** Single records must be anchored in the order of their counters, which is most likely that of their files. */
@@ -80,7 +80,7 @@ export class FolderInput implements Input {
   readonly #clock = new ClockJumpDetector()
   readonly #stop = new AbortController()
   #running: Promise<void> | undefined
-  /** First failure of the current look. One bad file does not hold back the others. */
+  /** First failure of the current scan. One bad file does not hold back the others. */
   #failure: unknown
 
   private constructor(
@@ -98,8 +98,8 @@ export class FolderInput implements Input {
   static async start(options: FolderOptions, modules: InputModules): Promise<FolderInput> {
     const input = new FolderInput(options, modules)
     await mkdir(input.#full('taken'), { recursive: true })
-    // An earlier start may have read only a part of the files.
-    modules.inbox.waitingFiles = { files: 0, sinceMs: 0 }
+    // An earlier start may have left files unread, so single records must wait for the first scan.
+    modules.inbox.waitingFiles = { count: 0, sinceMs: 0 }
     input.#running = input.#run()
     return input
   }
@@ -118,12 +118,13 @@ export class FolderInput implements Input {
     const { health, inbox } = this.#modules
     for (let scans = 0; !signal.aborted; scans++) {
       this.#failure = undefined
-      const isMore = await this.#look(scans % SCANS_PER_SWEEP === 0).catch((error: unknown) => this.#note(error))
+      const isSweep = scans % SCANS_PER_SWEEP === 0
+      const isMore = await this.#scan(isSweep).catch((error: unknown) => this.#note(error))
       // Files that cannot be moved must not hold single records back for ever.
       if (isMore !== true || this.#failure !== undefined) inbox.waitingFiles = undefined
       if (this.#failure === undefined) health.clear('folder')
       else if (!signal.aborted) health.report('folder', this.#failure)
-      await sleep(this.#settledMs / 2, undefined, { signal }).catch(() => undefined)
+      await pause(this.#settledMs / 2, signal)
     }
   }
 
@@ -137,13 +138,16 @@ export class FolderInput implements Input {
   }
 
   /** Takes the oldest files. @returns whether others are left */
-  async #look(isSweep: boolean): Promise<boolean> {
+  async #scan(isSweep: boolean): Promise<boolean> {
     const { inbox, logger } = this.#modules
-    const files: File[] = []
+    let files: File[] = []
+    const oldest = (): File[] => files.toSorted(byAge).slice(0, this.#scanSize)
     let found = 0
     const add = (file: File): void => {
       found += 1
-      if (files.push(file) === 2 * this.#scanSize) files.sort(byAge).length = this.#scanSize
+      files.push(file)
+      // The folder may have more files than fit into memory.
+      if (files.length === 2 * this.#scanSize) files = oldest()
     }
     for await (const file of this.#files('')) {
       // An empty file has most likely just been created.
@@ -153,16 +157,19 @@ export class FolderInput implements Input {
     if (isSweep) await this.#sweep(add)
     if (found === 0) return false
     if (found > GROUP_SIZE) logger.info({ files: found }, 'found files that wait in the folder')
-    const waitingFiles = { files: found, sinceMs: inbox.waitingFiles?.sinceMs ?? Date.now() }
-    inbox.waitingFiles = waitingFiles
-    for (const group of groupsOf(files.sort(byAge).slice(0, this.#scanSize))) {
+    const waiting = { count: found, sinceMs: inbox.waitingFiles?.sinceMs ?? Date.now() }
+    inbox.waitingFiles = waiting
+    for (const group of groupsOf(oldest())) {
       await this.#take(group)
-      waitingFiles.files -= group.length
+      waiting.count -= group.length
     }
-    return waitingFiles.files > 0
+    return waiting.count > 0
   }
 
-  /** Copies keep the time of the content, but not that of the last change. The clock of a share may be ahead. */
+  /**
+   * Uses `ctime`, because a file that was just copied can have the old `mtime` of its original. A time far in the future
+   * counts as old too, because the clock of a network share may be ahead.
+   */
   #isOlder({ stats }: File, ms: number): boolean {
     return Math.abs(Date.now() - stats.ctimeMs) >= ms
   }
@@ -181,7 +188,7 @@ export class FolderInput implements Input {
     }
   }
 
-  /** Moves the files on that were watched long enough. @param changed receives those that must be read again */
+  /** Moves the files that were watched long enough to `done`. @param changed receives those that must be read again */
   async #sweep(changed: (file: File) => void): Promise<void> {
     await mkdir(this.#full('done'), { recursive: true })
     for await (const file of this.#files('taken/')) {
@@ -206,20 +213,22 @@ export class FolderInput implements Input {
     let count = 0
     for (const delivery of concatenated(contents)) {
       syncs.add(inbox.accept('folder', delivery))
-      if (++count % (2 * GROUP_SIZE) !== 0) continue
+      count += 1
+      if (count % (2 * GROUP_SIZE) !== 0) continue
       await Promise.all(syncs)
       syncs.clear()
       await inbox.room(signal)
       signal.throwIfAborted()
     }
     await Promise.all(syncs)
-    await Promise.all(files.map((file, at) => contents[at] && this.#move(file, `taken/${stamped(file)}`)))
+    const read = files.filter((_, index) => contents[index] !== undefined)
+    await Promise.all(read.map((file) => this.#move(file, `taken/${stamped(file)}`)))
   }
 
   async #read({ at, name, stats }: File): Promise<Iterable<Delivery> | undefined> {
-    // A file that has changed while it waited for its turn is left for the next look.
+    // A file that has changed since the scan found it is left for the next scan.
     if (versionOf(await stat(this.#full(at))) !== versionOf(stats)) return undefined
-    return await fileDeliveries(this.#full(at), `file ${shown(name)}`, stats.size)
+    return await fileDeliveries(this.#full(at), `file ${displayName(name)}`, stats.size)
   }
 
   #move({ at }: File, to: string): Promise<void> {
@@ -232,8 +241,10 @@ function* groupsOf(files: readonly File[]): Generator<readonly File[]> {
   let group: File[] = []
   let bytes = 0
   for (const [index, file] of files.entries()) {
+    group.push(file)
     bytes += file.stats.size
-    if (group.push(file) < GROUP_SIZE && bytes < DELIVERY_BYTES_MAX && index < files.length - 1) continue
+    const isFull = group.length >= GROUP_SIZE || bytes >= DELIVERY_BYTES_MAX
+    if (!isFull && index < files.length - 1) continue
     yield group
     group = []
     bytes = 0

@@ -103,7 +103,7 @@ export class MqttInput implements Input {
     const { stream } = this.#client
     if (this.#group?.synced !== synced || this.#group.stream !== stream) {
       const group: Group = { synced, stream, ids: [], messages: 0, bytes: 0 }
-      // The gateway ends if its store fails.
+      // The rejection needs no handling here, because a gateway whose store fails shuts down.
       synced.catch(() => undefined)
       this.#group = group
       this.#acknowledged = this.#acknowledged.then(() => this.#acknowledge(group)).catch(() => undefined)
@@ -113,7 +113,7 @@ export class MqttInput implements Input {
     this.#group.bytes += payload.length
     this.#messages += 1
     this.#bytes += payload.length
-    // A broker exceeds the limit with QoS 0, and in MQTT 3.1.1, which cannot tell it.
+    // A broker can exceed the limit: it does not apply to QoS 0, and MQTT 3.1.1 has no way to announce it.
     if (this.#isOverrun()) this.#resume = readOn
     else readOn()
   }

@@ -7,7 +7,7 @@ import { bare, filtersMatching, type Topics } from './topics.js'
 export const SESSION_NEVER_EXPIRES = 0xffff_ffff
 /** Reason code of a DISCONNECT in MQTT 5. */
 const SESSION_TAKEN_OVER = 0x8e
-/** Connections in a row that the broker accepts and soon closes, from which another client must have the same id. */
+/** After so many short connections in a row, the gateway concludes that another client has the same id. */
 const SHORT_CONNECTIONS = 3
 /** A connection is short if it ends within so many pauses. The other client reconnects after one. */
 const SHORT_PAUSES = 5
@@ -80,16 +80,19 @@ export class Session {
     const { health } = this.#modules
     const { pauseMs } = this.#options
     const missing = new Set(this.#options.topics.filters)
-    for (let isExamined = false; !signal.aborted; ) {
+    let isExamined = false
+    while (!signal.aborted) {
       try {
         if (!isExamined) await this.#examine(connack)
         isExamined = true
         await this.#adjust(connack, missing, signal)
         this.#wasSubscribed = true
-        // Otherwise two gateways with one id would both look healthy half of the time.
+        // After a conflict, a connection counts only once it has lasted. Otherwise two gateways with one id would each
+        // look healthy half of the time.
         if (this.#shortConnections >= SHORT_CONNECTIONS) await sleep(SHORT_PAUSES * pauseMs, undefined, { signal })
         this.#isSubscribed = true
-        return health.clear('mqtt')
+        health.clear('mqtt')
+        return
       } catch (error) {
         if (!signal.aborted) health.report('mqtt', error)
         await pause(pauseMs, signal)
@@ -107,19 +110,22 @@ export class Session {
     if (known !== undefined && known !== id && !clientId.isProvisional) {
       health.warn('client-id', `the client id is now ${id}, so nobody takes the queue of the session ${known}`)
     }
-    if (!sessionPresent && (known === undefined ? clientId.mayHaveHadSession : known === id)) {
+    const expectsSession = known === undefined ? clientId.mayHaveHadSession : known === id
+    if (expectsSession && !sessionPresent) {
       const when = new Date().toISOString()
       const unless = known === undefined ? ', unless the gateway never used this broker' : ''
       health.warn('session-lost', `at ${when} the broker had lost the session ${id} with its queue${unless}`)
     }
     const seconds = properties?.sessionExpiryInterval ?? SESSION_NEVER_EXPIRES
-    if (seconds === SESSION_NEVER_EXPIRES) health.withdraw('session-expires')
-    else
+    if (seconds === SESSION_NEVER_EXPIRES) {
+      health.withdraw('session-expires')
+    } else {
       health.warn('session-expires', `the broker drops the session and its queue ${seconds} s after a connection ends`)
+    }
   }
 
   /**
-   * Subscribes first and ends old subscriptions then, so that no message falls between them. The store lists every
+   * Subscribes first and only then ends old subscriptions, so that no message is lost between. The store lists every
    * filter that the session may have.
    * @param missing loses each filter that the broker grants
    */
@@ -134,7 +140,7 @@ export class Session {
     const earlier = sessionPresent ? [...(known?.filters ?? [])] : []
     if (sessionPresent && known?.clientId !== clientId.value) {
       this.#isInherited = true
-      // It may have had the same topics before they were shared.
+      // The unknown session may subscribe to the same topics without the prefix of a shared subscription.
       earlier.push(...topics.unshared)
     }
     const old = [...new Set(earlier)].filter((filter) => !topics.filters.includes(filter))
@@ -161,21 +167,24 @@ export class Session {
     if (missing.size > 0) throw new Error(`the broker does not grant QoS 1 for ${refusals.join(', ')}`)
   }
 
-  /** EMQX up to 5.3 ignores the prefix of a shared subscription, so ending a filter also ends its twins, which are renewed. */
+  /**
+   * Ends subscriptions. EMQX up to 5.3 ignores the prefix of a shared subscription, and so also ends the equivalent
+   * filters of this gateway. These are therefore subscribed again.
+   */
   async #unsubscribe(filters: readonly string[], missing: Set<string>, signal: AbortSignal): Promise<void> {
     for (let at = 0; at < filters.length; at += FILTERS_PER_REQUEST) {
       const request = filters.slice(at, at + FILTERS_PER_REQUEST)
       await this.#client.unsubscribeAsync(request)
       signal.throwIfAborted()
-      for (const twin of this.#options.topics.equivalentsOf(request)) missing.add(twin)
+      for (const filter of this.#options.topics.equivalentsOf(request)) missing.add(filter)
       await this.#subscribe(missing, signal)
     }
   }
 
   /**
-   * Ends the subscriptions that the gateway has not noted and that may have brought a message. MQTT cannot list them, so it
-   * names every filter that matches the topic. It guesses only if the topic has no other explanation, and once in an
-   * inherited session, where such a filter would bring the messages of a shared subscription twice.
+   * Ends unknown subscriptions that may have brought a message. MQTT cannot list the subscriptions of a session, so the
+   * gateway unsubscribes from every filter that matches the topic. It does so if no known filter explains the message. In an
+   * inherited session it also does so once for a wanted topic, because an old filter would duplicate a shared subscription.
    */
   received(topic: string): void {
     const { topics, clientId, pauseMs } = this.#options
@@ -208,8 +217,9 @@ export class Session {
     if (this.#shortConnections < SHORT_CONNECTIONS) {
       const reason = reasonCode === undefined ? '' : ` with the reason code ${reasonCode}`
       if (!health.problems.has('mqtt')) health.report('mqtt', `the connection to the broker has closed${reason}`)
-    } else if (clientId.isProvisional && (this.#wasSubscribed || reasonCode !== undefined)) this.#changeClientId()
-    else {
+    } else if (clientId.isProvisional && (this.#wasSubscribed || reasonCode !== undefined)) {
+      this.#changeClientId()
+    } else {
       const how = reasonCode === undefined ? 'the broker closes each connection at once, so probably ' : ''
       const remedy = 'give each gateway its own --mqtt-client-id'
       health.report('mqtt', `${how}another client with the client id ${id} has taken over the session; ${remedy}`)

@@ -5,12 +5,12 @@ import { gather } from '../../../client/gather.js'
 import { isRecovery } from '../../../protocol/chain/index.js'
 import { parseProvenReceipt } from '../../../protocol/codec/proven-receipt.js'
 import { readViewLink, type ViewLinkDocument } from '../../../protocol/codec/view-links.js'
-import { type Network, witnessesOf } from '../network.js'
+import { answersNeeded, type Network } from '../network.js'
 import type { Anchored, Recovery } from '../store/rows.js'
 
 /** Time for which a replica may take to name its views, ms. */
 const TIMEOUT_MS = 2_000
-/** Time for which readers do not wait for replicas that gave no answer, ms. */
+/** Time for which readers stop asking the replicas after none has answered, ms. */
 const SILENT_MS = 30_000
 
 /** What a gateway knows of the recoveries of its network (ADR 12). */
@@ -41,7 +41,7 @@ export class Recoveries {
   learn(): Promise<void> {
     const network = this.#network
     const ask = (url: string, signal: AbortSignal): Promise<string | undefined> => this.#follow(url, signal)
-    const needed = Math.min(witnessesOf(network), network.urls.length)
+    const needed = answersNeeded(network)
     this.#learning ??= gather(network.urls, ask, ({ length }) => length >= needed).then((problems) => {
       if (problems.length >= needed) this.#conflict = problems.includes(undefined) ? undefined : problems[0]
       this.#staleMs = performance.now() + (problems.length === 0 ? SILENT_MS : this.#freshMs)
@@ -50,7 +50,7 @@ export class Recoveries {
     return this.#learning
   }
 
-  /** Like `learn`, for readers, of which there may be many. */
+  /** Like `learn`, but relies on recent answers, so that many readers do not cause many requests. */
   async learnIfStale(): Promise<void> {
     if (performance.now() >= this.#staleMs) await this.learn()
   }
@@ -58,7 +58,8 @@ export class Recoveries {
   /** Passes all links of a replica to the client, also those that it knows. @returns why it rejects one */
   async #follow(url: string, signal: AbortSignal): Promise<string | undefined> {
     const { light } = this.#network.client
-    for (let after = 0; after <= light.newestView; ) {
+    let after = 0
+    while (after <= light.newestView) {
       const { text } = await fetchText({}, `${url}/v1/views?after=${after}`, { signal }, TIMEOUT_MS)
       const { view, links } = JSON.parse(text) as { readonly view: number; readonly links: readonly ViewLinkDocument[] }
       const problem = light.follow(links.flatMap((link) => readViewLink(nativeSuite.sha256, link) ?? []))
@@ -79,8 +80,9 @@ export class Recoveries {
   }
 
   /**
-   * Returns whether a known recovery has left the proof of a receipt behind. The heights above a base are used twice, so
-   * the views in the receipt decide: they must include the recovery, unless it was certified before.
+   * Returns whether a known recovery has left the block of a receipt behind. A recovery uses the heights above its base
+   * again, so a height alone does not tell. A receipt stays valid if its views include the recovery, or if they end before
+   * it and its certificate is at or below the base.
    */
   isLeftBehind({ receipt }: Anchored): boolean {
     const { proven } = this

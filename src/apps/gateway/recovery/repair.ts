@@ -11,8 +11,8 @@ import type { Recoveries } from './recoveries.js'
 
 /**
  * Brings the store in line with a network that has recovered. The records of lost blocks become deliveries again, so
- * they are judged by the instruments that the network has now. A closed batch is anchored again as it is. Each step can be repeated, and the store names the
- * recoveries only at the end, so an interrupted repair simply begins again.
+ * they are judged by the instruments that the network has now. A closed batch is anchored again as it is. Each step can be
+ * repeated, and the store lists the recoveries only at the end, so an interrupted repair simply begins again.
  */
 export class Repair {
   readonly #modules: CommonModules
@@ -47,8 +47,12 @@ export class Repair {
       totals.leftBehind += records
       signal.throwIfAborted()
     }
-    while (await store.update(requeueWaitingPage)) signal.throwIfAborted()
-    // Passes the blocks of the repair, whose roots are not those of the newest batches.
+    for (;;) {
+      const hasRequeued = await store.update(requeueWaitingPage)
+      if (!hasRequeued) break
+      signal.throwIfAborted()
+    }
+    // The blocks of the repair are read without a comparison, because `missingIn` would not find the roots of their old batches.
     await this.#follower.catchUp()
     const { trimmedHeight, recoveries: repaired } = store.counts
     const isBeyondRepair = proven.some(
@@ -65,11 +69,11 @@ export class Repair {
     })
   }
 
-  /** Returns the records of a row to the queue if their block is lost. @returns how many were */
+  /** Queues the records of a group again if their block is lost, or anchors their closed batch again. @returns their number */
   async #repairGroup(number: number): Promise<number> {
     const { store, logger } = this.#modules
     const key = KEYS.done(number)
-    // Requests are served between two rows.
+    // This lets the gateway serve requests between two groups.
     await new Promise(setImmediate)
     const done = await store.read((rows) => need(rows, key))
     const isClosed = number < store.counts.closedDone
@@ -77,8 +81,9 @@ export class Repair {
     if ('batch' in done) {
       const batch = await store.read((rows) => need(rows, KEYS.batch(done.batch.lastPage)))
       if (!this.#recoveries.isLeftBehind(batch)) return 0
-      if (isClosed) await this.#batches.anchorAgain(batch)
-      else {
+      if (isClosed) {
+        await this.#batches.anchorAgain(batch)
+      } else {
         await store.update((change) => {
           requeueBatch(change, batch)
           change.put(key, keeping([]))
@@ -110,13 +115,11 @@ function requeueRecords(change: Change, records: readonly Accepted[], again: Mod
   enqueue(change, 'retries', deliveries)
 }
 
+/** Deletes a page, and queues its records again. @returns the size of the page, including erased records */
 function requeuePage(change: Change, page: number): number {
   const records = need(change, KEYS.page(page))
-  requeueRecords(
-    change,
-    records.filter((it) => it !== null),
-    'batch',
-  )
+  const remaining = records.filter((it) => it !== null)
+  requeueRecords(change, remaining, 'batch')
   change.delete(KEYS.page(page))
   change.delete(KEYS.leaves(page))
   return records.length
@@ -128,13 +131,15 @@ function requeueBatch(change: Change, { firstPage, lastPage }: Batch): void {
 }
 
 /**
- * Returns the last waiting page to the queue, because lost blocks may have entitled its records. A sealed batch stays,
+ * Queues the records of the last waiting page again, because a lost block may have entitled their keys. A sealed batch stays,
  * since it may be anchored already. @returns whether there was such a page
  */
 function requeueWaitingPage(change: Change): boolean {
   const { counts } = change
   const firstOpen = (change.get(KEYS.sealed)?.lastPage ?? counts.pages.first - 1) + 1
   if (counts.pages.next === firstOpen) return false
-  counts.paged -= requeuePage(change, --counts.pages.next)
+  counts.pages.next -= 1
+  const records = requeuePage(change, counts.pages.next)
+  counts.paged -= records
   return true
 }

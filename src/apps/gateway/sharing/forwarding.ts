@@ -26,18 +26,19 @@ export class RequestForwarder {
     this.#signal = signal
   }
 
-  readonly ask: AskLeader = async (duty, ...args): Promise<never> => {
+  readonly ask: AskLeader = async (name, ...args): Promise<never> => {
     const { store, health } = this.#modules
     const id = randomUUID()
     this.#awaited.add(id)
     try {
       await store.update(({ counts: { sharing } }) => {
         this.deleteAbandoned(sharing)
-        if (Object.keys(sharing.orders).length >= FORWARDED_REQUESTS_MAX)
+        if (Object.keys(sharing.orders).length >= FORWARDED_REQUESTS_MAX) {
           throw busy(`${FORWARDED_REQUESTS_MAX} requests wait for the leader`)
-        sharing.orders[id] = { member: store.engine.member ?? '', duty, args }
+        }
+        sharing.orders[id] = { member: store.engine.member ?? '', duty: name, args }
       })
-      for (; ; await pause(this.#pollMs, this.#signal)) {
+      for (;;) {
         const request = store.counts.sharing.orders[id]
         const { error, value } = request?.answer ?? {}
         if (error !== undefined) throw EtalonError.reported(error.code, error.detail)
@@ -45,34 +46,49 @@ export class RequestForwarder {
         if (request === undefined || this.#signal.aborted || health.problems.has('database')) {
           throw busy('this gateway has lost touch with the leader, which may still carry out the request')
         }
+        await pause(this.#pollMs, this.#signal)
       }
     } finally {
       this.#awaited.delete(id)
     }
   }
 
-  /** Deletes the orders that nobody waits for. */
+  /** Deletes the requests that nobody waits for. */
   deleteAbandoned({ orders, members }: Sharing): void {
     for (const [id, { member }] of Object.entries(orders)) {
       const isOwn = member === this.#modules.store.engine.member
-      if (isOwn ? !this.#awaited.has(id) : members[member] === undefined) delete orders[id]
+      const isAwaited = isOwn ? this.#awaited.has(id) : members[member] !== undefined
+      if (!isAwaited) delete orders[id]
     }
   }
 
-  /** Begins the open orders. One whose answer cannot be stored is carried out again, as if its request were repeated. */
+  /** Begins the unanswered requests. One whose answer cannot be stored is carried out again, as if it were repeated. */
   serve(leader: Leader, term: Term): void {
     for (const [id, request] of Object.entries(term.counts.sharing.orders)) {
       if (request.answer !== undefined || this.#served.get(id) === term) continue
       this.#served.set(id, term)
-      void answerTo(leader, request)
-        .then((answer) => term.update(({ counts }) => Object.assign(counts.sharing.orders[id] ?? {}, { answer })))
-        .catch(() => undefined)
-        .then(() => this.#served.get(id) === term && this.#served.delete(id))
+      void this.#answer(id, request, leader, term)
     }
+  }
+
+  async #answer(id: string, request: ForwardedRequest, leader: Leader, term: Term): Promise<void> {
+    try {
+      const answer = await answerTo(leader, request)
+      await term.update(({ counts }) => {
+        const stored = counts.sharing.orders[id]
+        if (stored !== undefined) stored.answer = answer
+      })
+    } catch {
+      // The request is still unanswered, so this leader or the next one serves it again.
+    }
+    if (this.#served.get(id) === term) this.#served.delete(id)
   }
 }
 
-async function answerTo(leader: Leader, { duty, args }: ForwardedRequest): Promise<ForwardedRequest['answer']> {
+async function answerTo(
+  leader: Leader,
+  { duty, args }: ForwardedRequest,
+): Promise<NonNullable<ForwardedRequest['answer']>> {
   try {
     return { value: await Reflect.apply(leader.ask, leader, [duty, ...args]) }
   } catch (error) {

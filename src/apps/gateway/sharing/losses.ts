@@ -1,7 +1,7 @@
 import type { Height } from '../../../protocol/types/index.js'
 import { type Health, WARNING_MS } from '../health.js'
 import { isoTime } from '../http/values.js'
-import { KEYS, type Sharing } from '../store/rows.js'
+import { containsCounter, KEYS, type Sharing } from '../store/rows.js'
 import type { Rows, Store } from '../store/store.js'
 
 /** Finds and reports what a failover or a restore of the database has lost. */
@@ -38,12 +38,9 @@ export async function missingIn(
   // The leader reads the new blocks in every pass, so only the newest batches can be in them.
   const roots = new Set([(await store.get(KEYS.sealed))?.root])
   let batch = await store.get(KEYS.batch(store.counts.pages.first - 1))
-  for (
-    ;
-    batch !== undefined && batch.height >= own[0].height;
-    batch = await store.get(KEYS.batch(batch.firstPage - 1))
-  ) {
+  while (batch !== undefined && batch.height >= own[0].height) {
     roots.add(batch.root)
+    batch = await store.get(KEYS.batch(batch.firstPage - 1))
   }
   return await store.read((rows) =>
     own.filter((it) => (it.root === undefined ? !isSeen(rows, it) : !roots.has(it.root))),
@@ -52,8 +49,7 @@ export async function missingIn(
 
 function isSeen(rows: Rows, { instrument = '', key, counter = 0 }: Anchoring): boolean {
   return Object.entries(rows.get(KEYS.seen(instrument)) ?? {}).some(
-    ([name, { ranges }]) =>
-      name.startsWith(`${key} `) && ranges.some(([low, high]) => counter >= low && counter <= high),
+    ([name, { ranges }]) => name.startsWith(`${key} `) && containsCounter(ranges, counter),
   )
 }
 
@@ -66,15 +62,17 @@ export function noteMissing(sharing: Sharing, missing: readonly Anchoring[]): vo
   }
 }
 
-/** The database has both findings, so every gateway shows them, also after a restart. */
+/** Warns of lost commits and missing records. Both are stored in the database, so every gateway shows them, also after a restart. */
 export function warnOfLosses({ lostMs, missing }: Sharing, health: Health): void {
-  if (lostMs === undefined || !isRecent(lostMs)) health.withdraw('lost-commits')
-  else {
+  if (lostMs === undefined || !isRecent(lostMs)) {
+    health.withdraw('lost-commits')
+  } else {
     const text = `at ${isoTime(lostMs)} the database had lost commits, so acknowledged deliveries may be lost too`
     health.warn('lost-commits', text)
   }
-  if (missing === undefined || !isRecent(missing.foundMs)) health.withdraw('missing-records')
-  else {
+  if (missing === undefined || !isRecent(missing.foundMs)) {
+    health.withdraw('missing-records')
+  } else {
     const what = `the database lacks ${missing.records} records that the organization anchored in the blocks ${missing.first} to ${missing.last}`
     health.warn('missing-records', `${what}: a failover or a restore has lost them, or another program anchored them`)
   }

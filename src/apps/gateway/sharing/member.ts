@@ -66,13 +66,14 @@ export class Member implements Leadership {
     return (this.#leading?.leader ?? this.#modules.store.counts.sharing.report).hasCaughtUp
   }
 
-  readonly ask: AskLeader = (duty, ...args) => {
-    if (this.#leading === undefined) return this.#forwarder.ask(duty, ...args)
+  readonly ask: AskLeader = (name, ...args) => {
+    if (this.#leading === undefined) return this.#forwarder.ask(name, ...args)
     const { leader, term } = this.#leading
-    // An error counts only if this gateway still leads. Otherwise the write fails, and the sender tries again.
-    return leader
-      .ask(duty, ...args)
-      .catch((error: unknown) => term.update(() => undefined).then(() => Promise.reject(error)))
+    return leader.ask(name, ...args).catch(async (error: unknown) => {
+      // The error of a former leader may be wrong. An empty write fails in that case, which tells the sender to try again.
+      await term.update(() => undefined)
+      throw error
+    })
   }
 
   async run(): Promise<void> {
@@ -80,14 +81,18 @@ export class Member implements Leadership {
     const signal = this.#signal
     const beatMs = Math.max(this.#passMs, BEAT_MS_MIN)
     const slow = `PostgreSQL has not answered for ${SLOW_MS / 1_000} s; it may wait for a lock or for its standby`
-    for (let dueMs = 0; !signal.aborted; await pause(this.#passMs / READS_PER_PASS, signal)) {
+    const pollMs = this.#passMs / READS_PER_PASS
+    let beatDueMs = 0
+    while (!signal.aborted) {
       const timer = setTimeout(() => health.report('database', slow), SLOW_MS)
       try {
-        if (performance.now() < dueMs) await store.currentCounts()
-        else {
+        if (performance.now() < beatDueMs) {
+          await store.currentCounts()
+        } else {
           await this.#beat()
           health.clear('database')
-          dueMs = performance.now() + beatMs - this.#passMs / READS_PER_PASS / 2
+          // The next heartbeat goes with the poll that is nearest to its time.
+          beatDueMs = performance.now() + beatMs - pollMs / 2
         }
         if (this.#leading !== undefined) this.#forwarder.serve(this.#leading.leader, this.#leading.term)
       } catch (error) {
@@ -95,6 +100,7 @@ export class Member implements Leadership {
         await pause(beatMs, signal)
       }
       clearTimeout(timer)
+      await pause(pollMs, signal)
     }
     await this.#leading?.running
   }
@@ -124,7 +130,10 @@ export class Member implements Leadership {
     totals.closing = await newestFinal(archive)
   }
 
-  /** @param token begins a term, if this member becomes the leader */
+  /**
+   * Makes the changes of one heartbeat: removes silent members, publishes the state of this one, and takes or passes the lead.
+   * @param token begins a term, if this member becomes the leader
+   */
   #applyBeat(sharing: Sharing, token: string): Sharing {
     const { inbox, health } = this.#modules
     const id = this.#id

@@ -12,8 +12,9 @@ export function keepOfArchive(ownMs: number, { keeps = {}, disputedKeep }: Shari
 }
 
 /**
- * Notes the `--keep` of a member. A dispute outlasts the gateways, so the shorter time does not win when the other one is down.
- * @param running the members that are known to run. One that has crashed is listed for a while, but disputes nothing
+ * Stores the `--keep` of a member. A disagreement stays stored until as many gateways agree, so that the shorter time does
+ * not win while the gateway with the longer one is down.
+ * @param running the members that are known to run. One that has crashed is listed for a while, but starts no disagreement
  */
 export function noteKeep(sharing: Sharing, member: string, ownMs: number, running: readonly string[]): void {
   const listed = Object.entries({ ...sharing.keeps, [member]: ownMs }).filter(([id]) => id in sharing.members)

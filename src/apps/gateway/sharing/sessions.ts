@@ -41,8 +41,11 @@ export class SharedSessions implements Input {
 
   async #run(): Promise<void> {
     const { signal } = this.#stop
-    // The heartbeat reports a database that fails.
-    for (; !signal.aborted; await pause(this.#options.passMs / 4, signal)) await this.#adjust().catch(() => undefined)
+    while (!signal.aborted) {
+      // A failure of the database needs no report here, because the heartbeat reports it.
+      await this.#adjust().catch(() => undefined)
+      await pause(this.#options.passMs / 4, signal)
+    }
   }
 
   async #adjust(): Promise<void> {
@@ -50,6 +53,7 @@ export class SharedSessions implements Input {
     const { member = '' } = store.engine
     const wanted = structuredClone(store.counts.sharing)
     if (wanted.members[member] === undefined) return
+    // Claiming on a copy shows whether a write is needed.
     this.#claim(wanted, member)
     if (!isSameJson(wanted.sessions, store.counts.sharing.sessions)) {
       const orphaned = await store.update(({ counts }) => this.#claim(counts.sharing, member))
@@ -70,16 +74,21 @@ export class SharedSessions implements Input {
     if (this.isSubscribed) health.clear('mqtt')
   }
 
-  /** Two gateways that were given the same id both connect, and then report each other. */
+  /** Returns whether this gateway serves a session. Two that were given the same id both do, and then report the conflict. */
   #isHeld(clientId: string): boolean {
     const { counts, engine } = this.#modules.store
     return clientId === this.#options.given || counts.sharing.sessions[clientId]?.member === engine.member
   }
 
-  /** Takes a session of its own, and those that nobody serves. @returns the sessions that no gateway can serve */
+  /**
+   * Takes one session as the member's own, and takes over those that nobody serves. Deletes the sessions whose broker and
+   * topics no gateway has.
+   * @returns the client ids of the deleted sessions
+   */
   #claim({ sessions, members }: Sharing, member: string): readonly string[] {
     const purpose = this.#purpose
     const isServed = (id: string): boolean => members[sessions[id]?.member ?? ''] !== undefined
+    /** A session that a gateway has only taken over can become the own one of a new gateway. */
     const isFree = (id: string): boolean => !isServed(id) || sessions[id]?.isOwn !== true
     const fitting = Object.keys(sessions).filter((id) => sessions[id]?.purpose === purpose)
     let own =
@@ -92,12 +101,9 @@ export class SharedSessions implements Input {
     }
     if (isFree(own)) sessions[own] = { purpose, member, isOwn: true }
     for (const id of fitting) if (!isServed(id)) sessions[id] = { purpose, member, isOwn: false }
-    const served = new Set(
-      Object.keys(sessions)
-        .filter(isServed)
-        .map((id) => sessions[id]?.purpose),
-    )
-    const orphaned = Object.keys(sessions).filter((id) => !served.has(sessions[id]?.purpose))
+    const ids = Object.keys(sessions)
+    const servedPurposes = new Set(ids.filter(isServed).map((id) => sessions[id]?.purpose))
+    const orphaned = ids.filter((id) => !servedPurposes.has(sessions[id]?.purpose))
     for (const id of orphaned) delete sessions[id]
     return orphaned
   }

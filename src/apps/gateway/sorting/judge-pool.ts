@@ -43,11 +43,11 @@ export class JudgePool {
   async judge(judging: Judging): Promise<readonly (readonly Judged[])[]> {
     if (this.#count === 0) {
       const steps = judgeAll(judging)
-      for (let step = steps.next(); ; step = steps.next(await this.#read(step.value))) if (step.done) return step.value
+      let step = steps.next()
+      while (!step.done) step = steps.next(await this.#read(step.value))
+      return step.value
     }
-    const [idlest] = [...this.#threads].sort((a, b) => a.jobs - b.jobs)
-    const thread =
-      idlest === undefined || (idlest.jobs > 0 && this.#threads.size < this.#count) ? this.#start() : idlest
+    const thread = this.#leastBusy()
     const job = this.#jobs++
     thread.jobs += 1
     try {
@@ -58,6 +58,13 @@ export class JudgePool {
       thread.jobs -= 1
       thread.worker.postMessage({ job } satisfies JudgeRequest)
     }
+  }
+
+  /** Returns the thread with the fewest jobs. Starts a new one if all are busy and more are allowed. */
+  #leastBusy(): Thread {
+    const [thread] = [...this.#threads].sort((a, b) => a.jobs - b.jobs)
+    if (thread === undefined) return this.#start()
+    return thread.jobs > 0 && this.#threads.size < this.#count ? this.#start() : thread
   }
 
   #start(): Thread {

@@ -11,6 +11,7 @@ parentPort?.on('message', ({ job, judging, rows }: JudgeRequest) => {
   if (judging !== undefined) jobs.set(job, judgeAll(judging))
   else if (rows === undefined) jobs.delete(job)
   const step = jobs.get(job)?.next(rows ?? [])
-  if (step !== undefined)
-    parentPort?.postMessage((step.done ? JSON.stringify(step.value) : step.value) satisfies JudgeAnswer)
+  if (step === undefined) return
+  const answer: JudgeAnswer = step.done ? JSON.stringify(step.value) : step.value
+  parentPort?.postMessage(answer)
 })

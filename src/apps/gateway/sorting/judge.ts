@@ -43,11 +43,14 @@ export interface Refused {
   readonly reason: Reason
   /** Names in the directory whose change may change the judgement. */
   readonly awaits: readonly string[]
-  /** The rows of the directory on which it rests, in JSON. */
+  /** The rows of the directory on which the refusal rests, in JSON. If one changes, the record is judged again. */
   readonly basis: readonly (readonly [key: string, value: string | null])[]
 }
 
-/** `objected`: the record under each key that signed it and is not entitled now. It may have been accepted earlier. */
+/**
+ * `objected` has the record once for each key that signed it, but under which it may not be anchored now. The store may
+ * have accepted it earlier under such a key, and it is then a duplicate.
+ */
 export type Judgement = (Approved | Refused) & { readonly objected: readonly Accepted[] }
 
 export interface Judged extends Pick<Delivery, 'source' | 'ticket' | 'again'> {
@@ -57,30 +60,55 @@ export interface Judged extends Pick<Delivery, 'source' | 'ticket' | 'again'> {
 
 type Row = string | undefined
 
-/** Yields sets of keys, and is resumed with their rows. @returns for each row of the queue its deliveries */
+/** The judgement of one record, which pauses whenever it needs a row. */
+interface Unfinished {
+  readonly steps: ReturnType<typeof judge>
+  /** The key of the row that it waits for. Empty before its first step. */
+  key: string
+  /** The judgement goes to `records[index]`. */
+  readonly records: Judgement[]
+  readonly index: number
+}
+
+/**
+ * Judges all records side by side, so that one read of the store serves them all. Yields the keys that it needs, and is
+ * resumed with their rows.
+ * @returns for each row of the queue its deliveries
+ */
 export function* judgeAll(
   judging: Judging,
 ): Generator<readonly string[], readonly (readonly Judged[])[], readonly Row[]> {
   const known = new Map<string, Row>()
-  let open: { key: string; steps: ReturnType<typeof judge>; records: Judgement[]; index: number }[] = []
-  const judged = judging.rows.map((row) =>
-    (JSON.parse(row) as readonly Delivery[]).map((delivery) => {
+  let unfinished: Unfinished[] = []
+  const judged: Judged[][] = []
+  for (const row of judging.rows) {
+    const deliveries: Judged[] = []
+    for (const delivery of JSON.parse(row) as readonly Delivery[]) {
       const records: Judgement[] = []
-      for (const [index, it] of unpack(delivery).entries())
-        open.push({ key: '', steps: judge(judging, it), records, index })
-      return { source: delivery.source, ticket: delivery.ticket, again: delivery.again, records }
-    }),
-  )
+      for (const [index, it] of unpack(delivery).entries()) {
+        unfinished.push({ steps: judge(judging, it), key: '', records, index })
+      }
+      deliveries.push({ source: delivery.source, ticket: delivery.ticket, again: delivery.again, records })
+    }
+    judged.push(deliveries)
+  }
   for (;;) {
-    open = open.filter((it) => {
+    const waiting: Unfinished[] = []
+    for (const it of unfinished) {
       const step = it.steps.next(known.get(it.key))
-      if (step.done === true) it.records[it.index] = step.value
-      else it.key = step.value
-      return step.done !== true
-    })
-    if (open.length === 0) return judged
-    const keys = [...new Set(open.map(({ key }) => key))].filter((key) => !known.has(key))
-    for (const [index, row] of (keys.length > 0 ? yield keys : []).entries()) known.set(keys[index] as string, row)
+      if (step.done === true) {
+        it.records[it.index] = step.value
+      } else {
+        it.key = step.value
+        waiting.push(it)
+      }
+    }
+    unfinished = waiting
+    if (unfinished.length === 0) return judged
+    const keys = [...new Set(unfinished.map(({ key }) => key))].filter((key) => !known.has(key))
+    if (keys.length === 0) continue
+    const rows = yield keys
+    for (const [index, row] of rows.entries()) known.set(keys[index] as string, row)
   }
 }
 
@@ -90,24 +118,30 @@ interface Signer {
   readonly signed: SignedRecord
 }
 
+/** Reads a row of the directory by yielding its key, and adds it to the basis of the judgement. */
+function* lookUp<T>(key: Key<T>, basis: Map<string, string | null>): Generator<string, T | undefined, Row> {
+  const row = yield key
+  basis.set(key, row ?? null)
+  return row === undefined ? undefined : JSON.parse(row)
+}
+
 function* judge(judging: Judging, { delivery, read }: Unpacked): Generator<string, Judgement, Row> {
   const objected: Accepted[] = []
-  if (isProblem(read))
+  if (isProblem(read)) {
     return { reason: { code: 'gateway/unreadable', detail: read.problem }, awaits: [], basis: [], objected }
-  const basis = new Map<string, string | null>()
-  const noted = <T>(key: Key<T>, row: Row): T | undefined => {
-    basis.set(key, row ?? null)
-    return row === undefined ? undefined : JSON.parse(row)
   }
+  const basis = new Map<string, string | null>()
   const names = new Set<string>()
   const found: string[] = []
   let reason: Reason | undefined
   for (const name of namesIn(delivery, read)) {
     names.add(name)
-    const byName = KEYS.name(name)
-    for (const id of idIn(name) ?? noted(byName, yield byName) ?? []) {
+    const ids = idIn(name) ?? (yield* lookUp(KEYS.name(name), basis)) ?? []
+    for (const id of ids) {
       const byId = KEYS.instrument(id)
-      const instrument = basis.has(byId) ? undefined : noted(byId, yield byId)
+      // Another name has led to this instrument already.
+      if (basis.has(byId)) continue
+      const instrument = yield* lookUp(byId, basis)
       if (instrument === undefined) continue
       found.push(id)
       // The signature decides between instruments of the same name.
@@ -136,6 +170,7 @@ const approved = (accepted: Accepted, signed: SignedRecord, mode: Mode, objected
   objected,
 })
 
+/** Returns why no key was found that signed a record. */
 function unsigned(names: readonly string[], found: readonly string[]): Reason {
   if (found.length > 0) return { code: 'records/bad-signature', detail: `no key of ${found.join(', ')} signed it` }
   const detail =
@@ -147,7 +182,7 @@ function unsigned(names: readonly string[], found: readonly string[]): Reason {
 
 /** Returns the key of an instrument that signed a record. Tries the newest one first. */
 function signerOf(instrument: InstrumentRecord, { record, signed: first }: ReadRecord): Signer | undefined {
-  // What the other formats sign depends neither on the id of the instrument nor on its curve.
+  // Only these formats must be read again for each key. What the others sign depends on neither the instrument nor its curve.
   const isBound = record.format !== 'ocmf' && CONTRACT_FORMATS.some((format) => format === record.format)
   for (const key of instrument.keys.toReversed()) {
     const signed = isBound ? readCorrectedRecord(key.curve, { ...record, instrument: instrument.instrument }) : first
@@ -180,7 +215,7 @@ function acceptedOf(signer: Signer, { source, receivedMs, isClosed }: Delivery, 
 
 /** Applies the rules of `pki.anchor` on keys, which the proof of a record in a batch applies again. */
 function objection({ organization, nowMs }: Judging, { instrument, key, signed }: Signer): Reason | undefined {
-  // The clocks of the replicas may be behind that of the block which activated the key.
+  // The time on which the replicas agree may be before that of the block which activated the key.
   const anchoredMs = Math.max(nowMs, instrument.history.at(-1)?.timeMs ?? 0)
   const legal = judgeKey(instrument, key, { timeMs: judgedTime(signed) ?? anchoredMs, anchoredMs })
   const { verdict, status } = judgeInAllZones(instrument, { key, signed, legal }, anchoredMs)

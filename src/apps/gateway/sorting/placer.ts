@@ -60,26 +60,33 @@ export class Placer {
     this.#tracker = new FindingTracker(change)
   }
 
-  /** @returns whether the row has left its queue. It stays if the directory has changed under a refusal */
+  /** @returns whether the row has left its queue. It stays if a refusal rests on rows of the directory that have changed since */
   take({ key, text, deliveries }: JudgedRow): boolean {
     const change = this.#change
     if (change.stored(key) === undefined) return true
     const basis = deliveries.flatMap(({ records }) => records.flatMap((it) => ('basis' in it ? it.basis : [])))
-    if (basis.filter(([row, value]) => (change.stored(row) ?? null) !== value).length > 0) return false
+    // All rows are read, without stopping at the first difference, so that the store loads them together.
+    const changed = basis.filter(([row, value]) => (change.stored(row) ?? null) !== value)
+    if (changed.length > 0) return false
     change.delete(key)
     change.counts.unread -= deliveries.length
     let whole: readonly Delivery[] | undefined
     for (const [at, delivery] of deliveries.entries()) {
       let unpacked: readonly Unpacked[] | undefined
-      const outcomes = delivery.records.map((it, index): Outcome => {
-        const placed = this.#place(it, delivery.again !== undefined)
-        if ('outcome' in placed) return placed
+      const outcomes: Outcome[] = []
+      for (const [index, judgement] of delivery.records.entries()) {
+        const placed = this.#place(judgement, delivery.again !== undefined)
+        if ('outcome' in placed) {
+          outcomes.push(placed)
+          continue
+        }
         // Few records are set aside, so only these are unpacked in this thread.
         whole ??= JSON.parse(text) as readonly Delivery[]
         unpacked ??= unpack(whole[at] as Delivery)
-        const number = setAside(change, (unpacked[index] as Unpacked).delivery, placed, 'awaits' in it ? it.awaits : [])
-        return { outcome: 'set-aside', number, ...placed }
-      })
+        const awaits = 'awaits' in judgement ? judgement.awaits : []
+        const number = setAside(change, (unpacked[index] as Unpacked).delivery, placed, awaits)
+        outcomes.push({ outcome: 'set-aside', number, ...placed })
+      }
       this.sorted.push({ delivery, outcomes })
     }
     return true
@@ -101,10 +108,11 @@ export class Placer {
     if (floor !== undefined) {
       return { code: 'gateway/too-old', detail: `its counter is ${counter}, and those up to ${floor} are trimmed` }
     }
-    if (single === undefined) this.#paged.set(id, judged)
-    else if (counter === null)
+    if (single === undefined) {
+      this.#paged.set(id, judged)
+    } else if (counter === null) {
       return { code: 'pki/counter-missing', detail: 'a record without a counter needs a batch' }
-    else {
+    } else {
       addSingle(change, isAgain ? { ...accepted, isAgain } : accepted, single.timeMs)
       this.namesUser ||= single.namesUser
     }
@@ -126,12 +134,8 @@ export class Placer {
   save(batchSize: number): void {
     const paged = [...this.#paged.values()]
     const leaves = paged.map(({ leaf }) => Buffer.from(leaf, 'base64'))
-    addPages(
-      this.#change,
-      paged.map(({ accepted }) => accepted),
-      batchSize,
-      leaves,
-    )
+    const records = paged.map(({ accepted }) => accepted)
+    addPages(this.#change, records, batchSize, leaves)
     this.#tracker.save()
   }
 }

@@ -12,6 +12,8 @@ const ROUND_ROWS = 256
 const ROWS_AT_ONCE = 8
 /** Length of the rows from which they are judged and written together, characters. */
 const JOB_LENGTH = 192 * 1024
+/** A worker needs further jobs while the directory is read for its first one. */
+const JOBS_PER_WORKER = 3
 /** How often an idle sorter looks for work in each pass. */
 const LOOKS_PER_PASS = 20
 
@@ -43,9 +45,10 @@ interface Round {
   isCurrent(counts: Counts): boolean
 }
 
+/** Returns the number of the first row that is not known to be sorted. */
 const firstOf = ({ left: [key], end }: Round): number => (key === undefined ? end : queuedOfKey(key).number)
 
-/** Has the deliveries judged that the leader has admitted, and writes the results in the order of their arrival. */
+/** Passes the deliveries that the leader has admitted to the judges, and writes the results in the order of arrival. */
 export class Sorter {
   readonly #options: SorterOptions
   readonly #modules: Modules
@@ -94,7 +97,7 @@ export class Sorter {
     })
   }
 
-  /** A row goes to the gateway at which requests wait for it. All others go to the gateways in turn. */
+  /** A row goes to the gateway at which requests wait for it. The other rows are divided by their numbers. */
   #isOwn(key: string): boolean {
     const { counts, engine } = this.#modules.store
     const members = Object.keys(counts.sharing.members)
@@ -107,7 +110,7 @@ export class Sorter {
     const { store, network } = this.#modules
     const { mode, workers = 0 } = this.#options
     const own = round.left.filter((key) => this.#isOwn(key))
-    // The others cannot know that they have sorted the last of the rows before.
+    // A gateway advances the queue only past rows that it knows to be sorted, so the position can lag when several share it.
     if (own.length === 0 && firstOf(round) > store.counts[round.queue].first) await this.#write(round, [])
     const running: Promise<readonly JudgedRow[]>[] = []
     for await (const rows of this.#jobsOf(own)) {
@@ -116,26 +119,30 @@ export class Sorter {
       const job = this.#judges
         .judge({ rows: rows.map(({ text }) => text), mode, organization: network.organization, nowMs: admitted.nowMs })
         .then((judged) => rows.map((row, index) => ({ ...row, deliveries: judged[index] ?? [] })))
-      // Its failure is met when its turn comes.
+      // The job is awaited later, in its order. Until then, its failure must not count as unhandled.
       job.catch(() => undefined)
-      // A worker needs a second job while the directory is read for its first.
-      if (running.push(job) > 3 * workers) await this.#write(round, (await running.shift()) ?? [])
+      running.push(job)
+      if (running.length <= JOBS_PER_WORKER * workers) continue
+      const oldest = running.shift()
+      await this.#write(round, (await oldest) ?? [])
     }
     for (const job of running) await this.#write(round, await job)
     return own.length > 0
   }
 
   async *#jobsOf(keys: readonly string[]): AsyncGenerator<readonly Omit<JudgedRow, 'deliveries'>[]> {
-    const rows: Omit<JudgedRow, 'deliveries'>[] = []
+    let rows: Omit<JudgedRow, 'deliveries'>[] = []
     let length = 0
     for (let at = 0; at < keys.length; at += ROWS_AT_ONCE) {
-      for (const [index, text] of (await this.#modules.store.texts(keys.slice(at, at + ROWS_AT_ONCE))).entries()) {
+      const texts = await this.#modules.store.texts(keys.slice(at, at + ROWS_AT_ONCE))
+      for (const [index, text] of texts.entries()) {
         if (text === undefined) continue
         rows.push({ key: keys[at + index] as string, text })
         length += text.length
         if (length < JOB_LENGTH) continue
+        yield rows
+        rows = []
         length = 0
-        yield rows.splice(0)
       }
     }
     if (rows.length > 0) yield rows
@@ -147,7 +154,11 @@ export class Sorter {
       (change) => {
         const placer = new Placer(change)
         if (!round.isCurrent(change.counts)) return { placer, left: round.left }
-        const gone = new Set(rows.filter((row) => placer.take(row)).map(({ key }) => key))
+        const gone = new Set<string>()
+        for (const row of rows) {
+          const hasLeft = placer.take(row)
+          if (hasLeft) gone.add(row.key)
+        }
         placer.save(this.#options.batchSize)
         const left = round.left.filter((key) => !gone.has(key))
         const span = change.counts[round.queue]

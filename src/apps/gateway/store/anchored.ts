@@ -1,5 +1,5 @@
 import { HOUR_MS } from '../../../client/series/findings.js'
-import { type ArchivedRecord, hasPlausibleTime } from '../archive/archive-store.js'
+import { type ArchivedRecord, hasPlausibleTime, plausibleTimeOf } from '../archive/archive-store.js'
 import {
   type Accepted,
   type Anchored,
@@ -17,7 +17,7 @@ import { type Change, need, type Rows, type Store } from './store.js'
 
 /** Finds and deletes the records that are in pages, or in rows of their own. An erased one is simply absent. */
 
-/** Rows of the index that are read at once. A single record has its receipt. */
+/** Rows of the index that are read at once. The row of a single record is large, because it includes the receipt. */
 const INDEX_ROWS = 256
 const PAGES_AT_ONCE = 4
 
@@ -33,17 +33,23 @@ export function anchorsOf(rows: Rows, done: AnchoredGroup): readonly Anchored[] 
   return singlesIn(rows, done.ids).flatMap(({ anchored }) => anchored ?? [])
 }
 
-/** Yields the records of a row that is not closed, page by page. */
+/** Yields the records of a group that is not closed, page by page. */
 export async function* recordsIn(
   store: Store,
   done: AnchoredGroup,
 ): AsyncGenerator<readonly (Accepted & ArchivedRecord)[]> {
-  if (!('batch' in done)) return yield await store.read((rows) => singlesIn(rows, done.ids))
-  for (let page = done.batch.firstPage; page <= done.batch.lastPage; ) {
-    const pages = pagesOf({ firstPage: page, lastPage: Math.min(page + PAGES_AT_ONCE - 1, done.batch.lastPage) })
-    for (const records of await store.needAll(pages.map(KEYS.page))) {
+  if (!('batch' in done)) {
+    yield await store.read((rows) => singlesIn(rows, done.ids))
+    return
+  }
+  const { firstPage, lastPage } = done.batch
+  for (let first = firstPage; first <= lastPage; first += PAGES_AT_ONCE) {
+    const numbers = pagesOf({ firstPage: first, lastPage: Math.min(first + PAGES_AT_ONCE - 1, lastPage) })
+    const pages = await store.needAll(numbers.map(KEYS.page))
+    for (const [offset, records] of pages.entries()) {
+      // The records were just parsed, so they get their place without the cost of a copy.
+      const page = first + offset
       yield records.flatMap((it, index) => (it === null ? [] : Object.assign(it, { place: [page, index] as const })))
-      page += 1
     }
   }
 }
@@ -55,8 +61,9 @@ export async function* unclosedOf(store: Store, instrument: string): AsyncGenera
     for (const row of await store.read((rows) => keys.map((key) => rows.get(key) as RecordRow | undefined), keys)) {
       if (isSingle(row)) yield row
       if (!isPlace(row)) continue
-      if (page?.number !== row[0]) page = { number: row[0], records: await store.get(KEYS.page(row[0])) }
-      const accepted = page.records?.[row[1]]
+      const [number, index] = row
+      if (page?.number !== number) page = { number, records: await store.get(KEYS.page(number)) }
+      const accepted = page.records?.[index]
       // A repair may have used the page again since the row was read.
       if (accepted?.instrument === instrument) yield { ...accepted, place: row }
     }
@@ -76,19 +83,20 @@ export function trimBatch(change: Change, { firstPage, lastPage }: Batch): void 
 export const isTrimmedByCounter = (accepted: Accepted): accepted is Accepted & { readonly counter: number } =>
   accepted.counter !== null && hasPlausibleTime(accepted)
 
-/** Keeps only what refuses the record if it arrives again. */
+/** Deletes a record, and keeps only what is needed to refuse it if it arrives again. */
 export function trimRecord(change: Change, accepted: Accepted): void {
   const { counts } = change
-  // An earlier release noted no time, but what it trimmed had arrived before this record.
+  // An earlier release stored no time of what it trimmed. Those records had arrived before this one, which bounds their times.
   if (counts.trimmedUntilMs === null && counts.isTrimmed) counts.hasUntimedFloors = true
   counts.trimmedUntilMs ??= counts.isTrimmed ? accepted.receivedMs + HOUR_MS : 0
   counts.isTrimmed = true
-  const timeMs = hasPlausibleTime(accepted) ? accepted.timeMs : accepted.receivedMs
-  counts.trimmedUntilMs = Math.max(counts.trimmedUntilMs, timeMs)
+  counts.trimmedUntilMs = Math.max(counts.trimmedUntilMs, plausibleTimeOf(accepted))
   if (isTrimmedByCounter(accepted)) {
     change.delete(KEYS.record(accepted.id))
     change.put(KEYS.floor(accepted), Math.max(accepted.counter, change.get(KEYS.floor(accepted)) ?? 0))
-  } else change.put(KEYS.record(accepted.id), 'trimmed')
+  } else {
+    change.put(KEYS.record(accepted.id), 'trimmed')
+  }
 }
 
 /**

@@ -1,6 +1,5 @@
 import { toHex } from '../../../base/bytes.js'
 import { EtalonError } from '../../../base/errors.js'
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { chainTimeOf } from '../../../client/series/chain.js'
 import type { Period } from '../../../client/series/findings.js'
 import { isProblem } from '../../../metrology/formats/frozen/problem.js'
@@ -15,6 +14,7 @@ import {
   isWithin,
   type Run,
   type Selection,
+  signedOf,
 } from '../archive/archive-store.js'
 import { leafOf } from '../archive/close.js'
 import { asidePages, takeAside } from '../aside.js'
@@ -32,6 +32,8 @@ import {
   KEYS,
   RANGES,
   runOfKey,
+  streamName,
+  within,
 } from './rows.js'
 import { encodeRun, isListed, readRun, summariesOf } from './runs.js'
 import { type Change, need, type Rows, type Store } from './store.js'
@@ -60,24 +62,27 @@ export async function erase(store: Store, selection: Selection): Promise<Erasure
     let { fromMs, toMs } = selection
     const apart: Period[] = []
     for (const it of change.get(key) ?? []) {
-      if (it.toMs < selection.fromMs || it.fromMs > selection.toMs) apart.push(it)
-      else [fromMs, toMs] = [Math.min(fromMs, it.fromMs), Math.max(toMs, it.toMs)]
+      if (it.toMs < selection.fromMs || it.fromMs > selection.toMs) {
+        apart.push(it)
+      } else {
+        fromMs = Math.min(fromMs, it.fromMs)
+        toMs = Math.max(toMs, it.toMs)
+      }
     }
     if (apart.length >= ERASED_PERIODS_MAX) {
       throw new EtalonError('gateway/invalid-request', `${apart.length} separate periods of this instrument are erased`)
     }
-    change.put(
-      key,
-      [...apart, { fromMs, toMs }].sort((a, b) => a.fromMs - b.fromMs),
-    )
-    Object.assign(change.counts, { erasing: selection, hasErased: true })
+    const periods = [...apart, { fromMs, toMs }].sort((a, b) => a.fromMs - b.fromMs)
+    change.put(key, periods)
+    change.counts.erasing = selection
+    change.counts.hasErased = true
   })
   const erasure = await finishErasure(store)
   await purgeErased(store)
   return erasure
 }
 
-/** What an erasure has met of an instrument's records. */
+/** Counts the records that an erasure removes, and those that stay although their counters lie between removed ones. */
 class Tally {
   readonly #erased = new Set<string>()
   /** The lowest and the highest erased counter of each key and stream. */
@@ -88,7 +93,7 @@ class Tally {
   note({ id, key, stream, counter }: ArchivedRecord, isErased: boolean): void {
     if (isErased) this.#erased.add(id)
     if (counter === null) return
-    const name = `${key} ${stream}`
+    const name = streamName({ key, stream })
     const [low, high] = this.#spans.get(name) ?? [counter, counter]
     if (isErased) this.#spans.set(name, [Math.min(low, counter), Math.max(high, counter)])
     else this.#staying.set(id, [name, counter])
@@ -109,34 +114,36 @@ export async function finishErasure(store: Store): Promise<Erasure> {
   if (selection === null) return { records: 0, onLedger: 0, aside: 0, outside: 0 }
   const { instrument } = selection
   const tally = new Tally()
-  const isDue = (it: ArchivedRecord): boolean => {
-    const isCovered = covers(selection, it)
+  const count = (it: ArchivedRecord, isCovered: boolean): void => {
     if (isCovered || !hasPlausibleTime(it)) tally.note(it, isCovered)
-    return isCovered
   }
   let onLedger = 0
   for await (const it of unclosedOf(store, instrument)) {
-    if (!isDue(it)) continue
+    const isCovered = covers(selection, it)
+    count(it, isCovered)
+    if (!isCovered) continue
     await store.update((change) => eraseUnclosed(change, it, selection))
     if ((it.sent ?? it.anchored) !== undefined) onLedger += 1
   }
-  // The index has no arrival of the records that an earlier release closed, so every run is read.
+  // Every run is read, because an earlier release left the times of arrival out of the index of runs.
   for (const summary of await store.read((rows) => summariesOf(rows, instrument))) {
     const run = await store.read((rows) => readRun(rows, instrument, summary))
-    const due = new Set(run?.entries.filter(hasContent).filter(isDue))
+    const records = run?.entries.filter(hasContent) ?? []
+    const due = new Set(records.filter((it) => covers(selection, it)))
+    for (const it of records) count(it, due.has(it))
     if (run !== undefined && due.size > 0) await store.update((change) => eraseInRun(change, run, due, selection))
   }
   await eraseUnlisted(store, instrument)
   const aside = await eraseAside(store, selection)
   await eraseNotes(store, selection)
   await store.update((change) => {
-    const own = [
+    const prefixes = [
       KEYS.record(`${instrument}~`),
       KEYS.noted(`${instrument}~`),
       KEYS.seen(instrument),
-      `turn/${instrument} `,
+      `${RANGES.waitingSingles.gt}${instrument} `,
     ]
-    schedulePurge(change, [RANGES.pages.gt, ...own])
+    schedulePurge(change, [RANGES.pages.gt, ...prefixes])
     change.counts.erasing = null
   })
   return { ...tally.counts, onLedger, aside }
@@ -152,7 +159,10 @@ function eraseInRun(change: Change, run: Run, due: ReadonlySet<ArchivedRecord>, 
   schedulePurge(change, [key])
 }
 
-/** `--keep` takes a run out of the index before it deletes it, and a dump of the database can delay the deletion. */
+/**
+ * Deletes the runs of an instrument that are in no index. `--keep` takes a run out of the index before it deletes it, and
+ * a dump of the database can delay the deletion.
+ */
 async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
   const { dropped, closed } = store.counts.books
   if (!store.counts.isTrimmed) return
@@ -168,7 +178,7 @@ async function eraseUnlisted(store: Store, instrument: string): Promise<void> {
   }
 }
 
-/** @param starts of the keys whose old values must leave the files */
+/** Notes that the files must be purged. @param starts prefixes of the keys whose old values must leave the files */
 export function schedulePurge(change: Change, starts: readonly string[] = []): void {
   if (starts.length > 0) change.put(KEYS.unpurged, [...new Set([...(change.get(KEYS.unpurged) ?? []), ...starts])])
   change.counts.isPurgeDue = true
@@ -184,14 +194,14 @@ export async function purgeErased(store: Store): Promise<void> {
       isBinary(key) && isTrimmed(books, runOfKey(key).sequence) && !isListed(rows, runOfKey(key))
     return (rows.get(KEYS.unpurged) ?? []).filter((key) => !isDropped(key))
   })
-  await store.engine.purge([...RANGES.deliveries, ...starts.map((gt) => ({ gt, lt: `${gt}\u007f` }))])
+  await store.engine.purge([...RANGES.deliveries, ...starts.map((prefix) => within(prefix))])
   await store.update((change) => {
     change.counts.isPurgeDue = change.counts.purgesAsked > purgesAsked
     if (!change.counts.isPurgeDue) change.delete(KEYS.unpurged)
   })
 }
 
-/** An id has a hash of the content, which can be guessed. */
+/** Deletes the id of a record too, because it includes a hash of the content, from which the content could be guessed. */
 function deleteId(change: Change, archived: ArchivedRecord, selection: Selection): void {
   change.delete(KEYS.record(archived.id))
   if (archived.timeMs === 0 || !isWithin(selection, archived.timeMs)) change.put(KEYS.erasedRecord(archived), true)
@@ -204,8 +214,7 @@ function eraseUnclosed(change: Change, archived: ArchivedRecord, selection: Sele
     const [page, index] = row
     change.put(KEYS.page(page), need(change, KEYS.page(page)).with(index, null))
   } else if (isSingle(row) && row.anchored === undefined) {
-    const signed = readCorrectedRecord('p256', { ...row.record, instrument: row.instrument })
-    change.delete(KEYS.waitingSingle(row, (isProblem(signed) ? undefined : signed.timeMs) ?? 0))
+    change.delete(KEYS.waitingSingle(row, signedOf(row)?.timeMs ?? 0))
     change.counts.singles -= 1
   }
   deleteId(change, archived, selection)
@@ -222,14 +231,17 @@ async function eraseAside(store: Store, selection: Selection): Promise<number> {
   return count
 }
 
-/** What cannot be read concerns an instrument if it has its id or its serial number, and counts at the time of its arrival. */
+/**
+ * Returns whether a delivery has a record of a selection. An unreadable one counts at the time of its arrival, if it names
+ * the id or the serial number of the instrument.
+ */
 function concerns(rows: Rows, delivery: Delivery, selection: Selection): boolean {
   const { instrument } = selection
   return unpack(delivery).some(({ delivery: own, read }) => {
     const { receivedMs } = own
     if (!isProblem(read)) {
-      if (!covers(selection, { instrument, record: read.record, timeMs: chainTimeOf(read.signed), receivedMs }))
-        return false
+      const timed = { instrument, record: read.record, timeMs: chainTimeOf(read.signed), receivedMs }
+      if (!covers(selection, timed)) return false
       return [...namesIn(own, read)].some((name) => idsOf(rows, name).includes(instrument))
     }
     if (!isWithin(selection, receivedMs)) return false

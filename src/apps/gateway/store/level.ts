@@ -75,7 +75,8 @@ export class LevelEngine implements Engine, Transaction {
   }
 
   async clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
-    for (let gt: string | undefined = range.gt; gt !== undefined; ) {
+    let gt: string | undefined = range.gt
+    while (gt !== undefined) {
       const keys = await this.keys({ ...range, gt }, ROWS_AT_ONCE)
       await this.#delete(keys.filter((key) => !kept.has(key)))
       gt = keys[ROWS_AT_ONCE - 1]
@@ -90,8 +91,8 @@ export class LevelEngine implements Engine, Transaction {
 
   async purge(ranges: readonly Range<unknown>[]): Promise<void> {
     const counts = { gt: KEYS.counts, lt: KEYS.counts }
-    // Each compaction first writes the log into a table. LevelDB rewrites a table of its lowest level only if a newer one
-    // overlaps it, and the very first one can get there with old values in it. Both have the counts.
+    // A compaction first writes the log into a table, which can land on the lowest level with erased values in it. LevelDB
+    // rewrites such a table only if a newer one overlaps it. An empty write makes sure of that, as every write has the counts.
     await this.compact([counts])
     await this.#delete([])
     await this.compact([counts, ...ranges])

@@ -1,6 +1,5 @@
-import { readCorrectedRecord } from '../../../client/corrected-record.js'
 import { chainTimeOf } from '../../../client/series/chain.js'
-import { isProblem } from '../../../metrology/formats/frozen/problem.js'
+import { signedOf } from '../archive/archive-store.js'
 import { FindingTracker, trackedFactsOf } from '../findings.js'
 import { type Accepted, isSingle, type Key, RANGES, rangeAfter } from './rows.js'
 import type { Store } from './store.js'
@@ -21,8 +20,8 @@ export async function migrate(store: Store): Promise<void> {
       await store.update((change) => {
         const tracker = new FindingTracker(change)
         const converted = <T extends Accepted>(it: T): T => {
-          const signed = readCorrectedRecord('p256', { ...it.record, instrument: it.instrument })
-          if (isProblem(signed)) return { ...it, timeMs: 0 }
+          const signed = signedOf(it)
+          if (signed === undefined) return { ...it, timeMs: 0 }
           const accepted = { ...it, timeMs: chainTimeOf(signed) }
           tracker.note(accepted, trackedFactsOf(it.record, signed))
           return accepted

@@ -71,7 +71,7 @@ export async function openStore(folder: string, network?: string): Promise<DataF
   })
   if (found !== undefined) {
     const marker: Marker = { ...found, format: FORMAT }
-    // Before the first row is converted, so that an earlier release refuses the folder from then on.
+    // The marker changes before the first row is converted, so that an earlier release refuses the folder from then on.
     if (found.format !== FORMAT) write(marker)
     return opened(marker)
   }
@@ -118,7 +118,7 @@ function readMarker(path: string, network?: string): Marker {
   refuseNewer(newerText(text, path))
   const marker = parseMarker(text)
   if (marker === undefined) throw failed(`${path} is damaged`)
-  if (marker.network === (network ?? marker.network)) return marker
+  if (network === undefined || marker.network === network) return marker
   throw new EtalonError('gateway/other-network', `${path} names network ${marker.network}, the genesis ${network}`)
 }
 

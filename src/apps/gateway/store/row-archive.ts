@@ -16,7 +16,17 @@ import {
 import { anchorKeys, anchorsOf, isTrimmedByCounter, recordsIn, trimBatch, trimRecord, unclosedOf } from './anchored.js'
 import { erase, finishErasure, purgeErased, withoutContent } from './erase.js'
 import { migrate } from './migrate.js'
-import { type AnchoredGroup, KEYS, type Key, numbersIn, pagesOf, RANGES, runOfKey, type Span } from './rows.js'
+import {
+  type AnchoredGroup,
+  KEYS,
+  type Key,
+  numbersIn,
+  pagesOf,
+  RANGES,
+  runOfKey,
+  type Span,
+  streamName,
+} from './rows.js'
 import { decodeRun, encodeRun, isListed, putRun, readRun, summariesOf, unlistRun } from './runs.js'
 import { Spill } from './spill.js'
 import { need, type Store } from './store.js'
@@ -30,7 +40,8 @@ const PURGE_SHARE = 0.1
 export class RowArchive implements ArchiveStore {
   readonly #store: Store
   readonly #spillFolder: string
-  #purgeMs = 0
+  /** Monotonic time before which no purge begins. */
+  #nextPurgeMs = 0
 
   /** @param spillFolder where a closing sorts its records */
   constructor(store: Store, spillFolder: string) {
@@ -68,8 +79,8 @@ export class RowArchive implements ArchiveStore {
     let anchoredMs = 0
     for await (const row of this.#groupsIn(rows)) {
       records += 'batch' in row ? row.batch.count : row.ids.length
-      for (const { timeMs } of await store.read((it) => anchorsOf(it, row), anchorKeys(row)))
-        anchoredMs = Math.max(anchoredMs, timeMs)
+      const anchors = await store.read((it) => anchorsOf(it, row), anchorKeys(row))
+      for (const { timeMs } of anchors) anchoredMs = Math.max(anchoredMs, timeMs)
     }
     const pending = { records, instruments, anchoredMs: anchoredMs || nowMs, rows }
     await store.update(({ counts }) => {
@@ -175,11 +186,11 @@ export class RowArchive implements ArchiveStore {
 
   async purge(): Promise<void> {
     const startMs = performance.now()
-    if (!this.#store.counts.isPurgeDue || startMs < this.#purgeMs) return
+    if (!this.#store.counts.isPurgeDue || startMs < this.#nextPurgeMs) return
     try {
       await purgeErased(this.#store)
     } finally {
-      this.#purgeMs = startMs + (performance.now() - startMs) / PURGE_SHARE
+      this.#nextPurgeMs = startMs + (performance.now() - startMs) / PURGE_SHARE
     }
   }
 
@@ -197,14 +208,14 @@ export class RowArchive implements ArchiveStore {
       await store.update((change) => {
         change.counts.pagedDone = number
         for (const key of pages.map(KEYS.page)) {
-          // A record that was closed before a recovery moved it into a batch has a page of its own, and no other place.
-          const isOwn = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
-          if (isOwn !== true) change.delete(key)
+          // A closed single record that a recovery moved into a batch is in no run of this closing, so its page must stay.
+          const mustStay = change.counts.recoveries.length > 0 && change.get(key)?.some((it) => it?.isClosed)
+          if (mustStay !== true) change.delete(key)
         }
       })
     }
-    if (lastPage !== undefined)
-      await store.engine.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
+    if (lastPage === undefined) return
+    await store.engine.compact([{ ...RANGES.pages, lt: KEYS.page(lastPage) }, RANGES.records('')])
   }
 
   async holds(): Promise<readonly Selection[]> {
@@ -226,7 +237,9 @@ export class RowArchive implements ArchiveStore {
     const kept = new Set<string>()
     for await (const keys of store.keys(RANGES.runs(sequence), ROWS_AT_ONCE)) {
       // An interrupted attempt may have taken a run out of the index, and a later hold does not bring it back.
-      const ofHolds = keys.filter((key) => [held, chained].some((it) => it.has(runOfKey(key).instrument)))
+      const isOfHold = ({ instrument }: Pick<Run, 'instrument'>): boolean =>
+        held.has(instrument) || chained.has(instrument)
+      const ofHolds = keys.filter((key) => isOfHold(runOfKey(key)))
       const listed =
         ofHolds.length === 0 ? [] : await store.read((rows) => ofHolds.filter((key) => isListed(rows, runOfKey(key))))
       for (const key of listed) {
@@ -237,9 +250,9 @@ export class RowArchive implements ArchiveStore {
       const runs = (await store.needAll(due)).map((bytes, index) => {
         const { instrument, part } = runOfKey(due[index] as string)
         const entries = decodeRun(instrument, bytes).filter(hasContent)
-        records += entries.length
-        return { instrument, part, entries: recordsToRemember(entries) }
+        return { instrument, part, count: entries.length, entries: recordsToRemember(entries) }
       })
+      for (const { count } of runs) records += count
       await store.update((change) => {
         for (const { instrument, part, entries } of runs) {
           for (const it of entries) trimRecord(change, it)
@@ -271,7 +284,8 @@ export class RowArchive implements ArchiveStore {
     while (store.counts.done.first < next) {
       await store.update((change) => {
         const { counts } = change
-        const key = KEYS.done(counts.done.first++)
+        const key = KEYS.done(counts.done.first)
+        counts.done.first += 1
         const done = need(change, key)
         for (const { height } of anchorsOf(change, done)) counts.trimmedHeight = Math.max(counts.trimmedHeight, height)
         if ('batch' in done) trimBatch(change, done.batch)
@@ -282,11 +296,15 @@ export class RowArchive implements ArchiveStore {
   }
 }
 
-/** Returns the records of a run that leave a trace: each with a row of its own, the highest counters, and the newest time. */
+/**
+ * Returns the records of a run that `trimRecord` must see. These are all that are remembered by their id or have a row of
+ * their own, the one with the highest counter of each key and stream, and the newest one.
+ */
 function recordsToRemember(entries: readonly ArchivedRecord[]): readonly ArchivedRecord[] {
   const ascending = entries.toSorted((a, b) => (a.counter ?? 0) - (b.counter ?? 0))
-  const traceOf = (it: ArchivedRecord): string =>
-    it.place !== undefined && isTrimmedByCounter(it) ? `${it.key} ${it.stream}` : it.id
-  const newest = entries.filter(isTrimmedByCounter).sort((a, b) => b.timeMs - a.timeMs)
-  return [...new Map(ascending.map((it) => [traceOf(it), it])).values(), ...newest.slice(0, 1)]
+  const groupOf = (it: ArchivedRecord): string =>
+    it.place !== undefined && isTrimmedByCounter(it) ? streamName(it) : it.id
+  const highestByGroup = new Map(ascending.map((it) => [groupOf(it), it]))
+  const newestFirst = entries.filter(isTrimmedByCounter).sort((a, b) => b.timeMs - a.timeMs)
+  return [...highestByGroup.values(), ...newestFirst.slice(0, 1)]
 }

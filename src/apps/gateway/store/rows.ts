@@ -64,7 +64,10 @@ export interface Anchored {
 /** Place of a record that is anchored in a batch. */
 export type Place = readonly [page: number, index: number]
 
-/** What the id of a record leads to. Of a closed one only the sequence of its closing remains, and only if it has no counter. */
+/**
+ * What the id of a record leads to. A closed record of a batch has no such row, because the index of runs finds it by its
+ * counter. If it has no counter, its row names the sequence of its closing.
+ */
 export type RecordRow = Single | Place | { readonly sequence: number } | 'trimmed'
 
 export const isSingle = (row: unknown): row is Single => typeof row === 'object' && row !== null && 'id' in row
@@ -83,8 +86,14 @@ export type RunIndex = readonly (readonly [
 /** Closings in one row of that index. */
 export const SUMMARY_CLOSINGS = 32
 
-/** Both included. */
+/** A range of counters that includes both ends. */
 export type CounterRange = readonly [low: number, high: number]
+
+export const containsCounter = (ranges: readonly CounterRange[], counter: number): boolean =>
+  ranges.some(([low, high]) => counter >= low && counter <= high)
+
+/** Names the sequence of counters to which a record belongs. Each key and stream of an instrument counts by itself. */
+export const streamName = ({ key, stream }: Pick<ArchivedRecord, 'key' | 'stream'>): string => `${key} ${stream}`
 
 /** What has arrived of one key and stream. */
 export interface Seen {
@@ -155,7 +164,7 @@ export interface SessionNote {
   readonly filters: readonly string[]
 }
 
-/** Anchored records that are trimmed together. `doneMs` is by the clock of the machine, and decides nothing. */
+/** Anchored records that are trimmed together. `doneMs` is by the clock of this machine, and is never compared. */
 export type AnchoredGroup = { readonly doneMs: TimeMs } & (
   | { readonly ids: readonly string[] }
   | { readonly batch: Batch }
@@ -180,6 +189,7 @@ export interface Admitted extends Readonly<Record<Queue, number>> {
 /** A request that a gateway has passed on to the leader. */
 export interface ForwardedRequest {
   readonly member: string
+  /** Name of a method of `LeaderRequests`. */
   readonly duty: string
   readonly args: readonly unknown[]
   answer?: { readonly value?: unknown; readonly error?: Reason }
@@ -193,14 +203,15 @@ export interface Sharing {
   members: Record<string, number>
   /** `token` changes with each of its commits as the leader. */
   leader: { readonly member: string; token: string } | null
-  /** The leader's share of everybody's health. */
+  /** The part of the health that only the leader knows, and that all members show. */
   report: {
     readonly hasCaughtUp: boolean
     readonly network?: string | undefined
     readonly archive?: string | undefined
   }
-  /** Since when a member has unread files in its folder. */
+  /** For each member with unread files in its folder, the time since which it has had any. */
   piles: Record<string, TimeMs>
+  /** The requests that members have passed on to the leader, by a random id. */
   orders: Record<string, ForwardedRequest>
   /** The sessions at brokers by client id. `isOwn`: the member has not merely taken it over from one that is gone. */
   sessions: Record<string, { readonly purpose: string; readonly member: string; readonly isOwn: boolean }>
@@ -214,7 +225,10 @@ export interface Sharing {
   missing?: { readonly records: number; readonly first: Height; readonly last: Height; readonly foundMs: TimeMs }
 }
 
-/** Positions and totals. They are written with every change. Those that an earlier release lacks start as in `initialCounts`. */
+/**
+ * Positions and totals. They are written with every change, so their names are part of the format. Those that an earlier
+ * release lacks start as in `initialCounts`.
+ */
 export interface Counts {
   inbox: Span
   retries: Span
@@ -222,10 +236,11 @@ export interface Counts {
   admitted: Admitted | null
   /** Pages that are in no anchored batch. */
   pages: Span
+  /** The groups of anchored records that are not trimmed yet. */
   done: Span
   /** Deliveries in `inbox` and `retries`. */
   unread: number
-  /** Accepted records that are not anchored yet. */
+  /** Accepted records that are not anchored yet: those for transactions of their own, and those in pages. */
   singles: number
   paged: number
   aside: number
@@ -246,8 +261,9 @@ export interface Counts {
   trimmedHeight: Height
   /** The recoveries against which all records were checked. */
   recoveries: readonly Recovery[]
+  /** The state of the archive. */
   books: ArchiveState
-  /** The closing that is being built, with its rows of `done`. */
+  /** The pending closing, with its rows of `done`. */
   cut: (PendingClosing & { readonly rows: Readonly<Span> }) | null
   /** The rows of `done` below this one are closed. */
   closedDone: number
@@ -258,8 +274,9 @@ export interface Counts {
   /** The erasure that is under way. */
   erasing: Selection | null
   hasErased: boolean
-  /** Erasures and second deliveries of erased records so far, and whether the files may still have what one deleted. */
+  /** How often a purge was scheduled: by an erasure, or by a second delivery of an erased record. */
   purgesAsked: number
+  /** Whether the files may still have erased records. */
   isPurgeDue: boolean
   /** Key up to which a store of the first format is converted. `null`: nothing is left to convert. */
   migrated: string | null
@@ -306,7 +323,7 @@ export const initialCounts = (): Counts => ({
   },
 })
 
-/** Numbers in keys sort as texts. */
+/** Pads a number, because keys sort as texts. */
 const sorted = (number: number): string => String(number).padStart(16, '0')
 
 /** Sorts after every character that follows a prefix. */
@@ -318,7 +335,8 @@ export interface Range<T> {
   readonly lt: Key<T>
 }
 
-const within = <T>(prefix: string): Range<T> => ({ gt: prefix, lt: prefix + END })
+/** Returns the range of the keys that continue a prefix. */
+export const within = <T>(prefix: string): Range<T> => ({ gt: prefix, lt: prefix + END })
 
 /** Returns the part of their ids that the records of an instrument with one counter share. */
 export const idPrefix = (instrument: string, counter: number | null): string => `${instrument}~${counter ?? ''}~`
@@ -339,7 +357,7 @@ export const KEYS = {
     `${queue}/${sorted(number)}${member === undefined ? '' : ` ${member}`}`,
   /** Names that have changed in the directory, until the entries that await them are retried. */
   changedNames: 'changed-names' as Key<readonly string[]>,
-  /** `trimmed` remains of a record without a counter or without a plausible time. */
+  /** A record without a counter or without a plausible time leaves the value `trimmed` when it is deleted. */
   record: (id: string): Key<RecordRow> => `record/${id}`,
   /** Id of a waiting single record. Those of one instrument sort in the order in which the contract takes them. */
   waitingSingle: ({ instrument, key, counter, id }: Accepted, timeMs: TimeMs): Key<string> =>
@@ -376,7 +394,7 @@ export const KEYS = {
   bucket: (sequence: number, part: keyof Bucket, prefix: number): Key<Uint8Array> =>
     `tree/${sorted(sequence)} ${part} ${sorted(prefix)}`,
   erasures: (instrument: string): Key<readonly Period[]> => `erased/${instrument}`,
-  /** Keeps out an erased record whose signed time is not in the erased period. */
+  /** Refuses an erased record that the period does not identify, because its signed time is missing or outside it. */
   erasedRecord: ({ instrument, key, stream, counter, id, timeMs }: Accepted): Key<true> =>
     `erased-record/${instrument} ${key} ${stream} ${counter ?? id}${timeMs === 0 ? '' : ` ${timeMs}`}`,
   /** Starts of the keys whose erased values the files may still have. */
@@ -420,8 +438,8 @@ export const RANGES = {
   awaiting: (name: string): Range<number> => within(`awaiting/${JSON.stringify(name)}`),
 } as const
 
-/** Returns a key that sorts after all turns of the same instrument, and before those of the next one. */
-export const afterInstrumentOf = (turn: string): string => `${turn.slice(0, turn.indexOf(' '))}!`
+/** Returns a key that sorts after all waiting single records of the same instrument, and before those of the next one. */
+export const afterInstrumentOf = (waitingKey: string): string => `${waitingKey.slice(0, waitingKey.indexOf(' '))}!`
 
 export function queuedOfKey(key: string): { readonly number: number; readonly member: string | undefined } {
   const [, number, member] = key.split(/[/ ]/)

@@ -49,7 +49,7 @@ export function decodeRun(instrument: string, bytes: Uint8Array): readonly (Arch
   return (JSON.parse(text) as readonly EntryRow[]).map((row) => entryOf(instrument, row))
 }
 
-/** A delivery may repeat every record of a run, and each is looked up. */
+/** Caches decoded runs, because a delivery may repeat every record of a run, and each is looked up by itself. */
 const decoded = new WeakMap<Uint8Array, Run['entries']>()
 
 export function readRun(
@@ -70,6 +70,9 @@ export function encodeRun(entries: Run['entries']): Uint8Array {
   return Buffer.concat([Uint8Array.of(COMPRESSED), deflateRawSync(text, { level: 1 })])
 }
 
+const isEntryOf = ([sequence, part]: RunIndex[number], run: Pick<Run, 'sequence' | 'part'>): boolean =>
+  sequence === run.sequence && part === run.part
+
 /** Adds a new run, or the same one again. */
 export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
   const { instrument, sequence, part } = run
@@ -78,22 +81,23 @@ export function putRun(change: Change, run: Run, encoded: Uint8Array): void {
     hasPlausibleTime(it) ? it.timeMs : [dateOf(it) || it.receivedMs, it.receivedMs],
   )
   const counters = archived.flatMap(({ counter }) => counter ?? [])
-  const [low = null, high = null] = counters.length === 0 ? [] : [Math.min(...counters), Math.max(...counters)]
+  const low = counters.length === 0 ? null : Math.min(...counters)
+  const high = counters.length === 0 ? null : Math.max(...counters)
   const key = KEYS.runIndex(instrument, sequence)
   const index = change.get(key) ?? []
-  if (!index.some((it) => it[0] === sequence && it[1] === part)) {
+  if (!index.some((it) => isEntryOf(it, run))) {
     change.put(key, [...index, [sequence, part, Math.min(...times), Math.max(...times), low, high]])
   }
   change.put(KEYS.run(sequence, instrument, part), encoded)
 }
 
-export const isListed = (rows: Rows, { instrument, sequence, part }: Omit<Run, 'entries'>): boolean =>
-  (rows.get(KEYS.runIndex(instrument, sequence)) ?? []).some((it) => it[0] === sequence && it[1] === part)
+export const isListed = (rows: Rows, run: Omit<Run, 'entries'>): boolean =>
+  (rows.get(KEYS.runIndex(run.instrument, run.sequence)) ?? []).some((it) => isEntryOf(it, run))
 
 /** Takes a run out of the index. */
 export function unlistRun(change: Change, instrument: string, sequence: number, part: number): void {
   const key = KEYS.runIndex(instrument, sequence)
-  const rest = (change.get(key) ?? []).filter((it) => it[0] !== sequence || it[1] !== part)
+  const rest = (change.get(key) ?? []).filter((it) => !isEntryOf(it, { sequence, part }))
   if (rest.length === 0) change.delete(key)
   else change.put(key, rest)
 }
@@ -124,9 +128,10 @@ export function* closedRecords(
   sequence?: number,
 ): Generator<ArchivedRecord> {
   for (const it of indexOf(rows, instrument)) {
-    const [own, , , , low, high] = it
-    if (counter === null ? own !== sequence : low === null || high === null || !(counter >= low && counter <= high))
-      continue
+    const [runSequence, , , , low, high] = it
+    const mayContain =
+      counter === null ? runSequence === sequence : low !== null && high !== null && counter >= low && counter <= high
+    if (!mayContain) continue
     for (const entry of readRun(rows, instrument, summaryOf(it))?.entries ?? []) {
       if (hasContent(entry) && entry.counter === counter) yield entry
     }

@@ -9,6 +9,8 @@ import { entryOf, rowOf } from './runs.js'
 const BUFFER_LENGTH = 8 * 1024 * 1024
 /** Part of a file that is read at once, bytes. */
 const LIST_BYTES = 16 * 1024 * 1024
+const NEWLINE = 0x0a
+const SPACE = 0x20
 
 /** Sorts more records than fit into memory by the prefix of their instrument's key hash, in temporary files. */
 export class Spill {
@@ -35,13 +37,15 @@ export class Spill {
   }
 
   #flush(): void {
-    for (const [prefix, lines] of this.#lines)
-      appendFileSync(this.#files.get(prefix) ?? this.#open(prefix), lines.join(''))
+    for (const [prefix, lines] of this.#lines) {
+      const file = this.#files.get(prefix) ?? this.#open(prefix)
+      appendFileSync(file, lines.join(''))
+    }
     this.#lines.clear()
     this.#length = 0
   }
 
-  /** The file keeps no name, so that no crash leaves records where an erasure would miss them. */
+  /** The file is unlinked at once, so that a crash leaves no records where an erasure would miss them. */
   #open(prefix: number): number {
     const path = join(this.#folder, `.etalon-closing-${randomUUID()}`)
     const file = openSync(path, 'ax+', 0o600)
@@ -58,21 +62,12 @@ export class Spill {
     this.#files.delete(prefix)
     const buffer = Buffer.allocUnsafe(LIST_BYTES)
     try {
-      for (let position = 0; ; ) {
-        const read = buffer.subarray(0, readSync(file, buffer, 0, LIST_BYTES, position))
-        const records: ArchivedRecord[] = []
-        let at = 0
-        for (let end = read.indexOf(10); end !== -1; at = end + 1, end = read.indexOf(10, at)) {
-          const space = read.indexOf(32, at)
-          records.push(
-            entryOf(
-              read.toString('latin1', at, space),
-              JSON.parse(read.toString('utf8', space, end)),
-            ) as ArchivedRecord,
-          )
-        }
-        if (at === 0) break
-        position += at
+      let position = 0
+      for (;;) {
+        const bytesRead = readSync(file, buffer, 0, LIST_BYTES, position)
+        const { records, length } = parseLines(buffer.subarray(0, bytesRead))
+        if (length === 0) break
+        position += length
         yield records
       }
     } finally {
@@ -83,5 +78,19 @@ export class Spill {
   remove(): void {
     for (const file of this.#files.values()) closeSync(file)
     this.#files.clear()
+  }
+}
+
+/** Parses the complete lines at the start of a buffer. @returns their records, and their length in bytes */
+function parseLines(bytes: Buffer): { readonly records: readonly ArchivedRecord[]; readonly length: number } {
+  const records: ArchivedRecord[] = []
+  let start = 0
+  for (;;) {
+    const end = bytes.indexOf(NEWLINE, start)
+    if (end === -1) return { records, length: start }
+    const space = bytes.indexOf(SPACE, start)
+    const instrument = bytes.toString('latin1', start, space)
+    records.push(entryOf(instrument, JSON.parse(bytes.toString('utf8', space, end))) as ArchivedRecord)
+    start = end + 1
   }
 }

@@ -55,6 +55,7 @@ async function run<T>(
   const { getSync } = transaction
   const loaded = new Map<string, Value | undefined>()
   const missed = new Set(expected)
+  /** @returns whether any of the missed rows exists */
   const loadMissed = async (): Promise<boolean> => {
     const keys = [...missed]
     const values = keys.length === 0 ? [] : await transaction.getMany(keys)
@@ -74,10 +75,12 @@ async function run<T>(
     try {
       result = task(stored)
     } catch (error) {
-      if (await loadMissed()) continue
+      const hasFoundRows = await loadMissed()
+      if (hasFoundRows) continue
       throw error
     }
-    if (!(await loadMissed())) return result
+    const hasFoundRows = await loadMissed()
+    if (!hasFoundRows) return result
   }
 }
 
@@ -108,7 +111,7 @@ export class Store {
   }
 
   read<T>(task: (rows: Rows) => T, expected: readonly string[] = []): Promise<T> {
-    // An embedded database has no snapshot here, so all rows are read in one step.
+    // An embedded database offers no snapshot here. Loading rows ahead would let a write come between, so none is loaded.
     return this.engine.read((it) => run(it, it.getSync ? [] : expected, (rows) => task(new Change(rows, it.counts))))
   }
 
@@ -144,7 +147,8 @@ export class Store {
 
   /** Yields the keys of a range in pages. Rows may be written between two pages. */
   async *keys<T>({ gt: first, lt }: Range<T>, limit: number): AsyncGenerator<readonly Key<T>[], undefined> {
-    for (let gt: string | undefined = first; gt !== undefined; ) {
+    let gt: string | undefined = first
+    while (gt !== undefined) {
       const range: Range<T> = { gt, lt }
       const keys = await this.engine.read((it) => it.keys(range, limit))
       if (keys.length > 0) yield keys
@@ -152,17 +156,27 @@ export class Store {
     }
   }
 
-  /** Like `list`, but leaves rows out. @param skipTo returns the key after which to continue behind a row */
+  /**
+   * Like `list`, but skips rows after each one that it returns.
+   * @param skipTo is given the key of a returned row, and returns the key after which the list continues
+   */
   async listSkipping<T>(
     range: Range<T>,
     limit: number,
     skipTo: (key: string) => string,
   ): Promise<(readonly [string, T])[]> {
     const rows: (readonly [string, T])[] = []
-    for (let gt: string = range.gt, isMore = true; isMore && rows.length < limit; ) {
+    let gt: string = range.gt
+    let isMore = true
+    while (isMore && rows.length < limit) {
       const page = await this.list<T>({ ...range, gt }, limit)
       isMore = page.length === limit
-      for (const row of page) if (row[0] > gt && rows.push(row)) gt = skipTo(row[0])
+      for (const row of page) {
+        const [key] = row
+        if (key <= gt) continue
+        rows.push(row)
+        gt = skipTo(key)
+      }
     }
     return rows.slice(0, limit)
   }

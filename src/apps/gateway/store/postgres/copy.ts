@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto'
 import type { Transaction, Value } from '../engine.js'
 import { movedError, openStore } from '../open-store.js'
-import { type Counts, initialCounts, KEYS } from '../rows.js'
+import { type Counts, initialCounts, KEYS, within } from '../rows.js'
 import { type Address, Database } from './database.js'
 import { countsIn } from './engine.js'
 import { CURRENT, type Header, refused, TABLES, usedAlready } from './schema.js'
@@ -17,14 +17,16 @@ const WRITE_BYTES = 4 * 1024 * 1024
 
 /** Yields all rows in portions. */
 async function* rowsOf(source: Pick<Transaction, 'keys' | 'getMany'>): AsyncGenerator<ReadonlyMap<string, Value>> {
-  for (let gt: string | undefined = ''; gt !== undefined; ) {
-    const listed = await source.keys({ gt, lt: '\u007f' }, KEYS_AT_ONCE)
+  let gt: string | undefined = ''
+  while (gt !== undefined) {
+    const listed = await source.keys({ ...within(''), gt }, KEYS_AT_ONCE)
     gt = listed[KEYS_AT_ONCE - 1]
     const left = listed.filter((key) => key !== KEYS.counts)
     const step = left.every((key) => SMALL.test(key)) ? KEYS_AT_ONCE : LARGE_ROWS_AT_ONCE
     while (left.length > 0) {
       const rows = new Map<string, Value>()
-      for (let bytes = 0; left.length > 0 && bytes < WRITE_BYTES; ) {
+      let bytes = 0
+      while (left.length > 0 && bytes < WRITE_BYTES) {
         const keys = left.splice(0, step)
         for (const [index, value = ''] of (await source.getMany(keys)).entries()) {
           rows.set(keys[index] as string, value)
@@ -46,8 +48,8 @@ export interface Moved {
 }
 
 /**
- * Moves the archive of a stopped gateway. Gateways refuse the database until the end, and the folder from then on, so at
- * no time can both go on. After an interruption, it begins again.
+ * Moves the archive of a stopped gateway. Gateways refuse the database until the move is complete, and the folder from then
+ * on, so the two are never in use together. After an interruption, the move begins again.
  * @throws EtalonError `gateway/store-failed`, and as `openStore` and `Database.transaction`
  */
 export async function moveToDatabase(

@@ -128,8 +128,8 @@ export class Database {
   }
 
   /**
-   * No timeout of PostgreSQL ends a client that stops in the middle of a message. A commit that waits for a standby must
-   * never be ended, because that would make it visible.
+   * Ends the connection of a writer that holds the lock and has stopped in the middle of a message, which no timeout of
+   * PostgreSQL does. It spares a commit that waits for a standby, because ending that would make it visible.
    */
   async #endSilentWriter(): Promise<void> {
     const end = `SELECT pg_terminate_backend(pid) FROM pg_locks JOIN pg_stat_activity USING (pid)
@@ -139,7 +139,7 @@ export class Database {
   }
 
   /**
-   * A table that autovacuum is working on is left to it.
+   * Vacuums a table, unless autovacuum is working on it.
    * @param liftsTimeout lifts `statement_timeout`, except behind a pooler
    */
   async vacuum(table: string, { liftsTimeout = false } = {}): Promise<void> {
@@ -181,7 +181,7 @@ function beginning(access: Access): string {
   return [begin, ...settings.map((it) => `SET LOCAL ${it}`), ...(access === 'write' ? [durable] : [])].join(';')
 }
 
-/** A pooler greets its client with a process id that no backend has. */
+/** Returns whether no pooler stands between. A pooler gives its client a process id that differs from that of the backend. */
 async function hasOwnSession(client: pg.Client): Promise<boolean> {
   const { processID } = client as pg.Client & { readonly processID: number }
   return (await client.query('SELECT WHERE pg_backend_pid() = $1', [processID])).rowCount === 1

@@ -22,7 +22,7 @@ const relationsOf = (ranges: readonly Range<unknown>[]): ReadonlySet<string> =>
 /** The rows of an archive in PostgreSQL, which any number of gateways share. */
 export class PostgresEngine implements Engine {
   readonly member = randomBytes(6).toString('hex')
-  /** A database may always come back. */
+  /** Never resolves, because a database may always come back. */
   readonly failed = new Promise<EtalonError>(() => undefined)
   counts = initialCounts()
   epoch = ''
@@ -74,9 +74,10 @@ export class PostgresEngine implements Engine {
       const result = await this.#database.transaction('write', (client, header) => {
         const counts = countsIn(header)
         const { sharing } = counts
-        const own = sharing.members[this.member] ?? this.#committed
-        if (sharing.version < this.counts.sharing.version || own < this.#committed) sharing.lostMs = Date.now()
-        // It passes every version that was lost, so that newer counts always have a higher one.
+        const ownVersion = sharing.members[this.member] ?? this.#committed
+        const hasLostCommits = sharing.version < this.counts.sharing.version || ownVersion < this.#committed
+        if (hasLostCommits) sharing.lostMs = Date.now()
+        // The new version is above every lost one too, so that newer counts always have a higher version.
         sharing.version = Math.max(sharing.version, this.counts.sharing.version) + 1
         sharing.members[this.member] = sharing.version
         this.epoch = header.epoch
@@ -89,7 +90,10 @@ export class PostgresEngine implements Engine {
   }
 
   async clear(range: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
-    await this.#locked((statements) => statements.clear(range, kept).then(() => statements))
+    await this.#locked(async (statements) => {
+      await statements.clear(range, kept)
+      return { counts: statements.counts }
+    })
   }
 
   async compact(ranges: readonly Range<unknown>[]): Promise<void> {

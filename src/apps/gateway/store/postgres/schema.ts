@@ -157,7 +157,7 @@ export function checkOwner<T extends Header>(header: T | undefined, owner: Owner
     const message = `the tables of the archive have version ${version}, and this release knows up to ${migrations.length}`
     throw new EtalonError('release/newer', message)
   }
-  if (network !== (owner.network ?? network)) {
+  if (owner.network !== undefined && network !== owner.network) {
     throw new EtalonError('gateway/other-network', `the database names network ${network}, not ${owner.network}`)
   }
   // The contract takes a root once per organization, so two of them could anchor a batch twice.

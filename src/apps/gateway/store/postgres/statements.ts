@@ -1,6 +1,6 @@
 import pg from 'pg'
 import type { Transaction, Value, Written } from '../engine.js'
-import { type Counts, isBinary, KEYS, type Range } from '../rows.js'
+import { type Counts, isBinary, KEYS, type Range, within } from '../rows.js'
 import { CURRENT, type Names, selectCurrent, tableOf } from './schema.js'
 
 const { TEXT, BYTEA } = pg.types.builtins
@@ -16,12 +16,16 @@ function arrayOf(values: readonly Value[]): Buffer {
   const bytes = Buffer.allocUnsafe(values.reduce((sum, it) => sum + 4 + Buffer.byteLength(it), ARRAY_HEADER_BYTES))
   let at = 0
   // One dimension, no nulls, the type, the length and the first index.
-  for (const it of [1, 0, typeof values[0] === 'object' ? BYTEA : TEXT, values.length, 1])
-    at = bytes.writeInt32BE(it, at)
+  const header = [1, 0, typeof values[0] === 'object' ? BYTEA : TEXT, values.length, 1]
+  for (const field of header) at = bytes.writeInt32BE(field, at)
+  // Each value follows its length, which for a text is known only once it is written.
   for (const value of values) {
-    if (typeof value !== 'string') bytes.set(value, at + 4)
-    const length = typeof value === 'string' ? bytes.write(value, at + 4) : value.length
-    at = bytes.writeInt32BE(length, at) + length
+    const start = at + 4
+    let { length } = value
+    if (typeof value === 'string') length = bytes.write(value, start)
+    else bytes.set(value, start)
+    bytes.writeInt32BE(length, at)
+    at = start + length
   }
   return bytes
 }
@@ -92,23 +96,27 @@ export class Statements implements Transaction {
   /** Writes all rows and the counts with one statement. */
   async write({ counts, written }: Written): Promise<void> {
     const values: unknown[] = []
-    const array = (items: readonly Value[]): string =>
-      `$${values.push(arrayOf(items))}::${typeof items[0] === 'string' ? 'text' : 'bytea'}[]`
+    /** Adds an array to the parameters of the statement. @returns its placeholder */
+    const bind = (items: readonly Value[]): string => {
+      values.push(arrayOf(items))
+      return `$${values.length}::${typeof items[0] === 'string' ? 'text' : 'bytea'}[]`
+    }
     const steps: string[] = []
     const rows = new Map<string, Value | undefined>([[KEYS.counts, JSON.stringify(counts)]])
     for (const [key, value] of written) rows.set(storable(key), value)
     for (const [table, keys] of byTable(rows.keys())) {
       if (table === CURRENT) {
-        steps.push(...this.#replacing(array(keys), array(keys.map((key) => rows.get(key) ?? ''))))
+        steps.push(...this.#replacing(bind(keys), bind(keys.map((key) => rows.get(key) ?? ''))))
         continue
       }
       const deleted = keys.filter((key) => rows.get(key) === undefined)
       const put = keys.filter((key) => rows.get(key) !== undefined)
-      if (deleted.length > 0)
-        steps.push(`delete_${table} AS (DELETE FROM ${this.#named(table)} WHERE key = ANY(${array(deleted)}))`)
+      if (deleted.length > 0) {
+        steps.push(`delete_${table} AS (DELETE FROM ${this.#named(table)} WHERE key = ANY(${bind(deleted)}))`)
+      }
       if (put.length === 0) continue
       for (const closing of new Set(put.filter(isBinary).map(closingOf))) await this.#addPartition(closing)
-      const source = `SELECT unnest(${array(put)}), unnest(${array(put.map((key) => rows.get(key) as Value))})`
+      const source = `SELECT unnest(${bind(put)}), unnest(${bind(put.map((key) => rows.get(key) as Value))})`
       steps.push(
         `put_${table} AS (INSERT INTO ${this.#named(table)} ${source} ON CONFLICT (key) DO UPDATE SET value = excluded.value)`,
       )
@@ -130,9 +138,11 @@ export class Statements implements Transaction {
 
   /** Unlike CREATE TABLE … PARTITION OF, these two steps wait for no reader, such as pg_dump. */
   async #addPartition(closing: string): Promise<void> {
-    const [parent, partition] = [this.#named(tableOf(closing)), this.#named(relationOf(closing))]
+    const parent = this.#named(tableOf(closing))
+    const partition = this.#named(relationOf(closing))
     if ((await this.#rows('SELECT WHERE to_regclass($1) IS NULL', partition)).length === 0) return
-    const [from, to] = [closing, `${closing}\u007f`].map(pg.escapeLiteral)
+    const { gt, lt } = within(closing)
+    const [from, to] = [gt, lt].map(pg.escapeLiteral)
     await this.#client.query(`CREATE TABLE ${partition} (LIKE ${parent} INCLUDING ALL);
       ALTER TABLE ${parent} ATTACH PARTITION ${partition} FOR VALUES FROM (${from}) TO (${to})`)
   }
@@ -141,7 +151,7 @@ export class Statements implements Transaction {
   async clear({ gt }: Range<unknown>, kept: ReadonlySet<string>): Promise<void> {
     const keys = [...kept]
     const values = await this.getMany(keys)
-    // All readers queue behind a DROP that waits.
+    // The timeout is short, because all readers queue behind a DROP that waits for its lock.
     await this.#client.query(`SET LOCAL lock_timeout = '2s'; DROP TABLE IF EXISTS ${this.#named(relationOf(gt))}`)
     await this.write({ counts: this.counts, written: new Map(keys.map((key, index) => [key, values[index]])) })
   }
