@@ -73,7 +73,7 @@ const REWRITE = process.env.ETALON_REWRITE_VECTORS === 'yes'
 
 /** Compares the encoded bytes with the committed ones by name. Both sets of names must be equal. */
 function compare(file: string, actual: Vectors): void {
-  const url = new URL(`../vectors/codec/${file}`, import.meta.url)
+  const url = new URL(`../../vectors/codec/${file}`, import.meta.url)
   if (REWRITE) writeFileSync(url, `${JSON.stringify(actual, undefined, 2)}\n`)
   expect(actual).toEqual(JSON.parse(readFileSync(url, 'utf8')))
 }
