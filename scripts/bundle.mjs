@@ -1,5 +1,5 @@
 // Bundles the program with its dependencies. Node loads a few large files several times faster than 1,500 small ones.
-import { rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative, resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
@@ -43,3 +43,5 @@ const { output } = await bundle.write({
   comments: { jsdoc: false, legal: true },
 })
 writeFileSync(join(FOLDER, 'licenses.txt'), licensesOf(output))
+// npx sets this mode only when it first links the program.
+chmodSync(join(FOLDER, 'main.js'), 0o755)

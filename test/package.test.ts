@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process'
-import { readFileSync } from 'node:fs'
+import { readFileSync, statSync } from 'node:fs'
+import { isBuiltin } from 'node:module'
 import { dirname, join, normalize } from 'node:path'
 import { describe, expect, it } from 'vitest'
 
@@ -54,6 +55,22 @@ describe('the npm package', () => {
     expect(imported.length).toBeGreaterThan(1_000)
     expect(imported.filter((path) => !files.has(path))).toEqual([])
   })
+
+  it('has a program that stays executable after a build', () => {
+    expect(statSync('dist/bundle/cli/main.js').mode & 0o111).toBe(0o111)
+  })
+
+  it('depends on every package that its program and its entry points load', () => {
+    const { exports, dependencies, peerDependencies } = JSON.parse(readFileSync('package.json', 'utf8'))
+    const entries = Object.values<{ default: string }>(exports).map((entry) => normalize(entry.default))
+    const modules = new Set([...entries, ...[...files].filter((path) => /^dist\/bundle\/.*\.js$/.test(path))])
+    for (const module of modules) {
+      for (const imported of relativeImports(module)) modules.add(imported)
+    }
+    const loaded = new Set([...modules].flatMap(importedPackages))
+    expect([...loaded]).toEqual(expect.arrayContaining(['libp2p', 'csv-parse', 'level', '@libpdf/core']))
+    expect([...loaded].filter((name) => !(name in dependencies || name in peerDependencies))).toEqual([])
+  })
 })
 
 describe('the lock file', () => {
@@ -81,4 +98,11 @@ function linksOutside(files: ReadonlySet<string>, page: string, text: string): r
 function relativeImports(path: string): readonly string[] {
   const names = readFileSync(path, 'utf8').matchAll(/(?:from|import\(|import) ?['"](\.[^'"]+\.js)['"]/g)
   return [...names].map(([, name = '']) => join(dirname(path), name))
+}
+
+function importedPackages(path: string): readonly string[] {
+  const imports =
+    /(?:^(?:import|export) [^;'"]*from |^import |await import\()['"]((?:@[\w-]+\/)?[\w.:-]+)[\w./-]*['"]/gm
+  const names = [...readFileSync(path, 'utf8').matchAll(imports)].map(([, name = '']) => name)
+  return names.filter((name) => !name.startsWith('.') && !isBuiltin(name))
 }

@@ -109,6 +109,12 @@ describe.each(WAYS)('the package %s', (way) => {
     expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
   })
 
+  it('runs a benchmark', async () => {
+    await etalon(...'bench run --replicas 1 --rate 20 --warm-up 1s --for 1s --out results'.split(' '))
+    const { runs } = JSON.parse(readFileSync(join(here.app, 'results/results.json'), 'utf8'))
+    expect(runs).toHaveLength(1)
+  })
+
   it("runs the README's program", async () => {
     // A program finds a global package only from inside its folder.
     const program = way === 'from git with -g' ? join(here.home, 'examples/submit.mjs') : 'readme.mjs'
