@@ -18,7 +18,7 @@ These are the limits that an operator, a client or a contract can reach. [Errors
 const SECTIONS = [
   ['Transactions and networks', /^protocol\/types\//],
   ['API and SDK', /^(node\/api|client)\/|^protocol\/codec\/(channel|receipt-code)/],
-  ['Replica', /^(replica|node(?!\/files\/json-document)|ledger|p2p)\/|^protocol\/codec\/recovery/],
+  ['Replica', /^(replica|node(?!\/files)|ledger|p2p)\/|^protocol\/codec\/recovery/],
   ['Gateway', /^apps\/gateway\//],
   ['PostgreSQL', /^apps\/postgres\//],
   ['Benchmark', /^apps\/benchmark\/|^cli\/commands\/bench\//],

@@ -1,7 +1,7 @@
-import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../apps/readers/whole-file.js'
 import { EtalonError } from '../base/errors.js'
 import { parseExactJson } from '../base/exact-json.js'
 import { fileText } from '../base/file-text.js'
+import { FILE_BYTES_MAX, readBinaryFile, readTextFile } from '../node/files/whole-file.js'
 
 /** Reads the arguments of a call: JSON, `@FILE`, or `-` for standard input. @throws EtalonError `cli/bad-arguments` */
 export function readArguments(text: string): Readonly<Record<string, unknown>> {

@@ -1,6 +1,6 @@
-import { FILE_BYTES_MAX, readBinaryFile } from '../apps/readers/whole-file.js'
 import { CERTIFICATE_BYTES_MAX, certificateTooLarge } from '../apps/verify/dcc/size.js'
 import type { NamedBytes } from '../apps/verify/x509/trust.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../node/files/whole-file.js'
 import { readUnwrapped } from './wrapped-file.js'
 
 /** Reads a calibration certificate, also in a wrapper. @throws EtalonError `cli/unreadable`, `dcc/too-large`, `dcc/not-a-dcc` */

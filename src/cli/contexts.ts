@@ -1,10 +1,10 @@
 import { existsSync, mkdirSync } from 'node:fs'
 import { homedir } from 'node:os'
 import { dirname, join } from 'node:path'
-import { readTextFile } from '../apps/readers/whole-file.js'
 import { EtalonError } from '../base/errors.js'
 import { parseJson } from '../metrology/formats/containers/json-span.js'
 import { replaceFile } from '../node/files/replace-file.js'
+import { readTextFile } from '../node/files/whole-file.js'
 
 /** A named network, and who submits there. Paths are absolute. */
 export interface Context {

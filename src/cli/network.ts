@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readGenesisFile, readTextFile } from '../apps/readers/whole-file.js'
 import { parseJson } from '../metrology/formats/containers/json-span.js'
+import { readGenesisFile, readTextFile } from '../node/files/whole-file.js'
 import type { Genesis } from '../protocol/types/index.js'
 import type { NetworkOptions } from './command.js'
 import { currentContext } from './contexts.js'

@@ -1,10 +1,10 @@
 import { existsSync } from 'node:fs'
-import { FILE_BYTES_MAX, readBinaryFile } from '../apps/readers/whole-file.js'
 import { formatOf } from '../apps/verify/records.js'
 import { fromUtf8, toHex } from '../base/bytes.js'
 import { readContainer } from '../metrology/formats/containers/container.js'
 import { recordFileText } from '../metrology/formats/containers/file-text.js'
 import { isProblem } from '../metrology/formats/frozen/problem.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../node/files/whole-file.js'
 import { say } from './output.js'
 import { readUnwrapped } from './wrapped-file.js'
 

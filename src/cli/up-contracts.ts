@@ -1,11 +1,11 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
-import { readGenesisFile } from '../apps/readers/whole-file.js'
 import { EtalonError } from '../base/errors.js'
 import { newestVersions } from '../contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
 import { type NodeConfig, readConfig } from '../node/config/config.js'
 import { loadContracts } from '../node/config/contract-modules.js'
+import { readGenesisFile } from '../node/files/whole-file.js'
 import { configuredRuntime, openConfiguredLedger } from '../node/storage/configured-ledger.js'
 
 /** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */

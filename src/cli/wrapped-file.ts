@@ -1,8 +1,8 @@
 import { isWrapperFile } from '../apps/readers/unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../apps/readers/unwrap/part.js'
 import { type UnwrapOptions, type Unwrapped, unwrap } from '../apps/readers/unwrap/unwrap.js'
-import { readBinaryFile } from '../apps/readers/whole-file.js'
 import type { EtalonError } from '../base/errors.js'
+import { readBinaryFile } from '../node/files/whole-file.js'
 import { say } from './output.js'
 
 export const PART = [

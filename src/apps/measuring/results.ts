@@ -7,8 +7,8 @@ import type { EtalonClient } from '../../client/client.js'
 import type { LightClient } from '../../client/index.js'
 import { measuringKeys, type SoftwareRecord } from '../../contracts/index.js'
 import { evaluate, type Finding, findingHash, inputHash, isShipped } from '../../contracts/measuring/evaluation.js'
+import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
-import { readTextFile } from '../readers/whole-file.js'
 
 interface Measured {
   readonly finding: Finding

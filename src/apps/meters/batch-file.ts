@@ -10,7 +10,7 @@ import { defaultKey, type InstrumentRecord } from '../../metrology/rules/pki/key
 import { judgeRecord } from '../../metrology/rules/pki/record-verdict.js'
 import type { BareRecord } from '../../metrology/rules/pki/signed-record.js'
 import type { BatchStatement } from '../../metrology/rules/pki/statements.js'
-import { readTextFile } from '../readers/whole-file.js'
+import { readTextFile } from '../../node/files/whole-file.js'
 
 /** Reads a file with one JSON record per line, as `meter sign` prints them. @throws EtalonError `records/invalid` */
 export function readRecords(path: string): readonly BareRecord[] {

@@ -8,8 +8,8 @@ import {
   type Recipient,
 } from '../../client/index.js'
 import { privacyKeys, type RecipientRecord } from '../../contracts/index.js'
+import { readTextFile } from '../../node/files/whole-file.js'
 import { readSecretFile, writeSecretFile } from '../../node/keys/keystore.js'
-import { readTextFile } from '../readers/whole-file.js'
 
 const FORMAT = 'etalon-recipient-1'
 

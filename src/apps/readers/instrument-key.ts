@@ -8,9 +8,9 @@ import { KEY_TEXT_LENGTH_MAX, parseKeyText } from '../../metrology/formats/conta
 import { isProblem, type Problem } from '../../metrology/formats/frozen/problem.js'
 import { type KeyCurve, type PublicKey, parsePublicKey } from '../../metrology/formats/frozen/public-key.js'
 import { ownScheme } from '../../metrology/rules/pki/signed-record.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../node/files/whole-file.js'
 import { readSecretText } from '../../node/keys/keystore.js'
 import { certifiedKey } from './lists/certified-key.js'
-import { FILE_BYTES_MAX, readBinaryFile } from './whole-file.js'
 
 /**
  * Private key of an instrument, from a PEM file. This is for tests and pilots. In the field, the key never leaves the

@@ -1,7 +1,7 @@
 import { resolve } from 'node:path'
-import { readGenesisFile } from '../../apps/readers/whole-file.js'
 import { defined } from '../../base/defined.js'
 import { EtalonError } from '../../base/errors.js'
+import { readGenesisFile } from '../../node/files/whole-file.js'
 import { collect, command, group } from '../command.js'
 import { type Context, readContexts, writeContexts } from '../contexts.js'
 import { urlsOf } from '../network.js'

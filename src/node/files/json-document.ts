@@ -1,8 +1,8 @@
 import type { Static, TObject } from 'typebox'
 import { Value } from 'typebox/value'
-import { readTextFile } from '../../apps/readers/whole-file.js'
 import type { EtalonError } from '../../base/errors.js'
 import { parseJson } from '../../metrology/formats/containers/json-span.js'
+import { readTextFile } from './whole-file.js'
 
 /** Reads a JSON file that must match a schema. @throws EtalonError `cli/unreadable`, and that of `fail` */
 export function readDocument<T extends TObject>(

@@ -2,8 +2,8 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import { EtalonError } from '../../../base/errors.js'
+import { readBinaryFile } from '../../../node/files/whole-file.js'
 import type { ContractVersion } from '../../../protocol/types/index.js'
-import { readBinaryFile } from '../../readers/whole-file.js'
 
 /** Content of a backup. The write-ahead log is never part of it: a replica that forgets votes must abstain. */
 export const BACKUP = {

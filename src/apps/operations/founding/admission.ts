@@ -1,7 +1,7 @@
 import { usage } from '../../../base/errors.js'
 import type { Static } from '../../../contracts/engine/type.js'
 import type { ProvenChangeArgument } from '../../../contracts/governance/change-arguments.js'
-import { readTextFile } from '../../readers/whole-file.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
 import { ADDRESS_EXAMPLE, type Founder, portOfAddress, readFounder } from './founder.js'
 import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 

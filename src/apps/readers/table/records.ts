@@ -2,10 +2,10 @@ import { CsvError, parse } from 'csv-parse/sync'
 import { EtalonError } from '../../../base/errors.js'
 import { encodingOf } from '../../../base/file-text.js'
 import { recordFileText, wrapperOf } from '../../../metrology/formats/containers/file-text.js'
+import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
 import { unwrap } from '../unwrap/unwrap.js'
-import { readBinaryFile } from '../whole-file.js'
 import { possibleNumbers } from './numbers.js'
 
 /** From the bytes of a file to rows of cells: encoding, separator and quotes. */

@@ -3,9 +3,9 @@ import { pipeline, Readable } from 'node:stream'
 import { CsvError, parse } from 'csv-parse'
 import { parse as parseText } from 'csv-parse/sync'
 import { unreadable } from '../../../node/files/bounded-file.js'
+import { readBinaryFile } from '../../../node/files/whole-file.js'
 import { isWrapperFile } from '../unwrap/file.js'
 import { WRAPPER_BYTES_MAX } from '../unwrap/part.js'
-import { readBinaryFile } from '../whole-file.js'
 import {
   badQuotes,
   badTable,

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
-import { readTextFile } from '../../../apps/readers/whole-file.js'
 import { createDevelopmentNetwork } from '../../../node/config/network-files.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import { command } from '../../command.js'
 import { genesisSummary } from '../../genesis-text.js'

@@ -1,4 +1,3 @@
-import { hashOfFile, readTextFile } from '../../../apps/readers/whole-file.js'
 import { verifyLogExport } from '../../../apps/verify/log-export.js'
 import { defined } from '../../../base/defined.js'
 import { timeText } from '../../../base/time-text.js'
@@ -13,6 +12,7 @@ import {
 import type { QuantityText } from '../../../metrology/formats/frozen/quantity.js'
 import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { readArguments } from '../../arguments.js'
 import { lightOf } from '../../check.js'
 import { checking, collect, type OptionsOf, reading, submitting } from '../../command.js'

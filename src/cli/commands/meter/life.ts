@@ -1,6 +1,5 @@
 import { fieldRecords } from '../../../apps/meters/field-records.js'
 import { readInstrumentPublicKey, readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
-import { hashOfFile } from '../../../apps/readers/whole-file.js'
 import { defined } from '../../../base/defined.js'
 import {
   type CurveKey,
@@ -10,6 +9,7 @@ import {
 } from '../../../metrology/formats/frozen/public-key.js'
 import { KEY_USAGES } from '../../../metrology/rules/pki/key-status.js'
 import { possessionStatement, rotationStatement } from '../../../metrology/rules/pki/statements.js'
+import { hashOfFile } from '../../../node/files/whole-file.js'
 import { collect, command, type OptionsOf, type SubmitOptions, submitting } from '../../command.js'
 import { printResult, say, usage } from '../../output.js'
 import { recordText } from '../../record-file.js'

@@ -1,7 +1,6 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
 import { fieldRecords } from '../../../apps/meters/field-records.js'
 import { readInstrumentSigner } from '../../../apps/readers/instrument-key.js'
-import { readTextFile } from '../../../apps/readers/whole-file.js'
 import { formatOf, isContainer } from '../../../apps/verify/records.js'
 import { type Defined, defined } from '../../../base/defined.js'
 import { EtalonError } from '../../../base/errors.js'
@@ -16,6 +15,7 @@ import {
   type RecordInput,
 } from '../../../metrology/rules/pki/signed-record.js'
 import { recordStatement, timedRecordStatement } from '../../../metrology/rules/pki/statements.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
 import { addingOptions, command, reading, submitting } from '../../command.js'
 import { CheckFailed, failUnless, printJson, printResult, say, usage, wholeNumber } from '../../output.js'
 import { READABLE_MESSAGE } from '../../receipt-text.js'

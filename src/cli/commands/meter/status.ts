@@ -1,5 +1,4 @@
 import type { Command, OptionValues } from '@commander-js/extra-typings'
-import { readTextFile } from '../../../apps/readers/whole-file.js'
 import { nativeSuite } from '../../../base/crypto/native.js'
 import { timeText } from '../../../base/time-text.js'
 import {
@@ -12,6 +11,7 @@ import {
 import { type HistoryEntry, type InstrumentRecord, standingOf } from '../../../metrology/rules/pki/key-status.js'
 import { isVerificationOver, lastMove, verifiedUntilMs } from '../../../metrology/rules/pki/legal-life.js'
 import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { readTextFile } from '../../../node/files/whole-file.js'
 import { genesisHashOption } from '../../../node/storage/genesis-block.js'
 import { checking, type OptionsOf, reading } from '../../command.js'
 import { genesisOf } from '../../network.js'

@@ -1,5 +1,4 @@
 import { readInstrumentPublicKey } from '../../../apps/readers/instrument-key.js'
-import { FILE_BYTES_MAX, readBinaryFile } from '../../../apps/readers/whole-file.js'
 import { HASHES, isSignedBy } from '../../../apps/verify/detached-signature.js'
 import { type GivenKey, type OfflineVerdict, verifyContainer, verifyOffline } from '../../../apps/verify/records.js'
 import { fromBase64, fromHex } from '../../../base/bytes.js'
@@ -8,6 +7,7 @@ import { KEY_CURVES, type KeyCurve } from '../../../metrology/formats/frozen/pub
 import type { Reading } from '../../../metrology/formats/frozen/reading.js'
 import { quantityText } from '../../../metrology/formats/quantity-text.js'
 import type { BareRecord } from '../../../metrology/rules/pki/signed-record.js'
+import { FILE_BYTES_MAX, readBinaryFile } from '../../../node/files/whole-file.js'
 import { command } from '../../command.js'
 import { failUnless, printResult, usage } from '../../output.js'
 import { card } from '../../table.js'
