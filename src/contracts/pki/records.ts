@@ -7,7 +7,7 @@ import { table } from '../engine/table.js'
 
 /**
  * State of the contract. Clients read the record of an instrument as well, so it is defined in
- * domain/pki/key-status.ts.
+ * metrology/rules/pki/key-status.ts.
  */
 
 export type LastRecord = Moment & {

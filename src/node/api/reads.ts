@@ -7,7 +7,7 @@ import { finalityDocument, viewLinkDocument } from '../../protocol/codec/view-li
 import { loadFinalBlock, viewLinks } from '../../replica/index.js'
 import { atLeast, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
 import { ProblemError } from './problems.js'
-import { isUnchanged } from './unchanged.js'
+import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
  * View links in one answer.
@@ -134,7 +134,10 @@ function blockRoute(app: FastifyInstance, modules: RouteModules): void {
         throw new ProblemError('block/unknown', 'blocks begin at height 1; GET /v1/genesis comes before it')
       if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${params.height}`)
       const { sealed, finality, receipts } = block
-      if (params.height !== 'latest' && isUnchanged(request, reply, sealed.hash)) return reply.send()
+      if (params.height !== 'latest') {
+        markUnchanging(reply, sealed.hash)
+        if (clientHas(request, sealed.hash)) return reply.code(304).send()
+      }
       return {
         hash: sealed.hash,
         ...sealed.header,
@@ -166,7 +169,8 @@ function provenBlockRoute(app: FastifyInstance, modules: RouteModules): void {
       refusePruned(modules, height)
       const block = loadFinalBlock(ledger, context.sha256, height)
       if (block === undefined) throw new ProblemError('block/unknown', `no final block at height ${height}`)
-      if (isUnchanged(request, reply, block.sealed.hash)) return reply.send()
+      markUnchanging(reply, block.sealed.hash)
+      if (clientHas(request, block.sealed.hash)) return reply.code(304).send()
       return provenBlockDocument(context.networkId, block)
     },
   )

@@ -9,7 +9,7 @@ import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLink
 import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
 import { ProblemError, problem, reportedProblem } from './problems.js'
 import { requireOwnReader } from './readers.js'
-import { isUnchanged } from './unchanged.js'
+import { clientHas, markUnchanging } from './unchanged.js'
 
 /**
  * Transactions in one request.
@@ -142,7 +142,8 @@ export function transactionRoutes(app: FastifyInstance, modules: RouteModules): 
       await modules.gate.reached(location.height, 'state/not-final')
       const block = loadFinalBlock(modules.ledger, context.sha256, location.height)
       if (block === undefined) throw unknownTransaction(modules, params.id)
-      if (isUnchanged(request, reply, params.id)) return reply.send()
+      markUnchanging(reply, params.id)
+      if (clientHas(request, params.id)) return reply.code(304).send()
       return reply.type('application/json').send(receiptFile(modules, block, location.index))
     },
   )
