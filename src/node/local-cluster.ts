@@ -1,11 +1,10 @@
-import { type ChildProcess, fork } from 'node:child_process'
+import type { ChildProcess } from 'node:child_process'
 import { randomInt } from 'node:crypto'
 import { createSocket } from 'node:dgram'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { resolve as absolute, join } from 'node:path'
 import { toHex } from '../base/bytes.js'
-import { PROGRAM } from '../base/compiled-file.js'
 import { ed25519PublicKey } from '../base/crypto/native-keys.js'
 import { EtalonError } from '../base/errors.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
@@ -16,6 +15,7 @@ import type { NodeConfigFile } from './config/config.js'
 import { verifyWorkersDefault } from './config/config-defaults.js'
 import { loadContracts } from './config/contract-modules.js'
 import { createDevelopmentNetwork, type DevelopmentOptions } from './config/network-files.js'
+import { forkReplica } from './fork-replica.js'
 import { readReplicaKeys } from './keys/keystore.js'
 import { type LinkRelay, startLinkRelay } from './link-relay.js'
 
@@ -276,29 +276,6 @@ export class LocalCluster {
     if (slot === undefined) throw new EtalonError('cluster/no-replica', `no replica ${id}`)
     return slot
   }
-}
-
-/**
- * Starts the process of a replica, which sends a message once its API answers. If this process dies, the channel closes
- * and the replica stops by itself.
- * @param log file descriptor for its output
- */
-export function forkReplica(
-  configPath: string,
-  log: number | 'ignore',
-  { path, args }: { readonly path: URL | string; readonly args: readonly string[] } = {
-    path: PROGRAM,
-    args: ['start'],
-  },
-): ChildProcess {
-  return fork(path, [...args, configPath], {
-    stdio: ['ignore', log, log, 'ipc'],
-    // Each replica gets a session of its own. Ctrl-C in a terminal then reaches only this process, which can compare the
-    // replicas before it stops them. Linux also shares the cores among sessions first, so each replica gets an equal share.
-    detached: true,
-    // As in deploy/etalon.service. glibc reads this only when a process starts.
-    env: { MALLOC_ARENA_MAX: '1', ...process.env },
-  })
 }
 
 async function choosePorts({ apiPort }: ClusterOptions, count: number) {

@@ -126,8 +126,9 @@ export function parseSeries(content: string): SeriesFile {
   return file as SeriesFile
 }
 
-/** More values and levels than a series within its bounds has. Parsing millions of them takes seconds and gigabytes. */
+/** More values than a series within its bounds has. Parsing millions of them takes seconds and gigabytes. */
 const VALUES_MAX = SERIES_CLOSINGS_MAX * 272 + SERIES_ENTRIES_MAX * 10
+/** More levels of nesting than a series has. */
 const DEPTH_MAX = 64
 
 /** Counts the values and levels of JSON without parsing it. */

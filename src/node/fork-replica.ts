@@ -1,0 +1,25 @@
+import { type ChildProcess, fork } from 'node:child_process'
+import { PROGRAM } from '../base/compiled-file.js'
+
+interface Program {
+  readonly path: URL | string
+  readonly args: readonly string[]
+}
+
+const ETALON_START: Program = { path: PROGRAM, args: ['start'] }
+
+/**
+ * Starts the process of a replica, which sends a message once its API answers. If this process dies, the channel closes
+ * and the replica stops by itself.
+ * @param log file descriptor for its output
+ */
+export function forkReplica(configPath: string, log: number | 'ignore', program = ETALON_START): ChildProcess {
+  return fork(program.path, [...program.args, configPath], {
+    stdio: ['ignore', log, log, 'ipc'],
+    // Each replica gets a session of its own. Ctrl-C in a terminal then reaches only this process, which can compare the
+    // replicas before it stops them. Linux also shares the cores among sessions first, so each replica gets an equal share.
+    detached: true,
+    // As in deploy/etalon.service. glibc reads this only when a process starts.
+    env: { MALLOC_ARENA_MAX: '1', ...process.env },
+  })
+}
