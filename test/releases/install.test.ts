@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { RELEASES, unpackRelease } from '../../scripts/releases.mjs'
+import { SHORT, statement } from '../support/statements.js'
 import { isCampaign } from './builds.js'
 import {
   fourPorts,
@@ -107,6 +108,11 @@ describe.each(WAYS)('the package %s', (way) => {
 
   it('has the sources of the measuring algorithms', async () => {
     expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
+  })
+
+  it('runs a survey', async () => {
+    writeFileSync(join(here.app, 'statement.csv'), statement())
+    expect(await etalon('fuel', 'survey', 'statement.csv')).toMatch(new RegExp(`^lead .* ${SHORT}, `, 'm'))
   })
 
   it('runs a benchmark', async () => {
