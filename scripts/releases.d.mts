@@ -3,4 +3,3 @@ export const releasesFolder: string
 export function releasesSince(commit: string): readonly string[]
 export function unpackRelease(commit: string, folder: string): void
 export function releasedBuild(commit: string): string
-export function moduleIn(build: string, path: string): string

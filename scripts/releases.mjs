@@ -22,30 +22,6 @@ export function releasesSince(commit) {
 /** Folder of all builds. */
 export const releasesFolder = resolve(process.env.ETALON_RELEASES ?? join(root, '.releases'))
 
-/** Beginnings of paths in src/, each with its place in the releases up to 0.3.0. The first match counts. */
-const EARLIER_PLACES = [
-  ['apps/export/feed/', 'tables/postgres/'],
-  ['apps/export/tables/', 'tables/'],
-  ['apps/', ''],
-  ['base/crypto/', 'crypto/'],
-  ['node/api/', 'api/'],
-  ['node/config/', 'node/'],
-  ['protocol/', ''],
-]
-
-/**
- * Returns the file of a compiled module in a build, released or current.
- * @param {string} build
- * @param {string} path of the module in dist/src of this version
- */
-export function moduleIn(build, path) {
-  const compiled = join(build, 'dist/src')
-  const moved = EARLIER_PLACES.find(([today]) => path.startsWith(today))
-  if (moved === undefined || existsSync(join(compiled, 'apps'))) return join(compiled, path)
-  const [today, earlier] = moved
-  return join(compiled, path.replace(today, earlier))
-}
-
 /** @param {string} commit */
 function sourcesOf(commit) {
   try {

@@ -1,5 +1,5 @@
 import { pathToFileURL } from 'node:url'
-import { moduleIn } from '../../scripts/releases.mjs'
+import { moduleIn } from '../../scripts/module-in.mjs'
 import { MerkleTree } from '../../src/base/crypto/merkle.js'
 import { nativeSuite } from '../../src/base/crypto/native.js'
 import { BUILT_IN_CONTRACTS, codeHashOf, createRuntime } from '../../src/contracts/index.js'

@@ -1,0 +1,1 @@
+export function moduleIn(build: string, path: string): string
