@@ -152,6 +152,7 @@ export async function describeBuild(build) {
     errors: formatFacts(await errorFacts(build, load, BUILT_IN_CONTRACTS)),
     metrics: formatFacts(metricFacts(metrics, (await load('node/api/metrics.js'))?.metricsOf({}).registry)),
     ...(gateway && { gateway: formatFacts([...gateway.facts, ...metricFacts(gateway.metrics)]) }),
+    ...(gateway?.openApi && { 'gateway-openapi': formatFacts(routeFacts(gateway.openApi)) }),
     ...(has('apps/export/tables/') && { tables: formatFacts(await tableFacts(load)) }),
     ...(has('apps/timestamp/') && {
       timestamp: formatFacts((await load('apps/timestamp/metrics.js')).TIMESTAMP_METRICS.map(familyFact)),

@@ -114,7 +114,7 @@ export function* inputFacts(subject, schema, isRequired) {
  */
 export function* outputFacts(subject, schema, isAlways = false) {
   const type = schema.const ?? schema.$ref?.split('/').at(-1) ?? [schema.type ?? []].flat().join('|')
-  yield [subject, [...(type === '' ? [] : [type]), ...(isAlways ? ['always'] : [])]]
+  yield [subject, [...(type === '' ? [] : [String(type)]), ...(isAlways ? ['always'] : [])]]
   for (const part of partsOf(subject, schema)) yield* outputFacts(...part)
 }
 

@@ -79,7 +79,7 @@ async function* answerFacts(url, bodies, lines) {
  * @param {string} main the compiled command line
  * @param {readonly string[]} records of meter-17 with the counters 7 and 9
  * @param {(url: string) => Promise<void>} [withArchive] runs at the end, in builds with archives
- * @returns {Promise<{ facts: [string, string[]][], metrics: string }>}
+ * @returns {Promise<{ facts: [string, string[]][], metrics: string, openApi?: object }>}
  */
 export async function observeGateway(main, [record, afterGap], withArchive) {
   const args = 'gateway --data gateway --wait 0s --port 0 --key utility/admin.key.json --json'.split(' ')
@@ -99,7 +99,9 @@ export async function observeGateway(main, [record, afterGap], withArchive) {
       for await (const fact of answerFacts(printed.url, bodies, lines)) facts.push(fact)
       await withArchive?.(printed.url)
       const metrics = await (await fetch(`${printed.url}/metrics`)).text()
-      return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics }
+      const described = await fetch(`${printed.url}/openapi.json`)
+      const openApi = described.ok ? await described.json() : undefined
+      return { facts: [...facts, ...shapeFacts('etalon gateway', printed)], metrics, openApi }
     }
     throw new Error('the gateway ended without a word')
   } finally {

@@ -4,6 +4,8 @@ import { generateKeyPairSync } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { inventSurveys, SHORT } from '../fuel-statements.mjs'
+import { observeBenchmark } from './benchmark.mjs'
 import { shapeFacts } from './facts.mjs'
 import { observeGateway } from './gateway.mjs'
 
@@ -21,7 +23,7 @@ const LIMITS = {
 const WHEELS = { leftForceNewton: 900, rightForceNewton: 880 }
 const FORCES = { brake: { axles: [7600, 5395].map((weightNewton) => ({ ...WHEELS, weightNewton })), parking: WHEELS } }
 
-/** Command lines in the order in which they run. `as:maker` means the key of that administrator. */
+/** Command lines in the order in which they run. `as:maker` means the key of that administrator, and `exit:1` a failed check. */
 const COMMANDS = `
 tx submit: logbook append {"category":"note","subject":"a","payload":"b"} --out receipt.json as:maker
 verify: receipt.json
@@ -102,6 +104,33 @@ meter transfer: meter-18 --to utility as:nmi
 meter exchange: meter-17 --successor meter-18 --at ${new Date().toISOString()} as:utility
 `
 
+/** Returns the command lines that follow in builds with billing runs. @param {string} url of the gateway */
+const billCommands = (url) => `
+verify series.json --billed: 1kWh exit:1
+meter bills: bills.csv --gateway ${url} --out bills exit:1
+`
+
+/** Command lines of builds with surveys. The second fleet turns the lead into a suspect. */
+const SURVEY_COMMANDS = `
+fuel survey: level.csv
+fuel import --dry-run: register.csv --region sp as:nmi
+fuel import: register.csv --region sp as:nmi
+fuel report: level.csv --region sp as:nmi
+fuel report --submit: level.csv --region sp --out fleet.json as:nmi
+fuel repeat: fleet.json level.csv
+fuel ranking sp:
+fuel report --submit: counter.csv --region sp as:utility
+fuel verdict sp/${SHORT}: --out station.json
+verify station.json:
+fuel inspect: sp/${SHORT} --failed --note short as:nmi
+fuel verdict sp/${SHORT}:
+fuel ranking sp:
+fuel ranking --json:
+fuel withdraw: sp/1001 as:nmi
+fuel verdict market-1: --out dispenser.json
+verify dispenser.json:
+`
+
 /** Commands whose answer is the file that their last argument names. */
 const WITHOUT_JSON = ['meter proof', 'log export', 'privacy disclose']
 
@@ -114,7 +143,7 @@ const VARYING = ['scrub', 'diskFreeBytes', 'other']
 const parse = (text) => JSON.parse(text, (name, value) => (VARYING.includes(name) ? undefined : value))
 
 /** Runs a command line in this process, and returns its JSON output. @param {readonly string[]} args */
-async function answerOf(run, args) {
+async function answerOf(run, args, exit = 0) {
   const [out, err] = [process.stdout.write, process.stderr.write]
   const printed = { out: [], err: [] }
   process.stdout.write = (text) => printed.out.push(text) > 0
@@ -124,7 +153,8 @@ async function answerOf(run, args) {
     process.stdout.write = out
     process.stderr.write = err
   })
-  if (status) throw new Error(`\`etalon ${args.join(' ')}\` failed: ${[...printed.err, ...printed.out].join('')}`)
+  if ((status ?? 0) !== exit)
+    throw new Error(`\`etalon ${args.join(' ')}\` failed: ${[...printed.err, ...printed.out].join('')}`)
   return parse(onlyFile === undefined ? printed.out.join('') : readFileSync(onlyFile, 'utf8'))
 }
 
@@ -132,11 +162,12 @@ async function answerOf(run, args) {
 async function commandAnswers(run, lines) {
   const answers = []
   for (const line of lines.split('\n').filter(Boolean)) {
-    const args = line
+    const [, words, exit = 0] = /^(.*?)(?: exit:(\d))?$/.exec(line)
+    const args = words
       .replace(':', '')
       .replace(/as:(\w+)/, '--key $1/admin.key.json')
       .split(' ')
-    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args)))
+    answers.push(...shapeFacts(`etalon ${line.split(':')[0]}`, await answerOf(run, args, Number(exit))))
   }
   return answers
 }
@@ -172,6 +203,13 @@ async function answersOf(url, run, lines) {
   return [...answers, ...shapeFacts('GET /v1/events', parse(/^data: (.*)/m.exec(text)[1]))]
 }
 
+/** @param {(args: string[]) => Promise<number | undefined>} run @param {(path: string) => Promise<any>} load */
+async function surveyAnswers(run, load) {
+  for (const [name, text] of Object.entries(await inventSurveys(load))) writeFileSync(`${name}.csv`, text)
+  const answers = await commandAnswers(run, SURVEY_COMMANDS)
+  return [...answers, ...shapeFacts('report file', parse(readFileSync('fleet.json', 'utf8')))]
+}
+
 /**
  * @param {(path: string) => Promise<any>} load imports a module of the build
  * @param {string | undefined} main the compiled command line, if the build has a gateway
@@ -192,10 +230,15 @@ export async function observe(load, main) {
       const sign = `meter sign meter-17 44 --format etalon-1 --counter ${counter} --instrument-key meter.pem`
       return JSON.stringify(await answerOf(run, sign.split(' ')))
     }
+    const hasBills = (await load('apps/meters/bills/run.js')) !== undefined
+    writeFileSync('bills.csv', 'meter,from,to,billed\nmeter-17,2020-01-01T00:00:00Z,2020-02-01T00:00:00Z,1\n')
+    const beside = (url) => archiveCommands(url) + (hasBills ? billCommands(url) : '')
     const withArchive =
       (await load('apps/gateway/archive/close.js')) &&
-      (async (url) => void answers.push(...(await commandAnswers(run, archiveCommands(url)))))
+      (async (url) => void answers.push(...(await commandAnswers(run, beside(url)))))
     const gateway = main && (await observeGateway(main, [await signed(7), await signed(9)], withArchive))
+    if (await load('apps/surveys/report.js')) answers.push(...(await surveyAnswers(run, load)))
+    if (await load('apps/benchmark/sweep.js')) answers.push(...(await observeBenchmark(main)))
     return { answers, metrics, gateway, openApi: await (await fetch(`${node.url}/openapi.json`)).json() }
   } finally {
     await node?.stop()

@@ -1,0 +1,26 @@
+// Invents the input of surveys with the demo of a build, for the snapshots of the interface and for the stored files.
+
+/** The station that delivers a tenth too little. */
+export const SHORT = '1004'
+
+/** The register has another address for this station, so no command matches it by itself. */
+export const MOVED = '1006'
+
+/**
+ * Returns a register of eight stations, and the statements of two fleets for the last six months.
+ * @param {(path: string) => Promise<any>} load imports a module in dist/src of the build
+ * @returns {Promise<{ register: string, level: string, counter: string }>}
+ */
+export async function inventSurveys(load) {
+  const { inventStations, registerText, statementLines } = await load('apps/demo/statements.js')
+  const { Random } = await load('base/random.js')
+  const random = new Random(1)
+  const stations = inventStations(random, 8, 0.003)
+  const now = new Date(Date.now())
+  const [fromMs, untilMs] = [6, 0].map((ago) => Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - ago))
+  const shortage = ({ id }) => (id === SHORT ? 0.1 : 0)
+  const fleet = { vehicles: 12, refuels: 20, fromMs, untilMs, noise: 0.01, habit: 0.002, shortage }
+  const statement = (name, method) => [...statementLines(random, stations, { ...fleet, name, method })].join('')
+  const listed = stations.map((it) => (it.id === MOVED ? { ...it, address: '90 Ring Way' } : it))
+  return { register: registerText(listed), level: statement('A', 'level'), counter: statement('B', 'counter') }
+}
