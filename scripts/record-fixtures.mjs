@@ -5,10 +5,11 @@ import { cpSync, existsSync, readdirSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
-import { archives, timestamps } from './fixtures/archives.mjs'
-import { gateways, tables } from './fixtures/services.mjs'
+import { archives, bills, timestamps } from './fixtures/archives.mjs'
+import { benchmark, gateways, tables } from './fixtures/services.mjs'
 import { firstView, legalLife, secondView } from './fixtures/story.mjs'
 import { Studio } from './fixtures/studio.mjs'
+import { surveys } from './fixtures/surveys.mjs'
 import { RELEASES, releasedBuild } from './releases.mjs'
 
 /** @typedef {(studio: Studio) => Promise<void>} Step */
@@ -42,7 +43,8 @@ async function clientOf({ library, read, url }) {
   const { EtalonClient, parseGenesis, readMemberKey } = await library()
   const genesis = parseGenesis(read('network/genesis.json'))
   const identity = readMemberKey(read('network/nmi/admin.key.json'))
-  return new EtalonClient({ genesis, identity, urls: [url('nmi')] })
+  // A busy machine needs more than the usual time for hundreds of transactions at once.
+  return new EtalonClient({ genesis, identity, urls: [url('nmi')], timeoutMs: 120_000 })
 }
 
 /** Returns a function that appends to the logbook, and returns the receipt file. @param {Studio} studio */
@@ -139,6 +141,22 @@ const recordF2da1a4 = (studio) =>
     beforeCrash: [() => journal(studio, 400)],
   })
 
+/** Adds surveys, a billing run and the results of a benchmark. @param {Studio} studio */
+async function record26fc2e1(studio) {
+  benchmark(studio)
+  await record1e5742b(studio, {
+    beforePruning: [
+      () => gateways(studio, '1s'),
+      legalLife,
+      surveys,
+      () => archives(studio, bills),
+      tables,
+      timestamps,
+    ],
+    beforeCrash: [() => journal(studio, 400)],
+  })
+}
+
 /** Changes so many keys at once that each ledger begins a journal of pages. @param {Studio} studio */
 async function journal(studio, keys = 160) {
   const client = await clientOf(studio)
@@ -188,9 +206,13 @@ function keep({ build, folder }, target) {
 }
 
 const [, , release = ''] = process.argv
-const record = { '138621a': record138621a, '1e5742b': record1e5742b, '33160e8': record33160e8, f2da1a4: recordF2da1a4 }[
-  release
-]
+const record = {
+  '138621a': record138621a,
+  '1e5742b': record1e5742b,
+  '33160e8': record33160e8,
+  f2da1a4: recordF2da1a4,
+  '26fc2e1': record26fc2e1,
+}[release]
 if (record === undefined) throw new Error(`name one of the releases ${RELEASES.join(', ')}`)
 const target = fileURLToPath(new URL(`../test/fixtures/${release}`, import.meta.url))
 if (existsSync(target)) throw new Error(`${target} exists, and the files of a release are never recorded again`)

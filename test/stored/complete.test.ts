@@ -49,6 +49,20 @@ const KINDS = [
       'timestamps/attached',
     ],
   },
+  {
+    since: '26fc2e1',
+    snapshots: ['gateway-openapi'],
+    stored: [
+      'surveys/nmi/report.json',
+      'surveys/nmi/matches.csv',
+      'surveys/suspect.json',
+      'surveys/dispenser.json',
+      'receipts/fuel-inspection.json',
+      'tables/parquet/station_results',
+      'bills/run/progress.json',
+      'benchmark/results.json',
+    ],
+  },
 ]
 
 describe('every release', () => {

@@ -27,6 +27,7 @@ const LEDGERS: Readonly<Record<string, { tip: number; transactions: number; stat
   '1e5742b': { tip: 98, transactions: 92, stateKeys: 70, crashed: 5 },
   '33160e8': { tip: 127, transactions: 241, stateKeys: 244, crashed: 6 },
   f2da1a4: { tip: 170, transactions: 531, stateKeys: 513, crashed: 6 },
+  '26fc2e1': { tip: 188, transactions: 536, stateKeys: 542, crashed: 6 },
 }
 const FIXTURES = releasesSince('1e5742b').map((release) => ({ release, tip: 0, crashed: 0, ...LEDGERS[release] }))
 

@@ -103,7 +103,13 @@ describe.each(releasesSince('33160e8'))('the gateways of %s', (release) => {
         await eventually(async () => (await gateway.health()).backlog === 0, 'an empty backlog')
         expect(await gateway.health()).toMatchObject({ aside: 3 })
 
-        expect(await outcomeOf(lines[0])).toMatchObject({ outcome: 'set-aside', code: 'gateway/too-old', number: 4 })
+        // Of a deleted record without a time, 0.4.0 and later keep the id. Earlier releases kept only the counter.
+        expect(await outcomeOf(lines[0])).toMatchObject(
+          releasesSince('26fc2e1').includes(release)
+            ? { outcome: 'duplicate' }
+            : { outcome: 'set-aside', code: 'gateway/too-old', number: 4 },
+        )
+        expect(await find(pathOf(1))).toBeUndefined()
         expect(await outcomeOf(lines[1])).toMatchObject({ outcome: 'duplicate', id: printed.records[0]?.id })
         await outcomeOf(lines[6])
         await expectProof(pathOf(7), '47')

@@ -14,6 +14,7 @@ const PINNED: Readonly<Record<string, string>> = {
   '1e5742b': '9a8fc6b5c42c7f88b573859f6c5badf21927eacf58fefd89018e3fd999ab8465',
   '33160e8': '65d3f7588be3788f016d592c5211eee634f9ccf850b23dd275a089cbc5a7adae',
   f2da1a4: '37d47ecdf959a35ef70557449dc605c5f276503ecadd8daf8fb5157c1f1c59f3',
+  '26fc2e1': '4d769f234fd6e73f86bb82aa1737588a4aa99f00291c4a043ff6be43ab439c45',
 }
 
 describe.each(RELEASES)('the fixture of %s', (release) => {

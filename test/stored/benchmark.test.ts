@@ -1,0 +1,46 @@
+import { rmSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
+import { RELEASE } from '../../src/base/release.js'
+import { spawned } from '../cli/support.js'
+import { changeJson, describeFolder, etalon, fixtureCopies, jsonOf, type Place, textOf } from './support.js'
+
+const copy = fixtureCopies()
+const SWEEP = 'bench run --replicas 1,4 --rate 20,40 --warm-up 1s --for 2s --out /benchmark'
+
+const sweep = (at: Place) => etalon(at, SWEEP, (...args) => spawned(args))
+const rowsOf = (path: string): readonly string[][] =>
+  textOf(path)
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.split(','))
+
+describe.each(releasesSince('26fc2e1'))('the benchmark results of %s', (release) => {
+  it('are left unchanged, because a folder never mixes the runs of two versions', async () => {
+    const at = copy(release)
+    const before = describeFolder(at('benchmark'))
+    expect((await sweep(at)).json).toMatchObject({
+      error: { code: 'cli/usage', message: expect.stringContaining('the results of another version') },
+    })
+    expect(describeFolder(at('benchmark'))).toEqual(before)
+  })
+
+  it('give the same answer, table and kinds of plots without a new run, if they name this version', async () => {
+    const at = copy(release)
+    const { setup, runs } = jsonOf(at('benchmark/results.json'))
+    changeJson(at('benchmark/results.json'), { setup: { ...(setup as object), etalon: RELEASE } })
+    const printed = jsonOf(at('printed/benchmark.json')) as { runs: object[]; files: string[] }
+    const rows = rowsOf(at('benchmark/results.csv'))
+    expect(rows).toHaveLength(5)
+    for (const file of printed.files) if (!file.endsWith('.json')) rmSync(at(file))
+
+    const { exit, json } = await sweep(at)
+    expect([exit, json]).toMatchObject([
+      0,
+      { runs: printed.runs, files: expect.arrayContaining(printed.files.map(at)) },
+    ])
+    expect(jsonOf(at('benchmark/results.json')).runs).toEqual(runs)
+    expect(rowsOf(at('benchmark/results.csv')).map((row) => row.slice(0, rows[0]?.length))).toEqual(rows)
+    for (const name of ['latency', 'replicas']) expect(textOf(at(`benchmark/${name}.svg`))).toContain('<svg')
+  })
+})

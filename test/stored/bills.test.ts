@@ -1,0 +1,33 @@
+import { appendFileSync } from 'node:fs'
+import { describe, expect, it } from 'vitest'
+import { releasesSince } from '../../scripts/releases.mjs'
+import { freePorts } from '../../src/node/local-cluster.js'
+import { etalon, fixtureCopies, jsonOf, textOf } from './support.js'
+
+const copy = fixtureCopies()
+
+describe.each(releasesSince('26fc2e1'))('the billing run of %s', (release) => {
+  it.each([
+    ['right', '2_right.json --billed 30kWh', 'matches'],
+    ['wrong', '3_wrong.json --billed 35kWh', 'differs'],
+  ])('wrote a series that decides the %s bill as it did', async (name, words, verdict) => {
+    const at = copy(release)
+    const { json } = await etalon(at, `verify /bills/run/${words} G`)
+    expect(json).toMatchObject(jsonOf(at(`printed/bill-${name}.json`)))
+    expect(json).toMatchObject({ valid: true, bill: { verdict } })
+  })
+
+  it('continues from its checkpoint, and checks no bill again', async () => {
+    const at = copy(release)
+    const { results, mismatches: _mismatches, ...counts } = jsonOf(at('printed/bills.json'))
+    const table = textOf(at(String(results)))
+    appendFileSync(at(String(results)), 'a row after the checkpoint')
+    const [unused] = await freePorts(1)
+    const again = await etalon(
+      at,
+      `meter bills /bills/bills.csv --out /bills/run --gateway http://127.0.0.1:${unused} G`,
+    )
+    expect(again).toMatchObject({ exit: 1, json: { ...counts, matches: 1, differs: 1 } })
+    expect(textOf(at(String(results)))).toBe(table)
+  })
+})
