@@ -6,35 +6,42 @@ import { releasesSince } from '../../scripts/releases.mjs'
 import { inProcess, lastJson, temporaryFolder } from '../cli/support.js'
 import { Nodes } from '../support/processes.js'
 import { surveyStations } from '../support/surveyed-stations.js'
-import { releaseFolder } from './builds.js'
+import { isCampaign, releaseFolder } from './builds.js'
 
-const at = temporaryFolder()
+const inFolder = temporaryFolder()
 
-it('this build and the newest release verify the files that the other writes with `fuel verdict --out`', async () => {
-  const program = join(releaseFolder(releasesSince('f2da1a4').at(-1) ?? ''), 'dist/bundle/cli/main.js')
-  const released = async (...args: readonly string[]): Promise<object> =>
-    JSON.parse((await promisify(execFile)(process.execPath, [program, ...args, '--json'])).stdout)
-  const network = await Nodes.start(1, { organizations: 4 })
-  onTestFinished(() => network.close(false))
-  await surveyStations(network)
-  const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
-  await nmi.submit('fuel', 'openRegion', { region: 'north', country: 'br' })
-  await utility.submit('fuel', 'registerStation', { station: 'harbour', region: 'north' })
-  await utility.submit('fuel', 'registerDispenser', { dispenser: 'p1', station: 'harbour' })
-  await nmi.submit('fuel', 'analyse', { region: 'north' })
+const ALL = releasesSince('f2da1a4')
+const TESTED = isCampaign ? ALL.slice(0, -1) : ALL.slice(-1)
 
-  const genesis = ['--genesis', join(network.cluster.folder, 'genesis.json')]
-  const source = [...genesis, '--url', network.url(0)]
-  await inProcess('fuel', 'verdict', 'sp/short', '--out', at('station'), ...source)
-  await inProcess('fuel', 'verdict', 'p1', '--out', at('new'), ...source)
-  await released('fuel', 'verdict', 'p1', '--out', at('old'), ...source)
-  for (const [file, fuel] of [
-    ['station', { judged: { stationVerdict: 'suspect' } }],
-    ['new', { dispenser: 'p1' }],
-    ['old', { findings: [{ dispenser: 'p1' }] }],
-  ] as const) {
-    const before = await released('verify', at(file), ...genesis)
-    const now = lastJson(await inProcess('verify', at(file), ...genesis, '--json'))
-    expect(now, file).toMatchObject({ ...before, valid: true, fuel })
-  }
-})
+it.each(TESTED)(
+  'this build and %s verify the files that the other writes with `fuel verdict --out`',
+  async (release) => {
+    const at = (name: string): string => inFolder(`${release}-${name}`)
+    const program = join(releaseFolder(release), 'dist/bundle/cli/main.js')
+    const released = async (...args: readonly string[]): Promise<object> =>
+      JSON.parse((await promisify(execFile)(process.execPath, [program, ...args, '--json'])).stdout)
+    const network = await Nodes.start(1, { organizations: 4 })
+    onTestFinished(() => network.close(false))
+    await surveyStations(network)
+    const [nmi, utility] = [network.client(0, 0), network.client(0, 3)]
+    await nmi.submit('fuel', 'openRegion', { region: 'north', country: 'br' })
+    await utility.submit('fuel', 'registerStation', { station: 'harbour', region: 'north' })
+    await utility.submit('fuel', 'registerDispenser', { dispenser: 'p1', station: 'harbour' })
+    await nmi.submit('fuel', 'analyse', { region: 'north' })
+
+    const genesis = ['--genesis', join(network.cluster.folder, 'genesis.json')]
+    const source = [...genesis, '--url', network.url(0)]
+    await inProcess('fuel', 'verdict', 'sp/short', '--out', at('station'), ...source)
+    await inProcess('fuel', 'verdict', 'p1', '--out', at('new'), ...source)
+    await released('fuel', 'verdict', 'p1', '--out', at('old'), ...source)
+    for (const [file, fuel] of [
+      ['station', { judged: { stationVerdict: 'suspect' } }],
+      ['new', { dispenser: 'p1' }],
+      ['old', { findings: [{ dispenser: 'p1' }] }],
+    ] as const) {
+      const before = await released('verify', at(file), ...genesis)
+      const now = lastJson(await inProcess('verify', at(file), ...genesis, '--json'))
+      expect(now, file).toMatchObject({ ...before, valid: true, fuel })
+    }
+  },
+)

@@ -4,6 +4,7 @@ import { makeMeter, proposal, signText } from '../../src/apps/demo/meter.js'
 import { type EtalonClient, recordStatement, type VerifiedReceipt } from '../../src/client/index.js'
 import { SEALS } from '../../src/sealed/seals.js'
 import { BRAKE_PARAMETERS, CAR } from '../contracts/measuring-support.js'
+import { monthsAgoMs } from '../support/statements.js'
 
 export interface Acknowledged {
   readonly contract: string
@@ -25,6 +26,7 @@ const rawKey = (type: 'ed25519' | 'x25519'): string =>
 export class AllContractsLoad {
   readonly acknowledged: Acknowledged[] = []
   readonly #clients: Readonly<Record<string, EtalonClient>>
+  readonly #hasSurveys: boolean
   readonly #done: Promise<void>
   #running = true
   /** Rounds in which every call was executed. */
@@ -33,8 +35,12 @@ export class AllContractsLoad {
   unknownStamps = 0
   failure: unknown
 
-  /** @param clients by organization of a development network */
-  constructor(clients: Readonly<Record<string, EtalonClient>>) {
+  /**
+   * @param clients by organization of a development network
+   * @param hasSurveys whether the network runs a version of fuel with surveys from its start
+   */
+  constructor(clients: Readonly<Record<string, EtalonClient>>, hasSurveys: boolean) {
+    this.#hasSurveys = hasSurveys
     this.#clients = clients
     this.#done = this.#run().catch((error) => {
       this.failure = error
@@ -86,6 +92,7 @@ export class AllContractsLoad {
       this.#meter(name),
       this.#proposal(name),
       this.#stamp(),
+      ...(this.#hasSurveys ? [this.#survey(name)] : []),
       this.#call('notified', 'fuel.inspect', { dispenser: 'pump', ...inspection }),
       this.#call('maker', 'identity.enroll', {
         name,
@@ -115,6 +122,20 @@ export class AllContractsLoad {
     await this.#call('notified', 'pki.endorse', { instrument })
     const signature = signText(meter, recordStatement(instrument, 1, '42'))
     await this.#call('utility', 'pki.anchor', { instrument, format: 'etalon-1', counter: 1, message: '42', signature })
+  }
+
+  async #survey(id: string): Promise<void> {
+    const station = `coast/${id}`
+    await this.#call('nmi', 'fuel.listStations', { region: 'coast', stations: [{ id, name: id }] })
+    const [from, to] = [6, 1].map((count) => new Date(monthsAgoMs(count)).toISOString().slice(0, 7))
+    const head = { survey: randomBytes(32).toString('hex'), region: 'coast', from, to, calculation: 1 }
+    const found = { deviationPpm: -100_000, uncertaintyPpm: 10_000, refuels: 30, vehicles: 10 }
+    const results = [{ station, product: 'diesel', method: 'level', ...found }]
+    await this.#call('utility', 'fuel.reportSurvey', { ...head, total: 1, offset: 0, results })
+    await Promise.all([
+      this.#call('nmi', 'fuel.inspectStation', { station, passed: false, note: 'short' }),
+      this.#call('utility', 'fuel.withdrawResults', { stations: [station] }),
+    ])
   }
 
   async #proposal(title: string): Promise<void> {

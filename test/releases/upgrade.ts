@@ -42,6 +42,9 @@ const status = (id: number) => processes.status(id) as Promise<Status>
 const organization = (id: number): string => processes.cluster.genesis.organizations[id]?.id ?? ''
 const configOf = (id: number): string => join(folder, organization(id), 'config.json')
 
+/** Whether the release founds a network with a version of fuel that has surveys. */
+const hasSurveys = (): boolean => (processes.cluster.genesis.contracts?.fuel ?? '1.0.0') !== '1.0.0'
+
 function configure(id: number, changes: object): void {
   writeFileSync(configOf(id), JSON.stringify({ ...JSON.parse(readFileSync(configOf(id), 'utf8')), ...changes }))
 }
@@ -97,7 +100,7 @@ async function found(release: string): Promise<void> {
     const urls = [id, ...FOUNDERS.filter((other) => other !== id)].map((it) => processes.url(it))
     return [organization(id), new EtalonClient({ genesis, urls, identity: processes.identity(id) })]
   })
-  load = new AllContractsLoad(Object.fromEntries(clients))
+  load = new AllContractsLoad(Object.fromEntries(clients), hasSurveys())
 }
 
 /** Both releases go on serving while a member floods them, and replica 1, which runs this build, throttles it. */
@@ -259,7 +262,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   await replace(3, RELEASE)
   const from = await switchVersion(proposal)
   await switchPki()
-  await switchFuel()
+  if (!hasSurveys()) await switchFuel()
   await load.finish()
   expect(load.failure).toBeUndefined()
 
@@ -268,6 +271,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   expect(stamps.length).toBeGreaterThan(0)
   expect(Math.min(...stamps.map(({ height }) => height))).toBeGreaterThanOrEqual(from)
   expect(new Set(load.acknowledged.map(({ contract }) => contract)).size).toBe(7)
+  expect(load.acknowledged.some(({ method }) => method === 'reportSurvey')).toBe(!/^0\.[123]\./.test(old))
   await expectNothingLost()
 
   await processes.cluster.stop()
