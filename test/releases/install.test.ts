@@ -2,7 +2,9 @@ import { cpSync, lstatSync, mkdtempSync, readFileSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
-import { RELEASES, unpackRelease } from '../../scripts/releases.mjs'
+import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
+import { LocalCluster } from '../../src/node/local-cluster.js'
+import { eventually } from '../support/processes.js'
 import { SHORT, statement } from '../support/statements.js'
 import { isCampaign } from './builds.js'
 import {
@@ -56,8 +58,8 @@ beforeAll(async () => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
 /** Returns the program in a README. That of the format-2 release is marked as TypeScript, but has no types. */
-function programIn(readme: string): string {
-  const [, program] = /```[jt]s\n(.*?)```/s.exec(readFileSync(readme, 'utf8')) ?? []
+function programIn(readme: string, language = '[jt]s'): string {
+  const [, program] = new RegExp(`\`{3}${language}\n(.*?)\`{3}`, 's').exec(readFileSync(readme, 'utf8')) ?? []
   if (program === undefined) throw new Error(`${readme} has no program`)
   return program
 }
@@ -159,21 +161,68 @@ describe.each(WAYS)('the package %s', (way) => {
   })
 
   // The format-2 release has no folder of examples.
-  it.each([
-    ['1e5742b', 'meter-gateway.mjs'],
-    ['33160e8', 'anchor-batch.mjs'],
-    ['f2da1a4', 'anchor-batch.mjs'],
-  ])('takes a record from the meter to the inspector with the examples of %s', async (release, anchoring) => {
-    cpSync(join(at(release), 'examples'), join(here.app, release), { recursive: true })
-    const example = (name: string, ...args: readonly string[]) => run(here.app, node, `${release}/${name}`, ...args)
-    const [station, records] = [`station-${release}`, `${release}/records`]
-    await example('meter.mjs', station, records, '3')
-    await example(anchoring, station, records)
-    const files = ['.etalon/up/genesis.json', `${records}/T2.ocmf`, `${records}/T2.ocmf.proof.json`]
-    expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
+  it.each(releasesSince('1e5742b'))(
+    'takes a record from the meter to the inspector with the examples of %s',
+    async (release) => {
+      const anchoring = release === '1e5742b' ? 'meter-gateway.mjs' : 'anchor-batch.mjs'
+      cpSync(join(at(release), 'examples'), join(here.app, release), { recursive: true })
+      const example = (name: string, ...args: readonly string[]) => run(here.app, node, `${release}/${name}`, ...args)
+      const [station, records] = [`station-${release}`, `${release}/records`]
+      await example('meter.mjs', station, records, '3')
+      await example(anchoring, station, records)
+      const files = ['.etalon/up/genesis.json', `${records}/T2.ocmf`, `${records}/T2.ocmf.proof.json`]
+      expect(await example('inspector.mjs', ...files)).toMatch(/^VALID\n/)
+    },
+  )
+
+  describe.each(releasesSince('26fc2e1'))('with the programs of %s', (release) => {
+    const home = (path = ''): string => join(here.app, `programs-${release}`, path)
+
+    beforeAll(async () => {
+      cpSync(join(at(release), 'examples'), home(), { recursive: true })
+      writeFileSync(home('readme.mjs'), programIn(join(at(release), 'README.md'), 'mjs'))
+      writeFileSync(home('how-to.mjs'), programIn(join(at(release), 'docs/how-to/embed.md')))
+      await LocalCluster.prepare({ folder: home(), replicas: 1, organizations: 4 })
+    })
+
+    // All three run the same replica, each from the folder in which it expects the files.
+    it.each([
+      ['readme.mjs', '', 'SIGINT'],
+      ['how-to.mjs', 'nmi', 'SIGTERM'],
+      ['embedded-node.mjs', '', 'SIGTERM'],
+    ] as const)('embeds a replica with %s', async (program, cwd, signal) => {
+      const embedded = await start(home(cwd), /./, node, home(program), '.')
+      onTestFinished(async () => void (await embedded.stop()))
+      const address = [
+        '--url',
+        `http://127.0.0.1:${JSON.parse(readFileSync(home('nmi/config.json'), 'utf8')).api.port}`,
+      ]
+      await etalon('status', '--wait', '5m', ...address)
+      const signer = ['--genesis', home('genesis.json'), '--key', home('maker/admin.key.json')]
+      const { height } = JSON.parse(await etalon('log', 'append', 'note', 'a', 'b', '--json', ...address, ...signer))
+      await eventually(() => new RegExp(`^final height ${height}\\b`, 'm').test(embedded.printed()), 'the final block')
+      expect(await embedded.stop(signal)).toBe(0)
+    })
+
+    it('compiles the contract of their own as released, passes its tests, and runs it as a module', async () => {
+      const project = home('own-contract')
+      const types = ['--typeRoots', resolve('node_modules/@types')]
+      await run(project, node, resolve('node_modules/typescript/bin/tsc'), ...types)
+      const tested = await run(project, node, '--test', '--test-reporter=tap', 'dist/contract.test.js')
+      expect(tested).toMatch(/^# pass [1-9]\d*\n# fail 0$/m)
+      const options = ['--module', 'dist/contract.js', '--no-demo', '--port', `${await fourPorts()}`]
+      const network = await start(project, /contract +weights 1\.0\.0/, here.bin, 'up', ...options)
+      onTestFinished(async () => void (await network.stop()))
+      const weight = JSON.stringify({ id: 'kg-7', nominalGram: 1_000, accuracyClass: 'F1' })
+      const signer = ['--key', '.etalon/up/maker/admin.key.json']
+      const receipt = await run(project, here.bin, 'tx', 'submit', 'weights', 'register', weight, ...signer)
+      expect(receipt).toContain('weights/registered')
+      expect(await run(project, here.bin, 'query', 'weights', 'weight', '{"id":"kg-7"}')).toContain('"owner": "maker"')
+      expect(await network.stop()).toBe(0)
+    })
   })
 
-  // 1e5742b, 33160e8 and f2da1a4 have the same files for these.
+  // The releases from 1e5742b to 26fc2e1 have the same code for these.
   describe('with the other examples of the releases', () => {
     const example = (name: string, ...args: readonly string[]) => run(here.app, node, `examples/${name}`, ...args)
 

@@ -57,15 +57,17 @@ export async function installGlobally(app: string, source: string): Promise<Inst
 export interface Running {
   /** The first match of the awaited pattern. */
   readonly match: RegExpExecArray
+  /** Returns all that the program has printed so far. */
+  printed(): string
   /** Ends the program in order, and returns its exit status. */
-  stop(): Promise<number | null>
+  stop(signal?: NodeJS.Signals): Promise<number | null>
 }
 
 /** Starts a program, and waits until it prints a pattern. */
 export function start(cwd: string, pattern: RegExp, command: string, ...args: readonly string[]): Promise<Running> {
   const child = spawn(command, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] })
-  const stop = async () => {
-    if (child.exitCode === null && child.kill('SIGTERM')) await once(child, 'exit')
+  const stop = async (signal: NodeJS.Signals = 'SIGTERM') => {
+    if (child.exitCode === null && child.kill(signal)) await once(child, 'exit')
     return child.exitCode
   }
   let text = ''
@@ -73,7 +75,7 @@ export function start(cwd: string, pattern: RegExp, command: string, ...args: re
     const take = (chunk: Buffer) => {
       text += chunk
       const match = pattern.exec(text)
-      if (match !== null) resolve({ match, stop })
+      if (match !== null) resolve({ match, printed: () => text, stop })
     }
     child.stdout.on('data', take)
     child.stderr.on('data', take)
