@@ -199,6 +199,28 @@ const LATER_CHANGES: Readonly<Record<string, Plant>> = {
   ],
 }
 
+/** Changes of what release 0.4.0 added. */
+const CHANGES_OF_0_4: Readonly<Record<string, Plant>> = {
+  'a lost member of a survey': [
+    'cli/commands/fuel/survey.js',
+    'detectable: sensitivityOf',
+    'sensitivity: sensitivityOf',
+    'answers etalon fuel survey: has lost .detectable=object',
+  ],
+  'a lost column of a benchmark': [
+    'apps/benchmark/results.js',
+    'tps: round(',
+    'perSecond: round(',
+    'answers results.csv of etalon bench run: has lost column16=tps',
+  ],
+  "a lost operation in the gateway's OpenAPI": [
+    'apps/gateway/http/openapi.js',
+    "'discardEntry'",
+    "'dropEntry'",
+    'gateway-openapi DELETE /v1/aside/{number}: has lost id=discardEntry',
+  ],
+}
+
 /** The Python client, as seen from the compiled program. */
 const PYTHON = '../../clients/python/src/etalon'
 
@@ -277,8 +299,9 @@ describe('the check of the interface', () => {
     cpSync('dist/src', join(build, 'dist/src'), { recursive: true, filter: (path) => !path.endsWith('.map') })
     cpSync('clients/python/src', join(build, 'clients/python/src'), { recursive: true })
     cpSync('package.json', join(build, 'package.json'))
-    symlinkSync(resolve('node_modules'), join(build, 'node_modules'))
-    const changes = [CHANGES, LATER_CHANGES, PYTHON_CHANGES].flatMap((it) => Object.values(it))
+    // The agents of `bench run` start from the bundle.
+    for (const path of ['node_modules', 'dist/bundle']) symlinkSync(resolve(path), join(build, path))
+    const changes = [CHANGES, LATER_CHANGES, CHANGES_OF_0_4, PYTHON_CHANGES].flatMap((it) => Object.values(it))
     for (const [file, from, to] of [...ADDITIONS, ...changes]) {
       const path = join(build, 'dist/src', file)
       const text = readFileSync(path, 'utf8')
@@ -299,6 +322,10 @@ describe('the check of the interface', () => {
 
   it.each(Object.entries(LATER_CHANGES))('finds %s', (_, [, , , finding]) => {
     expect(findings).toContain(`33160e8 ${finding}`)
+  })
+
+  it.each(Object.entries(CHANGES_OF_0_4))('finds %s', (_, [, , , finding]) => {
+    expect(findings).toContain(`26fc2e1 ${finding}`)
   })
 
   it.skipIf(!hasPython).each(Object.entries(PYTHON_CHANGES))('finds %s in the Python client', (_, [, , , finding]) => {
