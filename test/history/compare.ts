@@ -3,14 +3,17 @@ import type { Build } from './build.js'
 import { difference } from './difference.js'
 import { Driver } from './driver.js'
 import { runCity } from './generate/city.js'
-import { ALL_CONTRACTS, generate } from './generate/generate.js'
+import { ALL_CONTRACTS, generate, hasSurveys } from './generate/generate.js'
 import { genesisWith } from './generate/network.js'
+import { runSurveys } from './generate/surveys.js'
 import { World } from './generate/world.js'
 import { Machine } from './machine.js'
 import { reachedBy } from './reach.js'
 import type { Entry } from './steps.js'
 
 const CALLS_PER_SEED = 2_400
+/** A round lasts one to four months, so the results of most rounds expire. */
+const SURVEY_ROUNDS = 16
 
 /** Counts what was compared. */
 export class Tally {
@@ -66,5 +69,6 @@ export async function compareSeed(
   const world = new World(driver, seed)
   const size = { dispensers: world.between(3, 9), vehicles: world.between(12, 32), rounds: 6 }
   await driver.aside(() => runCity(world, { region: 'city', ...size, noisePpm: world.between(3_000, 50_000) }))
+  if (hasSurveys(driver)) await driver.aside(() => runSurveys(world, 'years', SURVEY_ROUNDS))
   await generate(world, ALL_CONTRACTS, CALLS_PER_SEED)
 }

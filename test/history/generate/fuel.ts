@@ -4,6 +4,7 @@ import { defaultKey, type InstrumentRecord } from '../../../src/metrology/rules/
 import type { Call, Driver } from '../driver.js'
 import { call, DAY_MS, hexSignature, keyAt, settingsOf, signerOf } from './network.js'
 import { someInstrument } from './pki.js'
+import { SURVEYS } from './surveys.js'
 import { type Drafter, type Repertoire, sha256, type World } from './world.js'
 
 export const LITRE = 1_000_000
@@ -140,6 +141,7 @@ export const FUEL: Repertoire = {
     reveal: [10, reveal],
     inspect: [2, inspect],
     analyse: [3, analyse],
+    ...SURVEYS.methods,
   },
   queries: {
     verdict: (world) => ({ dispenser: dispenserName(world) }),
@@ -150,5 +152,6 @@ export const FUEL: Repertoire = {
     refuel: (world) => ({ commitment: world.some<records.RefuelRecord>('fuel/refuels')?.commitment ?? world.hash() }),
     region: (world) => ({ region: region(world) }),
     parameters: () => ({}),
+    ...SURVEYS.queries,
   },
 }

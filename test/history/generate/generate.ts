@@ -29,6 +29,9 @@ export function contractOf({ build, genesis }: Driver, name: string): Contract {
   return found
 }
 
+/** Returns whether the network started with a version of fuel that has surveys. */
+export const hasSurveys = (driver: Driver): boolean => 'reportSurvey' in contractOf(driver, 'fuel').methods
+
 /** Sends a draft as it is two times out of three. Otherwise changes its caller, its arguments or its name. */
 function callOf(world: World, contract: string, name: string, { from, args, edgeMs: _, ...sender }: Draft): Call {
   const {
