@@ -14,6 +14,7 @@ import { replay } from './replay.js'
 /** SHA-256 of each history. A line is never changed or removed: a difference in a replay is a bug of the build. */
 const PINNED: Readonly<Record<string, string>> = {
   'fuel@1.0.0': '88ae084528eec6d8cdcad909c6781d610b60ee45950276cdf678876e0406c17d',
+  'fuel@1.1.0': 'a154a793ec574cf698bd03e7a3dc137f162e1e4ad4575cf457e6ce8c0918cb1f',
   'governance@2.2.0': '02dcd1a6b41fecb38b1cf352c3a51560791906bbb1db8b154d7218da0aac7d26',
   'governance@2.3.0': '5dab588a0b1b0d4098e2c93196d9dd5b75299a7e6dfe3c288afaaad410b1fe09',
   'identity@2.0.0': '042f6c18d913412bb142e702b02022b7c0962653f236e7ab384a8b431a6d5060',
@@ -130,7 +131,22 @@ describe('the histories', () => {
     expect(new Set(eventsOf('fuel@1.0.0', 'fuel/refuelled').map(({ counting }) => counting)).size).toBe(10)
   })
 
-  it.each(['fuel@1.0.0', 'pki@2.0.0', 'privacy@1.0.0'])('change the settings of %s', (name) => {
+  it('judge stations to every verdict, also before an inspection, with results of every standing', () => {
+    const valuesOf = (event: string, member: string) => new Set(eventsOf('fuel@1.1.0', event).map((it) => it[member]))
+    expect(valuesOf('fuel/station-judged', 'stationVerdict')).toEqual(new Set(['suspect', 'lead', 'inconclusive']))
+    expect(valuesOf('fuel/station-judged', 'earlierVerdict')).toEqual(new Set(['suspect', 'lead', null]))
+    // A report that has expired is refused, so no event has that standing.
+    expect(valuesOf('fuel/surveyed', 'standing')).toEqual(new Set(['counts', 'before-inspection', 'station-full']))
+  })
+
+  it('switch from fuel 1.0.0, which has no surveys, to 1.1.0', () => {
+    const codes = entriesOf('fuel@1.1.0')
+      .flatMap(([, { transactions = [] }]) => transactions)
+      .flatMap((it) => ('method' in it && it.method === 'fuel.listStations' ? it.code : []))
+    expect([...new Set(codes.slice(0, 8))]).toEqual(['runtime/unknown-method', ''])
+  })
+
+  it.each(['fuel@1.0.0', 'fuel@1.1.0', 'pki@2.0.0', 'privacy@1.0.0'])('change the settings of %s', (name) => {
     const keys = entriesOf(name).flatMap(([, { changes = [] }]) => changes.map(([key]) => key))
     expect(keys).toContain(`governance/parameters/${name.split('@')[0]}`)
   })
@@ -140,7 +156,7 @@ describe('the histories', () => {
 it.each(
   shortOrLong(
     ['measuring@1.0.0', 'pki@2.1.0'],
-    ['fuel@1.0.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
+    ['fuel@1.0.0', 'fuel@1.1.0', 'measuring@1.0.0', 'pki@2.0.0', 'pki@2.1.0', 'pki@2.2.0', 'privacy@1.0.0'],
   ),
 )('has the same outcomes with worker threads: %s', async (name) => {
   const { WorkerPool } = await import('../../dist/src/node/workers/worker-pool.js')

@@ -2,8 +2,10 @@ import type { DispenserFinding } from '../../../src/contracts/fuel/records.js'
 import type { Driver } from '../driver.js'
 import { runCity } from '../generate/city.js'
 import { LITRE, refuel } from '../generate/fuel.js'
+import { hasSurveys } from '../generate/generate.js'
 import { call, DAY_MS, enact, keyAt, settingsChange } from '../generate/network.js'
 import { World } from '../generate/world.js'
+import { fuelSurveys } from './fuel-surveys.js'
 import { admit } from './governance.js'
 import { enliven } from './pki-limits.js'
 
@@ -174,7 +176,9 @@ const CITIES = [
 ]
 
 export async function fuelScenario(driver: Driver): Promise<void> {
-  for (const [seed, city] of CITIES.entries()) {
+  // Version 1.1.0 has the analysis of 1.0.0, whose history has all cities. Each of them is slow to replay.
+  const cities = hasSurveys(driver) ? CITIES.slice(-1) : CITIES
+  for (const [seed, city] of cities.entries()) {
     await driver.aside(async () => {
       await runCity(new World(driver, seed), city)
       await thresholds(driver, city.region)
@@ -190,4 +194,5 @@ export async function fuelScenario(driver: Driver): Promise<void> {
     vehicle('van'),
   )
   for (const part of [bounds, deadlines, windows, pages, twins, lone, registers]) await driver.aside(() => part(driver))
+  if (hasSurveys(driver)) await fuelSurveys(driver)
 }
