@@ -26,7 +26,7 @@ const sealedOutside = {
 const bundle = await rolldown({
   input: {
     main: join(root, 'dist/src/cli/main.js'),
-    worker: join(root, 'dist/src/node/workers/worker.js'),
+    'signature-worker': join(root, 'dist/src/node/workers/signature-worker.js'),
     'judge-worker': join(root, 'dist/src/apps/gateway/sorting/judge-worker.js'),
   },
   platform: 'node',

@@ -2,7 +2,7 @@ import { Worker } from 'node:worker_threads'
 import { nativeSuite } from '../../base/crypto/native.js'
 import type { Contract } from '../../contracts/index.js'
 import { tasksOf } from '../../contracts/tasks.js'
-import type { SignatureJob, SignatureVerifier, TaskJob, TaskWorkers } from '../../protocol/ports.js'
+import type { Logger, SignatureJob, SignatureVerifier, TaskJob, TaskWorkers } from '../../protocol/ports.js'
 import { inlineVerifier } from './inline-verifier.js'
 import { packJobs } from './signature-frame.js'
 
@@ -10,9 +10,15 @@ import { packJobs } from './signature-frame.js'
 const WORKER_JOBS_MIN = 4
 /** Young generation of a worker, MiB. Imported keys hold memory outside the heap until it is collected. */
 const YOUNG_MIB = 8
+/**
+ * Time for a worker thread to end when its replica stops.
+ * @limit ms: It is terminated.
+ */
+const WORKER_END_MS_MAX = 10_000
 
 /** A message to a worker, which answers its messages in order. A task is named by its position in `tasksOf`. */
 export type WorkerOrder =
+  | { readonly kind: 'end' }
   | { readonly kind: 'signatures'; readonly packed: Uint8Array<ArrayBuffer> }
   | {
       readonly kind: 'tasks'
@@ -29,65 +35,108 @@ export interface LoadedContracts {
 
 interface Thread {
   readonly worker: Worker
-  /** Oldest first. */
-  readonly pending: { resolve(answer: never): void; reject(error: unknown): void }[]
+  /** Oldest first. Each receives nothing if the worker ends before it answers. */
+  readonly pending: ((answer: unknown) => void)[]
 }
 
-/** Threads that verify client signatures and run tasks of contracts. Once one has died, every job fails. */
+const WORKER_LOST =
+  'a worker thread failed, so other threads do its work, which is slower. If this program is bundled, leave etalon outside the bundle'
+
+/**
+ * Threads that verify client signatures and run tasks of contracts. They only save time, so no job fails with its
+ * worker: the calling thread then verifies the signatures, and execution runs the tasks.
+ */
 export class WorkerPool implements SignatureVerifier, TaskWorkers {
   readonly count: number
-  readonly #threads: readonly Thread[]
+  /** Those that have not ended. */
+  #threads: readonly Thread[] = []
   readonly #numbers: ReadonlyMap<unknown, number>
   readonly #inline = inlineVerifier(nativeSuite)
-  #failure: Error | undefined
+  readonly #logger: Logger | undefined
 
-  constructor(count: number, { modules, contracts }: LoadedContracts = { modules: [], contracts: [] }) {
+  constructor(
+    count: number,
+    { modules, contracts }: LoadedContracts = { modules: [], contracts: [] },
+    logger?: Logger,
+  ) {
     this.count = count
     this.#numbers = new Map(tasksOf(contracts).map((task, number) => [task, number]))
-    this.#threads = Array.from({ length: count }, () => {
-      const options = { workerData: { modules }, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB } }
-      const thread: Thread = { worker: new Worker(new URL('./worker.js', import.meta.url), options), pending: [] }
-      thread.worker.on('message', (answer) => {
-        thread.pending.shift()?.resolve(answer as never)
-        if (thread.pending.length === 0) thread.worker.unref()
-      })
-      thread.worker.on('error', (error: Error) => this.#fail(error))
-      thread.worker.unref()
-      return thread
-    })
+    this.#logger = logger
+    try {
+      for (let i = 0; i < count; i++) this.#start(modules)
+    } catch (error) {
+      this.#warn(String(error))
+    }
   }
 
-  verify(jobs: readonly SignatureJob[]): Promise<readonly boolean[]> {
-    if (jobs.length < WORKER_JOBS_MIN) return this.#inline.verify(jobs)
-    return this.#send({ kind: 'signatures', packed: packJobs(jobs) })
+  async verify(jobs: readonly SignatureJob[]): Promise<readonly boolean[]> {
+    if (jobs.length < WORKER_JOBS_MIN || this.#threads.length === 0) return this.#inline.verify(jobs)
+    const verdicts = await this.#send<readonly boolean[]>({ kind: 'signatures', packed: packJobs(jobs) })
+    return verdicts ?? this.#inline.verify(jobs)
   }
 
-  run(jobs: readonly TaskJob[]): Promise<readonly (string | undefined)[]> {
-    return this.#send({
+  async run(jobs: readonly TaskJob[]): Promise<readonly (string | undefined)[]> {
+    if (this.#threads.length === 0) return []
+    const outputs = await this.#send<readonly (string | undefined)[]>({
       kind: 'tasks',
       tasks: jobs.map(({ task }) => this.#numbers.get(task) ?? -1),
       args: jobs.map(({ args }) => args),
       inputs: jobs.map(({ input }) => input),
     })
+    return outputs ?? []
   }
 
-  #send<T>(order: WorkerOrder): Promise<T> {
-    if (this.#failure !== undefined) return Promise.reject(this.#failure)
+  #start(modules: readonly string[]): void {
+    const options = { workerData: { modules }, resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB } }
+    // In a bundled program this path leads into the program's folder, where `worker.js` could be a file of its own.
+    const worker = new Worker(new URL('./signature-worker.js', import.meta.url), options)
+    const thread: Thread = { worker, pending: [] }
+    worker.on('message', (answer) => {
+      thread.pending.shift()?.(answer)
+      if (thread.pending.length === 0) worker.unref()
+    })
+    let problem: string | undefined
+    worker.on('error', (error) => {
+      problem = String(error)
+    })
+    worker.on('exit', (status) => this.#onExit(thread, status, problem))
+    worker.unref()
+    this.#threads = [...this.#threads, thread]
+  }
+
+  #send<T>(order: WorkerOrder): Promise<T | undefined> {
     const { worker, pending } = this.#threads.reduce((a, b) => (b.pending.length < a.pending.length ? b : a))
-    return new Promise((resolve, reject) => {
-      pending.push({ resolve, reject })
-      worker.ref()
+    return new Promise((resolve) => {
       worker.postMessage(order, order.kind === 'signatures' ? [order.packed.buffer] : [])
+      pending.push((answer) => resolve(answer as T | undefined))
+      worker.ref()
     })
   }
 
-  #fail(error: Error): void {
-    this.#failure ??= error
-    for (const { pending } of this.#threads) for (const { reject } of pending.splice(0)) reject(error)
+  #onExit(thread: Thread, status: number, problem = `it ended with status ${status}`): void {
+    const wasAsked = !this.#threads.includes(thread)
+    this.#threads = this.#threads.filter((other) => other !== thread)
+    for (const answer of thread.pending.splice(0)) answer(undefined)
+    if (status !== 0 || !wasAsked) this.#warn(problem)
+  }
+
+  #warn(problem: string): void {
+    this.#logger?.warn({ problem, workers: this.#threads.length }, WORKER_LOST)
   }
 
   async close(): Promise<void> {
-    await Promise.all(this.#threads.map(({ worker }) => worker.terminate()))
-    this.#fail(new Error('the workers are closed'))
+    const threads = this.#threads
+    this.#threads = []
+    await Promise.all(threads.map(({ worker }) => end(worker)))
   }
+}
+
+/** Asks a worker to end. If it were terminated while it loads its modules, their files would stay open in this process. */
+async function end(worker: Worker): Promise<void> {
+  const timer = setTimeout(() => void worker.terminate(), WORKER_END_MS_MAX)
+  const exit = new Promise((resolve) => worker.once('exit', resolve))
+  worker.ref()
+  worker.postMessage({ kind: 'end' } satisfies WorkerOrder)
+  await exit
+  clearTimeout(timer)
 }

@@ -14,6 +14,8 @@ const tasks = tasksOf(
 )
 
 parentPort?.on('message', (order: WorkerOrder) => {
+  // This ends only the thread, even if a module has started a timer.
+  if (order.kind === 'end') process.exit(0)
   if (order.kind === 'signatures') {
     parentPort?.postMessage(unpackJobs(order.packed).map((job) => isValidSignature(nativeSuite, job)))
     return
