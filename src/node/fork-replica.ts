@@ -1,5 +1,7 @@
 import { type ChildProcess, fork } from 'node:child_process'
+import { existsSync } from 'node:fs'
 import { PROGRAM } from '../base/compiled-file.js'
+import { EtalonError } from '../base/errors.js'
 
 interface Program {
   readonly path: URL | string
@@ -12,8 +14,13 @@ const ETALON_START: Program = { path: PROGRAM, args: ['start'] }
  * Starts the process of a replica, which sends a message once its API answers. If this process dies, the channel closes
  * and the replica stops by itself.
  * @param log file descriptor for its output
+ * @throws EtalonError `cluster/start-failed`
  */
 export function forkReplica(configPath: string, log: number | 'ignore', program = ETALON_START): ChildProcess {
+  if (program === ETALON_START && !existsSync(PROGRAM)) {
+    const remedy = 'If this program is bundled, leave etalon outside the bundle.'
+    throw new EtalonError('cluster/start-failed', `the command line of etalon is not at ${PROGRAM}`, { remedy })
+  }
   return fork(program.path, [...program.args, configPath], {
     stdio: ['ignore', log, log, 'ipc'],
     // Each replica gets a session of its own. Ctrl-C in a terminal then reaches only this process, which can compare the

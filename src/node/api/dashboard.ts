@@ -4,11 +4,13 @@ import { fileURLToPath } from 'node:url'
 import send from '@fastify/send'
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify'
 import { compiledFile } from '../../base/compiled-file.js'
+import type { Logger } from '../../protocol/ports.js'
 import { ProblemError } from './problems.js'
 
 /** The built pages. */
 const FOLDER = fileURLToPath(compiledFile('dashboard'))
-const ASSETS = join(FOLDER, 'assets')
+/** In a bundled program, the folder may be one of the program, whose files must not be served. */
+const OWN_FILES = ['assets', 'verify.html']
 
 /** The pages load nothing from other origins and cannot be embedded. */
 const POLICY = [
@@ -26,9 +28,14 @@ const POLICY = [
 const POLICY_ALONE = "default-src 'none'; script-src 'unsafe-inline'; style-src 'unsafe-inline'; img-src data:"
 
 /** Serves the dashboard under `/`, and returns its routes. Its addresses are relative, so a proxy may add a prefix. */
-export function dashboardRoutes(app: FastifyInstance): readonly string[] {
-  // Some tests run this module from the sources, where nothing is built.
-  if (!existsSync(ASSETS)) return []
+export function dashboardRoutes(app: FastifyInstance, logger: Logger): readonly string[] {
+  if (!OWN_FILES.every((name) => existsSync(join(FOLDER, name)))) {
+    logger.info(
+      { folder: FOLDER },
+      'found no dashboard to serve. A bundled program must leave etalon outside the bundle',
+    )
+    return []
+  }
   const hidden = { schema: { hide: true } }
   app.get('/docs', hidden, (_, reply) => reply.redirect('./#/api'))
   const files = new Map([['/', 'index.html']])

@@ -24,7 +24,7 @@ export async function registerRoutes(app: FastifyInstance, modules: RouteModules
   eventRoutes(app, modules)
   operationRoutes(app, modules)
   healthRoutes(app, modules)
-  const pages = dashboardRoutes(app)
+  const pages = dashboardRoutes(app, modules.logger)
   app.get('/openapi.json', { schema: { hide: true } }, async () => app.swagger())
   if (modules.reads === 'members') restrictReads(app, modules, pages)
 }
