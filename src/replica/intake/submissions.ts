@@ -14,6 +14,7 @@ import type { DiskWatch } from '../maintenance/disk-watch.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
+import { problemText } from '../status/problem-text.js'
 import { Admission } from './admission.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
@@ -24,7 +25,8 @@ const RETRY_AFTER_MS = 250
  */
 const DISK_RETRY_AFTER_MS = 5_000
 
-export interface SubmissionModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'runtime'> {
+export interface SubmissionModules
+  extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'logger' | 'runtime'> {
   readonly clocks: ClockWatch
   readonly chain: Chain
   readonly cores: Pick<CoreInForce, 'signer'>
@@ -38,9 +40,14 @@ export interface SubmissionModules extends Pick<ReplicaModules, 'clock' | 'count
 interface Listener {
   readonly onOutcome: OnEachOutcome
   readonly position: number
+  isAnswered: boolean
 }
 
-const answer = ({ onOutcome, position }: Listener, outcome: Outcome): void => onOutcome(outcome, position)
+function answer(listener: Listener, outcome: Outcome): void {
+  if (listener.isAnswered) return
+  listener.isAnswered = true
+  listener.onOutcome(outcome, listener.position)
+}
 
 interface Waiting {
   readonly transaction: Transaction
@@ -61,6 +68,8 @@ export class Submissions {
   readonly #admission: Admission
   readonly #latencies: Latencies
   #incoming: Incoming[] = []
+  /** Groups of transactions whose signatures are being verified. */
+  readonly #groups = new Set<readonly Incoming[]>()
   #verifying = 0
   /** Refusal for all clients, once this replica accepts nothing more. */
   #stopped: OwnRefusal | undefined
@@ -77,8 +86,18 @@ export class Submissions {
    * submitted before, here or elsewhere, get the first receipt.
    */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnEachOutcome, position = 0): void {
-    const listener = { onOutcome, position }
+    const listener: Listener = { onOutcome, position, isAnswered: false }
     this.#modules.counters.add('submissions')
+    try {
+      this.#take(bytes, submitter, listener)
+    } catch (error) {
+      const problem = problemText(error)
+      this.#modules.logger.error({ problem }, 'a submission failed')
+      this.#refuse(listener, 'api/internal', 'the transaction could not be checked; the log of the replica says why')
+    }
+  }
+
+  #take(bytes: Uint8Array, submitter: Submitter, listener: Listener): void {
     const transaction = decodeTransaction(this.#context, bytes)
     if (isRefused(transaction)) {
       this.#refuse(listener, transaction.refused, transaction.detail)
@@ -195,18 +214,24 @@ export class Submissions {
 
   #verifyIncoming(): void {
     const incoming = this.#incoming
+    if (incoming.length === 0) return
     this.#incoming = []
+    this.#groups.add(incoming)
     this.#verifying += incoming.length
     this.#modules.ingress
       .verifyTransactions(incoming.map(({ transaction }) => transaction))
       .then((verdicts) => {
         this.#verifying -= incoming.length
         incoming.forEach(({ transaction, listener }, i) => {
+          // A halt or a stop has refused it in the meantime.
+          if (listener.isAnswered) return
           if (verdicts[i] !== true)
             this.#refuse(listener, 'transaction/bad-signature', 'the signature does not match key and content')
           // The transaction may have been executed while its signature was verified.
           else if (!this.#answerKnown(transaction, listener)) this.#admit(transaction, listener)
         })
+        // After an error the group stays, so that the halt answers the rest of it.
+        this.#groups.delete(incoming)
       })
       .catch((error: unknown) => this.#modules.report({ kind: 'failed', error }))
   }
@@ -243,6 +268,7 @@ export class Submissions {
 
   /** @param code of this replica, or of its runtime */
   #answerRefused(listener: Listener, code: string, detail: string, retryAfterMs?: number): void {
+    if (listener.isAnswered) return
     this.#modules.counters.add(`refused.${code}`)
     answer(listener, { kind: 'refused', code, detail, ...(retryAfterMs === undefined ? {} : { retryAfterMs }) })
   }
@@ -315,6 +341,10 @@ export class Submissions {
     this.#stopped = future
     const { code, detail, retryAfterMs } = pending
     for (const id of [...this.#waiting.keys()]) this.#abandon(id, code, detail, retryAfterMs)
+    const unverified = [...this.#groups, this.#incoming].flat()
+    this.#groups.clear()
+    this.#incoming = []
+    for (const { listener } of unverified) this.#refuse(listener, future.code, future.detail, future.retryAfterMs)
   }
 
   #abandon(id: Digest, code: ErrorCode, detail: string, retryAfterMs?: number): void {
