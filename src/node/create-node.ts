@@ -41,6 +41,7 @@ import { divideOpenFiles } from './machine/open-files.js'
 import { systemClock } from './machine/system-clock.js'
 import { BlockClock } from './monitoring/block-times.js'
 import { CounterMap } from './monitoring/counters.js'
+import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
 import { createTracing } from './monitoring/tracing.js'
 import { checkIdentity, loadViews } from './startup/identity.js'
@@ -65,6 +66,7 @@ export interface NodeParts extends Node {
 
 /** Options with deviations from the defaults, for tests and benchmarks. */
 export interface TunedOptions extends NodeOptions {
+  readonly logger: Logger
   readonly timings?: Partial<CoreTimings>
   readonly lane?: Partial<LaneOptions>
   readonly proposals?: Partial<typeof DEFAULT_PROPOSALS>
@@ -82,7 +84,9 @@ const VOTES_LOST =
  * Starts a replica as `createNode`. This is the only place that creates adapters. If one fails, it closes the others.
  * @throws EtalonError, AssertionFailed
  */
-export async function startNode(given: NodeConfig, options: TunedOptions): Promise<NodeParts> {
+export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise<NodeParts> {
+  const counters = new CounterMap()
+  const options: TunedOptions = { ...tuned, logger: shieldLogger(tuned.logger, counters) }
   refuseFormat2(given.genesisDocument)
   const slowCurves = selfTest()
   if (slowCurves.length > 0) options.logger.warn({}, slowCurvesText(slowCurves))
@@ -97,7 +101,6 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
   const context = contextOf(genesis, info, nativeSuite)
   const trace = await createTracing(config, info, options.logger)
   const blocks = new BlockClock()
-  const counters = new CounterMap()
   const { contracts = await loadContracts(config.contracts) } = options
   for (const needed of ['identity', 'governance']) {
     assert(
@@ -153,7 +156,7 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
     const { verifyWorkers = verifyWorkersDefault(), contracts: modules = [] } = config
     // Contracts that a program passes exist only in this thread.
     const loaded = options.contracts === undefined ? { modules, contracts } : undefined
-    const workers = verifyWorkers === 0 ? undefined : new WorkerPool(verifyWorkers, loaded)
+    const workers = verifyWorkers === 0 ? undefined : new WorkerPool(verifyWorkers, loaded, options.logger)
     const verifier = workers ?? inlineVerifier(nativeSuite)
     opened.push(verifier)
     const keyRing = new FileKeyRing(config.keys, keys)
@@ -215,11 +218,16 @@ export async function startNode(given: NodeConfig, options: TunedOptions): Promi
       },
     )
     run.serves(api.url)
-    const stop = async (): Promise<void> => {
-      await api.close()
-      await replica.stop()
+    const close = async (): Promise<void> => {
+      await api.close().finally(() => replica.stop())
       countStop(config)
       run.end()
+    }
+    // At a second call, the data folder may already belong to the next node.
+    let stopping: Promise<void> | undefined
+    const stop = (): Promise<void> => {
+      stopping ??= close()
+      return stopping
     }
     return { replica, context, ledger, runtime, transport, counters, url: api.url, stop }
   } catch (error) {

@@ -3,6 +3,7 @@ import type { Digest, Genesis } from '../protocol/types/index.js'
 import type { NodeConfig } from './config/config.js'
 import { startNode } from './create-node.js'
 import type { Node, NodeOptions } from './interface.js'
+import { createLogger } from './monitoring/logger.js'
 import { genesisHashOf as hashOf } from './storage/genesis-block.js'
 
 /**
@@ -13,8 +14,8 @@ import { genesisHashOf as hashOf } from './storage/genesis-block.js'
  * const contracts = [...BUILT_IN_CONTRACTS, myContract]
  * const node = await createNode(readConfig('config.json'), { logger: createLogger('info'), contracts })
  */
-export async function createNode(config: NodeConfig, options: NodeOptions): Promise<Node> {
-  return await startNode(config, options)
+export async function createNode(config: NodeConfig, options: NodeOptions = {}): Promise<Node> {
+  return await startNode(config, { ...options, logger: options.logger ?? createLogger('warn') })
 }
 
 /**

@@ -37,7 +37,8 @@ export interface Node {
 
 /** Options of {@link createNode} that are not in the config file. */
 export interface NodeOptions {
-  readonly logger: Logger
+  /** Default: warnings and errors go to standard error. */
+  readonly logger?: Logger
   /**
    * Contracts that the replica executes. Default: the built-in ones, and those of the modules that the config names.
    * `identity` and `governance` are always needed. All replicas of a network need the same contracts: one that differs

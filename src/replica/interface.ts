@@ -89,10 +89,17 @@ export interface ReplicaStatus extends CoreStatus {
 
 /** The part of a replica that other programs use. */
 export interface ReplicaInterface {
-  /** Submits a client's encoded transaction. Calls back exactly once, with the final block or a refusal. */
+  /**
+   * Submits a client's encoded transaction. Calls back exactly once, with the final block or a refusal, also if the
+   * replica halts or stops. It may call back before it returns. An error of the callback is logged and counted.
+   */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void
   /**
-   * Calls back for every block that becomes final, in order of height.
+   * Reports the blocks that become final while this process runs, in order of height and before they are written. It
+   * does not report every height once: it jumps across a snapshot that the replica adopts, and can repeat heights after
+   * a crash. To copy blocks elsewhere, use `Node.blocks`, which yields every height once.
+   *
+   * The replica does not await a listener. If one throws or rejects, the replica logs and counts the error, and goes on.
    * @returns a function that removes the listener
    */
   onFinal(listener: (block: FinalBlock) => void): () => void

@@ -1,4 +1,5 @@
 import { isDiskFull } from '../base/disk-full.js'
+import { shield } from '../base/shield.js'
 import type { Batch, Evidence, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
@@ -77,18 +78,25 @@ export class Replica implements ReplicaInterface {
 
   /** Takes a client's encoded transaction. Calls back exactly once, with the receipt or a refusal. */
   submit(bytes: Uint8Array, submitter: Submitter, onOutcome: OnOutcome): void {
-    this.#parts.submissions.submit(bytes, submitter, (outcome) => onOutcome(outcome))
+    this.#parts.submissions.submit(
+      bytes,
+      submitter,
+      this.#shield('submit', (outcome) => onOutcome(outcome)),
+    )
   }
 
   /** Like `submit`, with one callback for many transactions. */
   submitAll(transactions: readonly Uint8Array[], submitter: Submitter, onOutcome: OnEachOutcome): void {
     const { submissions } = this.#parts
+    const answer = this.#shield('submit', onOutcome)
     for (let i = 0; i < transactions.length; i++)
-      submissions.submit(transactions[i] as Uint8Array, submitter, onOutcome, i)
+      submissions.submit(transactions[i] as Uint8Array, submitter, answer, i)
   }
 
   /**
-   * Calls back for every block that becomes final, in order of height. @returns a function that removes the listener
+   * Reports the blocks that become final while this process runs, before they are written. It jumps across a snapshot,
+   * and can repeat heights after a crash. `Node.blocks` yields every height once.
+   * @returns a function that removes the listener
    */
   onFinal(listener: (block: FinalBlock) => void): () => void {
     this.#listeners.add(listener)
@@ -234,7 +242,22 @@ export class Replica implements ReplicaInterface {
   }
 
   #announce(block: FinalBlock | undefined): void {
-    if (block !== undefined) for (const listener of this.#listeners) listener(block)
+    if (block === undefined) return
+    // A listener that registers itself again would keep a loop over the set itself from ending.
+    for (const listener of [...this.#listeners]) {
+      if (this.#listeners.has(listener)) this.#shield('onFinal', listener)(block)
+    }
+  }
+
+  /** An error in a callback is one of the program, so the replica only logs and counts it. */
+  #shield<Args extends readonly unknown[]>(
+    name: string,
+    callback: (...args: Args) => unknown,
+  ): (...args: Args) => void {
+    return shield(callback, (problem) => {
+      this.#parts.counters.add('callback-errors')
+      this.#parts.logger.error({ callback: name, problem }, 'a callback of the program failed')
+    })
   }
 
   #onWritten(certificate: FinalityCertificate, before: Height): void {
@@ -262,6 +285,6 @@ export class Replica implements ReplicaInterface {
     const refusal = halted(health.problem)
     submissions.stop(refusal, isDiskFull(cause) ? diskFull() : refusal)
     if (error instanceof Diverged) comparison.diverged(error)
-    this.onHalt(error)
+    this.#shield('onHalt', () => this.onHalt(error))()
   }
 }

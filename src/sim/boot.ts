@@ -3,7 +3,15 @@ import type { Random } from '../base/random.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime } from '../contracts/index.js'
 import { openLedger, openWriteAheadLog } from '../ledger/index.js'
-import type { Ledger, Logger, NewBlock, SignatureVerifier, Transport, WriteAheadLog } from '../protocol/ports.js'
+import type {
+  Ledger,
+  LogFields,
+  Logger,
+  NewBlock,
+  SignatureVerifier,
+  Transport,
+  WriteAheadLog,
+} from '../protocol/ports.js'
 import type { Genesis } from '../protocol/types/index.js'
 import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptions } from '../replica/index.js'
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
@@ -113,7 +121,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       ledger,
       runtime: transactionMs === undefined ? runtime : busyRuntime(runtime, process, transactionMs, life.onBlocked),
       suite,
-      logger: silent,
+      logger: { ...silent, error: (fields, message) => failOnSurvived(life, fields, message) },
       counters: { add: (name, amount = 1) => onCount(name, amount) },
     },
     {
@@ -133,6 +141,11 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
     },
   )
   return { process, replica, ledger, context }
+}
+
+/** A replica survives an error in a callback or a submission. Here it is a bug, and the checkers run in callbacks. */
+function failOnSurvived({ onHalt }: Life, { callback, problem }: LogFields, message: string): void {
+  if (callback !== undefined || message === 'a submission failed') onHalt(new Error(String(problem)))
 }
 
 /** Verifies signatures with a short delay, like worker threads. */

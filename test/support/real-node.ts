@@ -5,7 +5,7 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { EtalonClient, parseGenesis } from '../../src/client/index.js'
 import { type NodeConfigFile, readConfig } from '../../src/node/config/config.js'
 import { createDevelopmentNetwork } from '../../src/node/config/network-files.js'
-import { type NodeParts, startNode } from '../../src/node/create-node.js'
+import { type NodeParts, startNode, type TunedOptions } from '../../src/node/create-node.js'
 import { createSigner } from '../../src/node/keys/signer.js'
 import { freePorts } from '../../src/node/local-cluster.js'
 import { silent } from './in-process.js'
@@ -41,8 +41,8 @@ export class RealNode {
     writeFileSync(this.path('config.json'), JSON.stringify({ ...this.config(), ...changes }))
   }
 
-  async start(): Promise<NodeParts> {
-    const node = await startNode(readConfig(this.path('config.json')), { logger: silent })
+  async start(options: Partial<TunedOptions> = {}): Promise<NodeParts> {
+    const node = await startNode(readConfig(this.path('config.json')), { logger: silent, ...options })
     this.#running.push(node)
     return node
   }

@@ -1,5 +1,6 @@
 import { pino } from 'pino'
-import type { Logger } from '../../protocol/ports.js'
+import { shield } from '../../base/shield.js'
+import type { Counters, LogFields, Logger } from '../../protocol/ports.js'
 import { sinkOf } from './standard-streams.js'
 
 /**
@@ -21,4 +22,21 @@ export interface AdjustableLogger extends Logger {
 
 export function adjustableLogger(level: string, fields: Readonly<Record<string, unknown>>): AdjustableLogger {
   return pino({ level, base: fields }, sinkOf('stderr'))
+}
+
+const LOGGER_FAILED = 'the logger of the program failed. Its further errors are only counted'
+
+/** Wraps the logger of a program, so that it never throws. The first error goes to standard error if the logger cannot take it. */
+export function shieldLogger(logger: Logger, counters: Counters): Logger {
+  let isReported = false
+  const onError = (problem: string): void => {
+    counters.add('callback-errors')
+    if (isReported) return
+    isReported = true
+    const reportTo = (target: Logger): void => target.error({ callback: 'logger', problem }, LOGGER_FAILED)
+    shield(reportTo, () => reportTo(createLogger('error')))(logger)
+  }
+  const method = (level: keyof Logger): Logger['info'] =>
+    shield((fields: LogFields, message: string) => logger[level](fields, message), onError)
+  return { debug: method('debug'), info: method('info'), warn: method('warn'), error: method('error') }
 }
