@@ -856,7 +856,7 @@ export const ERROR_GROUPS = {
       'api/too-large': {
         status: 413,
         title: 'The request body is too large',
-        remedy: 'Split the request. docs/reference/limits.md lists the bounds.',
+        remedy: 'Split the request, or send a hash of large data instead. docs/reference/limits.md lists the bounds.',
       },
       'api/request-timeout': {
         status: 408,
@@ -938,12 +938,13 @@ export const ERROR_GROUPS = {
       'transaction/malformed': {
         status: 400,
         title: 'The bytes are not a valid transaction',
-        remedy: 'Encode it with the SDK of this version.',
+        remedy:
+          'Correct what the detail names. If the arguments are too large, split the call, or send a hash of large data instead.',
       },
       'transaction/too-large': {
         status: 413,
         title: 'The transaction exceeds the size limit',
-        remedy: 'Anchor a hash of large data instead. docs/reference/limits.md lists the bounds.',
+        remedy: 'Split the call, or anchor a hash of large data instead. docs/reference/limits.md lists the bounds.',
       },
       'transaction/wrong-network': {
         status: 422,

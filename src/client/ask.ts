@@ -1,4 +1,5 @@
 import { EtalonError } from '../base/errors.js'
+import { argumentsText } from '../protocol/codec/nesting.js'
 
 const TIMEOUT_MS = 8_000
 
@@ -52,7 +53,7 @@ function unexpected(message: string): EtalonError {
 export const queryWith = (args: unknown): RequestInit => ({
   method: 'POST',
   headers: { 'content-type': 'application/json' },
-  body: JSON.stringify(args),
+  body: argumentsText(args),
 })
 
 export type Ask = typeof askReplica

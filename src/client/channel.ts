@@ -11,6 +11,7 @@ import {
 } from '../protocol/codec/channel.js'
 import { type ProvenReceipt, withCertificate } from '../protocol/codec/proven-receipt.js'
 import { digestBytes } from '../protocol/codec/statements.js'
+import { oversized } from '../protocol/codec/transaction.js'
 import type { Digest } from '../protocol/types/index.js'
 import { type ClientClock, DEFAULT_TIMEOUT_MS, machineClock } from './environment.js'
 import type { LightClient } from './light-client.js'
@@ -163,6 +164,14 @@ export class Channel {
   ): void {
     if (!this.#open) {
       onSubmitted({ kind: 'lost' })
+      return
+    }
+    // A replica would close the channel for a very large message, and the other transactions would be lost with it.
+    const oversize = oversized(transaction.bytes)
+    if (oversize !== undefined) {
+      afterTurn(() =>
+        onSubmitted({ kind: 'refused', code: oversize.refused, detail: oversize.detail, retryAfterMs: 0 }),
+      )
       return
     }
     const ref = this.#nextRef()

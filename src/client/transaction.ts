@@ -2,6 +2,7 @@ import { toHex, utf8 } from '../base/bytes.js'
 import type { CryptoSuite } from '../base/crypto/index.js'
 import { EtalonError } from '../base/errors.js'
 import { NodeBuffer } from '../base/node-buffer.js'
+import { argumentsText } from '../protocol/codec/nesting.js'
 import { transactionId, transactionStatement } from '../protocol/codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../protocol/codec/transaction.js'
 import type { Authentication, Digest, TimeMs } from '../protocol/types/index.js'
@@ -51,7 +52,7 @@ function nextNonce(): Uint8Array {
  * @throws EtalonError `client/bad-arguments`
  */
 function jsonOf(args: unknown): string {
-  const text = JSON.stringify(args)
+  const text = argumentsText(args)
   // JSON.stringify writes `null` for numbers that JSON does not have.
   if (text?.includes('null') !== false && !isFiniteValue(args)) {
     throw new EtalonError('client/bad-arguments', 'the arguments contain a number that is not finite, or are undefined')

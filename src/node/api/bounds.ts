@@ -22,20 +22,33 @@ export const HEADERS_MS_MAX = 10_000
 export const REQUEST_MS_MAX = 30_000
 const BUSY_RETRY_MS = 1_000
 
-/** Closes connections above the bound, so that the ledger and the peers always have file descriptors left. */
-export function boundConnections(server: Server, connectionsMax: number, proxies: TrustedProxies): void {
+/**
+ * Closes connections above the bound, so that the ledger and the peers always have file descriptors left.
+ * @returns a function that closes all connections, also later ones
+ */
+export function boundConnections(server: Server, connectionsMax: number, proxies: TrustedProxies): () => void {
   const quota = new AddressQuota(connectionsMax)
+  const sockets = new Set<Socket>()
+  let isClosed = false
   server.on('connection', (socket: Socket) => {
     const address = socket.remoteAddress ?? ''
-    const isAdmitted = quota.take(address, 1, proxies.includes(address))
+    const isAdmitted = !isClosed && quota.take(address, 1, proxies.includes(address))
     if (!isAdmitted) {
       socket.destroy()
       // Clients that keep a connection for later requests make room for new ones.
       server.closeIdleConnections()
       return
     }
-    socket.once('close', () => quota.release(address, 1))
+    sockets.add(socket)
+    socket.once('close', () => {
+      sockets.delete(socket)
+      quota.release(address, 1)
+    })
   })
+  return () => {
+    isClosed = true
+    for (const socket of sockets) socket.destroy()
+  }
 }
 
 /** Each open request occupies a connection of its proxy. A client gets as many of them as it would get without a proxy. */

@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify'
 import Type from 'typebox'
 import { toHex, utf8 } from '../../base/bytes.js'
 import { validityMs } from '../../protocol/codec/genesis.js'
+import { argumentsText } from '../../protocol/codec/nesting.js'
 import { transactionId } from '../../protocol/codec/statements.js'
 import { encodeTransaction, encodeTransactionBody } from '../../protocol/codec/transaction.js'
 import type { Digest, TimeMs } from '../../protocol/types/index.js'
@@ -40,6 +41,15 @@ interface CallRequest {
   readonly Body: unknown
 }
 
+/** A body that was parsed can still be too deep to write again. @throws ProblemError `api/invalid-request` */
+function textOf(args: unknown): string {
+  try {
+    return argumentsText(args)
+  } catch (error) {
+    throw new ProblemError('api/invalid-request', (error as Error).message)
+  }
+}
+
 /** Calls as JSON, for clients without the SDK. The replica encodes the transaction and vouches for the client. */
 export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, replica } = modules
@@ -72,7 +82,7 @@ export function callRoutes(app: FastifyInstance, modules: RouteModules): void {
       authentication: { mode: 'vouched', client },
       contract,
       method,
-      args: utf8(JSON.stringify(args)),
+      args: utf8(textOf(args)),
       validUntilMs,
       nonce,
     })

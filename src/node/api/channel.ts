@@ -3,6 +3,7 @@ import type { Socket } from 'node:net'
 import { type WebSocket, WebSocketServer } from 'ws'
 import {
   CHANNEL_MESSAGE_BYTES_MAX,
+  CHANNEL_SUBMISSIONS_MAX,
   type ChannelBlock,
   type ChannelReceipt,
   type ChannelRefusal,
@@ -132,7 +133,7 @@ class ServerChannel {
     }
     const submissions = data && decodeChannelRequest(data)
     if (submissions === undefined) {
-      this.#socket.close(1007, 'not a request of this channel')
+      this.#socket.close(1007, `not a request of this channel with at most ${CHANNEL_SUBMISSIONS_MAX} transactions`)
       return
     }
     // Browsers cannot send pings, so a client checks the connection with an empty request.

@@ -1,4 +1,4 @@
-import { STATUS_CODES } from 'node:http'
+import { maxHeaderSize, STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import type { ErrorCode } from '../../base/error-catalogue.js'
 import { problem } from './problems.js'
@@ -6,7 +6,10 @@ import { problem } from './problems.js'
 /** Codes of Node for requests that do not reach the routes. All others are requests that are not HTTP. */
 const CODES: Readonly<Record<string, readonly [code: ErrorCode, detail: string]>> = {
   ERR_HTTP_REQUEST_TIMEOUT: ['api/request-timeout', 'the request did not arrive in time'],
-  HPE_HEADER_OVERFLOW: ['api/too-large', 'the headers of the request are too long'],
+  HPE_HEADER_OVERFLOW: [
+    'api/too-large',
+    `the URL and the headers have more than ${maxHeaderSize} bytes, which is the limit`,
+  ],
 }
 
 /** Answers a request that is too slow or malformed, and closes its connection. */

@@ -1,4 +1,4 @@
-import fastify, { type FastifyError, type FastifyReply } from 'fastify'
+import fastify, { type FastifyError, type FastifyReply, type FastifyRequest } from 'fastify'
 import { EtalonError } from '../../base/errors.js'
 import { parseExactJson } from '../../base/exact-json.js'
 import { registerAccess } from './access.js'
@@ -49,7 +49,9 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
     frameworkErrors: (error, _request, reply) => send(reply, problem('api/invalid-request', error.message)),
   })
   const { connectionsMax = CONNECTIONS_MAX } = options
-  boundConnections(app.server, connectionsMax, proxies)
+  const closeConnections = boundConnections(app.server, connectionsMax, proxies)
+  // Node's HTTP server knows a connection only after its TLS handshake, and would wait for the others.
+  app.addHook('preClose', async () => closeConnections())
   if (!proxies.isEmpty) boundForwarded(app, connectionsMax)
   boundBodies(app)
   // Rejects numbers that a double would round, and repeated names.
@@ -61,7 +63,7 @@ export async function createApi(options: ApiOptions, modules: ApiModules): Promi
       done(new ProblemError('api/invalid-request', `the body is not JSON: ${(error as Error).message}`))
     }
   })
-  app.setErrorHandler((error: FastifyError, _request, reply) => send(reply, problemOf(error, modules)))
+  app.setErrorHandler((error: FastifyError, request, reply) => send(reply, problemOf(error, request, modules)))
   answerUnknownRoutes(app)
   const gate = new HeightGate(modules.replica, modules.ledger)
   await registerAccess(app, options, modules)
@@ -93,14 +95,25 @@ function send(reply: FastifyReply, body: Problem): FastifyReply {
   return reply.code(body.status).type('application/problem+json').send(JSON.stringify(body))
 }
 
-function problemOf(error: FastifyError | ProblemError, { logger, runtime }: ApiModules): Problem {
+function problemOf(
+  error: FastifyError | ProblemError,
+  request: FastifyRequest,
+  { logger, runtime }: ApiModules,
+): Problem {
   if (error instanceof ProblemError) {
     return reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
   }
-  if (error.statusCode === 413) return problem('api/too-large', error.message)
+  if (error.statusCode === 413) return problem('api/too-large', excessOf(request))
   if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)
   logger.error({ problem: error.message }, 'a request failed')
   return problem('api/internal', 'the request could not be answered')
+}
+
+function excessOf({ headers, routeOptions }: FastifyRequest): string {
+  const { bodyLimit } = routeOptions
+  // A body that comes in chunks is not read to its end.
+  const bytes = headers['content-length'] ?? `more than ${bodyLimit}`
+  return `the body has ${bytes} bytes, and the limit is ${bodyLimit}`
 }
 
 function listenError(error: unknown, { host, port }: ApiOptions): unknown {

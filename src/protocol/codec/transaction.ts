@@ -78,15 +78,25 @@ export function encodeTransaction(body: Uint8Array, signature: Uint8Array): Uint
   return encodeWire(wire.Transaction, { body, signature })
 }
 
+/** A refusal over a channel or in a callback has no remedy, so the detail says what helps. */
+const excess = (subject: string, bytes: number, bytesMax: number): string =>
+  `${subject} ${bytes} bytes, and the limit is ${bytesMax}; split the call, or send a hash of large data instead`
+
+/** Returns the refusal of an encoded transaction that is too large. */
+export function oversized({ length }: Uint8Array): Refused<'transaction/too-large'> | undefined {
+  if (length <= LIMITS.transactionBytesMax) return undefined
+  const detail = `${excess('the transaction has', length, LIMITS.transactionBytesMax)}. Arguments may have ${LIMITS.argsBytesMax} bytes`
+  return refuse('transaction/too-large', detail)
+}
+
 /** Decodes a transaction and checks its bounds. Does not verify its signature. */
 export function decodeTransaction(context: CodecContext, bytes: Uint8Array): Transaction | Refused<TransactionCode> {
-  if (bytes.length > LIMITS.transactionBytesMax) {
-    return refuse('transaction/too-large', `${bytes.length} bytes; at most ${LIMITS.transactionBytesMax}`)
-  }
+  const oversize = oversized(bytes)
+  if (oversize !== undefined) return oversize
   const envelope = decodeExact(wire.Transaction, TRANSACTION, bytes)
   const body = envelope === undefined ? undefined : decodeExact(wire.TransactionBody, TRANSACTION_BODY, envelope.body)
   if (envelope === undefined || body === undefined)
-    return refuse('transaction/malformed', 'not a protobuf message in its only encoding')
+    return refuse('transaction/malformed', 'not a protobuf message in its only encoding; encode it with the SDK')
   if (body.network !== networkPrefix(context.networkId)) {
     return refuse('transaction/wrong-network', 'made for another network: check the genesis file of the client')
   }
@@ -115,7 +125,7 @@ function readAuthentication(
     if (signature.length !== 0 || body.publicKey.length !== 0) {
       return refuse('transaction/malformed', 'a vouched transaction carries neither key nor signature')
     }
-    if (!isName(body.client)) return refuse('transaction/malformed', 'client: not a name')
+    if (!isName(body.client)) return refuse('transaction/malformed', nameProblem('client', body.client))
     return { mode: 'vouched', client: body.client }
   }
   const keyType = body.keyType === 1 ? 'ed25519' : body.keyType === 2 ? 'p256' : undefined
@@ -131,11 +141,16 @@ function readAuthentication(
 /** Names are short and plain, so that they can be part of state keys and addresses. */
 export const isName = (text: string): boolean => text.length <= LIMITS.nameLengthMax && NAME.test(text)
 
+function nameProblem(field: string, { length }: string): string {
+  if (length <= LIMITS.nameLengthMax) return `${field}: not a name`
+  return `${field}: the name has ${length} characters, and the limit is ${LIMITS.nameLengthMax}`
+}
+
 function fieldProblem(body: wire.TransactionBody): string | undefined {
-  if (!isName(body.organization)) return 'organization: not a name'
-  if (!isName(body.contract)) return 'contract: not a name'
-  if (body.method.length === 0 || body.method.length > LIMITS.nameLengthMax) return 'method: 1 to 64 characters'
-  if (body.args.length > LIMITS.argsBytesMax) return `args: at most ${LIMITS.argsBytesMax} bytes`
+  if (!isName(body.organization)) return nameProblem('organization', body.organization)
+  if (!isName(body.contract)) return nameProblem('contract', body.contract)
+  if (body.method.length === 0 || body.method.length > LIMITS.nameLengthMax) return nameProblem('method', body.method)
+  if (body.args.length > LIMITS.argsBytesMax) return excess('the arguments have', body.args.length, LIMITS.argsBytesMax)
   if (!isCount(body.validUntilMs)) return 'validUntilMs: not a time in ms'
   if (body.nonce.length < LIMITS.nonceBytesMin || body.nonce.length > LIMITS.nonceBytesMax) {
     return `nonce: ${LIMITS.nonceBytesMin} to ${LIMITS.nonceBytesMax} bytes`

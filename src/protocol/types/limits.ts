@@ -20,6 +20,8 @@ export const LIMITS = {
    * @limit bytes: `transaction/malformed`
    */
   argsBytesMax: 48 * 1024,
+  /** Levels of lists and objects in arguments. The engine of the contracts enforces it. */
+  argsDepthMax: 8,
   /**
    * Shortest nonce of a transaction.
    * @limit bytes: `transaction/malformed`

@@ -41,7 +41,8 @@ class Submissions:
             raise EtalonError("client/no-identity", f"{contract}.{method} needs a key or a token")
         encoded = encode_arguments(args)
         if len(encoded) > ARGS_BYTES_MAX:
-            raise EtalonError("transaction/too-large", f"the arguments have {len(encoded)} bytes of {ARGS_BYTES_MAX}")
+            excess = f"the arguments have {len(encoded)} bytes, and the limit is {ARGS_BYTES_MAX}"
+            raise EtalonError("transaction/too-large", excess)
         until = (yield from self._replicas.now_ms()) + self._valid_ms
         key = identity if isinstance(identity, MemberKey) else None
         body = encode_body(

@@ -37,7 +37,9 @@ def _plain(value: object, place: str, depth: int) -> object:
         return EtalonError("client/bad-arguments", f"{place} {reason}")
 
     if depth > DEPTH_MAX:
-        raise refusal(f"lies more than {DEPTH_MAX} levels deep")
+        error = refusal(f"lies {depth} levels deep, and the limit is {DEPTH_MAX}")
+        error.remedy = "Pass the value in fewer lists and objects, or as a text."
+        raise error
     if value is None or isinstance(value, bool):
         return value
     if isinstance(value, str):

@@ -57,7 +57,7 @@ def test_only_measured_values_become_decimals():
         ("\ud800", "surrogate"),
         (b"x", "bytes"),
         ({1: 2}, "not a text"),
-        ([[[[[[[[1]]]]]]]], "levels deep"),
+        ([[[[[[[[1]]]]]]]], "9 levels deep, and the limit is 8"),
     ],
 )
 def test_refuses_what_json_cannot_carry(value, reason):

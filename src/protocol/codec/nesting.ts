@@ -1,0 +1,29 @@
+import { EtalonError } from '../../base/errors.js'
+import { LIMITS } from '../types/index.js'
+
+/** Says how deep arguments are nested, if it is too deep. It does not recurse, so no depth overflows the stack. */
+export function nestingProblem(args: unknown): string | undefined {
+  const seen = new Set<object>()
+  const isNew = (value: unknown): value is object => typeof value === 'object' && value !== null && !seen.has(value)
+  let levels = 0
+  for (let level = [args].filter(isNew); level.length > 0; levels++) {
+    for (const value of level) seen.add(value)
+    level = level.flatMap((value) => Object.values(value).filter(isNew))
+  }
+  if (levels <= LIMITS.argsDepthMax) return undefined
+  return `the arguments have ${levels} levels, and the limit is ${LIMITS.argsDepthMax}; flatten the value, or pass it as a string`
+}
+
+/**
+ * Returns the arguments of a call or query as JSON.
+ * @throws EtalonError `client/bad-arguments` if they are too deep for `JSON.stringify`
+ */
+export function argumentsText(args: unknown): string {
+  try {
+    return JSON.stringify(args)
+  } catch (error) {
+    const problem = error instanceof RangeError ? nestingProblem(args) : undefined
+    if (problem === undefined) throw error
+    throw new EtalonError('client/bad-arguments', problem, { remedy: 'Use fewer levels of lists and objects.' })
+  }
+}

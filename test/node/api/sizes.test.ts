@@ -1,0 +1,62 @@
+import { readFileSync } from 'node:fs'
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest'
+import type { EtalonClient } from '../../../src/client/index.js'
+import { TestNetwork } from '../../../src/contracts/index.js'
+import type { NodeParts } from '../../../src/node/create-node.js'
+import { expectProblem, post } from '../../support/http.js'
+import { RealNode } from '../../support/real-node.js'
+
+let files: RealNode
+let node: NodeParts
+let client: EtalonClient
+
+beforeAll(async () => {
+  files = await RealNode.create()
+  node = await files.start()
+  client = files.client(node)
+})
+
+afterAll(() => files.close())
+
+const entry = (length: number) => ({ category: 'c', subject: 's', payload: 'x'.repeat(length) })
+const call = (body: string): Promise<Response> => {
+  const authorization = `Bearer ${readFileSync(files.path('client.token'), 'utf8').trim()}`
+  return post(`${node.url}/v1/calls/logbook/append`, body, { authorization })
+}
+
+it.each([
+  { length: 50_000, code: 'transaction/malformed', overHttp: 'transaction/malformed', limit: 49_152 },
+  { length: 100_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
+  { length: 5_000_000, code: 'transaction/too-large', overHttp: 'api/too-large', limit: 65_536 },
+])('names size, limit and remedy for a value of $length bytes', async ({ length, code, overHttp, limit }) => {
+  const size = `${String(length).slice(0, -3)}\\d{3} bytes, and the limit is ${limit}`
+  const error = { message: expect.stringMatching(size), remedy: expect.stringMatching(/^(?!.*SDK).*split.*hash/i) }
+  await expect(client.submit('logbook', 'append', entry(length))).rejects.toMatchObject({ code: overHttp, ...error })
+  const inTest = () => new TestNetwork([]).submit('nmi', 'logbook', 'append', entry(length))
+  expect(inTest).toThrow(expect.objectContaining({ code, ...error }))
+
+  const channel = await client.channel()
+  onTestFinished(() => channel.close())
+  const large = await client.encode('logbook', 'append', entry(length))
+  const small = await client.encode('logbook', 'append', entry(1))
+  const refusal = { kind: 'refused', code, detail: expect.stringMatching(`${size}; split`) }
+  expect(await Promise.all([channel.submit(large), channel.submit(small)])).toMatchObject([refusal, { kind: 'final' }])
+  expect(await new Promise((resolve) => node.replica.submit(large.bytes, {}, resolve))).toMatchObject(refusal)
+})
+
+it('names size and limit of a call as JSON', async () => {
+  const problem = await expectProblem(await call(JSON.stringify(entry(50_000))), 400, 'transaction/malformed')
+  expect(problem.detail).toContain('the arguments have 50043 bytes, and the limit is 49152')
+})
+
+it('names size and limit of a name', async () => {
+  await expect(client.submit('c'.repeat(70), 'append', {})).rejects.toThrow('70 characters, and the limit is 64')
+})
+
+it('names the depth of arguments that would overflow the stack', async () => {
+  const text = `${'['.repeat(20_000)}${']'.repeat(20_000)}`
+  const depth = '20000 levels, and the limit is 8; flatten'
+  await expect(client.encode('logbook', 'append', JSON.parse(text))).rejects.toThrow(depth)
+  await expect(client.query('any', 'any', JSON.parse(text))).rejects.toThrow(depth)
+  expect((await expectProblem(await call(text), 400, 'api/invalid-request')).detail).toContain(depth)
+})
