@@ -1,6 +1,6 @@
 import type { ChildProcess } from 'node:child_process'
 import { randomInt } from 'node:crypto'
-import { createSocket } from 'node:dgram'
+import { createSocket, type Socket } from 'node:dgram'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createServer, type Server } from 'node:net'
 import { resolve as absolute, join } from 'node:path'
@@ -66,6 +66,24 @@ interface Slot {
   started: ClusterReplica | undefined
 }
 
+/** The ports that a cluster has claimed. It keeps them after a stop, because it may start again. */
+interface Lease {
+  readonly folder: string
+  readonly ports: readonly number[]
+  isStopped: boolean
+}
+
+const leases = new Set<Lease>()
+
+/** Each claim takes a file descriptor, so a new cluster ends the leases of those that are stopped, removed or replaced. */
+function endLeasesBefore(folder: string): void {
+  for (const lease of leases) {
+    if (!lease.isStopped && lease.folder !== folder && existsSync(lease.folder)) continue
+    releasePorts(lease.ports)
+    leases.delete(lease)
+  }
+}
+
 /**
  * A network of replica processes on this machine, for trials, tests and benchmarks.
  * @example
@@ -80,10 +98,12 @@ export class LocalCluster {
   readonly #slots: readonly Slot[]
   readonly #logTo: number | undefined
   readonly #program: NonNullable<ClusterOptions['program']>
+  readonly #lease: Lease
   /** By the replica that dials, then by the one that it dials. */
   #relays: readonly (readonly LinkRelay[])[] = []
 
-  private constructor(options: ClusterOptions, genesis: Genesis) {
+  private constructor(options: ClusterOptions, genesis: Genesis, lease: Lease) {
+    this.#lease = lease
     this.folder = options.folder
     this.genesis = genesis
     this.#logTo = options.logTo
@@ -114,7 +134,8 @@ export class LocalCluster {
       )
     }
     const organizations = Math.max(count, options.organizations ?? 0)
-    const { p2p, api } = await choosePorts(options, organizations)
+    endLeasesBefore(absolute(options.folder))
+    const { p2p, api, claimed } = await choosePorts(options, organizations)
     if (!earlier) {
       const ports = p2p.map((port, i) => ({ p2p: port, api: api[i] ?? 0 }))
       const { folder, replicas, members, parameters } = options
@@ -129,7 +150,9 @@ export class LocalCluster {
         ...(parameters === undefined ? {} : { parameters }),
       })
     }
-    const cluster = new LocalCluster(options, parseGenesis(readFileSync(genesisPath, 'utf8')))
+    const lease: Lease = { folder: absolute(options.folder), ports: claimed, isStopped: false }
+    leases.add(lease)
+    const cluster = new LocalCluster(options, parseGenesis(readFileSync(genesisPath, 'utf8')), lease)
     const { linkDelayMs: delayMs } = options
     if (delayMs !== undefined) {
       const relaysOf = (): Promise<readonly LinkRelay[]> =>
@@ -171,6 +194,7 @@ export class LocalCluster {
    */
   startReplica(id: number): Promise<ClusterReplica> {
     const slot = this.#slot(id)
+    this.#lease.isStopped = false
     const child = forkReplica(slot.configPath, this.#logTo ?? 'ignore', this.#program(id))
     slot.child = child
     return new Promise((resolve, reject) => {
@@ -240,6 +264,7 @@ export class LocalCluster {
   /** Stops all replicas. Resolves when their processes have exited. */
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     await Promise.all(this.#slots.map(({ id }) => this.stopReplica(id, signal)))
+    this.#lease.isStopped = true
   }
 
   /** The replica data for a proposal to add an organization's replica. */
@@ -282,7 +307,7 @@ async function choosePorts({ apiPort }: ClusterOptions, count: number) {
   // All at once, because a released port may be assigned again.
   const ports = await freePorts(2 * count)
   const api = apiPort === undefined ? ports.slice(count) : Array.from({ length: count }, (_, i) => apiPort + i)
-  return { p2p: ports.slice(0, count), api }
+  return { p2p: ports.slice(0, count), api, claimed: ports }
 }
 
 /** Returns whether these consecutive loopback ports are free. */
@@ -308,7 +333,7 @@ const PORTS_TO = 32_000
 const PORT_TRIES_MAX = 1_000
 
 /**
- * Finds different loopback ports that are free, and that no other process finds until this one ends.
+ * Finds different loopback ports that are free, and that no other process finds until this one ends or releases them.
  * @throws EtalonError `cluster/no-port`
  */
 export async function freePorts(count: number): Promise<readonly number[]> {
@@ -329,6 +354,16 @@ export async function freePorts(count: number): Promise<readonly number[]> {
   }
 }
 
+const claims = new Map<number, Socket>()
+
+/** Gives up the claims on ports that `freePorts` has found. */
+function releasePorts(ports: readonly number[]): void {
+  for (const port of ports) {
+    claims.get(port)?.close()
+    claims.delete(port)
+  }
+}
+
 /** Holds the UDP port of the same number. Replicas use TCP, so it tells other processes that the port is taken. */
 function claim(port: number): Promise<boolean> {
   const socket = createSocket('udp4').unref()
@@ -337,7 +372,10 @@ function claim(port: number): Promise<boolean> {
       socket.close()
       resolve(false)
     })
-    socket.bind(port, '127.0.0.1', () => resolve(true))
+    socket.bind(port, '127.0.0.1', () => {
+      claims.set(port, socket)
+      resolve(true)
+    })
   })
 }
 

@@ -5,6 +5,7 @@ import type {
   Libp2p,
   Logger as Libp2pLogger,
   MultiaddrConnection,
+  Startable,
 } from '@libp2p/interface'
 import { noise } from '@libp2p/noise'
 import { tcp } from '@libp2p/tcp'
@@ -69,7 +70,21 @@ export function createHost(options: HostOptions): Promise<Libp2p> {
       resolvers: {},
     },
     logger: silentExceptErrors(options.logger),
+    services: { addressTimer },
   })
+}
+
+interface AddressComponents {
+  readonly addressManager: { readonly _updatePeerStoreAddresses?: { stop(): void } }
+}
+
+/**
+ * libp2p notes its addresses one second after a listener has closed, and has no public way to cancel that. The timer would
+ * keep the process running after the stop.
+ */
+function addressTimer(components: object): Startable {
+  const { addressManager } = components as AddressComponents
+  return { start() {}, stop() {}, afterStop: () => addressManager._updatePeerStoreAddresses?.stop() }
 }
 
 function createGater({ refusal, gate, counters, logger }: HostOptions): ConnectionGater {

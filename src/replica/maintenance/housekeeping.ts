@@ -12,6 +12,7 @@ export class Housekeeping {
   readonly #parts: ReplicaParts
   readonly #following = new FollowingWatch()
   readonly #cancels = new Map<number, () => void>()
+  #isStopped = false
 
   constructor(parts: ReplicaParts) {
     this.#parts = parts
@@ -23,13 +24,15 @@ export class Housekeeping {
   }
 
   stop(): void {
+    this.#isStopped = true
     for (const cancel of this.#cancels.values()) cancel()
   }
 
   #every(intervalMs: number, work: () => void): void {
     const cancel = this.#parts.clock.after(intervalMs, () => {
       work()
-      this.#every(intervalMs, work)
+      // The work may call a callback of the program, which may stop the replica.
+      if (!this.#isStopped) this.#every(intervalMs, work)
     })
     this.#cancels.set(intervalMs, cancel)
   }

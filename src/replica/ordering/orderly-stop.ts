@@ -14,31 +14,35 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   const { budgets, care, chain, cores, disk, health, intake, lane, ledger, runner, snapshots, submissions, transfer } =
     parts
   const isOrderly = health.isRunning && cores.changing === undefined
+  const errors: unknown[] = []
+  // A part that fails to stop must not keep the sockets, threads and files of the others open.
+  const attempt = async (step: () => unknown): Promise<void> => {
+    try {
+      await step()
+    } catch (error) {
+      errors.push(error)
+    }
+  }
   // A resignation needs a record of the log, and the reserve of a full disk is for the mark.
-  if (isOrderly && !disk.isShort) await stepDown(parts)
+  if (isOrderly && !disk.isShort) await attempt(() => stepDown(parts))
   if (health.isRunning) health.state = 'stopped'
   submissions.stop()
   lane.stop()
   transfer.stop()
-  await runner.stop()
-  await parts.transport.stop()
-  await transfer.idle()
-  await care.stop()
-  await chain.stop()
+  await attempt(() => runner.stop())
+  await attempt(() => parts.transport.stop())
+  await attempt(() => transfer.idle())
+  await attempt(() => care.stop())
+  await attempt(() => chain.stop())
   snapshots.stop()
   intake.release()
   budgets.stop()
   parts.time.stop()
-  await parts.verifier.close()
-  if (isOrderly && health.state === 'stopped') {
-    appendMark(parts)
-    parts.logger.info({ height: ledger.tip().header.height }, 'stopped in order')
-  }
-  try {
-    await parts.wal.close()
-  } finally {
-    await ledger.close()
-  }
+  await attempt(() => parts.verifier.close())
+  if (isOrderly && health.state === 'stopped' && errors.length === 0) await attempt(() => appendMark(parts))
+  await attempt(() => parts.wal.close())
+  await attempt(() => ledger.close())
+  if (errors.length > 0) throw errors[0]
 }
 
 /**
@@ -63,8 +67,9 @@ async function stepDown({ clock, context, cores, health, runner, transport }: Re
   }
 }
 
-function appendMark({ cores, ledger, wal }: ReplicaParts): void {
+function appendMark({ cores, ledger, logger, wal }: ReplicaParts): void {
   const mark = cores.changing === undefined ? cores.core.mark() : undefined
   // The core does not know the blocks that were written after its last input.
   if (mark !== undefined) wal.append(encodeLogRecord({ ...mark, height: ledger.tip().header.height }))
+  logger.info({ height: ledger.tip().header.height }, 'stopped in order')
 }
