@@ -499,6 +499,11 @@ export const ERROR_GROUPS = {
         remedy:
           'Use the file that `etalon keys` wrote with `--public`. To admit an organization, use `public.json` of `etalon init organization`.',
       },
+      'org/no-initial-state': {
+        title: 'Votes would add a contract without its initial state',
+        remedy:
+          'Write the contract with `defineContract`, or give it `genesisWhenAdded: true`, and restart the replicas. To add it with an empty state, pass `--without-initial-state`.',
+      },
       'org/version-unseen': {
         title:
           'This release lacks the contract version in the proposal, or has other code for it. Replicas without the version would stop, and could not vote to revert the change',
@@ -907,6 +912,11 @@ export const ERROR_GROUPS = {
         status: 503,
         title: 'The replica did not reach the requested height within a few seconds',
         remedy: 'Retry after the given time, or use another replica.',
+      },
+      'read/overtaken': {
+        status: 503,
+        title: 'The replica could not keep the state of one height until the query ended',
+        remedy: 'Send the query again. If it fails again, let it read less.',
       },
       'replica/following': {
         status: 503,

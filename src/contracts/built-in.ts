@@ -55,7 +55,14 @@ const SYSTEM: SystemContracts = {
 export function createRuntime(options: RuntimeOptions): Runtime {
   const contracts = withAllVersions(options.contracts)
   const initial = initialVersions(contracts, options.genesis)
-  return createEngine({ ...options, contracts, system: SYSTEM, codeHashes: CODE_HASHES, initial })
+  return createEngine({
+    ...options,
+    contracts,
+    system: SYSTEM,
+    codeHashes: CODE_HASHES,
+    builtIn: BUILT_IN_CONTRACTS,
+    initial,
+  })
 }
 
 /**

@@ -36,7 +36,7 @@ export type {
 export type { Amount, Check, Computed, NamedQuantity } from '../sealed/contracts/measuring/algorithms/algorithm.js'
 export { BUILT_IN_CONTRACTS, codeHashOf, foundingVersions } from './built-in.js'
 export * from './deprecated.js'
-export { Hash, Limit, Name, Time } from './engine/argument-types.js'
+export { Count, Hash, Limit, Name, Time } from './engine/argument-types.js'
 export type { AuditEntry } from './engine/audit.js'
 export { StateUnreadable } from './engine/block-state.js'
 export type { RefusalInfo } from './engine/callers.js'
@@ -64,6 +64,14 @@ export {
   type Task,
   type TaskContext,
 } from './engine/contract.js'
+export {
+  type ContractOutline,
+  type DefinedContract,
+  type DefinedMethod,
+  defineContract,
+  type MethodOutline,
+  type QueryOutline,
+} from './engine/define-contract.js'
 export type {
   ContractDescription,
   JsonSchema,
@@ -81,6 +89,7 @@ export type {
   Fault,
   Runtime,
   RuntimeOptions,
+  Warning,
 } from './engine/interface.js'
 export { type ContractChanges, nextVersion } from './engine/next-version.js'
 export type { QueryReader } from './engine/query-context.js'

@@ -1,9 +1,10 @@
 import { assert } from '../base/assert.js'
-import { fromUtf8, toHex, utf8 } from '../base/bytes.js'
+import { compareUtf8, fromUtf8, toHex, utf8 } from '../base/bytes.js'
 import { nobleSuite } from '../base/crypto/noble.js'
 import { EtalonError } from '../base/errors.js'
 import { DEVELOPMENT_ORGANIZATIONS } from '../metrology/rules/development-organizations.js'
 import { DEFAULT_PARAMETERS, networkIdOf } from '../protocol/codec/genesis.js'
+import { argumentsText } from '../protocol/codec/nesting.js'
 import {
   decodeTransaction,
   encodeTransaction,
@@ -23,9 +24,10 @@ import type {
 } from '../protocol/types/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime, foundingVersions } from './built-in.js'
 import type { RefusalInfo } from './engine/callers.js'
-import { compareUtf8, faultText } from './engine/canonical.js'
+import { faultText } from './engine/canonical.js'
 import type { Contract, Json } from './engine/contract.js'
-import type { Runtime } from './engine/interface.js'
+import type { Runtime, Warning } from './engine/interface.js'
+import { assertNotAsync } from './engine/promises.js'
 import type { QueryReader } from './engine/query-context.js'
 
 /** Options of {@link TestNetwork}. */
@@ -34,8 +36,15 @@ export interface TestNetworkOptions {
   readonly organizations?: readonly { readonly id: string; readonly roles: readonly Role[] }[]
   /** Time at the start. By default the beginning of 2026 in UTC. */
   readonly timeMs?: TimeMs
-  /** Versions with which contracts start, by name. By default the newest ones. */
-  readonly versions?: Readonly<Record<string, string>>
+  /** Versions with which contracts start, by name. By default the newest ones. With `null`, votes must add a contract that has `byVotes`. */
+  readonly versions?: Readonly<Record<string, string | null>>
+  /**
+   * Runs each call several times, and makes it a `runtime/contract-fault` if its outcome depends on a clock, on random
+   * numbers or on state outside the ledger. Default: `true`.
+   */
+  readonly checkContracts?: boolean
+  /** Receives the likely mistakes of a contract. By default they go to the console. */
+  readonly onWarning?: (warning: Warning) => void
 }
 
 /** The id of an organization, whose admin signs; its member of a kind, who signs; or a client that its replica vouches for. */
@@ -82,6 +91,7 @@ export class TestNetwork {
    * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
    */
   constructor(contracts: readonly Contract[], options: TestNetworkOptions = {}) {
+    for (const contract of contracts) assertNotAsync(contract)
     const all = [...BUILT_IN_CONTRACTS, ...contracts]
     const genesis = genesisOf(all, options)
     this.#timeMs = genesis.createdMs
@@ -91,6 +101,8 @@ export class TestNetwork {
       contracts: all,
       suite: nobleSuite,
       genesis,
+      checkContracts: options.checkContracts ?? true,
+      onWarning: options.onWarning ?? printWarning,
       onFault: ({ error }) => {
         this.#fault = new Error(faultText(error), { cause: error })
       },
@@ -159,7 +171,7 @@ export class TestNetwork {
       authentication,
       contract,
       method,
-      args: utf8(JSON.stringify(args)),
+      args: utf8(argumentsText(args)),
       validUntilMs: this.#timeMs,
       nonce: sha256(utf8(String(this.#height))),
     })
@@ -180,10 +192,14 @@ export class TestNetwork {
   }
 }
 
+function printWarning({ contract, method, problem }: Warning): void {
+  console.warn(`${contract} ${method}: ${problem}`)
+}
+
 const parsed = (bytes: Uint8Array): Json => JSON.parse(fromUtf8(bytes) as string) as Json
 
 /** Returns a value as it arrives at the other end of a connection. */
-const transmitted = (value: unknown): unknown => JSON.parse(JSON.stringify(value))
+const transmitted = (value: unknown): unknown => JSON.parse(argumentsText(value))
 
 /** No signature is verified, so any 32 bytes serve as a key. */
 const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | 'publicKey'> => ({
@@ -193,6 +209,7 @@ const keyOf = (organization: string, holder: string): Pick<Member, 'keyType' | '
 
 function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions): Genesis {
   const { organizations = DEVELOPMENT_ORGANIZATIONS, timeMs = START_MS, versions } = options
+  const named = Object.entries({ ...foundingVersions(contracts), ...versions })
   return {
     format: 'etalon-genesis-1',
     network: 'test',
@@ -210,14 +227,27 @@ function genesisOf(contracts: readonly Contract[], options: TestNetworkOptions):
       addresses: [],
     })),
     parameters: DEFAULT_PARAMETERS,
-    contracts: { ...foundingVersions(contracts), ...versions },
+    contracts: Object.fromEntries(named.filter((entry): entry is [string, string] => entry[1] !== null)),
   }
 }
 
 class MemoryState implements QueryReader {
-  readonly #values = new Map<string, Uint8Array>()
+  #values: Map<string, Uint8Array>
+  /** A query may still read the map, so the next change needs a copy. */
+  #isShared = false
+
+  constructor(values: Map<string, Uint8Array> = new Map()) {
+    this.#values = values
+  }
+
+  pin(): QueryReader & { release(): void } {
+    this.#isShared = true
+    return Object.assign(new MemoryState(this.#values), { release: () => undefined })
+  }
 
   apply(changes: readonly StateChange[]): void {
+    if (this.#isShared) this.#values = new Map(this.#values)
+    this.#isShared = false
     for (const { key, value } of changes) {
       if (value === undefined) this.#values.delete(key)
       else this.#values.set(key, value)

@@ -6,6 +6,7 @@ import type { SnapshotManifest, WholeBlock } from '../protocol/codec/snapshot.js
 import type {
   Ledger,
   NewBlock,
+  PinnedState,
   ScrubStep,
   StagedState,
   StateChange,
@@ -30,6 +31,7 @@ import { FetchedSnapshot } from './fetched-snapshot.js'
 import { keyText, metaKey, stateKey, statePrefixRange } from './keyspaces.js'
 import { LiveJournal } from './live-journal.js'
 import type { JournalSizes, PageJournal } from './page-journal.js'
+import { PinnedStates } from './pinned-states.js'
 import { proveKey } from './prove-key.js'
 import { pruneBlocks } from './prune.js'
 import { type RecoveredHeights, readRecoveries, recoveredHeights, writeRecovery } from './recoveries.js'
@@ -87,6 +89,7 @@ export class LevelLedger implements Ledger {
   #recoveries: readonly ViewLink[]
   #recovered: RecoveredHeights
   readonly #turns = new Turns()
+  readonly #pinned = new PinnedStates(this)
   /** Rows as of the tip: the main database itself, unless blocks or a peer's snapshot are being written. */
   #reader: RowReader
   #isAdopting = false
@@ -176,7 +179,8 @@ export class LevelLedger implements Ledger {
       this.#reader = frozen
       await this.#writeBlocks(run, batch)
       this.#reader = this.#database
-      void this.#turns.read(frozen.close())
+      const kept = this.#pinned.written(state.changes, frozen)
+      void this.#turns.read(kept.then(() => frozen.close()))
       this.#advance(run, state)
       this.#tree.commit(...staged)
       indexed()
@@ -266,6 +270,10 @@ export class LevelLedger implements Ledger {
     return rows.map(([key, value]) => ({ key: keyText(key), value: openRow(key, value) }))
   }
 
+  pin(): PinnedState {
+    return this.#pinned.pin()
+  }
+
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof } {
     return proveKey(this.#sha256, this.#tree, this.#reader, key)
   }
@@ -326,6 +334,7 @@ export class LevelLedger implements Ledger {
     this.#chain = new WrittenChain(this.#blocks, sealed, { block: first, header: first })
     this.#reader = this.#database
     this.#isAdopting = false
+    this.#pinned.dropAll()
     this.#journal.clear()
     this.#tree = this.#treeOf(sealed)
     this.#values = new StateValues(() => this.#reader)

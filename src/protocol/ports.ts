@@ -169,6 +169,19 @@ export interface StateReader {
   get(key: string): Uint8Array | undefined
 }
 
+/** A key of the state with its value. */
+export interface StateEntry {
+  readonly key: string
+  readonly value: Uint8Array
+}
+
+/** The state of one height. Its reads throw `read/overtaken` if the ledger could not keep that state. */
+export interface PinnedState extends StateReader {
+  list(prefix: string, limit: number, after?: string): Promise<readonly StateEntry[]>
+  /** Must be called, because the ledger keeps in memory what is overwritten until then. */
+  release(): void
+}
+
 /** Proof that a key has a given value, or none, under a state root. crypto/sparse-merkle.ts verifies it. */
 export interface StateProof {
   readonly siblings: readonly (Uint8Array | undefined)[]
@@ -291,6 +304,8 @@ export interface Ledger extends StateReader {
     limit: number,
     after?: string,
   ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]>
+  /** Returns the state of the tip, which later blocks do not change. It holds no snapshot, and no write waits for it. */
+  pin(): PinnedState
   /** Returns the value of a key at the tip, if any, with its proof under the tip's state root. */
   prove(key: string): { readonly value: Uint8Array | undefined; readonly proof: StateProof }
   /** A block with its receipts. */

@@ -28,6 +28,7 @@ export class ObservedLedger implements Ledger {
   record = (height: Height) => this.#ledger.record(height)
   locate = (transaction: Digest) => this.#ledger.locate(transaction)
   list = (prefix: string, limit: number, after?: string) => this.#ledger.list(prefix, limit, after)
+  pin = () => this.#ledger.pin()
   prove = (key: string) => this.#ledger.prove(key)
   oldest = () => this.#ledger.oldest()
   viewLinks = () => this.#ledger.viewLinks()

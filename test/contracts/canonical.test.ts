@@ -1,13 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { compareBytes, utf8 } from '../../src/base/bytes.js'
-import {
-  compareUtf8,
-  encodeCanonical,
-  faultText,
-  JSON_DEPTH_MAX,
-  NotCanonical,
-} from '../../src/contracts/engine/canonical.js'
+import { compareBytes, compareUtf8, utf8 } from '../../src/base/bytes.js'
+import { encodeCanonical, faultText, JSON_DEPTH_MAX, NotCanonical } from '../../src/contracts/engine/canonical.js'
 import type { Json } from '../../src/contracts/index.js'
 
 const text = fc.string({ unit: 'binary' })

@@ -103,7 +103,7 @@ const PLANTS: readonly (readonly [what: string, history: string, edit: Edit, rep
   [
     'canonical JSON',
     'runtime@1e5742b',
-    ['(keys[at - 1] as string) > key', 'compareUtf8(keys[at - 1], key) > 0'],
+    ['(keys[at - 1] as string) > key', 'Buffer.compare(utf8(keys[at - 1]), utf8(key)) > 0'],
     'result differs',
   ],
   ['a field of an event', 'identity@2.0.0', ['replaced: member.publicKey', 'old: member.publicKey'], 'events differs'],

@@ -6,6 +6,8 @@ import { Type } from './type.js'
 /** Id of an organization or name of a member, as in the genesis document. */
 export const Name = Type.String({ minLength: 1, maxLength: LIMITS.nameLengthMax, pattern: '^[a-z0-9][a-z0-9._-]*$' })
 
+/** A whole number that is not negative. */
+export const Count = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
 /** UTC milliseconds since 1970. */
 export const Time = Type.Integer({ minimum: 0, maximum: Number.MAX_SAFE_INTEGER })
 /** Height of a block. */

@@ -1,6 +1,6 @@
-import { fromUtf8, utf8 } from '../../base/bytes.js'
+import { compareUtf8, fromUtf8, utf8 } from '../../base/bytes.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
-import { compareUtf8, encodeCanonical } from './canonical.js'
+import { encodeCanonical } from './canonical.js'
 import type { Json, StateView } from './contract.js'
 
 /**

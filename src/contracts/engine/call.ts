@@ -9,11 +9,13 @@ import type {
   Method,
   MutableStateView,
   Producer,
+  Query,
   StateView,
   Task,
   TaskContext,
 } from './contract.js'
-import type { Entry } from './registry.js'
+import { MUST_NOT_BE_ASYNC } from './promises.js'
+import { type Entry, isCodeOf } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
 import { inputText, type PreparedCall, runTask } from './task.js'
 
@@ -62,6 +64,8 @@ export interface BlockContext {
   readonly settings: Settings
   readonly network: Digest
   readonly parameterProblem: (contract: string, values: Json) => string | undefined
+  /** Tells the author of a method about a likely mistake. It changes no result. */
+  readonly warn: (entry: Entry<Method>, problem: string) => void
 }
 
 /** Name and canonical JSON of an event. */
@@ -70,9 +74,14 @@ export interface EmittedEvent {
   readonly data: string
 }
 
-const NO_EVENTS: readonly EmittedEvent[] = []
+const TOO_LATE = `the method used its context after it had returned, which has no effect. ${MUST_NOT_BE_ASYNC}`
 
-/** One call of a method: the context of the handler, and the outcome. */
+const NO_EVENTS: readonly EmittedEvent[] = Object.freeze([])
+
+/**
+ * One call of a method: the context of the handler, and the outcome. Each object that it hands out is frozen or belongs to
+ * this call alone, so that no change of it reaches another call.
+ */
 export class Call implements TaskContext {
   readonly #block: BlockContext
   readonly #entry: Entry<Method>
@@ -80,22 +89,34 @@ export class Call implements TaskContext {
   #changes: TransactionState | undefined
   #state: Namespace | undefined
   #events: EmittedEvent[] | undefined
+  #crypto: CryptoSuite | undefined
+  #parameters: NetworkParameters | undefined
   readonly transaction: Digest
   readonly caller: Caller
   /** First refusal. A handler that catches it cannot undo it. */
   refused: Refusal | undefined
+  /** Set when the handler has returned. */
+  hasEnded = false
 
   constructor(block: BlockContext, prepared: PreparedCall, transaction: Digest, caller: Caller) {
     this.#block = block
     this.#entry = prepared.entry
     this.#prepared = prepared
     this.transaction = transaction
-    this.caller = caller
+    this.caller = { ...caller, roles: [...caller.roles] }
   }
 
   get state(): MutableStateView {
-    this.#state ??= new Namespace(this.#entry.contract.name, this.#overlay())
+    this.#state ??= this.#namespace(this.#entry.contract.name)
     return this.#state
+  }
+
+  #namespace(contract: string, readOnly = false): Namespace {
+    return new Namespace(contract, this.#overlay(), readOnly, this)
+  }
+
+  warn(problem: string): void {
+    this.#block.warn(this.#entry, problem)
   }
 
   /** Created on first use, because many transactions do not access the state. */
@@ -113,11 +134,13 @@ export class Call implements TaskContext {
   }
 
   get crypto(): CryptoSuite {
-    return this.#block.suite
+    this.#crypto ??= copyOfSuite(this.#block.suite)
+    return this.#crypto
   }
 
   get parameters(): NetworkParameters {
-    return this.#block.parameters
+    this.#parameters ??= { ...this.#block.parameters }
+    return this.#parameters
   }
 
   get network(): Digest {
@@ -138,13 +161,13 @@ export class Call implements TaskContext {
 
   other(contract: string): StateView {
     assertReads(this.#entry.contract, contract)
-    return new Namespace(contract, this.#overlay(), true)
+    return this.#namespace(contract, true)
   }
 
   writable(contract: string): MutableStateView {
     const { name, writes } = this.#entry.contract
     if (writes?.includes(contract) !== true) throw new RangeError(`${name} must list ${contract} in writes`)
-    return new Namespace(contract, this.#overlay())
+    return this.#namespace(contract)
   }
 
   parameterProblem(contract: string, values: Json): string | undefined {
@@ -159,15 +182,16 @@ export class Call implements TaskContext {
   }
 
   emit(name: string, data: Json): void {
-    if (!this.#entry.definition.events.includes(name))
-      throw new RangeError(`the method does not list the event ${name}`)
+    if (this.hasEnded) this.warn(TOO_LATE)
+    if (!this.#entry.definition.events.includes(name)) assertUnlisted(this.#entry, 'method', 'event', name)
     this.#events ??= []
     if (this.#events.length >= EVENTS_MAX) throw new RangeError(`a transaction may emit at most ${EVENTS_MAX} events`)
     this.#events.push({ name, data: encodeOutput(data) })
   }
 
   refuse(code: string, detail: string): never {
-    if (!this.#entry.refusals.has(code)) throw new RangeError(`the method does not list the refusal ${code}`)
+    if (this.hasEnded) this.warn(TOO_LATE)
+    if (!this.#entry.refusals.has(code)) assertUnlisted(this.#entry, 'method', 'refusal', code)
     this.refused ??= new Refusal(code, detail)
     throw this.refused
   }
@@ -188,6 +212,26 @@ export function encodeOutput(value: Json): string {
   return text
 }
 
+/** Returns a suite with the same functions. That of a program may be an instance of a class. */
+export const copyOfSuite = (suite: CryptoSuite): CryptoSuite => ({
+  sha256: (data) => suite.sha256(data),
+  verifyEd25519: (...args) => suite.verifyEd25519(...args),
+  verifyP256: (...args) => suite.verifyP256(...args),
+  verifyEcdsa: (...args) => suite.verifyEcdsa(...args),
+})
+
+/** @throws RangeError unless a method or query may use this refusal or event although it does not list it */
+export function assertUnlisted(
+  { contract, definition }: Entry<Method | Query>,
+  user: 'method' | 'query',
+  kind: 'event' | 'refusal',
+  code: string,
+): void {
+  if (definition.unlisted !== true) throw new RangeError(`the ${user} does not list the ${kind} ${code}`)
+  if (isCodeOf(contract.name, code)) return
+  throw new RangeError(`the ${kind} ${code} must have the form ${contract.name}/…, in lower case and with hyphens`)
+}
+
 export function assertReads(contract: Contract, other: string): void {
   if (!contract.reads.includes(other)) throw new RangeError(`${contract.name} must list ${other} in reads`)
 }
@@ -196,11 +240,18 @@ class Namespace implements MutableStateView {
   readonly #prefix: string
   readonly #state: TransactionState
   readonly #readOnly: boolean
+  readonly #call: Call
 
-  constructor(contract: string, state: TransactionState, readOnly = false) {
+  constructor(contract: string, state: TransactionState, readOnly: boolean, call: Call) {
     this.#prefix = `${contract}/`
     this.#state = state
     this.#readOnly = readOnly
+    this.#call = call
+  }
+
+  /** `Table` calls it. */
+  warn(problem: string): void {
+    this.#call.warn(problem)
   }
 
   get<T extends Json = Json>(key: string): T | undefined {
@@ -208,12 +259,17 @@ class Namespace implements MutableStateView {
   }
 
   set(key: string, value: Json): void {
-    if (this.#readOnly) throw new RangeError('the state of another contract is read-only')
+    this.#beforeChange()
     this.#state.set(this.#prefix + key, value)
   }
 
   delete(key: string): void {
-    if (this.#readOnly) throw new RangeError('the state of another contract is read-only')
+    this.#beforeChange()
     this.#state.delete(this.#prefix + key)
+  }
+
+  #beforeChange(): void {
+    if (this.#readOnly) throw new RangeError('the state of another contract is read-only')
+    if (this.#call.hasEnded) this.warn(TOO_LATE)
   }
 }

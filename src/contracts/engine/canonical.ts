@@ -21,9 +21,18 @@ export class NotCanonical extends Error {
 
 /** Describes what a handler threw, or why its output was refused, for the author of the contract. */
 export function faultText(error: unknown): string {
-  if (!(error instanceof NotCanonical)) return String(error)
+  if (!(error instanceof NotCanonical)) return thrownText(error)
   const place = error.path.length === 0 ? 'a value' : `the field ${error.path.join('.')}`
   return `${place} cannot be stored: ${error.message}`
+}
+
+/** A handler can throw anything, also an object that has no text of its own. */
+function thrownText(thrown: unknown): string {
+  try {
+    return typeof thrown === 'object' && !(thrown instanceof Error) ? JSON.stringify(thrown) : String(thrown)
+  } catch {
+    return 'the handler threw a value that cannot be shown'
+  }
 }
 
 /**
@@ -134,21 +143,4 @@ function sorted(keys: string[]): readonly string[] {
     keys[at] = key
   }
   return keys
-}
-
-/** Compares two texts by their UTF-8 bytes without encoding them. */
-export function compareUtf8(a: string, b: string): number {
-  const length = Math.min(a.length, b.length)
-  for (let i = 0; i < length; i++) {
-    const x = a.charCodeAt(i)
-    const y = b.charCodeAt(i)
-    if (x !== y) return rank(x) - rank(y)
-  }
-  return a.length - b.length
-}
-
-/** Ranks surrogates after all other code units, because they encode code points above U+FFFF. */
-function rank(unit: number): number {
-  if (unit < 0xd800) return unit
-  return unit < 0xe000 ? unit + 0x2000 : unit - 0x800
 }

@@ -182,17 +182,21 @@ export interface Method<A = unknown, J extends Json = Json, R extends string = s
   readonly events: readonly string[]
   /** Codes with which it may refuse. The contract must describe them. */
   readonly refusals: readonly string[]
+  /** It may also use refusals and events of the form `<contract>/…` that it does not list. {@link defineContract} sets it. */
+  readonly unlisted?: true
   /** Never set. It carries the codes of `refusals` for the compiler. */
   readonly refusalCode?: R
-  /** Executes a call. The result becomes part of the receipt. */
+  /** Executes a call. The result becomes part of the receipt. It must not be `async`. */
   handler(ctx: MethodContext, args: never): J
 }
 
-/** A read of the final state. It does not go through consensus. Write it with {@link defineQuery}. */
+/** A read of the final state at one height. It does not go through consensus. Write it with {@link defineQuery}. */
 export interface Query<A = unknown, J extends Json = Json, R extends string = string> {
   readonly summary: string
   readonly args: Schema<A>
   readonly refusals: readonly string[]
+  /** It may also use refusals of the form `<contract>/…` that it does not list. {@link defineContract} sets it. */
+  readonly unlisted?: true
   /** Never set. It carries the codes of `refusals` for the compiler. */
   readonly refusalCode?: R
   /** Answers the query. */
@@ -249,8 +253,8 @@ export function defineQuery<A, const R extends string, const J extends Json>(
 }
 
 /**
- * Definition of a contract: its methods, queries, events, refusals and settings. `examples/own-contract` shows a complete
- * one. With `satisfies Contract<keyof typeof refusals>`, the compiler rejects a method or query that lists another code.
+ * Definition of a contract: its methods, queries, events, refusals and settings. {@link defineContract} is the short way to
+ * write one. With `satisfies Contract<keyof typeof refusals>`, the compiler rejects a method or query that lists another code.
  */
 export interface Contract<R extends string = string> {
   /** Lower-case letters, digits and hyphens. Also the prefix of its keys in the state. */
@@ -275,4 +279,9 @@ export interface Contract<R extends string = string> {
   readonly settings?: ContractSettings
   /** Returns its initial state, computed from the genesis document. */
   genesis?(genesis: Genesis): readonly { readonly key: string; readonly value: Json }[]
+  /**
+   * The contract also starts with the state of `genesis` if votes add it. That state then has the limits of one
+   * transaction. Without this field, such a contract starts empty. {@link defineContract} sets it.
+   */
+  readonly genesisWhenAdded?: true
 }

@@ -114,6 +114,10 @@ export const RUNTIME_REFUSALS = {
     title: 'The contract failed in the same way on every replica. Nothing was changed',
     remedy: "Give the cause to the contract's author. The log of a replica has it, and `etalon up` prints it.",
   },
+  'runtime/answer-too-large': {
+    title: 'The answer to the query is too large',
+    remedy: 'Ask for a smaller page, usually with the argument `limit`.',
+  },
   'identity/unknown-organization': {
     title: 'No organization with this id is enrolled',
     remedy: 'Check the id with `etalon org list`.',

@@ -47,6 +47,14 @@ export interface Fault {
   readonly transaction?: Digest
 }
 
+/** A likely mistake in a method or query of a contract that is not built in. */
+export interface Warning {
+  readonly contract: string
+  readonly method: string
+  /** What is wrong, and what the author can do. */
+  readonly problem: string
+}
+
 /** Options of {@link createRuntime}. */
 export interface RuntimeOptions {
   readonly contracts: readonly Contract[]
@@ -54,6 +62,15 @@ export interface RuntimeOptions {
   readonly genesis: Genesis
   /** Called for every `runtime/contract-fault`, to log and count it. Must not throw. */
   readonly onFault?: (fault: Fault) => void
+  /** Called at most once for each method or query. Must not throw. */
+  readonly onWarning?: (warning: Warning) => void
+  /**
+   * Runs each call of a contract that is not built in several times. A call whose outcome depends on a clock, on random
+   * numbers or on state outside the ledger becomes a `runtime/contract-fault`.
+   */
+  readonly checkContracts?: boolean
+  /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
+  readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
 
 /** Description of all contracts of a runtime. */
@@ -78,6 +95,8 @@ export interface Runtime {
   readonly contractSetHash: Digest
   /** Every version of every contract that it can execute. */
   readonly versions: readonly ContractVersion[]
+  /** Those of `versions` that have a `genesis`, but would start without its state if votes added them. */
+  readonly withoutInitialState?: readonly ContractVersion[]
   /**
    * Returns the contracts of a height.
    * @param state the one before that height, or any later one
@@ -114,7 +133,7 @@ export interface Runtime {
    */
   admit(transaction: Transaction, state: StateReader, height: Height): RefusalInfo | undefined
   /**
-   * Answers a query. Rejects only if the reader fails or this release lacks the contract.
+   * Answers a query from the state of one height, if the reader can pin it. Rejects only if the reader fails or this release lacks the contract.
    * @param args parsed JSON
    * @param height of the state that the reader returns
    */

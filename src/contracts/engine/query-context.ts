@@ -2,7 +2,7 @@ import type { CryptoSuite } from '../../base/crypto/suite.js'
 import type { StateReader } from '../../protocol/ports.js'
 import type { Digest, Genesis } from '../../protocol/types/index.js'
 import { parseValue, readText, StateUnreadable, textOf, viewOf } from './block-state.js'
-import { assertReads, Refusal } from './call.js'
+import { assertReads, assertUnlisted, copyOfSuite, Refusal } from './call.js'
 import type { Json, ListedEntry, Query, QueryContext } from './contract.js'
 import type { Entry } from './registry.js'
 import { type Settings, settingsOf } from './settings.js'
@@ -15,6 +15,11 @@ export interface QueryReader extends StateReader {
     limit: number,
     after?: string,
   ): Promise<readonly { readonly key: string; readonly value: Uint8Array }[]>
+  /** Returns a reader that keeps showing the present state until it is released. A state that changes must have it. */
+  pin?(): QueryReader & {
+    /** Ends the pin. */
+    release(): void
+  }
 }
 
 /** Common context of all queries of a node. */
@@ -35,9 +40,9 @@ export function queryContext(
   const prefix = `${contract.name}/`
   const inForce = () => settings.inForce(entry, (key) => readText(reader, key))
   return {
-    crypto: suite,
+    crypto: copyOfSuite(suite),
     network,
-    parameters: genesis.parameters,
+    parameters: { ...genesis.parameters },
     state: viewOf(reader, contract.name),
     settings: <T extends Json>() => settingsOf<T>(contract, inForce()),
     producer: () => inForce().producer,
@@ -46,7 +51,7 @@ export function queryContext(
       return viewOf(reader, name)
     },
     refuse(code, detail) {
-      if (!refusals.has(code)) throw new RangeError(`the query does not list the refusal ${code}`)
+      if (!refusals.has(code)) assertUnlisted(entry, 'query', 'refusal', code)
       throw new Refusal(code, detail)
     },
     async list<T extends Json>(start: string, limit: number, after?: string) {
@@ -61,8 +66,8 @@ export function queryContext(
 /** Distinguishes a failing reader from a failing contract. */
 export class GuardedReader implements QueryReader {
   readonly #reader: QueryReader
-  failed = false
-  failure: unknown
+  /** Set when a read has failed. A handler that catches the error cannot hide it. */
+  failure: StateUnreadable | undefined
 
   constructor(reader: QueryReader) {
     this.#reader = reader
@@ -85,7 +90,6 @@ export class GuardedReader implements QueryReader {
   }
 
   #note(error: unknown): unknown {
-    this.failed = true
     this.failure = new StateUnreadable('the state could not be read', { cause: error })
     return this.failure
   }

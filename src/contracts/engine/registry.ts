@@ -16,6 +16,14 @@ import { RUNTIME_REFUSALS } from './describe.js'
 import { assertBounded, explain, rulesOf } from './schema.js'
 import type { Schema } from './type.js'
 
+/** Runs code of a contract. */
+export type RunCode = <T>(code: () => T) => T
+
+/** Returns how the code of a contract runs. @param name of a method or query, or `genesis` */
+export type RunnerOf = (contract: Contract, name: string) => RunCode
+
+export const runDirectly: RunCode = (code) => code()
+
 /** A method or query with its compiled schema. */
 export interface Entry<D extends Method | Query> {
   readonly contract: Contract
@@ -23,6 +31,7 @@ export interface Entry<D extends Method | Query> {
   readonly name: string
   readonly definition: D
   readonly refusals: ReadonlySet<string>
+  readonly run: RunCode
   fits(value: unknown): boolean
 }
 
@@ -35,6 +44,8 @@ export interface Registered {
   readonly code: Digest
   readonly methods: ReadonlyMap<string, Entry<Method>>
   readonly queries: ReadonlyMap<string, Entry<Query>>
+  /** Runs its `genesis`. */
+  readonly run: RunCode
 }
 
 export const versionOf = ({ contract: { name, version }, code }: Registered): ContractVersion => ({
@@ -48,7 +59,12 @@ export class Registry {
   readonly #contracts: ReadonlyMap<string, readonly Registered[]>
   readonly names: readonly string[]
 
-  constructor(contracts: readonly Contract[], suite: CryptoSuite, codeHashes: CodeHashes) {
+  constructor(
+    contracts: readonly Contract[],
+    suite: CryptoSuite,
+    codeHashes: CodeHashes,
+    runnerOf: RunnerOf = () => runDirectly,
+  ) {
     assert(
       contracts.length <= CONTRACT_VERSIONS_MAX,
       `expected at most ${CONTRACT_VERSIONS_MAX} versions of contracts, got ${contracts.length}`,
@@ -60,9 +76,9 @@ export class Registry {
       const known = versions.some(({ contract: { version } }) => version === contract.version)
       assert(!known, `duplicate contract ${contract.name} ${contract.version}`)
       const code = codeHashes[`${contract.name}@${contract.version}`] ?? declarationHash(contract, suite)
-      const methods = entries(contract, code, contract.methods, 'method')
-      const queries = entries(contract, code, contract.queries, 'query')
-      byName.set(contract.name, [...versions, { contract, code, methods, queries }])
+      const methods = entries(contract, code, contract.methods, 'method', runnerOf)
+      const queries = entries(contract, code, contract.queries, 'query', runnerOf)
+      byName.set(contract.name, [...versions, { contract, code, methods, queries, run: runnerOf(contract, 'genesis') }])
     }
     for (const { name, reads, writes = [] } of contracts) {
       for (const other of [...reads, ...writes])
@@ -109,11 +125,13 @@ function declarationText(contract: Contract): string {
   return text
 }
 
-function declarationOf({ name, version, follows, reads, writes, methods, settings }: Contract): Json {
+function declarationOf(contract: Contract): Json {
+  const { name, version, follows, reads, writes, methods, settings, genesisWhenAdded } = contract
   return {
     name,
     version,
     ...(follows === undefined ? {} : { follows }),
+    ...(genesisWhenAdded === true ? { genesisWhenAdded } : {}),
     reads,
     ...(writes === undefined ? {} : { writes }),
     methods: Object.fromEntries(Object.entries(methods).map(([method, it]) => [method, declaration(it)])),
@@ -127,8 +145,17 @@ function declarationOf({ name, version, follows, reads, writes, methods, setting
 export const declarationHash = (contract: Contract, suite: CryptoSuite): Digest =>
   toHex(suite.sha256(utf8(`etalon contract 1\n${declarationText(contract)}`)))
 
-function declaration({ args, roles, kinds, signed, events, refusals, cost = 1 }: Method): Json {
-  return { args: rulesOf(args), roles, kinds: kinds ?? 'any', signed: signed === true, events, refusals, cost }
+function declaration({ args, roles, kinds, signed, events, refusals, cost = 1, unlisted }: Method): Json {
+  const declared = {
+    args: rulesOf(args),
+    roles,
+    kinds: kinds ?? 'any',
+    signed: signed === true,
+    events,
+    refusals,
+    cost,
+  }
+  return unlisted === true ? { ...declared, unlisted } : declared
 }
 
 function entries<D extends Method | Query>(
@@ -136,6 +163,7 @@ function entries<D extends Method | Query>(
   code: Digest,
   definitions: Readonly<Record<string, D>>,
   kind: string,
+  runnerOf: RunnerOf,
 ): ReadonlyMap<string, Entry<D>> {
   const byName = new Map<string, Entry<D>>()
   for (const [name, definition] of Object.entries(definitions)) {
@@ -149,6 +177,7 @@ function entries<D extends Method | Query>(
       name,
       definition,
       refusals: new Set(definition.refusals),
+      run: runnerOf(contract, name),
       fits: checkOf(definition.args),
     })
   }
@@ -176,6 +205,10 @@ function checkOf(schema: Schema): Check {
 /** Names that the state uses for other data: the heads of the lanes. */
 const RESERVED: readonly string[] = ['lanes']
 
+/** Returns whether a contract may have a refusal or an event with this code. */
+export const isCodeOf = (contract: string, code: string): boolean =>
+  code.startsWith(`${contract}/`) && /^[a-z0-9/-]{1,64}$/.test(code)
+
 function assertContract({ name, version, events, refusals, methods, queries, settings }: Contract): void {
   assert(CONTRACT_NAME.test(name), `invalid name of a contract: ${name}`)
   assert(!RESERVED.includes(name), `reserved name of a contract: ${name}`)
@@ -183,12 +216,8 @@ function assertContract({ name, version, events, refusals, methods, queries, set
     CONTRACT_VERSION.test(version) && version.length <= VERSION_LENGTH_MAX,
     `${name}: expected a version of the form 1.0.0, got ${version}`,
   )
-  for (const id of [...Object.keys(events), ...Object.keys(refusals)]) {
-    assert(
-      id.startsWith(`${name}/`) && /^[a-z0-9/-]{1,64}$/.test(id),
-      `${name}: expected the form ${name}/…, got ${id}`,
-    )
-  }
+  for (const id of [...Object.keys(events), ...Object.keys(refusals)])
+    assert(isCodeOf(name, id), `${name}: expected the form ${name}/…, got ${id}`)
   for (const method of Object.values(methods)) {
     for (const event of method.events)
       assert(event in events, `${name}: the contract does not describe the event ${event}`)

@@ -1,19 +1,23 @@
-import { toHex } from '../../base/bytes.js'
+import { compareUtf8, toHex } from '../../base/bytes.js'
 import { networkIdOf } from '../../protocol/codec/genesis.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ContractVersion, Digest, Genesis, Height, Receipt, Transaction } from '../../protocol/types/index.js'
 import { checkArguments, parseArguments } from './arguments.js'
-import { BlockState, readText, StateUnreadable } from './block-state.js'
-import { type BlockContext, Call, encodeOutput, Refusal } from './call.js'
+import { BlockState, readText } from './block-state.js'
+import type { BlockContext, Call, Refusal } from './call.js'
 import { Callers, type RuntimeRefusal } from './callers.js'
-import { canonicalBytes, compareUtf8 } from './canonical.js'
-import type { Caller, Json, Method, Query, RefusalEntry } from './contract.js'
+import { canonicalBytes } from './canonical.js'
+import type { Caller, Contract, Json, Method, Query, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
+import { addedState, genesisEntries } from './initial-state.js'
 import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
-import { GuardedReader, type QueryReader, queryContext } from './query-context.js'
+import type { QueryReader } from './query-context.js'
 import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
+import { runCall } from './run-call.js'
+import { runQuery } from './run-query.js'
 import { explain, shown } from './schema.js'
 import { Settings } from './settings.js'
+import { Supervisor } from './supervisor.js'
 import type { ReadText, SystemContracts } from './system-contracts.js'
 import { aheadOf, type PreparedCall, type TransactionAhead } from './task.js'
 import { TextSink } from './text.js'
@@ -23,6 +27,7 @@ import { Versions } from './versions.js'
 export interface EngineOptions extends RuntimeOptions {
   readonly system: SystemContracts
   readonly codeHashes: CodeHashes
+  readonly builtIn: readonly Contract[]
   /** Versions with which contracts start, by name. */
   readonly initial: Genesis['contracts']
 }
@@ -74,6 +79,9 @@ class ContractRuntime implements Runtime {
   readonly #options: EngineOptions
   readonly #registry: Registry
   readonly #settings: Settings
+  readonly #supervisor: Supervisor
+  /** The state with which each version starts if votes add its contract. A fault in it must show at the start. */
+  readonly #addedStates = new Map<Registered, ReturnType<typeof addedState>>()
   /** Filled by `admit` and `ahead`, so that arguments are parsed once. */
   readonly #judged = new WeakMap<Transaction, Judged>()
   /** Shared by all blocks, because a small block fills only a little of a chunk. */
@@ -87,17 +95,29 @@ class ContractRuntime implements Runtime {
   #set: ContractSet
   readonly contractSetHash: Digest
   readonly versions: readonly ContractVersion[]
+  readonly withoutInitialState: ContractVersion[] = []
 
   constructor(options: EngineOptions) {
     const { governance } = options.system
     this.#options = options
-    this.#registry = new Registry(options.contracts, options.suite, options.codeHashes)
+    const supervisor = new Supervisor(options, options.builtIn)
+    this.#supervisor = supervisor
+    this.#registry = new Registry(options.contracts, options.suite, options.codeHashes, (contract, name) =>
+      supervisor.runnerOf(contract, name),
+    )
+    supervisor.warnOfAsyncMethods()
     this.#settings = new Settings(governance, options.suite)
     this.#versions = new Versions(governance, this.#registry, options.initial)
     this.versions = this.#registry.names.flatMap((name) => this.#registry.versions(name).map(versionOf))
     this.#network = toHex(networkIdOf(options.suite.sha256, options.genesis))
     this.#set = this.#setOf(this.#versions.all(0, () => undefined))
     this.contractSetHash = this.#set.hash
+    const addable = this.#registry.names.filter((name) => this.#versions.needsVotes(name))
+    for (const registered of addable.flatMap((name) => this.#registry.versions(name))) {
+      const { genesis, genesisWhenAdded } = registered.contract
+      if (genesisWhenAdded === true) this.#addedStates.set(registered, addedState(registered, options.genesis))
+      else if (genesis !== undefined) this.withoutInitialState.push(versionOf(registered))
+    }
   }
 
   execute(block: Block, transactions: readonly Transaction[], reader: StateReader): Execution {
@@ -112,6 +132,7 @@ class ContractRuntime implements Runtime {
     this.#admission = undefined
     const state = new BlockState(reader)
     const set = this.#setAt(block.height, (key) => state.text(key))
+    this.#startAddedContracts(block.height, state, set)
     const context = this.#contextOf(block, state, set)
     const callers = this.#callersFor(block, reader, state)
     const receipts: Receipt[] = []
@@ -120,6 +141,14 @@ class ContractRuntime implements Runtime {
       yield
     }
     return { receipts, changes: state.changes(), contractSet: set.hash }
+  }
+
+  #startAddedContracts(height: Height, state: BlockState, { byName }: ContractSet): void {
+    for (const [registered, changes] of this.#addedStates) {
+      const { name } = registered.contract
+      if (byName.get(name) !== registered) continue
+      if (this.#versions.isAddedAt(name, height, (key) => state.text(key))) state.commit(changes)
+    }
   }
 
   ahead(transactions: readonly Transaction[], reader: StateReader, height: Height): readonly TransactionAhead[] {
@@ -166,7 +195,8 @@ class ContractRuntime implements Runtime {
     }
     const { parameters } = genesis
     const network = this.#network
-    return { height, timeMs, suite, parameters, state, settings: this.#settings, network, parameterProblem }
+    const warn = (entry: Entry<Method>, problem: string): void => this.#supervisor.warn(entry, problem)
+    return { height, timeMs, suite, parameters, state, settings: this.#settings, network, parameterProblem, warn }
   }
 
   /**
@@ -240,21 +270,13 @@ class ContractRuntime implements Runtime {
   #run(transaction: Transaction, block: BlockContext, { byName }: ContractSet, callers: Callers): Receipt {
     const prepared = this.#prepare(transaction, byName.get(transaction.contract))
     if ('code' in prepared) return refusedReceipt(transaction, prepared)
-    const { entry, args } = prepared
+    const { entry } = prepared
     const caller = authorized(entry.definition, callers.of(transaction))
     if ('code' in caller) return refusedReceipt(transaction, caller)
-    const call = new Call(block, prepared, transaction.id, caller)
-    let result: string
-    try {
-      result = encodeOutput(entry.definition.handler(call, args as never))
-    } catch (error) {
-      if (block.state.failure !== undefined) throw block.state.failure
-      if (error instanceof StateUnreadable) throw error
-      if (call.refused !== undefined) return refusedReceipt(transaction, call.refused)
-      return this.#faultReceipt(transaction, error)
-    }
-    if (block.state.failure !== undefined) throw block.state.failure
-    if (call.refused !== undefined) return refusedReceipt(transaction, call.refused)
+    const outcome = this.#supervisor.call(prepared, (it) => runCall(block, it, transaction.id, caller))
+    if (outcome.kind === 'refused') return refusedReceipt(transaction, outcome.refusal)
+    if (outcome.kind === 'fault') return this.#faultReceipt(transaction, outcome.error)
+    const { result, call } = outcome
     if (call.changes !== undefined) {
       block.state.commit(call.changes)
       const { contract: identity } = this.#options.system.identity
@@ -278,33 +300,23 @@ class ContractRuntime implements Runtime {
     const checked = checkArguments(args)
     if ('problem' in checked) return { ok: false, ...invalidArguments(checked.problem) }
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
-    const guarded = new GuardedReader(reader)
+    const environment = { ...this.#options, settings: this.#settings, network: this.#network }
+    const pinned = reader.pin?.()
     try {
-      const value = await entry.definition.handler(
-        queryContext(entry, guarded, { ...this.#options, settings: this.#settings, network: this.#network }),
-        args as never,
-      )
-      encodeOutput(value)
-      return { ok: true, value }
-    } catch (error) {
-      if (guarded.failed) throw guarded.failure
-      if (error instanceof StateUnreadable) throw error
-      if (error instanceof Refusal) return { ok: false, code: error.code, detail: error.detail }
-      this.#options.onFault?.({ contract, method: name, error })
+      const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))
+      if ('ok' in outcome) return outcome
+      this.#options.onFault?.({ contract, method: name, error: outcome.error })
       return { ok: false, ...FAULT }
+    } finally {
+      pinned?.release()
     }
   }
 
   genesisState(): StateChange[] {
-    const { genesis } = this.#options
     return this.#versions
       .all(0, () => undefined)
-      .flatMap(({ contract }) =>
-        (contract.genesis?.(genesis) ?? []).map(({ key, value }) => ({
-          key: `${contract.name}/${key}`,
-          value: canonicalBytes(value),
-        })),
-      )
+      .flatMap((registered) => genesisEntries(registered, this.#options.genesis))
+      .map(([key, value]) => ({ key, value: canonicalBytes(value) }))
       .sort((a, b) => compareUtf8(a.key, b.key))
   }
 

@@ -2,7 +2,10 @@ import { assert } from '../../base/assert.js'
 import { PAGE_MAX } from './argument-types.js'
 import type { Json, MutableStateView, QueryContext, StateView } from './contract.js'
 
-/** Id of a record. The parts of a list are joined by slashes. */
+/**
+ * Id of a record. The parts of a list are joined by slashes, so `['a/b', 'c']` and `['a', 'b/c']` are the same id. Only the
+ * last part should contain slashes, and a replica warns if another one does.
+ */
 export type RecordId = string | number | readonly (string | number)[]
 
 /** The part of a context that a lookup needs. `R` are the refusals that the method lists. */
@@ -45,14 +48,23 @@ export class Table<T extends Json, Id extends RecordId = string> {
     return this.prefix + this.#format(id)
   }
 
+  /** Like `key`, and warns of an id that shares its key with another one. */
+  #keyIn(state: StateView, id: Id): string {
+    if (this.#format === textOf && isAmbiguous(id)) {
+      const view: StateView & { warn?(problem: string): void } = state
+      view.warn?.(`an id in the table ${this.name} has a slash before its last part. ${AMBIGUOUS_ID}`)
+    }
+    return this.key(id)
+  }
+
   /** Returns a record, or `undefined` if there is none. */
   get(state: StateView, id: Id): T | undefined {
-    return state.get<T>(this.key(id))
+    return state.get<T>(this.#keyIn(state, id))
   }
 
   /** Returns whether there is a record with this id. */
   has(state: StateView, id: Id): boolean {
-    return state.get(this.key(id)) !== undefined
+    return state.get(this.#keyIn(state, id)) !== undefined
   }
 
   /**
@@ -77,12 +89,12 @@ export class Table<T extends Json, Id extends RecordId = string> {
 
   /** Creates or replaces a record. */
   set(state: MutableStateView, id: Id, record: T): void {
-    state.set(this.key(id), record)
+    state.set(this.#keyIn(state, id), record)
   }
 
   /** Removes a record. Does nothing if there is none. */
   delete(state: MutableStateView, id: Id): void {
-    state.delete(this.key(id))
+    state.delete(this.#keyIn(state, id))
   }
 
   /** Returns one page of records in ascending order of their keys. Only queries can list. */
@@ -94,6 +106,12 @@ export class Table<T extends Json, Id extends RecordId = string> {
 }
 
 const textOf = (id: RecordId): string => (typeof id === 'object' ? id.join('/') : String(id))
+
+const AMBIGUOUS_ID =
+  "Ids such as ['a/b', 'c'] and ['a', 'b/c'] share one key. Forbid slashes in that part, or pass it through encodeURIComponent"
+
+const isAmbiguous = (id: RecordId): boolean =>
+  typeof id === 'object' && id.some((part, i) => i < id.length - 1 && String(part).includes('/'))
 
 /**
  * Declares a table of records. Its name is part of every key, so it must never change.
@@ -131,9 +149,9 @@ export class Cell<T extends Json> {
     this.#initial = initial
   }
 
-  /** Returns the value, or the initial one if none was set. */
+  /** Returns a copy of the value, or of the initial one if none was set. */
   get(state: StateView): T {
-    return state.get<T>(this.key) ?? this.#initial
+    return state.get<T>(this.key) ?? copyOf(this.#initial)
   }
 
   /** Replaces the value. */
@@ -142,12 +160,17 @@ export class Cell<T extends Json> {
   }
 }
 
+const copyOf = <T>(value: T): T => (typeof value === 'object' ? (JSON.parse(JSON.stringify(value)) as T) : value)
+
 /**
  * Declares a single value.
  * @example
  * const count = cell('count', 0)
  * count.set(ctx.state, count.get(ctx.state) + 1)
  */
+export function cell<T>(key: [T] extends [Json] ? string : never, initial: T): Cell<Extract<T, Json>>
+/** The first form makes `0` a `number`. This one serves code that is generic itself. */
+export function cell<T extends Json>(key: string, initial: T): Cell<T>
 export function cell<T extends Json>(key: string, initial: T): Cell<T> {
   return new Cell(key, initial)
 }

@@ -59,11 +59,11 @@ export function aheadOf(transaction: Transaction, call: PreparedCall): Transacti
   const { task } = ahead
   return {
     transaction,
-    keys: attempt(() => ahead.keys?.(args as never)) ?? [],
+    keys: attempt(entry, () => [...(ahead.keys?.(args as never) ?? [])]) ?? [],
     job(reader: StateReader): TaskJob | undefined {
       const other = (contract: string) => viewOf(reader, contract)
       const ctx = { organization: transaction.organization, state: other(entry.contract.name), other }
-      const input = attempt(() => {
+      const input = attempt(entry, () => {
         const value = ahead.input(ctx, args as never)
         return value === undefined ? undefined : inputText(value)
       })
@@ -75,9 +75,9 @@ export function aheadOf(transaction: Transaction, call: PreparedCall): Transacti
   }
 }
 
-function attempt<T>(hint: () => T): T | undefined {
+function attempt<T>({ run }: Entry<Method>, hint: () => T): T | undefined {
   try {
-    return hint()
+    return run(hint)
   } catch {
     return undefined
   }

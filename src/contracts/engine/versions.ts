@@ -1,7 +1,7 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Genesis, Height, Transaction } from '../../protocol/types/index.js'
 import type { Registered, Registry } from './registry.js'
-import { type GovernanceTables, type ReadText, stateOf } from './system-contracts.js'
+import { type GovernanceTables, type ReadText, stateOf, type VersionEntry } from './system-contracts.js'
 
 /** Any other version could produce different blocks, so a replica must stop. */
 const contractMissing = (message: string): EtalonError => new EtalonError('runtime/contract-missing', message)
@@ -45,10 +45,8 @@ export class Versions {
   inForce(contract: string, height: Height, read: ReadText): Registered | undefined {
     const initial = this.#initial.get(contract)
     if (initial === undefined) return undefined
-    const { contract: governance, versions } = this.#governance
-    const approved = versions.get(stateOf(read, governance), contract) ?? []
-    const last = approved.findLast(({ from }) => from <= height)
-    if (last === undefined) return initial.contract.byVotes === true && !this.#named.has(contract) ? undefined : initial
+    const last = this.#approved(contract, read).findLast(({ from }) => from <= height)
+    if (last === undefined) return this.needsVotes(contract) ? undefined : initial
     const found = this.#registry.get(contract, last.version)
     if (found?.code === last.code) return found
     const approval = `which was approved from height ${last.from} on`
@@ -57,6 +55,21 @@ export class Versions {
         ? `this release has no ${contract} ${last.version}, ${approval}`
         : `this release has no ${contract} ${last.version} with code ${last.code}, ${approval}; its own has ${found.code}`,
     )
+  }
+
+  /** Returns whether a contract is not in force until votes add it. */
+  needsVotes(contract: string): boolean {
+    return this.#initial.get(contract)?.contract.byVotes === true && !this.#named.has(contract)
+  }
+
+  /** Returns whether votes add a contract at exactly this height. */
+  isAddedAt(contract: string, height: Height, read: ReadText): boolean {
+    return this.needsVotes(contract) && this.#approved(contract, read)[0]?.from === height
+  }
+
+  #approved(contract: string, read: ReadText): readonly VersionEntry[] {
+    const { contract: governance, versions } = this.#governance
+    return versions.get(stateOf(read, governance), contract) ?? []
   }
 
   /** Returns all contracts in force, in the order of the contract set. */

@@ -1,0 +1,154 @@
+import { assert } from '../../base/assert.js'
+import type {
+  Ahead,
+  Contract,
+  Json,
+  Method,
+  MethodContext,
+  Query,
+  QueryContext,
+  Refusals,
+  TaskContext,
+} from './contract.js'
+import { assertNotAsync } from './promises.js'
+import { type ObjectOf, object, type Properties, type Schema } from './type.js'
+
+/** The short way to write a contract. It gives an ordinary `Contract`, which keeps the types of its calls. */
+
+/** The type of the arguments that `args` describes: as schemas by name, as the schema of an object, or not at all. */
+export type ArgsOf<A> = A extends Properties ? ObjectOf<A> : A extends Schema<infer T> ? T : Record<string, never>
+
+/** A method for {@link defineContract}. Only `handler` is required. `N` is the name of the contract. */
+export interface MethodOutline<N extends string = string, A = unknown>
+  extends Partial<Pick<Method, 'summary' | 'roles' | 'kinds' | 'signed' | 'cost' | 'events' | 'refusals'>> {
+  /** The schema of each argument by its name. */
+  readonly args?: A & (Properties | Schema)
+  readonly ahead?: Omit<Ahead<ArgsOf<A>>, 'task'> & Pick<Ahead, 'task'>
+  /** Executes a call. It must not be `async`. If it returns nothing, the result is `null`. */
+  // biome-ignore lint/suspicious/noConfusingVoidType: a function without `return` has this type
+  handler(ctx: TaskContext<`${N}/${string}`, `${N}/${string}`>, args: ArgsOf<A>): Json | undefined | void
+}
+
+/** A query for {@link defineContract}. Only `handler` is required. */
+export interface QueryOutline<N extends string = string, A = unknown>
+  extends Partial<Pick<Query, 'summary' | 'refusals'>> {
+  /** The schema of each argument by its name. */
+  readonly args?: A & (Properties | Schema)
+  /** Answers the query. If it returns `undefined`, the answer is `null`. */
+  handler(ctx: QueryContext<`${N}/${string}`>, args: ArgsOf<A>): Promise<Json | undefined> | Json | undefined
+}
+
+/** The fields of a contract besides its calls. Only `name` is required. */
+export interface ContractOutline<N extends string = string>
+  extends Partial<Omit<Contract, 'name' | 'methods' | 'queries' | 'writes' | 'genesis' | 'genesisWhenAdded'>> {
+  /** Lower-case letters, digits and hyphens. */
+  readonly name: N
+  /** Returns its initial state, computed from the genesis document. */
+  readonly genesis?: NonNullable<Contract['genesis']>
+}
+
+/** The result of a handler as its caller gets it. */
+export type ResultOf<D> = D extends { readonly handler: (...args: never) => infer R }
+  ? Extract<Awaited<R>, Json> | (undefined extends Awaited<R> ? null : never)
+  : never
+
+/** A method of {@link defineContract}. A later version can call its handler. */
+export interface DefinedMethod<A, J extends Json> extends Method<A, J> {
+  handler(ctx: MethodContext, args: A): J
+}
+
+/** What {@link defineContract} returns. `MA` and `QA` are the `args` of the methods `M` and the queries `Q`. */
+export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contract {
+  readonly name: N
+  readonly methods: { readonly [K in keyof MA & keyof M]: DefinedMethod<ArgsOf<MA[K]>, ResultOf<M[K]>> }
+  readonly queries: { readonly [K in keyof QA & keyof Q]: Query<ArgsOf<QA[K]>, ResultOf<Q[K]>> }
+}
+
+/**
+ * Defines a contract, and infers the types of its arguments and results.
+ *
+ * By default the version is 1.0.0, and any member may call each method. A handler may use every refusal and event of the
+ * form `<name>/…`. Describe those in `refusals` and `events` that clients should get an explanation for. The contract
+ * starts with the state of its `genesis`, also if votes add it.
+ * @throws AssertionFailed if a method is `async`, or has the name of a query
+ * @example
+ * const count = cell('count', 0)
+ * const counter = defineContract({
+ *   name: 'counter',
+ *   methods: { add: { args: { by: Count }, handler: (ctx, { by }) => count.set(ctx.state, count.get(ctx.state) + by) } },
+ *   queries: { value: { handler: (ctx) => count.get(ctx.state) } },
+ * })
+ */
+export function defineContract<const N extends string, MA, M, QA, Q>(
+  outline: ContractOutline<N> & {
+    readonly methods?: M & { readonly [K in keyof MA]: MethodOutline<N, MA[K]> }
+    readonly queries?: Q & { readonly [K in keyof QA]: QueryOutline<N, QA[K]> }
+  },
+): DefinedContract<N, MA, M, QA, Q>
+export function defineContract(outline: UntypedOutline): Contract {
+  const { name, methods = {}, queries = {}, events = {}, refusals = {} } = outline
+  assertNotAsync({ name, methods })
+  for (const call of Object.keys(methods))
+    assert(!Object.hasOwn(queries, call), `${name} has both a method and a query with the name ${call}`)
+  return {
+    version: '1.0.0',
+    summary: `The contract ${name}.`,
+    reads: [],
+    ...outline,
+    ...(outline.genesis === undefined ? {} : { genesisWhenAdded: true }),
+    events: { ...undescribed(methods, 'events', ''), ...events },
+    refusals: { ...undescribed({ ...methods, ...queries }, 'refusals', UNDESCRIBED), ...refusals },
+    methods: mapValues(methods, (method) => methodOf(method, Object.keys(events), refusals)),
+    queries: mapValues(queries, (query) => queryOf(query, refusals)),
+  }
+}
+
+type Calls<D> = Readonly<Record<string, D>>
+
+interface UntypedOutline extends ContractOutline {
+  readonly methods?: Calls<MethodOutline>
+  readonly queries?: Calls<QueryOutline>
+}
+
+const UNDESCRIBED = { title: 'The contract refused the call', remedy: 'See the detail of the refusal.' }
+
+/** Gives every code that a call lists the same description. */
+function undescribed<T>(
+  calls: Calls<Partial<Pick<Method, 'events' | 'refusals'>>>,
+  list: 'events' | 'refusals',
+  text: T,
+) {
+  const codes = Object.values(calls).flatMap((call) => call[list] ?? [])
+  return Object.fromEntries(codes.map((code) => [code, text]))
+}
+
+const mapValues = <A, B>(calls: Calls<A>, change: (call: A) => B): Calls<B> =>
+  Object.fromEntries(Object.entries(calls).map(([name, call]) => [name, change(call)]))
+
+/** An argument may have the name `type`, but its schema is no text. */
+const schemaOf = (args: Properties | Schema = {}): Schema =>
+  typeof args.type === 'string' ? (args as Schema) : object(args as Properties)
+
+function methodOf(method: MethodOutline, events: readonly string[], refusals: Refusals): Method {
+  return {
+    summary: '',
+    roles: 'any',
+    events,
+    refusals: Object.keys(refusals),
+    ...method,
+    args: schemaOf(method.args),
+    unlisted: true,
+    handler: (ctx, args) => method.handler(ctx as TaskContext, args) ?? null,
+  }
+}
+
+function queryOf(query: QueryOutline, refusals: Refusals): Query {
+  return {
+    summary: '',
+    refusals: Object.keys(refusals),
+    ...query,
+    args: schemaOf(query.args),
+    unlisted: true,
+    handler: async (ctx, args) => (await query.handler(ctx, args)) ?? null,
+  }
+}

@@ -1,0 +1,22 @@
+import type { Genesis } from '../../protocol/types/index.js'
+import { BlockState, TransactionState } from './block-state.js'
+import type { Json } from './contract.js'
+import type { Registered } from './registry.js'
+
+/** Returns what the `genesis` of a contract gives, with the keys of the whole state. */
+export function genesisEntries({ contract, run }: Registered, genesis: Genesis): readonly (readonly [string, Json])[] {
+  // The contract gets a copy, because the replica keeps using the document.
+  const entries = run(() => contract.genesis?.(structuredClone(genesis))) ?? []
+  return entries.map(({ key, value }) => [`${contract.name}/${key}`, value])
+}
+
+/**
+ * Returns the changes with which a contract starts if votes add it. They are part of a block, so they have the limits of
+ * a transaction.
+ * @throws RangeError, NotCanonical
+ */
+export function addedState(registered: Registered, genesis: Genesis): ReadonlyMap<string, string | undefined> {
+  const state = new TransactionState(new BlockState(new Map()))
+  for (const [key, value] of genesisEntries(registered, genesis)) state.set(key, value)
+  return state.changes ?? new Map()
+}

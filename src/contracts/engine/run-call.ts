@@ -1,0 +1,36 @@
+import type { Digest } from '../../protocol/types/index.js'
+import { StateUnreadable } from './block-state.js'
+import { type BlockContext, Call, encodeOutput, type Refusal } from './call.js'
+import type { Caller } from './contract.js'
+import { MUST_NOT_BE_ASYNC } from './promises.js'
+import type { PreparedCall } from './task.js'
+
+/** What one run of a handler gave. Its changes are not part of the block yet. */
+export type Outcome =
+  | { readonly kind: 'done'; readonly result: string; readonly call: Call }
+  | { readonly kind: 'refused'; readonly refusal: Refusal }
+  | { readonly kind: 'fault'; readonly error: unknown }
+
+/**
+ * Runs the handler of a method.
+ * @throws StateUnreadable, also if the handler has caught it
+ */
+export function runCall(block: BlockContext, prepared: PreparedCall, transaction: Digest, caller: Caller): Outcome {
+  const { entry, args } = prepared
+  const call = new Call(block, prepared, transaction, caller)
+  let outcome: Outcome
+  try {
+    const result = entry.run(() => {
+      const value = entry.definition.handler(call, args as never)
+      if (value instanceof Promise) throw new TypeError(`the handler returned a promise. ${MUST_NOT_BE_ASYNC}`)
+      return encodeOutput(value)
+    })
+    outcome = { kind: 'done', result, call }
+  } catch (error) {
+    outcome = { kind: 'fault', error }
+  }
+  call.hasEnded = true
+  if (block.state.failure !== undefined) throw block.state.failure
+  if (outcome.kind === 'fault' && outcome.error instanceof StateUnreadable) throw outcome.error
+  return call.refused === undefined ? outcome : { kind: 'refused', refusal: call.refused }
+}

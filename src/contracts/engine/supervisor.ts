@@ -1,0 +1,66 @@
+import { runForeign } from '../../base/foreign-code.js'
+import { runMuted } from '../../base/surroundings.js'
+import { isSameJson } from '../../protocol/codec/same-json.js'
+import type { Contract, Method, Query } from './contract.js'
+import { DeterminismCheck, OUTSIDE_THE_LEDGER } from './determinism.js'
+import type { RuntimeOptions } from './interface.js'
+import { asyncMethods, MUST_NOT_BE_ASYNC } from './promises.js'
+import { type Entry, type RunCode, runDirectly } from './registry.js'
+import type { Outcome } from './run-call.js'
+import type { QueryOutcome } from './run-query.js'
+import type { PreparedCall } from './task.js'
+
+/** Guards a runtime against the mistakes of contracts that are not built in, and reports them to their authors. */
+export class Supervisor {
+  readonly #options: RuntimeOptions
+  readonly #foreign: ReadonlySet<Contract>
+  readonly #check: DeterminismCheck | undefined
+  readonly #warned = new Set<string>()
+
+  constructor(options: RuntimeOptions, builtIn: readonly Contract[]) {
+    this.#options = options
+    this.#foreign = new Set(options.contracts.filter((contract) => !builtIn.includes(contract)))
+    this.#check = options.checkContracts === true ? new DeterminismCheck() : undefined
+  }
+
+  /** An async method is no reason to refuse a contract, because a ledger may need its other methods. */
+  warnOfAsyncMethods(): void {
+    for (const contract of this.#foreign) {
+      for (const name of asyncMethods(contract))
+        this.warn({ contract, name }, `the method is async, so its calls fail. ${MUST_NOT_BE_ASYNC}`)
+    }
+  }
+
+  warn({ contract, name: method }: Pick<Entry<Method>, 'contract' | 'name'>, problem: string): void {
+    const place = `${contract.name}/${method}`
+    if (!this.#foreign.has(contract) || this.#warned.has(place)) return
+    this.#warned.add(place)
+    this.#options.onWarning?.({ contract: contract.name, method, problem })
+  }
+
+  runnerOf(contract: Contract, name: string): RunCode {
+    if (!this.#foreign.has(contract)) return runDirectly
+    return (code) => runForeign(code, this.#options.watch?.(contract.name, name))
+  }
+
+  /** Runs a call, and checks it if the options say so. */
+  call(prepared: PreparedCall, run: (prepared: PreparedCall) => Outcome): Outcome {
+    const { contract, name } = prepared.entry
+    if (this.#check === undefined || !this.#foreign.has(contract)) return run(prepared)
+    // Its task must run here too, because the output of a worker would hide what the task depends on.
+    return this.#check.outcomeOf(`${contract.name}/${name}`, () => run({ ...prepared, ranAhead: undefined }))
+  }
+
+  /** Runs a query, and checks it if the options say so. Replicas need not agree on its answer, so it only gets a warning. */
+  async query(entry: Entry<Query>, run: () => Promise<QueryOutcome>): Promise<QueryOutcome> {
+    const outcome = await run()
+    if (this.#check === undefined || !this.#foreign.has(entry.contract) || !('value' in outcome)) return outcome
+    // The value may be an object of the contract that the repeated calls change.
+    const value = structuredClone(outcome.value)
+    this.#check.repeatEarlier()
+    const again = await runMuted(run)
+    const differs = 'value' in again && !isSameJson(value, again.value)
+    if (differs) this.warn(entry, `the answer depends on ${OUTSIDE_THE_LEDGER}`)
+    return { ok: true, value }
+  }
+}
