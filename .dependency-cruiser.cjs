@@ -47,7 +47,7 @@ const upwards = FLOORS.flatMap((rooms, floor) => {
 /** Rooms on one floor that may know another: the composition roots serve the API; clients check what the pure core defines. */
 const NEIGHBOURS_ALLOWED = {
   'protocol/codec': ['protocol/types'],
-  node: ['node/api'],
+  node: ['node/api', 'client'],
   sim: ['node/api', 'client'],
   'apps/demo': ['apps/gateway'],
   'apps/export/feed': ['apps/export/tables'],

@@ -10,6 +10,7 @@ import { say, sayError } from './output.js'
  */
 
 interface LoggedFault {
+  readonly msg: string
   readonly replica: number
   readonly contract: string
   readonly method: string
@@ -18,13 +19,20 @@ interface LoggedFault {
   readonly problem: string
 }
 
+/** What a replica logs about a contract, and how `etalon up` says it. */
+const VERBS: ReadonlyMap<unknown, string> = new Map([
+  ['a contract failed', 'failed'],
+  ['a contract may be wrong', 'may be wrong'],
+  ['a contract does not return', 'is stuck'],
+])
+
 /** Returns the path of the log that the replicas of `etalon up` share. */
 export const logIn = (folder: string): string => join(folder, 'replicas.log')
 
 async function* faultsIn(chunks: AsyncIterable<string>): AsyncGenerator<LoggedFault> {
   for await (const line of linesOf(chunks)) {
     const entry = entryOf(line)
-    if (entry?.msg === 'a contract failed') yield entry as unknown as LoggedFault
+    if (VERBS.has(entry?.msg)) yield entry as unknown as LoggedFault
   }
 }
 
@@ -38,15 +46,18 @@ export async function causeOfFault(folder: string, id: Digest): Promise<string |
   return undefined
 }
 
-/** Prints the cause of each fault from now on. Returns a function that ends this. */
+/** Prints the cause of each fault, and each warning, from now on. Returns a function that ends this. */
 export function reportFaults(folder: string): () => Promise<void> {
   const log = logIn(folder)
   let follows = true
+  const warnings = new Set<string>()
   const report = async (): Promise<void> => {
     for await (const fault of faultsIn(chunksOf(log, () => follows, statSync(log).size))) {
-      // Every replica executes a transaction, but only one answers a query.
-      const isRepeated = fault.transaction !== undefined && fault.replica !== 0
-      if (!isRepeated) say(`${fault.contract} ${fault.method} failed: ${fault.problem}`)
+      const text = `${fault.contract} ${fault.method} ${VERBS.get(fault.msg)}: ${fault.problem}`
+      // Every replica executes a transaction and gives its warnings, but only one answers a query.
+      const isRepeated = warnings.has(text) || (fault.transaction !== undefined && fault.replica !== 0)
+      if (!isRepeated) say(text)
+      if (fault.msg !== 'a contract failed') warnings.add(text)
     }
   }
   const reported = report().catch(sayError)

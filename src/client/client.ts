@@ -11,6 +11,7 @@ import { BlockStream, type BlocksOptions } from './block-stream.js'
 import { Blocks } from './blocks.js'
 import type { Channel, WebSocketLike } from './channel.js'
 import { type ConfirmedQuery, confirmQuery } from './confirmed-query.js'
+import { type ContractCalls, type ContractHandle, handleOf } from './contract-handle.js'
 import type { Environment } from './environment.js'
 import { dialersOf, inTurn } from './failover.js'
 import { LightClient } from './light-client.js'
@@ -133,6 +134,21 @@ export class EtalonClient {
   ): Promise<VerifiedReceipt<MethodResult<C, M>>> {
     const receipt = await this.submitEncoded(await this.encode(contract, method, args))
     return receipt as VerifiedReceipt<MethodResult<C, M>>
+  }
+
+  /**
+   * Returns the methods and queries of a contract as functions with the types of its definition. A method is a `submit`,
+   * and a query a `query`.
+   * @example
+   * const receipt = await client.contract(counter).add({ by: 1 })
+   */
+  contract<C extends ContractCalls>(definition: C): ContractHandle<C, never, ReadOptions> {
+    const name: string = definition.name
+    return handleOf(
+      definition,
+      (method, args) => this.submit(name, method, args),
+      (query, args, options) => this.query(name, query, args, options),
+    )
   }
 
   /**

@@ -93,6 +93,7 @@ export {
   verifyDisclosure,
 } from './confidential.js'
 export type { ConfirmedQuery } from './confirmed-query.js'
+export type { ContractCalls, ContractHandle } from './contract-handle.js'
 export type { ClientClock, Environment } from './environment.js'
 export {
   type ChainEnd,
@@ -159,4 +160,4 @@ export { type ProvenState, readStateFile, type StateFile } from './state-file.js
 export { type Call, type EncodedTransaction, encodeCall, type Identity } from './transaction.js'
 export type { TransactionContent } from './transaction-content.js'
 export type { MethodArgs, MethodResult, QueryArgs, QueryResult } from './typed.js'
-export type { ReceiptFacts, VerifiedReceipt } from './verified-receipt.js'
+export type { ReceiptContent, ReceiptFacts, VerifiedReceipt } from './verified-receipt.js'

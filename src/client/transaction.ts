@@ -51,7 +51,7 @@ function nextNonce(): Uint8Array {
  * Returns the arguments as JSON.
  * @throws EtalonError `client/bad-arguments`
  */
-function jsonOf(args: unknown): string {
+export function jsonOf(args: unknown): string {
   const text = argumentsText(args)
   // JSON.stringify writes `null` for numbers that JSON does not have.
   if (text?.includes('null') !== false && !isFiniteValue(args)) {

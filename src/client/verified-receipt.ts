@@ -1,6 +1,6 @@
 import { fromUtf8 } from '../base/bytes.js'
 import { formatProvenReceipt, type ProvenReceipt, withCertificate } from '../protocol/codec/proven-receipt.js'
-import type { Digest, Height } from '../protocol/types/index.js'
+import type { BlockHeader, Digest, Height, Receipt } from '../protocol/types/index.js'
 
 /** A receipt that was verified against the genesis document. */
 export type VerifiedReceipt<R = unknown> = ReceiptFacts &
@@ -23,9 +23,20 @@ export interface ReceiptFacts {
   readonly file: string
 }
 
+/** What a receipt says, without its proof. */
+export type ReceiptContent<R = unknown> = Omit<ReceiptFacts, 'proven' | 'file'> &
+  ({ readonly status: 'done'; readonly result: R } | { readonly status: 'refused'; readonly result: null })
+
 /** @param proven a receipt whose proof was verified */
 export function verifiedReceipt(networkId: Uint8Array, proven: ProvenReceipt): VerifiedReceipt {
-  const { receipt, sealed } = proven
+  return {
+    ...receiptContent(proven.receipt, proven.sealed.header),
+    proven: withCertificate(proven),
+    file: formatProvenReceipt(networkId, proven),
+  }
+}
+
+export function receiptContent(receipt: Receipt, { height, timeMs }: BlockHeader): ReceiptContent {
   const outcome =
     receipt.status === 'refused'
       ? { status: receipt.status, result: null }
@@ -33,13 +44,11 @@ export function verifiedReceipt(networkId: Uint8Array, proven: ProvenReceipt): V
   return {
     ...outcome,
     transaction: receipt.transaction,
-    height: sealed.header.height,
-    timeMs: sealed.header.timeMs,
+    height,
+    timeMs,
     code: receipt.code,
     detail: receipt.detail,
     events: receipt.events.map(({ name, data }) => ({ name, data: readJson(data) })),
-    proven: withCertificate(proven),
-    file: formatProvenReceipt(networkId, proven),
   }
 }
 

@@ -5,7 +5,6 @@ import { assert } from '../base/assert.js'
 import { toHex } from '../base/bytes.js'
 import { nativeSuite } from '../base/crypto/native.js'
 import { type CoreTimings, DEFAULT_TIMINGS } from '../consensus/index.js'
-import { faultText } from '../contracts/engine/canonical.js'
 import { createRuntime, type Runtime } from '../contracts/index.js'
 import { type LogFile, type LogFileSystem, nodeLogFileSystem, openWriteAheadLog } from '../ledger/index.js'
 import { decodeTransportKey, peerIdOf } from '../p2p/keys.js'
@@ -31,6 +30,8 @@ import type { NodeConfig } from './config/config.js'
 import { DEFAULTS, verifyWorkersDefault } from './config/config-defaults.js'
 import { loadContracts } from './config/contract-modules.js'
 import { LiveOptions } from './config/live-options.js'
+import { LedgerTip } from './embedded/ledger-tip.js'
+import { programServices } from './embedded/services.js'
 import type { Node, NodeOptions } from './interface.js'
 import { checkFoundingKeys } from './keys/founding-keys.js'
 import { FileKeyRing } from './keys/key-ring.js'
@@ -40,6 +41,8 @@ import { diskOf } from './machine/disk.js'
 import { divideOpenFiles } from './machine/open-files.js'
 import { systemClock } from './machine/system-clock.js'
 import { BlockClock } from './monitoring/block-times.js'
+import { contractReports } from './monitoring/contract-reports.js'
+import { ContractWatchdog } from './monitoring/contract-watchdog.js'
 import { CounterMap } from './monitoring/counters.js'
 import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
@@ -108,14 +111,14 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       `expected the contract ${needed}, which every replica needs`,
     )
   }
+  const watchdog = new ContractWatchdog(info.id)
   const runtime = createRuntime({
     contracts,
     suite: nativeSuite,
     genesis,
-    onFault: ({ contract, method, transaction, error }) => {
-      counters.add('contract-faults')
-      options.logger.error({ contract, method, transaction, problem: faultText(error) }, 'a contract failed')
-    },
+    checkContracts: config.checkContracts ?? DEFAULTS.checkContracts,
+    watch: (contract, method) => watchdog.watch(contract, method),
+    ...contractReports(options.logger, counters),
   })
   createPrivateFolder(config.data)
   const run = await beginRun(config.data, options.logger)
@@ -161,7 +164,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     opened.push(verifier)
     const keyRing = new FileKeyRing(config.keys, keys)
     const addressed = withAddresses(transport, config.peers)
-    const replica = new Replica(
+    const replica: Replica = new Replica(
       context,
       {
         clock: systemClock,
@@ -195,9 +198,11 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
           const now = performance.now()
           const written = blocks.observe(event, now)
           trace?.(event, now, written)
+          tip.observe(event)
         },
       },
     )
+    const tip = new LedgerTip(replica, ledger)
     // From here on the replica closes its modules.
     opened.splice(0, opened.length, { close: () => replica.stop() })
     await replica.start()
@@ -219,7 +224,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     )
     run.serves(api.url)
     const close = async (): Promise<void> => {
-      await api.close().finally(() => replica.stop())
+      await api.close().finally(() => replica.stop().finally(() => watchdog.close()))
       countStop(config)
       run.end()
     }
@@ -229,9 +234,11 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
       stopping ??= close()
       return stopping
     }
-    return { replica, context, ledger, runtime, transport, counters, url: api.url, stop }
+    const services = programServices({ context, ledger, replica, runtime, tip })
+    return { ...services, replica, context, ledger, runtime, transport, counters, url: api.url, stop }
   } catch (error) {
     for (const module of opened.reverse()) await module.close().catch(() => undefined)
+    await watchdog.close()
     if (!run.followsCrash) run.end()
     throw error
   }

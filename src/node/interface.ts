@@ -1,15 +1,39 @@
 import type { CryptoSuite } from '../base/crypto/suite.js'
+import type { ContractCalls, ContractHandle } from '../client/contract-handle.js'
 import type { Contract } from '../contracts/engine/contract.js'
 import type { Runtime } from '../contracts/engine/interface.js'
 import type { Ledger, Logger, Transport } from '../protocol/ports.js'
 import type { Digest, Genesis, ReplicaId } from '../protocol/types/index.js'
 import type { ReplicaInterface } from '../replica/interface.js'
+import type { CallerOptions, FinalCallOf, NodeBlock, NodeBlocksOptions } from './embedded/types.js'
 
 /** A replica that runs inside this program. */
 export interface Node {
   readonly replica: ReplicaInterface
   /** Address of its API, `http://host:port`. */
   readonly url: string
+  /**
+   * Returns the methods and queries of a contract as functions with the types of its definition. They need no HTTP. A call
+   * waits while the replica is busy, and throws what `EtalonClient.submit` throws. A query sees all calls that are final here.
+   * @param caller who calls, unless a call names another one. By default the replica vouches for the program
+   * @example
+   * const receipt = await node.contract(counter).add({ by: 1 })
+   * const signed = await node.contract(weights).calibrate(args, { key: readMemberKey(text) })
+   */
+  contract<C extends ContractCalls>(definition: C, caller?: CallerOptions): ContractHandle<C, CallerOptions>
+  /**
+   * Yields each final block once and in order, with the arguments and receipts of its calls. It reads old blocks from the
+   * ledger, and then waits for new ones. A slow reader does not hold up the replica. A block is yielded once it is on the
+   * disk, at most about 200 ms after its receipts. When the node stops, it ends for a reader that has all blocks.
+   * @throws EtalonError if it cannot give a height: `block/pruned`, `replica/halted`, `replica/stopping`, `ledger/corrupt`
+   * @example
+   * for await (const { height, calls } of node.blocks({ from: 1 })) apply(height, calls)
+   */
+  blocks(options?: NodeBlocksOptions & { readonly contract?: undefined }): AsyncGenerator<NodeBlock, void>
+  /** Yields every block with only the calls of one contract, which have the types of its definition. */
+  blocks<C extends ContractCalls>(
+    options: NodeBlocksOptions & { readonly contract: C },
+  ): AsyncGenerator<NodeBlock<FinalCallOf<C>>, void>
   /** Stops in order. Without it, the replica counts as crashed and abstains for a while after the next start. */
   stop(): Promise<void>
   /** @deprecated Use `genesisDocument` of the config, and `replica.status()`. @internal */

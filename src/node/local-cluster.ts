@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly parameters?: DevelopmentOptions['parameters']
   /** Paths of JavaScript modules with further contracts. Without them, an earlier network keeps its modules. */
   readonly modules?: readonly string[]
+  /** All contracts of replicas that run in this process, instead of `modules`. @internal */
+  readonly contracts?: DevelopmentOptions['contracts']
   readonly config?: Partial<Omit<NodeConfigFile, 'replica' | 'listen' | 'peers' | 'api'>>
   /**
    * One-way delay of every link between replicas, ms. If it is given, even as 0, their traffic passes through relays in
@@ -145,7 +147,7 @@ export class LocalCluster {
         organizations,
         ports,
         createdMs: Date.now(),
-        contracts: await loadContracts(options.modules),
+        contracts: options.contracts ?? (await loadContracts(options.modules)),
         ...(members === undefined ? {} : { members }),
         ...(parameters === undefined ? {} : { parameters }),
       })

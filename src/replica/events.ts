@@ -34,6 +34,10 @@ export type ReplicaEvent =
   | { readonly kind: 'final'; readonly block: FinalBlock; readonly staged: StagedBlock }
   /** The ledger holds all blocks up to the certificate, synced. `before` is its previous tip. */
   | { readonly kind: 'written'; readonly certificate: FinalityCertificate; readonly before: Height }
+  /** The ledger was replaced by a snapshot of a peer. */
+  | { readonly kind: 'adopted' }
+  /** The replica has stopped, and closes its ledger next. */
+  | { readonly kind: 'closing' }
   /** The last height of the view is written. */
   | { readonly kind: 'view-ended' }
   /** This replica cannot continue: a failed or full disk, damage, or a divergence. */

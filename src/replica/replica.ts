@@ -1,6 +1,14 @@
 import { isDiskFull } from '../base/disk-full.js'
 import { shield } from '../base/shield.js'
-import type { Batch, Evidence, FinalityCertificate, Height, ReplicaId, Verified } from '../protocol/types/index.js'
+import type {
+  Batch,
+  Evidence,
+  FinalityCertificate,
+  Height,
+  ReplicaId,
+  TimeMs,
+  Verified,
+} from '../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from './context.js'
 import type { ForwardedEffect, NewBase, ReplicaEvent } from './events.js'
 import { Diverged } from './execution/executor.js'
@@ -108,6 +116,11 @@ export class Replica implements ReplicaInterface {
     this.#parts.chain.flush()
   }
 
+  /** Time of the network, by which transactions expire. */
+  get timeMs(): TimeMs {
+    return this.#parts.submissions.timeMs
+  }
+
   status(): ReplicaStatus {
     return statusOf(this.#parts)
   }
@@ -170,10 +183,14 @@ export class Replica implements ReplicaInterface {
         this.#onWritten(event.certificate, event.before)
         break
       case 'view-ended':
-        enterNextView(this.#parts).catch((error: unknown) => this.#halt(error))
+        enterNextView(this.#parts).catch((error: unknown) => this.#dispatch({ kind: 'failed', error }))
         break
       case 'failed':
         this.#halt(event.error)
+        break
+      // Only the observer needs these.
+      case 'adopted':
+      case 'closing':
         break
     }
   }
@@ -270,8 +287,10 @@ export class Replica implements ReplicaInterface {
   }
 
   async #rebase(base: NewBase): Promise<void> {
-    if (base.kind === 'recovery') await replaceView(this.#parts, base.link)
-    else this.#announce(await adoptSnapshot(this.#parts, base.manifest, base.first))
+    if (base.kind === 'recovery') return await replaceView(this.#parts, base.link)
+    const block = await adoptSnapshot(this.#parts, base.manifest, base.first)
+    this.#dispatch({ kind: 'adopted' })
+    this.#announce(block)
   }
 
   #halt(cause: unknown): void {

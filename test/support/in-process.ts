@@ -41,6 +41,7 @@ import {
   type Outcome,
   type PeerBudgetOptions,
   Replica,
+  type ReplicaEvent,
   type SnapshotOptions,
 } from '../../src/replica/index.js'
 import { createMemoryNetwork, type MemoryNetwork } from './memory-transport.js'
@@ -193,6 +194,7 @@ export class InProcessNetwork {
       /** Instead of those of the network. */
       readonly timings?: CoreTimings
       readonly warn?: Logger['warn']
+      readonly observe?: (event: ReplicaEvent) => void
       readonly release?: (runtime: Runtime) => Runtime
     } = {},
   ): Promise<InProcessReplica> {

@@ -4,6 +4,8 @@ import { defineMethod, object, Type } from 'etalon/contracts'
 
 function double({ number }, { factor }) {
   if (number < 0) throw new Error('negative')
+  // A promise that nobody handles would end the thread.
+  void Promise.reject(new Error('left behind'))
   return { product: number * factor, isMainThread }
 }
 

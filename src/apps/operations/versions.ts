@@ -50,6 +50,16 @@ export function reportedCodes(
   return [...new Set(all.filter((it) => it.name === name && it.version === version).map(({ code }) => code))]
 }
 
+/** @throws EtalonError `org/no-initial-state` if votes would add a contract without the state of its `genesis` */
+export function refuseEmptyStart(
+  reports: readonly Partial<Releases>[],
+  { name, version }: Omit<ContractVersion, 'code'>,
+): void {
+  const all = reports.flatMap(({ contractVersions = [] }) => contractVersions)
+  if (!all.some((it) => it.name === name && it.version === version && it.withoutInitialState === true)) return
+  throw new EtalonError('org/no-initial-state', `${name} ${version} would start without the state of its genesis()`)
+}
+
 /** Returns the hash of a version that is built into this release. */
 export function builtInCode(name: string, version: string): string | undefined {
   const contract = BUILT_IN_CONTRACTS.find((it) => it.name === name && it.version === version)

@@ -53,6 +53,7 @@ export const up = declared.action(async (options) => {
     logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
     ...(options.module === undefined ? {} : { modules: options.module }),
+    ...(contracts.length === 0 ? {} : { config: { checkContracts: true } }),
   })
   const ended = endOf(forMs)
   const stopReporting = reportFaults(options.data)

@@ -3,7 +3,7 @@ import Type from 'typebox'
 import { fromBase64, toBase64 } from '../../base/bytes.js'
 import { openBody } from '../../protocol/chain/index.js'
 import { decodeReceipt } from '../../protocol/codec/block.js'
-import { formatProvenReceipt } from '../../protocol/codec/proven-receipt.js'
+import { formatProvenReceipt, type ProvenReceipt } from '../../protocol/codec/proven-receipt.js'
 import { type Digest, type Height, LIMITS } from '../../protocol/types/index.js'
 import { type FinalBlock, loadFinalBlock, type Outcome, type Submitter, viewLinks } from '../../replica/index.js'
 import { atLeast, clientOf, MinHeight, type MinHeightQuery, type RouteModules } from './modules.js'
@@ -31,7 +31,15 @@ const ReceiptDocument = Type.Unsafe<string>(
 )
 
 /** Returns the receipt file of a transaction in a final block. */
-export function receiptFile({ context, ledger }: RouteModules, block: FinalBlock, index: number): string {
+export const receiptFile = (modules: RouteModules, block: FinalBlock, index: number): string =>
+  formatProvenReceipt(modules.context.networkId, provenReceipt(modules, block, index))
+
+/** Returns the receipt of a transaction in a final block, with its proof. */
+export function provenReceipt(
+  { context, ledger }: Pick<RouteModules, 'context' | 'ledger'>,
+  block: FinalBlock,
+  index: number,
+): ProvenReceipt {
   const receiptBytes = block.receipts[index] as Uint8Array
   const receipt = decodeReceipt(receiptBytes)
   if (receipt === undefined) throw new Error(`receipt ${index} of height ${block.sealed.header.height} cannot be read`)
@@ -39,9 +47,7 @@ export function receiptFile({ context, ledger }: RouteModules, block: FinalBlock
   const { view } = finality.certificate
   const path = block.receiptTree.path(index)
   const proven = { receipt, receiptBytes, index, path, sealed, finality }
-  if (view === 0) return formatProvenReceipt(context.networkId, proven)
-  const views = viewLinks(context, ledger, view)
-  return formatProvenReceipt(context.networkId, { ...proven, views })
+  return view === 0 ? proven : { ...proven, views: viewLinks(context, ledger, view) }
 }
 
 export function transactionRoutes(app: FastifyInstance, modules: RouteModules): void {

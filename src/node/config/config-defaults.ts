@@ -8,6 +8,7 @@ import type { NodeConfig, NodeConfigFile } from './config.js'
 /** Defaults of options that depend on nothing else. */
 export const DEFAULTS = {
   contracts: [],
+  checkContracts: false,
   peers: {},
   security: 'both',
   clients: [],

@@ -47,6 +47,11 @@ export interface NodeConfigFile {
   readonly data: string
   /** Paths of JavaScript modules that export contracts of the network besides the built-in ones. None by default. */
   readonly contracts?: readonly string[]
+  /**
+   * Runs each call of such a contract several times, and fails it if its outcome depends on a clock, on random numbers or
+   * on state outside the ledger. For development: all replicas need the same value. Default: `false`.
+   */
+  readonly checkContracts?: boolean
   /** Multiaddrs on which to listen for peers. */
   readonly listen: readonly string[]
   /** Addresses of peers by replica id, if they differ from the genesis. */
@@ -104,6 +109,7 @@ const ConfigSchema = Type.Object(
     firstStartBefore: Type.Optional(Type.String({ maxLength: 64 })),
     data: Type.String({ minLength: 1 }),
     contracts: Type.Optional(Type.Array(Type.String({ minLength: 1 }), { maxItems: 64 })),
+    checkContracts: Type.Optional(Type.Boolean()),
     listen: Type.Array(Type.String({ minLength: 1 }), { minItems: 1, maxItems: 8 }),
     peers: Type.Optional(
       Type.Record(

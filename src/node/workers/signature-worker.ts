@@ -1,17 +1,37 @@
 import { parentPort, workerData } from 'node:worker_threads'
 import { nativeSuite } from '../../base/crypto/native.js'
+import { runForeign } from '../../base/foreign-code.js'
 import { runJob } from '../../contracts/engine/task.js'
 import { tasksOf } from '../../contracts/tasks.js'
 import { isValidSignature } from '../../protocol/chain/index.js'
+import type { TaskJob } from '../../protocol/ports.js'
+import { ContractWatchdog } from '../monitoring/contract-watchdog.js'
 import { unpackJobs } from './signature-frame.js'
 import type { WorkerOrder } from './worker-pool.js'
 
 const { modules } = workerData as { readonly modules: readonly string[] }
 
 // Loaded at the start, as in the main thread, because the files may be replaced later.
-const tasks = tasksOf(
-  modules.length === 0 ? [] : await (await import('../config/contract-modules.js')).loadContracts(modules),
-)
+const contracts =
+  modules.length === 0 ? [] : await (await import('../config/contract-modules.js')).loadContracts(modules)
+const tasks = tasksOf(contracts)
+const builtIn = tasksOf([])
+const watchdog = new ContractWatchdog()
+
+/** A method of a user's contract for each of its tasks. */
+const owners = new Map<unknown, readonly [contract: string, method: string]>()
+for (const { name, methods } of contracts) {
+  for (const [method, { ahead }] of Object.entries(methods)) {
+    if (ahead !== undefined && !builtIn.includes(ahead.task)) owners.set(ahead.task, [name, method])
+  }
+}
+
+/** The task of a user's contract is guarded as in the main thread. */
+function run(job: TaskJob): string | undefined {
+  const owner = owners.get(job.task)
+  if (owner === undefined) return runJob(job, nativeSuite)
+  return runForeign(() => runJob(job, nativeSuite), watchdog.watch(...owner))
+}
 
 parentPort?.on('message', (order: WorkerOrder) => {
   // This ends only the thread, even if a module has started a timer.
@@ -22,7 +42,7 @@ parentPort?.on('message', (order: WorkerOrder) => {
   }
   const outputs = order.tasks.map((number, i) => {
     const [task, args = '', input = ''] = [tasks[number], order.args[i], order.inputs[i]]
-    return task && runJob({ task, args, input }, nativeSuite)
+    return task && run({ task, args, input })
   })
   parentPort?.postMessage(outputs)
 })

@@ -41,6 +41,7 @@ export async function stopParts(parts: ReplicaParts): Promise<void> {
   await attempt(() => parts.verifier.close())
   if (isOrderly && health.state === 'stopped' && errors.length === 0) await attempt(() => appendMark(parts))
   await attempt(() => parts.wal.close())
+  parts.report({ kind: 'closing' })
   await attempt(() => ledger.close())
   if (errors.length > 0) throw errors[0]
 }

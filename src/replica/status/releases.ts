@@ -23,7 +23,11 @@ export interface MissingVersion extends WantedVersion {
 /** The contracts of a replica, and whether the members of its view are ready for the next ones. */
 export interface Releases {
   readonly release: string
-  readonly contractVersions: readonly (ContractVersion & { readonly inForce: boolean })[]
+  readonly contractVersions: readonly (ContractVersion & {
+    readonly inForce: boolean
+    /** Votes would add the contract without the state of its `genesis`. */
+    readonly withoutInitialState?: true
+  })[]
   readonly missingVersions: readonly MissingVersion[]
 }
 
@@ -64,9 +68,13 @@ export function releasesOf({ self, members, heard, runtime, ledger }: ReleasesIn
     return lacking.length === 0 ? [] : [{ ...version, lacking }]
   })
   const inForce = orNone(() => runtime.inForce(height + 1, ledger).versions)
+  const wouldStartEmpty = (version: ContractVersion): boolean =>
+    runtime.withoutInitialState?.some((it) => isSame(it, version)) === true &&
+    !inForce.some(({ name }) => name === version.name)
   const contractVersions = runtime.versions.map((it) => ({
     ...it,
     inForce: inForce.some((other) => isSame(it, other)),
+    ...(wouldStartEmpty(it) ? { withoutInitialState: true as const } : {}),
   }))
   return { release: RELEASE, contractVersions, missingVersions }
 }

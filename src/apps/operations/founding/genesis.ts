@@ -1,8 +1,9 @@
 import { nobleSuite } from '../../../base/crypto/index.js'
 import { EtalonError } from '../../../base/errors.js'
-import { type Contract, createRuntime } from '../../../contracts/index.js'
+import { type Contract, createRuntime, type Warning } from '../../../contracts/index.js'
 import { parseGenesis } from '../../../protocol/codec/genesis.js'
 import type { Genesis } from '../../../protocol/types/index.js'
+import type { Say } from '../../progress.js'
 import type { Founder } from './founder.js'
 
 /** Returns the genesis of these founders. Their order does not change it. */
@@ -29,10 +30,12 @@ export function assemble(
 }
 
 /** Runs the checks of a replica's first start. @throws EtalonError `init/founders-disagree` */
-export function checkGenesis(text: string, contracts: readonly Contract[]): void {
+export function checkGenesis(text: string, contracts: readonly Contract[], say: Say): void {
   try {
     const genesis = parseGenesis(text)
-    createRuntime({ contracts, suite: nobleSuite, genesis }).genesisState()
+    const onWarning = ({ contract, method, problem }: Warning): void =>
+      say(`warning: ${contract} ${method}: ${problem}`)
+    createRuntime({ contracts, suite: nobleSuite, genesis, onWarning }).genesisState()
   } catch (error) {
     if (!(error instanceof EtalonError)) throw error
     const remedy =

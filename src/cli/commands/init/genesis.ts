@@ -44,7 +44,7 @@ export const genesis = declared.action(async (paths, options) => {
   const settings = { network: options.network, createdMs, parameters: parametersOf(options) }
   const genesis = { ...assemble(founders, settings), contracts: foundingVersions(contracts) }
   const text = `${JSON.stringify(genesis, undefined, 2)}\n`
-  checkGenesis(text, contracts)
+  checkGenesis(text, contracts, say)
   writeNewFile(options.out, text)
   const summary = genesisSummary(genesis)
   printResult(options.json, { file: options.out, ...summary }, `wrote ${options.out}\n${genesisText(summary)}`)

@@ -1,7 +1,13 @@
 import { admission, type ProposedChange, replicaAddition } from '../../../apps/operations/founding/admission.js'
 import { badPublic, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
 import { takesPossession } from '../../../apps/operations/governance.js'
-import { builtInCode, missingWarnings, reportedCodes, reportedReleases } from '../../../apps/operations/versions.js'
+import {
+  builtInCode,
+  missingWarnings,
+  refuseEmptyStart,
+  reportedCodes,
+  reportedReleases,
+} from '../../../apps/operations/versions.js'
 import { timeText } from '../../../base/time-text.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
@@ -103,11 +109,13 @@ const contract = proposing('contract')
   .argument('<version>', 'version, such as 2.1.0')
   .option('--code <hash>', 'SHA-256 of its code (default: as in this release, or else as the replicas report it)')
   .requiredOption('--from <height>', 'first height at which it runs; the earliest possible height if that is higher')
+  .option('--without-initial-state', 'add a contract although it will not get the state of its genesis()')
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
     const shipped = builtInCode(name, version)
-    const known =
-      shipped === undefined ? reportedCodes(await reportedReleases(urlsOf(options)), { name, version }) : [shipped]
+    const reports = shipped === undefined ? await reportedReleases(urlsOf(options)) : []
+    const known = shipped === undefined ? reportedCodes(reports, { name, version }) : [shipped]
+    if (options.withoutInitialState !== true) refuseEmptyStart(reports, { name, version })
     const code = options.code ?? (known.length === 1 ? known[0] : undefined)
     if (code === undefined) {
       throw usage(

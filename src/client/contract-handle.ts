@@ -1,0 +1,36 @@
+import type { Contract, Method, Query } from '../contracts/engine/contract.js'
+import type { VerifiedReceipt } from './verified-receipt.js'
+
+/** The part of a contract from which the types of its calls follow. */
+export type ContractCalls = Pick<Contract, 'name' | 'methods' | 'queries'>
+
+/** A function that takes arguments `A`, and options `O`. The arguments may be left out if none is required. */
+export type CallOf<A, O, R> =
+  Record<never, never> extends A ? (args?: A, options?: O) => Promise<R> : (args: A, options?: O) => Promise<R>
+
+/**
+ * The methods and queries of a contract as functions. A method resolves to its receipt, also if the contract refused the
+ * call. A query resolves to its answer, and throws a refusal.
+ */
+export type ContractHandle<C extends ContractCalls, MethodOptions = never, QueryOptions = never> = {
+  readonly [K in keyof C['methods']]: C['methods'][K] extends Method<infer A, infer J>
+    ? CallOf<A, MethodOptions, VerifiedReceipt<J>>
+    : never
+} & {
+  readonly [K in keyof C['queries']]: C['queries'][K] extends Query<infer A, infer J>
+    ? CallOf<A, QueryOptions, J>
+    : never
+}
+
+type Send<O> = (name: string, args: unknown, options: O | undefined) => Promise<unknown>
+
+/** Returns a function for each method and query. If both have a name, it belongs to the method. */
+export function handleOf<C extends ContractCalls, MethodOptions, QueryOptions>(
+  { methods, queries }: C,
+  submit: Send<MethodOptions>,
+  query: Send<QueryOptions>,
+): ContractHandle<C, MethodOptions, QueryOptions> {
+  const functionsOf = <O>(calls: object, send: Send<O>) =>
+    Object.keys(calls).map((name) => [name, (args: unknown = {}, options?: O) => send(name, args, options)])
+  return Object.fromEntries([...functionsOf(queries, query), ...functionsOf(methods, submit)])
+}

@@ -1,0 +1,65 @@
+import { EtalonError } from '../../base/errors.js'
+import type { Ledger } from '../../protocol/ports.js'
+import type { Height } from '../../protocol/types/index.js'
+import type { Replica, ReplicaEvent } from '../../replica/index.js'
+
+/** Lets the readers of a program wait for the ledger, and tells them when it will not grow any more. */
+export class LedgerTip {
+  readonly #replica: Pick<Replica, 'flush' | 'status'>
+  readonly #ledger: Pick<Ledger, 'tip'>
+  readonly #waiting = new Set<() => void>()
+  #isClosed = false
+
+  constructor(replica: Pick<Replica, 'flush' | 'status'>, ledger: Pick<Ledger, 'tip'>) {
+    this.#replica = replica
+    this.#ledger = ledger
+  }
+
+  /** Height of the newest written block. */
+  get height(): Height {
+    return this.#ledger.tip().header.height
+  }
+
+  /** Whether the node has stopped, so that its ledger cannot be read. */
+  get isClosed(): boolean {
+    return this.#isClosed
+  }
+
+  /** Takes every event of the replica. */
+  observe({ kind }: ReplicaEvent): void {
+    if (kind === 'closing') this.#isClosed = true
+    if (kind !== 'written' && kind !== 'adopted' && kind !== 'failed' && kind !== 'closing') return
+    for (const wake of this.#waiting) wake()
+  }
+
+  /**
+   * Resolves when the ledger has a height, the node has stopped, or the signal has aborted.
+   * @throws EtalonError `replica/halted`
+   */
+  async reached(height: Height, signal?: AbortSignal): Promise<void> {
+    while (this.height < height && !this.#isClosed && signal?.aborted !== true) {
+      const { health, problem } = this.#replica.status()
+      if (health === 'halted') throw new EtalonError('replica/halted', `block ${height} will not arrive: ${problem}`)
+      await this.#nextChange(signal)
+    }
+  }
+
+  /** Resolves when the ledger has all blocks that are final now. A receipt leaves before its block is written. */
+  async final(): Promise<void> {
+    const { finalized } = this.#replica.status()
+    if (finalized > this.height) this.#replica.flush()
+    await this.reached(finalized)
+  }
+
+  #nextChange(signal: AbortSignal | undefined): Promise<void> {
+    return new Promise((resolve) => {
+      const wake = (): void => {
+        this.#waiting.delete(wake)
+        signal?.removeEventListener('abort', wake)
+        resolve()
+      }
+      this.#waiting.add(wake)
+      signal?.addEventListener('abort', wake)
+    })
+  }
+}

@@ -1,0 +1,137 @@
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { readMemberKey } from '../../client/keys.js'
+import type { Identity } from '../../client/transaction.js'
+import { CODE_HASHES } from '../../contracts/code-hashes.js'
+import { assertNotAsync } from '../../contracts/engine/promises.js'
+import { Registry } from '../../contracts/engine/registry.js'
+import { BUILT_IN_CONTRACTS, type Contract } from '../../contracts/index.js'
+import type { Logger } from '../../protocol/ports.js'
+import { type Genesis, LIMITS } from '../../protocol/types/index.js'
+import { readConfig } from '../config/config.js'
+import { type NodeParts, startNode } from '../create-node.js'
+import type { Node } from '../interface.js'
+import { type ClusterOptions, LocalCluster } from '../local-cluster.js'
+import { createLogger } from '../monitoring/logger.js'
+
+/** Options of {@link startNetwork}. */
+export interface NetworkOptions extends Pick<ClusterOptions, 'config' | 'parameters'> {
+  /** Default: 4. Their organizations are those of `etalon up`: `nmi`, `notified`, `maker`, `utility`, `nmi-2` and so on. */
+  readonly replicas?: number
+  /** Those besides the built-in ones. */
+  readonly contracts?: readonly Contract[]
+  /** Keeps keys and ledgers here, and continues from them. By default, a temporary folder that `stop` removes. */
+  readonly folder?: string
+  /** For all replicas. Default: errors, and warnings about contracts, go to standard error. */
+  readonly logger?: Logger
+}
+
+/** A network whose replicas run in this process. */
+export interface Network {
+  /** In the order of their ids. */
+  readonly nodes: readonly [Node, ...Node[]]
+  /** With it and the `url` of a node, an `EtalonClient` reaches the network. */
+  readonly genesis: Genesis
+  /** Has `genesis.json`, and a folder with the config and the keys of each organization. */
+  readonly folder: string
+  /** Returns the key of an organization's admin, for methods that demand a signature. */
+  readonly adminKey: (organization: string) => Identity
+  /** Stops all replicas in order. */
+  readonly stop: () => Promise<void>
+}
+
+/** As in `etalon up`, so that every role has a key also in a smaller network. */
+const ORGANIZATIONS_MIN = 4
+/**
+ * Time in which the replicas of `startNetwork` must connect.
+ * @limit ms: `cluster/start-failed`
+ */
+const CONNECT_MS_MAX = 120_000
+const POLL_MS = 20
+
+/**
+ * Starts a network in this process, for tests and trials. Its replicas are real ones, with libp2p on the loopback address
+ * and with LevelDB. Resolves when they are connected. As `etalon up` does, it checks that calls are deterministic, unless
+ * `config.checkContracts` is `false`.
+ * @throws EtalonError as `createNode`, or `cluster/other-size` if the folder has a network with another number of replicas
+ * @example
+ * const { nodes: [node], stop } = await startNetwork({ replicas: 4, contracts: [counter] })
+ * const receipt = await node.contract(counter).add({ by: 1 })
+ * await stop()
+ */
+export async function startNetwork(options: NetworkOptions = {}): Promise<Network> {
+  const { replicas = 4, contracts: own = [], parameters = {}, config } = options
+  if (!Number.isInteger(replicas) || replicas < 1 || replicas > LIMITS.replicasMax) {
+    const remedy = `Pass a whole number from 1 to ${LIMITS.replicasMax}.`
+    throw new EtalonError('client/bad-arguments', `\`replicas\` cannot be ${replicas}`, { remedy })
+  }
+  const contracts = [...new Set([...BUILT_IN_CONTRACTS, ...own])]
+  // A wrong definition must not leave a network behind that names it.
+  new Registry(contracts, nativeSuite, CODE_HASHES)
+  for (const contract of own) assertNotAsync(contract)
+  const folder = options.folder ?? mkdtempSync(join(tmpdir(), 'etalon-network-'))
+  const nodes: NodeParts[] = []
+  let prepared: LocalCluster | undefined
+  const stop = async (): Promise<void> => {
+    const results = await Promise.allSettled(nodes.map((node) => node.stop()))
+    // It runs no process, but has claimed the ports.
+    await prepared?.stop()
+    if (options.folder === undefined) rmSync(folder, { recursive: true, force: true })
+    throwFirst(results)
+  }
+  try {
+    const cluster = await LocalCluster.prepare({
+      folder,
+      replicas,
+      organizations: ORGANIZATIONS_MIN,
+      contracts,
+      parameters,
+      config: { verifyWorkers: 0, checkContracts: true, ...config },
+    })
+    prepared = cluster
+    const { genesis } = cluster
+    const starts = genesis.replicas.map(async ({ id, organization }) => {
+      const { logger = quietLogger(id) } = options
+      nodes[id] = await startNode(readConfig(join(folder, organization, 'config.json')), { logger, contracts })
+    })
+    throwFirst(await Promise.allSettled(starts))
+    await connected(nodes)
+    const adminKey = (organization: string): Identity =>
+      readMemberKey(readFileSync(cluster.adminKeyFile(organization), 'utf8')) as Identity
+    return { nodes: nodes as [NodeParts, ...NodeParts[]], genesis, folder, adminKey, stop }
+  } catch (error) {
+    await stop().catch(() => undefined)
+    throw error
+  }
+}
+
+function throwFirst(results: readonly PromiseSettledResult<unknown>[]): void {
+  for (const result of results) if (result.status === 'rejected') throw result.reason
+}
+
+/** Replicas that start and stop together warn of each other. The author of a contract needs none of that. */
+function quietLogger(replica: number): Logger {
+  const logger = createLogger('warn', { replica })
+  const ignore = (): void => undefined
+  return {
+    debug: ignore,
+    info: ignore,
+    warn: (fields, message) => ('contract' in fields ? logger.warn(fields, message) : undefined),
+    error: (fields, message) => logger.error(fields, message),
+  }
+}
+
+async function connected(nodes: readonly NodeParts[]): Promise<void> {
+  const endMs = performance.now() + CONNECT_MS_MAX
+  while (nodes.some(({ transport }) => transport.connected().length < nodes.length - 1)) {
+    if (performance.now() > endMs) {
+      const remedy = 'Pass a `logger` to see what the replicas report.'
+      throw new EtalonError('cluster/start-failed', `the replicas did not connect in ${CONNECT_MS_MAX} ms`, { remedy })
+    }
+    await setTimeout(POLL_MS)
+  }
+}

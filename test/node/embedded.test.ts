@@ -1,0 +1,237 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
+import { Random } from '../../src/base/random.js'
+import { EtalonClient, LightClient, OutcomeUnknownError } from '../../src/client/index.js'
+import { Count, cell, defineContract, Name, table } from '../../src/contracts/index.js'
+import { type Network, startNetwork } from '../../src/index.js'
+import { silent } from '../support/in-process.js'
+
+const count = cell('count', 0)
+const counter = defineContract({
+  name: 'counter',
+  refusals: { 'counter/too-much': { title: 'The step is too large', remedy: 'Add less.' } },
+  methods: {
+    add: {
+      args: { by: Count },
+      handler(ctx, { by }) {
+        if (by > 100) return ctx.refuse('counter/too-much', `${by} is above 100`)
+        count.set(ctx.state, count.get(ctx.state) + by)
+        ctx.emit('counter/added', { by })
+        return count.get(ctx.state)
+      },
+    },
+    who: { handler: ({ caller }) => `${caller.organization} ${caller.member} ${caller.mode}` },
+    reset: { signed: true, roles: ['laboratory'], handler: (ctx) => count.set(ctx.state, 0) },
+    stamp: { handler: () => Date.now() },
+  },
+  queries: {
+    value: { handler: (ctx) => count.get(ctx.state) },
+    never: { handler: (ctx) => ctx.refuse('counter/too-much', 'as always') },
+  },
+})
+
+const ACCOUNTS = 100
+const accounts = table<{ id: string; balance: number }>('accounts')
+const bank = defineContract({
+  name: 'bank',
+  methods: {
+    open: {
+      handler(ctx) {
+        for (let n = 0; n < ACCOUNTS; n++) accounts.set(ctx.state, `a${n}`, { id: `a${n}`, balance: 10 })
+      },
+    },
+    /** Empty accounts vanish and others appear, so that the pages shift too. */
+    transfer: {
+      args: { from: Name, to: Name, amount: Count },
+      handler(ctx, { from, to, amount }) {
+        const { balance } = accounts.need(ctx, from, 'bank/unknown')
+        const moved = Math.min(amount, balance)
+        if (moved === balance) accounts.delete(ctx.state, from)
+        else accounts.set(ctx.state, from, { id: from, balance: balance - moved })
+        accounts.set(ctx.state, to, { id: to, balance: (accounts.get(ctx.state, to)?.balance ?? 0) + moved })
+      },
+    },
+  },
+  queries: {
+    total: {
+      async handler(ctx) {
+        let total = 0
+        for (let page = await accounts.list(ctx, { limit: 7 }); page.length > 0; ) {
+          for (const { id } of page) total += accounts.expect(ctx.state, id).balance
+          page = await accounts.list(ctx, { limit: 7, after: page.at(-1)?.id })
+        }
+        return total
+      },
+    },
+  },
+})
+
+/** Long, so that no call expires because the machine is slow. */
+const parameters = { dedupWindowMs: 600_000 }
+
+describe('a network in this process', () => {
+  let network: Network
+
+  beforeAll(async () => {
+    network = await startNetwork({ contracts: [counter, bank], logger: silent, parameters })
+  })
+
+  afterAll(async () => {
+    await network.stop()
+    expect(existsSync(network.folder)).toBe(false)
+  })
+
+  const clientOf = (organization: string) =>
+    new EtalonClient({
+      genesis: network.genesis,
+      urls: network.nodes.map(({ url }) => url),
+      identity: network.adminKey(organization),
+      readYourWrites: true,
+      timeoutMs: 200_000,
+    })
+
+  it('gives a node and a client the same typed calls, with receipts that verify', async () => {
+    const onNode = network.nodes[0].contract(counter)
+    const onClient = clientOf('maker').contract(counter)
+    const before = await onNode.value()
+    const receipt = await onNode.add({ by: 2 })
+    expect(receipt).toMatchObject({ result: before + 2, events: [{ name: 'counter/added', data: { by: 2 } }] })
+    expect(await onNode.value()).toBe(before + 2)
+    expect(new LightClient(network.genesis).readReceipt(receipt.file)).not.toHaveProperty('problem')
+    expect((await onClient.add({ by: 3 })).result).toBe(before + 5)
+    expect(await onClient.value()).toBe(before + 5)
+    expectTypeOf(receipt.result).toEqualTypeOf<number | null>()
+    expectTypeOf(onClient.value).returns.resolves.toEqualTypeOf<number>()
+    for (const handle of [onNode, onClient]) {
+      expect(await handle.add({ by: 101 })).toMatchObject({ status: 'refused', code: 'counter/too-much' })
+      await expect(handle.never()).rejects.toMatchObject({ code: 'counter/too-much', remedy: 'Add less.' })
+      // @ts-expect-error: the argument must be a number
+      await expect(handle.add({ by: '1' })).rejects.toMatchObject({ code: 'runtime/invalid-arguments' })
+      // @ts-expect-error: the argument is required
+      await expect(handle.add()).rejects.toMatchObject({ code: 'runtime/invalid-arguments' })
+    }
+  })
+
+  it('vouches for the program, and takes a key for a method that demands a signature', async () => {
+    const [node] = network.nodes
+    const key = network.adminKey('notified')
+    expect((await node.contract(counter).who()).result).toBe('nmi embedded vouched')
+    expect((await node.contract(counter, { client: 'shop' }).who()).result).toBe('nmi shop vouched')
+    expect((await node.contract(counter).who({}, { key })).result).toBe('notified admin signed')
+    expect(await node.contract(counter, { key }).reset()).toMatchObject({ status: 'done', result: null })
+    const unsigned = { code: 'runtime/signature-required', remedy: expect.stringContaining('{ key }') }
+    await expect(node.contract(counter).reset()).rejects.toMatchObject(unsigned)
+    await expect(node.contract(counter, { client: 'replica' }).who()).rejects.toMatchObject({
+      code: 'api/unauthorized',
+    })
+    const noKey = node.contract(counter, { key: undefined as never })
+    await expect(noKey.who()).rejects.toMatchObject({ code: 'client/no-identity' })
+  })
+
+  it('fails a call that reads the clock, and goes on', async () => {
+    const handle = network.nodes[0].contract(counter)
+    expect(await handle.stamp()).toMatchObject({ status: 'refused', code: 'runtime/contract-fault' })
+    expect((await handle.add({ by: 0 })).status).toBe('done')
+  })
+
+  it('answers every query from one height while transfers run', async () => {
+    const handle = network.nodes[0].contract(bank)
+    await handle.open()
+    const overHttp = clientOf('maker').contract(bank)
+    await overHttp.transfer({ from: 'a0', to: 'a1', amount: 1 })
+    const random = new Random(1)
+    const account = () => `a${random.below(2 * ACCOUNTS)}`
+    const tip = () => network.nodes[0].ledger.tip().header.height
+    const totals = new Set<number>()
+    let acrossWrites = 0
+    const write = async () => {
+      while (acrossWrites < 12) await handle.transfer({ from: account(), to: account(), amount: 1 + random.below(20) })
+    }
+    const read = async (total: () => Promise<number>) => {
+      while (acrossWrites < 12) {
+        const before = tip()
+        totals.add(await total())
+        if (tip() > before) acrossWrites += 1
+      }
+    }
+    await Promise.all([...Array.from({ length: 16 }, write), read(handle.total), read(overHttp.total)])
+    expect([...totals]).toEqual([10 * ACCOUNTS])
+  })
+
+  it('yields the calls of one contract with their types, and ends at an abort', async () => {
+    const [node] = network.nodes
+    const abort = new AbortController()
+    const blocks = node.blocks({ contract: counter, signal: abort.signal })
+    const { height, transaction } = await node.contract(counter).add({ by: 7 })
+    const seen = []
+    for await (const block of blocks) {
+      for (const call of block.calls) if (call.method === 'add') seen.push({ by: call.args.by, ...call })
+      if (block.height === height) setImmediate(() => abort.abort())
+    }
+    expect(seen).toMatchObject([{ by: 7, contract: 'counter', organization: 'nmi', receipt: { transaction, height } }])
+    await expect(node.blocks({ from: 0 }).next()).rejects.toMatchObject({ code: 'client/bad-arguments' })
+  })
+})
+
+describe('a network of one', () => {
+  it('continues from a named folder, and tells every caller and reader about its stop', async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'etalon-embedded-'))
+    onTestFinished(() => rmSync(folder, { recursive: true }))
+    const options = { replicas: 1, contracts: [counter], folder, logger: silent, parameters }
+    const first = await startNetwork(options)
+    const { height } = await first.nodes[0].contract(counter).add({ by: 4 })
+    await first.stop()
+
+    const { nodes, stop } = await startNetwork(options)
+    onTestFinished(stop)
+    const [node] = nodes
+    const handle = node.contract(counter)
+    expect(await handle.value()).toBe(4)
+    const [behind, bounded] = [node.blocks({ from: 1 }), node.blocks({ from: height + 100, to: height + 100 })]
+    const ends = Promise.allSettled([node.blocks({ from: height + 100 }).next(), bounded.next()])
+    await stop()
+    const stopping = { code: 'replica/stopping' }
+    expect(await ends).toMatchObject([{ value: { done: true } }, { reason: stopping }])
+    await expect(behind.next()).rejects.toMatchObject(stopping)
+    await expect(handle.add({ by: 1 })).rejects.toMatchObject(stopping)
+    await expect(handle.value()).rejects.toMatchObject(stopping)
+  })
+
+  it('answers more calls at once than the replica admits', async () => {
+    const config = { checkContracts: false }
+    const { nodes, stop } = await startNetwork({
+      replicas: 1,
+      contracts: [counter],
+      logger: silent,
+      parameters,
+      config,
+    })
+    onTestFinished(stop)
+    const handle = nodes[0].contract(counter)
+    await Promise.all(Array.from({ length: 5_000 }, () => handle.add({ by: 1 })))
+    expect(nodes[0].counters.get('refused.replica/busy')).toBeGreaterThan(0)
+    expect(await handle.value()).toBe(5_000)
+  })
+})
+
+it('leaves the outcome of a call open if its node stops before it is final', async () => {
+  const { nodes, stop } = await startNetwork({ replicas: 2, contracts: [counter], logger: silent, parameters })
+  onTestFinished(stop)
+  await nodes[1]?.stop()
+  const outcome = nodes[0]
+    .contract(counter)
+    .add({ by: 1 })
+    .catch((error) => error)
+  await expect.poll(() => nodes[0].replica.status().waiting, { timeout: 200_000 }).toBeGreaterThan(0)
+  await stop()
+  expect(await outcome).toBeInstanceOf(OutcomeUnknownError)
+})
+
+it('refuses a wrong definition before it founds a network', async () => {
+  const folder = join(tmpdir(), `etalon-never-${process.pid}`)
+  await expect(startNetwork({ contracts: [{ ...counter, name: 'Counter' }], folder })).rejects.toThrow('invalid name')
+  await expect(startNetwork({ replicas: 0, folder })).rejects.toMatchObject({ code: 'client/bad-arguments' })
+  expect(existsSync(folder)).toBe(false)
+})
