@@ -20,9 +20,7 @@ const node = await createNode(readConfig(`${folder}/nmi/config.json`), {
 })
 console.log(`replica at ${node.url}, final height ${node.replica.status().finalized}`)
 
-node.replica.onFinal(({ sealed, transactions }) => {
-  console.log(`final height ${sealed.header.height}: ${transactions.length} transactions`)
-})
-
 // Without an orderly stop, the replica counts as crashed and abstains for a while after its next start.
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => node.stop())
+
+for await (const { height, calls } of node.blocks()) console.log(`final height ${height}: ${calls.length} transactions`)

@@ -21,7 +21,7 @@ it('the program in the README is examples/submit.mjs, which a process test runs'
   expect(README).toContain(`\`\`\`js\n${program}\`\`\``)
 })
 
-it("the README's commands start a replica, and its program then runs the same replica", async () => {
+it("the README's commands start a replica, and the program of the page on embedding then runs the same one", async () => {
   const [peerPort, apiPort] = await freePorts(2)
   const text = README.replaceAll('4011', String(peerPort)).replaceAll('8011', String(apiPort))
   const [network = ''] = /--url \S+ --genesis [^`]+/.exec(text) ?? []
@@ -36,13 +36,13 @@ it("the README's commands start a replica, and its program then runs the same re
 
   mkdirSync(at('node_modules'))
   symlinkSync(process.cwd(), at('node_modules', 'etalon'))
-  writeFileSync(at('replica.mjs'), codeIn('mjs', text))
+  writeFileSync(at('replica.mjs'), codeIn('mjs', readFileSync('docs/how-to/embed.md', 'utf8')))
   const program = spawn(process.execPath, ['replica.mjs'], { cwd: at('.'), stdio: ['ignore', 'pipe', 'inherit'] })
   onTestFinished(() => void program.kill('SIGKILL'))
   const lines = createInterface(program.stdout)[Symbol.asyncIterator]()
   expect((await lines.next()).value).toBe(`replica at http://127.0.0.1:${apiPort}`)
   expect(await terminal.run(append.replace('checked', 'again'))).toMatch(/outcome +done/)
-  expect((await lines.next()).value).toMatch(/^final height \d+$/)
+  expect((await lines.next()).value).toMatch(/^block \d+ has 1 calls$/)
   program.kill('SIGINT')
   expect(await once(program, 'exit')).toEqual([0, null])
 })

@@ -1,8 +1,10 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { weightRegistry } from '../../examples/own-contract/contract.js'
+import { weightRegistry11 } from '../../examples/own-contract/upgrade.js'
+import { nativeSuite } from '../../src/base/crypto/native.js'
 import type { EtalonError } from '../../src/base/errors.js'
 import { EtalonClient } from '../../src/client/index.js'
-import { BUILT_IN_CONTRACTS, TestNetwork } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, codeHashOf, TestNetwork } from '../../src/contracts/index.js'
 import { genesisHashOf } from '../../src/node/storage/genesis-block.js'
 import { until } from '../support/in-process.js'
 import { RealNetwork } from '../support/real-network.js'
@@ -97,4 +99,21 @@ describe('a contract that is not built in', () => {
     await until(() => [0, 1, 2, 3].every((id) => advice(id).startsWith('replica/headers-differ: ')), 'all notice')
     expect([0, 1, 2, 3].map((id) => network.get(id).replica.status().finalized)).toEqual([0, 0, 0, 0])
   })
+})
+
+it('the next version of the example migrates the records of the first one by ordinary calls', async () => {
+  const inMemory = new TestNetwork([weightRegistry, weightRegistry11], { versions: { weights: '1.0.0' } })
+  const register = (id: string) =>
+    inMemory.submit('maker', 'weights', 'register', { id, nominalGram: 100, accuracyClass: 'F1' })
+  const code = codeHashOf(weightRegistry11, nativeSuite)
+  const changes = [{ kind: 'contract', contract: 'weights', version: '1.1.0', code, from: 20 }]
+  inMemory.submit('nmi', 'governance', 'propose', { title: 'Next', changes, expiresMs: inMemory.timeMs + 1e6 })
+  for (const voter of ['nmi', 'maker', 'utility'])
+    inMemory.submit(voter, 'governance', 'vote', { proposal: 0, approve: true })
+  const ids = Array.from({ length: 16 }, (_, n) => `g-${10 + n}`)
+  expect(ids.map(register).at(-1)?.height).toBe(20)
+  const owned = () => inMemory.query('weights', 'ownedBy', { owner: 'maker' })
+  expect(await owned()).toEqual(['g-25'])
+  expect(inMemory.submit('nmi', 'weights', 'migrate', { ids }).status).toBe('done')
+  expect(await owned()).toEqual(ids)
 })
