@@ -30,6 +30,8 @@ class Printer {
   #names = new Map()
   /** @type {Set<string>} */
   #taken = new Set()
+  /** The types without a name that are being printed. @type {Set<ts.Type>} */
+  #open = new Set()
 
   /** @param {ts.TypeChecker} checker @param {string} folder of the build's own declarations */
   constructor(checker, folder) {
@@ -64,8 +66,9 @@ class Printer {
   print(type, isTop = false) {
     const known = this.#names.get(type)
     if (known !== undefined) return known
-    const own = this.#ownName(type)
-    if (own === undefined) return this.#body(type, isTop)
+    // A type that contains itself needs a name, or its text has no end.
+    const own = this.#open.has(type) ? 'Recursive' : this.#ownName(type)
+    if (own === undefined) return this.#unnamed(type, isTop)
     const name = this.reserve(own)
     this.#names.set(type, name)
     const body = this.#body(type, true)
@@ -75,6 +78,14 @@ class Printer {
     if (twin === undefined || isUsed) this.declarations.set(name, `type ${name} = ${body}`)
     else this.#names.set(type, twin)
     return this.#names.get(type) ?? name
+  }
+
+  /** @param {ts.Type} type @param {boolean} isTop */
+  #unnamed(type, isTop) {
+    this.#open.add(type)
+    const body = this.#body(type, isTop)
+    this.#open.delete(type)
+    return body
   }
 
   /** Returns the name of the type with this definition. @param {string} body @param {string} start of that name */
