@@ -227,6 +227,12 @@ const faulty: Contract = {
         throw new TypeError('a bug')
       },
     }),
+    flood: defineQuery({
+      summary: 'Answers with too much.',
+      args: object({}),
+      refusals: [],
+      handler: () => 'x'.repeat(2 ** 20),
+    }),
   },
 }
 
@@ -238,6 +244,7 @@ const RUNTIME_CASES: Readonly<Record<string, Case>> = {
   'runtime/signature-required': (chain) =>
     chain.send('identity.retire', { from: 'maker', client: 'c', args: { name: 'operator' } }).code,
   'runtime/contract-fault': (chain) => chain.send('faulty.fail', { from: 'maker' }).code,
+  'runtime/answer-too-large': (chain) => code(chain.ask('faulty.flood')),
   'identity/unknown-organization': (chain) =>
     chain.send('logbook.append', { from: 'nobody', client: 'c', args: { category: 'a', subject: 'b' } }).code,
   'identity/organization-expelled': () => {
