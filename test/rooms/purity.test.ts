@@ -4,11 +4,18 @@ import { describe, expect, it } from 'vitest'
 
 /** Pure rooms compute the same result from the same input. test/contracts/purity.test.ts is stricter for code that all replicas execute. */
 const ROOMS = ['consensus', 'protocol/chain', 'metrology/rules', 'protocol/types', 'base']
-/**
- * The first patches the runtime for libp2p and is imported by entry points only. The second speeds up hexadecimal. The
- * third formats times, and reads no clock.
- */
-const EXCEPTIONS = ['base/polyfill.ts', 'base/node-buffer.ts', 'base/time-text.ts']
+const EXCEPTIONS = [
+  // It patches the runtime for libp2p, and only entry points import it.
+  'base/polyfill.ts',
+  // It speeds up hexadecimal.
+  'base/node-buffer.ts',
+  // It formats times, and reads no clock.
+  'base/time-text.ts',
+  // It needs the promise hooks of Node, so that no promise of a contract ends the process.
+  'base/foreign-code.ts',
+  // It replaces clocks, random numbers and the environment, to find the contracts that depend on them.
+  'base/surroundings.ts',
+]
 
 const FORBIDDEN: Readonly<Record<string, RegExp>> = {
   'a clock': /\bDate\b|\bperformance\./,
