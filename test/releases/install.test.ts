@@ -152,6 +152,35 @@ describe.each(WAYS)('the package %s', (way) => {
 
   if (way !== 'from git as a dependency') return
 
+  describe("with the README's counter", () => {
+    const counter = programIn('README.md', 'mjs')
+
+    it('runs it in at most 15 lines', async () => {
+      expect(counter.trimEnd().split('\n').length).toBeLessThanOrEqual(15)
+      writeFileSync(join(here.app, 'counter.mjs'), counter)
+      expect(await run(here.app, node, 'counter.mjs')).toMatch(/^add \{ by: 2 \}\n(.*\n)*the count is 2\n$/m)
+    })
+
+    // One run of the compiler checks both files, because each run takes seconds.
+    it.each(['false', 'true'])(
+      'compiles it, but not with a wrong argument (noUncheckedIndexedAccess: %s)',
+      async (isChecked) => {
+        writeFileSync(join(here.app, 'counter.ts'), counter)
+        writeFileSync(join(here.app, 'wrong.ts'), counter.replace('{ by: 2 }', "{ by: '2' }"))
+        const options = ['--noEmit', '--strict', '--noUncheckedIndexedAccess', isChecked, '--module', 'nodenext']
+        const types = ['--skipLibCheck', '--typeRoots', resolve('node_modules/@types'), '--types', 'node']
+        const compiler = resolve('node_modules/typescript/bin/tsc')
+        await expect(
+          run(here.app, node, compiler, ...options, ...types, 'counter.ts', 'wrong.ts'),
+        ).rejects.toMatchObject({
+          stdout: expect.stringMatching(
+            /^wrong\.ts\S+ error TS2322: Type 'string' is not assignable to type 'number'\.\n$/,
+          ),
+        })
+      },
+    )
+  })
+
   it.each(RELEASES)('runs the program in the README of %s', async (release) => {
     const output = release === '138621a' ? /^\d+ done \{\s+entry: / : /^final at height \d+: done\n$/
     cpSync(join(here.app, '.etalon/up/genesis.json'), join(here.app, 'genesis.json'))
