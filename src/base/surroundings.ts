@@ -24,6 +24,16 @@ const CLOCK_SHIFT_MS = 1_600_045_678_901
 /** Thirteen hours and a quarter, so that one of the two directions reaches another day. */
 const ZONE_SHIFT_MS = 47_700_000
 const LOCAL_TIME = /^(get(FullYear|Month|Date|Day|Hours|Minutes)|to(Locale)?(Date|Time)?String)$/
+const LOCAL_SETTERS = ['setFullYear', 'setMonth', 'setDate', 'setHours'] as const
+
+interface NodeProcess {
+  readonly env: object
+  readonly hrtime: { bigint(): bigint }
+  uptime(): number
+}
+
+/** Absent in browsers. */
+const nodeProcess = (globalThis as { readonly process?: NodeProcess }).process
 
 function replace(owner: object, name: string, value: unknown): Restore {
   const before = Object.getOwnPropertyDescriptor(owner, name)
@@ -45,10 +55,19 @@ const clock: Source = {
       apply: (target) => new target(now()).toString(),
       construct: (target, args, subclass) => Reflect.construct(target, args.length === 0 ? [now()] : args, subclass),
     })
-    return [
+    const restores = [
       replace(Date, 'now', now),
       replace(globalThis, 'Date', ShiftedDate),
       replace(performance, 'now', shifted(performance.now.bind(performance))),
+    ]
+    if (nodeProcess === undefined) return restores
+    const { hrtime, uptime } = nodeProcess
+    const { bigint } = hrtime
+    const shiftMs = shifted(() => 0)
+    return [
+      ...restores,
+      replace(nodeProcess, 'uptime', () => uptime() + shiftMs() / 1_000),
+      replace(hrtime, 'bigint', () => bigint() + BigInt(shiftMs()) * 1_000_000n),
     ]
   },
 }
@@ -74,7 +93,7 @@ const zone: Source = {
   change(shift, onRead) {
     const { prototype } = Date
     const names = Object.getOwnPropertyNames(prototype).filter((name) => LOCAL_TIME.test(name))
-    return names.map((name) => {
+    const getters = names.map((name) => {
       const read = Reflect.get(prototype, name) as Callable
       return replace(prototype, name, function (this: Date, ...args: unknown[]): unknown {
         const namesZone = (args[1] as Intl.DateTimeFormatOptions | undefined)?.timeZone !== undefined
@@ -83,6 +102,29 @@ const zone: Source = {
         return read.apply(new Date(this.getTime() + shift * ZONE_SHIFT_MS), args)
       })
     })
+    const shiftMs = (): number => {
+      onRead()
+      return shift * ZONE_SHIFT_MS
+    }
+    const setters = LOCAL_SETTERS.map((name) => {
+      const write = prototype[name] as (...args: unknown[]) => number
+      return replace(prototype, name, function (this: Date, ...args: unknown[]): number {
+        return this.setTime(write.apply(this, args) - shiftMs())
+      })
+    })
+    const { getTimezoneOffset } = prototype
+    const offset = replace(prototype, 'getTimezoneOffset', function (this: Date): number {
+      return getTimezoneOffset.call(this) - shiftMs() / 60_000
+    })
+    // With a year and a month, the constructor takes its arguments as local time.
+    const ShiftedDate = new Proxy(Date, {
+      construct(target, args, subclass) {
+        const date: Date = Reflect.construct(target, args, subclass)
+        if (args.length > 1) date.setTime(date.getTime() - shiftMs())
+        return date
+      },
+    })
+    return [...getters, ...setters, offset, replace(globalThis, 'Date', ShiftedDate)]
   },
 }
 
@@ -90,14 +132,13 @@ const environment: Source = {
   text: 'a variable of the environment. Use settings, or the arguments',
   isUnsteady: false,
   change(shift, onRead) {
-    const { process: owner } = globalThis as { readonly process?: { readonly env: object } }
-    if (owner === undefined) return []
+    if (nodeProcess === undefined) return []
     const get = (variables: object, name: string | symbol): unknown => {
       onRead()
       if (shift === 0) return Reflect.get(variables, name)
       return shift < 0 ? undefined : '1'
     }
-    return [replace(owner, 'env', new Proxy(owner.env, { get }))]
+    return [replace(nodeProcess, 'env', new Proxy(nodeProcess.env, { get }))]
   },
 }
 
@@ -105,7 +146,8 @@ function runChanged<T>(restores: readonly Restore[], code: () => T): T {
   try {
     return code()
   } finally {
-    for (const restore of restores) restore()
+    // Two sources replace `Date`, so the last change is undone first.
+    for (const restore of [...restores].reverse()) restore()
   }
 }
 
