@@ -77,6 +77,13 @@ describe('defineContract', () => {
     expect(new TestNetwork([shop, next]).submit('nmi', 'shop', 'more', { n: 1 }).result).toBe(2)
   })
 
+  it('does not compile with a field that would have no effect', () => {
+    // @ts-expect-error: the field is `roles`
+    defineContract({ name: 'a', methods: { close: { role: ['nmi'], handler: (ctx) => ctx.timeMs } } })
+    // @ts-expect-error: anyone may ask a query
+    defineContract({ name: 'a', queries: { secret: { roles: ['nmi'], handler: () => 1 } } })
+  })
+
   it('refuses an async method, and a name that two calls share', () => {
     // @ts-expect-error: a method must not return a promise
     const withAsync = () => defineContract({ name: 'a', methods: { wait: { handler: async () => 1 } } })

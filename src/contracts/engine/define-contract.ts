@@ -64,6 +64,11 @@ export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contrac
   readonly queries: { readonly [K in keyof QA & keyof Q]: Query<ArgsOf<QA[K]>, ResultOf<Q[K]>> }
 }
 
+/** Allows only the fields of `D` in each call. Otherwise `role` instead of `roles` would compile, and let anyone call. */
+type OnlyFieldsOf<D, C> = {
+  readonly [K in keyof C]: { readonly [F in keyof C[K]]: F extends keyof D ? unknown : never }
+}
+
 /**
  * Defines a contract, and infers the types of its arguments and results.
  *
@@ -81,8 +86,8 @@ export interface DefinedContract<N extends string, MA, M, QA, Q> extends Contrac
  */
 export function defineContract<const N extends string, MA, M, QA, Q>(
   outline: ContractOutline<N> & {
-    readonly methods?: M & { readonly [K in keyof MA]: MethodOutline<N, MA[K]> }
-    readonly queries?: Q & { readonly [K in keyof QA]: QueryOutline<N, QA[K]> }
+    readonly methods?: M & { readonly [K in keyof MA]: MethodOutline<N, MA[K]> } & NoInfer<OnlyFieldsOf<Method, M>>
+    readonly queries?: Q & { readonly [K in keyof QA]: QueryOutline<N, QA[K]> } & NoInfer<OnlyFieldsOf<Query, Q>>
   },
 ): DefinedContract<N, MA, M, QA, Q>
 export function defineContract(outline: UntypedOutline): Contract {
