@@ -1,3 +1,4 @@
+import { EtalonError } from '../base/errors.js'
 import type { Contract, Method, Query } from '../contracts/engine/contract.js'
 import type { VerifiedReceipt } from './verified-receipt.js'
 
@@ -22,14 +23,23 @@ export type ContractHandle<C extends ContractCalls, MethodOptions = never, Query
     : never
 }
 
+/** Other functions take the name of a contract, so a program in JavaScript may well pass one. */
+export function needDefinition(definition: ContractCalls): void {
+  if (definition?.methods !== undefined) return
+  const remedy = 'Pass what `defineContract` returns, or a contract that `etalon/contracts` exports.'
+  throw new EtalonError('client/bad-arguments', `${definition} is not the definition of a contract`, { remedy })
+}
+
 type Send<O> = (name: string, args: unknown, options: O | undefined) => Promise<unknown>
 
 /** Returns a function for each method and query. If both have a name, it belongs to the method. */
 export function handleOf<C extends ContractCalls, MethodOptions, QueryOptions>(
-  { methods, queries }: C,
+  definition: C,
   submit: Send<MethodOptions>,
   query: Send<QueryOptions>,
 ): ContractHandle<C, MethodOptions, QueryOptions> {
+  needDefinition(definition)
+  const { methods, queries } = definition
   const functionsOf = <O>(calls: object, send: Send<O>) =>
     Object.keys(calls).map((name) => [name, (args: unknown = {}, options?: O) => send(name, args, options)])
   return Object.fromEntries([...functionsOf(queries, query), ...functionsOf(methods, submit)])

@@ -29,6 +29,7 @@ const counter = defineContract({
   queries: {
     value: { handler: (ctx) => count.get(ctx.state) },
     never: { handler: (ctx) => ctx.refuse('counter/too-much', 'as always') },
+    undescribed: { handler: (ctx) => ctx.refuse('counter/undescribed', 'as always') },
   },
 })
 
@@ -107,6 +108,7 @@ describe('a network in this process', () => {
     for (const handle of [onNode, onClient]) {
       expect(await handle.add({ by: 101 })).toMatchObject({ status: 'refused', code: 'counter/too-much' })
       await expect(handle.never()).rejects.toMatchObject({ code: 'counter/too-much', remedy: 'Add less.' })
+      await expect(handle.undescribed()).rejects.toMatchObject({ remedy: 'See the documentation of the contract.' })
       // @ts-expect-error: the argument must be a number
       await expect(handle.add({ by: '1' })).rejects.toMatchObject({ code: 'runtime/invalid-arguments' })
       // @ts-expect-error: the argument is required
@@ -128,6 +130,17 @@ describe('a network in this process', () => {
     })
     const noKey = node.contract(counter, { key: undefined as never })
     await expect(noKey.who()).rejects.toMatchObject({ code: 'client/no-identity' })
+  })
+
+  it('refuses the name of a contract in place of its definition', () => {
+    const [node] = network.nodes
+    const name = 'counter' as never
+    for (const use of [
+      () => node.contract(name),
+      () => clientOf('maker').contract(name),
+      () => node.blocks({ contract: name }),
+    ])
+      expect(use).toThrow('counter is not the definition of a contract')
   })
 
   it('fails a call that reads the clock, and goes on', async () => {

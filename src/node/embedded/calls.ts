@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises'
+import { ERRORS } from '../../base/error-catalogue.js'
 import { EtalonError } from '../../base/errors.js'
 import { OutcomeUnknownError } from '../../client/outcome-unknown.js'
 import { type EncodedTransaction, encodeCall, jsonOf } from '../../client/transaction.js'
@@ -80,7 +81,9 @@ const stopped = (): EtalonError => new EtalonError('replica/stopping', 'the node
 
 function remedyOf(runtime: Runtime, code: string): string | undefined {
   if (code === 'runtime/signature-required') return 'Pass the key of a member: `node.contract(definition, { key })`.'
-  return runtime.explain(code)?.remedy
+  // A contract need not describe its refusals, and the reference of errors does not have them.
+  const fallback = code in ERRORS ? undefined : 'See the documentation of the contract.'
+  return runtime.explain(code)?.remedy ?? fallback
 }
 
 /**

@@ -1,4 +1,4 @@
-import { type ContractCalls, handleOf } from '../../client/contract-handle.js'
+import { type ContractCalls, handleOf, needDefinition } from '../../client/contract-handle.js'
 import type { Node } from '../interface.js'
 import { followBlocks } from './blocks.js'
 import { type CallModules, runQuery, submitCall } from './calls.js'
@@ -14,6 +14,7 @@ export function programServices(modules: CallModules): Pick<Node, 'contract' | '
       (method, args) => runQuery(modules, { contract: definition.name, method, args }),
     )
   const blocks = (options: NodeBlocksOptions & { readonly contract?: ContractCalls } = {}) => {
+    if (options.contract !== undefined) needDefinition(options.contract)
     // A generator would find the next height only when it is first read.
     const { from = modules.replica.status().finalized + 1 } = options
     return followBlocks(modules, { ...options, from }, options.contract?.name)
