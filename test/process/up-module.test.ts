@@ -162,7 +162,7 @@ it('`etalon up` names a method that reads the clock, one that is async, and one 
   await start(at(), options, (text) => text.includes('contract   probe 1.0.0'))
   const submit = (method: string) => {
     const key = ['--key', at('probe', 'nmi', 'admin.key.json'), '--up', at('probe')]
-    const child = spawn(process.execPath, [BUILT, 'tx', 'submit', 'probe', method, '{}', ...key], {
+    const child = spawn(process.execPath, [BUILT, 'tx', 'submit', 'probe', method, ...key], {
       stdio: 'ignore',
       env: { HOME: at() },
     })

@@ -12,7 +12,7 @@ export const submit = submitting('submit')
   .description('submit a transaction, wait until it is final, and verify its receipt')
   .argument('<contract>', 'name of the contract')
   .argument('<method>', 'name of the method')
-  .argument('<args>', 'arguments as JSON; @FILE reads a file, - standard input')
+  .argument('[args]', 'arguments as JSON; @FILE reads a file, - standard input', '{}')
   .action((contract, method, argsText, options) => submitCall(contract, method, readArguments(argsText), options))
 
 const show = reading('show')
