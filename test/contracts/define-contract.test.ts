@@ -79,9 +79,20 @@ describe('defineContract', () => {
 
   it('does not compile with a field that would have no effect', () => {
     // @ts-expect-error: the field is `roles`
-    defineContract({ name: 'a', methods: { close: { role: ['nmi'], handler: (ctx) => ctx.timeMs } } })
+    const misspelt = () => defineContract({ name: 'a', methods: { x: { role: [], handler: (ctx) => ctx.timeMs } } })
     // @ts-expect-error: anyone may ask a query
-    defineContract({ name: 'a', queries: { secret: { roles: ['nmi'], handler: () => 1 } } })
+    const misplaced = () => defineContract({ name: 'a', queries: { secret: { roles: ['nmi'], handler: () => 1 } } })
+    for (const define of [misspelt, misplaced]) expect(define).toThrow('unknown field')
+  })
+
+  it.each([
+    [{}, 'needs a name'],
+    [{ name: 'a', method: {} }, 'a has the unknown field method'],
+    [{ name: 'a', methods: { x: () => 1 } }, 'a x must be an object with the function `handler`'],
+    [{ name: 'a', methods: { x: { role: ['nmi'], handler() {} } } }, 'a x has the unknown field role'],
+    [{ name: 'a', queries: { x: { args: { by: 'number' }, handler() {} } } }, 'the argument by needs a schema'],
+  ])('names the mistake in a definition that no compiler has checked (%#)', (outline, mistake) => {
+    expect(() => defineContract(outline as never)).toThrow(mistake)
   })
 
   it('refuses an async method, and a name that two calls share', () => {

@@ -51,6 +51,7 @@ export class Refusal {
 
 /** Truncates a text without leaving a lone surrogate. */
 function cut(detail: string): string {
+  if (detail === undefined) throw new TypeError('ctx.refuse needs a detail for people as its second argument')
   return (detail.length > DETAIL_LENGTH_MAX ? detail.slice(0, DETAIL_LENGTH_MAX) : detail).toWellFormed()
 }
 

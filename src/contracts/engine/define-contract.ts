@@ -75,7 +75,7 @@ type OnlyFieldsOf<D, C> = {
  * By default the version is 1.0.0, and any member may call each method. A handler may use every refusal and event of the
  * form `<name>/…`. Describe those in `refusals` and `events` that clients should get an explanation for. The contract
  * starts with the state of its `genesis`, also if votes add it.
- * @throws AssertionFailed if a method is `async`, or has the name of a query
+ * @throws AssertionFailed for an unknown field, or if a method is `async` or has the name of a query
  * @example
  * const count = cell('count', 0)
  * const counter = defineContract({
@@ -92,6 +92,10 @@ export function defineContract<const N extends string, MA, M, QA, Q>(
 ): DefinedContract<N, MA, M, QA, Q>
 export function defineContract(outline: UntypedOutline): Contract {
   const { name, methods = {}, queries = {}, events = {}, refusals = {} } = outline
+  assert(typeof name === 'string', 'a contract needs a name')
+  assertFields(outline, CONTRACT_FIELDS, name)
+  for (const [call, method] of Object.entries(methods)) assertCall(method, METHOD_FIELDS, `${name} ${call}`)
+  for (const [call, query] of Object.entries(queries)) assertCall(query, QUERY_FIELDS, `${name} ${call}`)
   assertNotAsync({ name, methods })
   for (const call of Object.keys(methods))
     assert(!Object.hasOwn(queries, call), `${name} has both a method and a query with the name ${call}`)
@@ -113,6 +117,25 @@ type Calls<D> = Readonly<Record<string, D>>
 interface UntypedOutline extends ContractOutline {
   readonly methods?: Calls<MethodOutline>
   readonly queries?: Calls<QueryOutline>
+}
+
+const QUERY_FIELDS = 'summary args refusals handler unlisted'
+const METHOD_FIELDS = `${QUERY_FIELDS} roles kinds signed cost events ahead`
+const CONTRACT_FIELDS =
+  'name version follows summary byVotes reads events refusals methods queries settings genesis genesisWhenAdded'
+
+/** No compiler checks a definition in JavaScript, and a misspelt `roles` would let anyone call. */
+function assertFields(definition: object, known: string, place: string): void {
+  const unknown = Object.keys(definition).find((field) => !known.split(' ').includes(field))
+  assert(unknown === undefined, `${place} has the unknown field ${unknown}`)
+}
+
+function assertCall(call: MethodOutline | QueryOutline, known: string, place: string): void {
+  assert(typeof call?.handler === 'function', `${place} must be an object with the function \`handler\``)
+  assertFields(call, known, place)
+  if (typeof call.args?.type === 'string') return
+  for (const [name, schema] of Object.entries(call.args ?? {}))
+    assert(typeof schema === 'object', `${place}: the argument ${name} needs a schema, such as Count or Name`)
 }
 
 const UNDESCRIBED = { title: 'The contract refused the call', remedy: 'See the detail of the refusal.' }

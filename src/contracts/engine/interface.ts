@@ -69,6 +69,8 @@ export interface RuntimeOptions {
    * numbers or on state outside the ledger becomes a `runtime/contract-fault`.
    */
   readonly checkContracts?: boolean
+  /** Called when a query of a contract that is not built in begins, with the promise of its end. @internal */
+  readonly onQuery?: (contract: string, query: string, ended: Promise<unknown>) => void
   /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }

@@ -53,7 +53,9 @@ export class Supervisor {
 
   /** Runs a query, and checks it if the options say so. Replicas need not agree on its answer, so it only gets a warning. */
   async query(entry: Entry<Query>, run: () => Promise<QueryOutcome>): Promise<QueryOutcome> {
-    const outcome = await run()
+    const running = run()
+    if (this.#foreign.has(entry.contract)) this.#options.onQuery?.(entry.contract.name, entry.name, running)
+    const outcome = await running
     if (this.#check === undefined || !this.#foreign.has(entry.contract) || !('value' in outcome)) return outcome
     // The value may be an object of the contract that the repeated calls change.
     const value = structuredClone(outcome.value)

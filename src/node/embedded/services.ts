@@ -1,3 +1,4 @@
+import { EtalonError } from '../../base/errors.js'
 import { type ContractCalls, handleOf, needDefinition } from '../../client/contract-handle.js'
 import type { Node } from '../interface.js'
 import { followBlocks } from './blocks.js'
@@ -14,6 +15,10 @@ export function programServices(modules: CallModules): Pick<Node, 'contract' | '
       (method, args) => runQuery(modules, { contract: definition.name, method, args }),
     )
   const blocks = (options: NodeBlocksOptions & { readonly contract?: ContractCalls } = {}) => {
+    if (typeof options !== 'object') {
+      const remedy = `Write \`node.blocks({ from: ${options} })\`.`
+      throw new EtalonError('client/bad-arguments', '`blocks` takes an object of options', { remedy })
+    }
     if (options.contract !== undefined) needDefinition(options.contract)
     // A generator would find the next height only when it is first read.
     const { from = modules.replica.status().finalized + 1 } = options

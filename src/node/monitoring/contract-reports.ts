@@ -1,12 +1,26 @@
 import { faultText } from '../../contracts/engine/canonical.js'
 import type { RuntimeOptions } from '../../contracts/index.js'
 import type { Counters, Logger } from '../../protocol/ports.js'
+import { RETURN_MS_MAX } from './contract-watchdog.js'
 
 /** Logs and counts what goes wrong in contracts. `etalon up` finds these lines by their messages. */
-export const contractReports = (logger: Logger, counters: Counters): Pick<RuntimeOptions, 'onFault' | 'onWarning'> => ({
+export const contractReports = (
+  logger: Logger,
+  counters: Counters,
+): Pick<RuntimeOptions, 'onFault' | 'onWarning' | 'onQuery'> => ({
   onFault({ contract, method, transaction, error }) {
     counters.add('contract-faults')
     logger.error({ contract, method, transaction, problem: faultText(error) }, 'a contract failed')
   },
   onWarning: (warning) => logger.warn({ ...warning }, 'a contract may be wrong'),
+  onQuery(contract, method, ended) {
+    const problem = `the query has awaited something for ${RETURN_MS_MAX} ms`
+    const timer = setTimeout(
+      () => logger.warn({ contract, method, problem }, 'a contract does not return'),
+      RETURN_MS_MAX,
+    )
+    timer.unref()
+    const cancel = (): void => clearTimeout(timer)
+    ended.then(cancel, cancel)
+  },
 })

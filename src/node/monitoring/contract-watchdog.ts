@@ -2,10 +2,10 @@ import { Worker } from 'node:worker_threads'
 import type { Watcher } from '../../base/foreign-code.js'
 
 /**
- * Time for which a method or query of a user's contract may hold the event loop.
- * @limit ms: The replica names it on standard error. It cannot end the call.
+ * Time for which a method or query of a user's contract may run.
+ * @limit ms: The replica names it in its log. It cannot end the call.
  */
-const RETURN_MS_MAX = 5_000
+export const RETURN_MS_MAX = 5_000
 /** The thread counts its own checks, so that a paused process is not taken for a stuck one. */
 const CHECKS = 10
 
