@@ -185,8 +185,9 @@ export class TestNetwork {
     return code === 'runtime/contract-fault' ? this.#fault : undefined
   }
 
-  #errorOf(refusal: RefusalInfo): EtalonError {
-    const error = EtalonError.reported(refusal.code, refusal.detail, this.#runtime.explain(refusal.code)?.remedy)
+  #errorOf(refusal: RefusalInfo & { readonly remedy?: string }): EtalonError {
+    const { code, detail, remedy = this.#runtime.explain(code)?.remedy } = refusal
+    const error = EtalonError.reported(code, detail, remedy)
     const cause = this.#faultOf(refusal)
     return cause === undefined ? error : Object.assign(error, { cause })
   }

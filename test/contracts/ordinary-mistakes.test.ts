@@ -274,6 +274,15 @@ describe('a query', () => {
     })
   })
 
+  it('keeps the limit and the fault of 0.4.0 without defineContract, with a remedy that helps', async () => {
+    const probe = probeOf(file, (ctx) => reports.list(ctx))
+    const { unlisted: _, ...asIn040 } = probe.queries.ask
+    const { call, ask } = networkOf({ ...probe, queries: { ask: asIn040 } })
+    for (let n = 0; n < 80; n++) call(1_000 + n)
+    const remedy = expect.stringMatching(/smaller page.*has 83401 characters, and the limit is 65536/)
+    await expect(ask()).rejects.toMatchObject({ code: 'runtime/contract-fault', remedy })
+  })
+
   it('gives no answer of its own after its state was lost, even if it catches the error', async () => {
     const contract = probeOf(file, (ctx) =>
       ctx.list('', 1).then(

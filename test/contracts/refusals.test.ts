@@ -229,6 +229,7 @@ const faulty: Contract = {
     }),
     flood: defineQuery({
       summary: 'Answers with too much.',
+      unlisted: true,
       args: object({}),
       refusals: [],
       handler: () => 'x'.repeat(2 ** 20),

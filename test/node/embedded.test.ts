@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, expectTypeOf, it, onTestFinished } from 'vitest'
 import { Random } from '../../src/base/random.js'
 import { EtalonClient, LightClient, OutcomeUnknownError } from '../../src/client/index.js'
-import { Count, cell, defineContract, Name, table } from '../../src/contracts/index.js'
+import { Count, cell, defineContract, defineQuery, Name, object, table } from '../../src/contracts/index.js'
 import { type Network, startNetwork } from '../../src/index.js'
 import { silent } from '../support/in-process.js'
 
@@ -69,6 +69,10 @@ const bank = defineContract({
   },
 })
 
+/** Its query has the form and the limit of 0.4.0. */
+const flood = defineQuery({ summary: '', args: object({}), refusals: [], handler: () => 'x'.repeat(70_000) })
+const old = { ...defineContract({ name: 'old' }), methods: {}, queries: { flood } }
+
 /** Long, so that no call expires because the machine is slow. */
 const parameters = { dedupWindowMs: 600_000 }
 
@@ -76,7 +80,7 @@ describe('a network in this process', () => {
   let network: Network
 
   beforeAll(async () => {
-    network = await startNetwork({ contracts: [counter, bank], logger: silent, parameters })
+    network = await startNetwork({ contracts: [counter, bank, old], logger: silent, parameters })
   })
 
   afterAll(async () => {
@@ -141,6 +145,11 @@ describe('a network in this process', () => {
       () => node.blocks({ contract: name }),
     ])
       expect(use).toThrow('counter is not the definition of a contract')
+  })
+
+  it('tells a node and a client to ask for a smaller page of an answer that is too large', async () => {
+    for (const handle of [network.nodes[0].contract(old), clientOf('maker').contract(old)])
+      await expect(handle.flood()).rejects.toMatchObject({ remedy: expect.stringContaining('smaller page') })
   })
 
   it('fails a call that reads the clock, and goes on', async () => {

@@ -33,10 +33,10 @@ export interface Execution {
   readonly contractSet: Digest
 }
 
-/** Answer to a query: a value, or the refusal. */
+/** Answer to a query: a value, or the refusal. A `remedy` is more specific than that of the code. */
 export type Answer =
   | { readonly ok: true; readonly value: Json }
-  | { readonly ok: false; readonly code: string; readonly detail: string }
+  | { readonly ok: false; readonly code: string; readonly detail: string; readonly remedy?: string }
 
 /** A handler that threw an error that is not a refusal, which is a bug of its contract. */
 export interface Fault {

@@ -1,20 +1,21 @@
 import { EtalonError } from '../../base/errors.js'
 import { StateUnreadable } from './block-state.js'
-import { Refusal } from './call.js'
+import { OUTPUT_LENGTH_MAX, Refusal } from './call.js'
 import { encodeCanonical } from './canonical.js'
 import type { Query } from './contract.js'
+import { RUNTIME_REFUSALS } from './describe.js'
 import type { Answer } from './interface.js'
 import { GuardedReader, type QueryEnvironment, type QueryReader, queryContext } from './query-context.js'
 import type { Entry } from './registry.js'
 
 /**
- * Answer to a query, as canonical JSON.
+ * Answer to a query of `defineContract`, as canonical JSON. That of any other query has the limit of a result.
  * @limit characters: `runtime/answer-too-large`
  */
 const ANSWER_LENGTH_MAX = 1_048_576
 
-/** What one run of a query gave: an answer, or what its handler threw. */
-export type QueryOutcome = Answer | { readonly error: unknown }
+/** What one run of a query gave: an answer, or a fault, which may have a remedy of its own. */
+export type QueryOutcome = Answer | { readonly error: unknown; readonly remedy?: string }
 
 /**
  * Runs the handler of a query.
@@ -31,8 +32,7 @@ export async function runQuery(
   let outcome: QueryOutcome
   try {
     const value = await entry.run(() => entry.definition.handler(ctx, args as never))
-    const { length } = encodeCanonical(value)
-    outcome = length > ANSWER_LENGTH_MAX ? tooLarge(length) : { ok: true, value }
+    outcome = tooLarge(entry.definition, encodeCanonical(value).length) ?? { ok: true, value }
   } catch (error) {
     if (error instanceof StateUnreadable && guarded.failure === undefined) throw error
     outcome = error instanceof Refusal ? { ok: false, code: error.code, detail: error.detail } : { error }
@@ -44,8 +44,14 @@ export async function runQuery(
   throw guarded.failure
 }
 
-const tooLarge = (length: number): Answer => ({
-  ok: false,
-  code: 'runtime/answer-too-large',
-  detail: `the answer has ${length} characters, and the limit is ${ANSWER_LENGTH_MAX}; ask for a smaller page`,
-})
+/** A query that a release could define keeps the limit, the code and the detail that it had there. */
+function tooLarge({ unlisted }: Query, length: number): QueryOutcome | undefined {
+  const lengthMax = unlisted === true ? ANSWER_LENGTH_MAX : OUTPUT_LENGTH_MAX
+  if (length <= lengthMax) return undefined
+  const detail = `the answer has ${length} characters, and the limit is ${lengthMax}`
+  if (unlisted === true) return { ok: false, code: 'runtime/answer-too-large', detail }
+  return {
+    error: new RangeError(detail),
+    remedy: `${RUNTIME_REFUSALS['runtime/answer-too-large'].remedy} Here ${detail}.`,
+  }
+}

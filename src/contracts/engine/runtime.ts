@@ -306,7 +306,7 @@ class ContractRuntime implements Runtime {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))
       if ('ok' in outcome) return outcome
       this.#options.onFault?.({ contract, method: name, error: outcome.error })
-      return { ok: false, ...FAULT }
+      return { ok: false, ...FAULT, ...(outcome.remedy === undefined ? {} : { remedy: outcome.remedy }) }
     } finally {
       pinned?.release()
     }

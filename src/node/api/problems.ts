@@ -48,6 +48,8 @@ export class ProblemError extends Error {
   override readonly name = 'ProblemError'
   readonly code: string
   readonly retryAfterMs: number | undefined
+  /** Replaces the remedy of the code. */
+  readonly remedy: string | undefined = undefined
 
   constructor(code: ErrorCode, detail: string, retryAfterMs?: number) {
     super(detail)
@@ -56,7 +58,8 @@ export class ProblemError extends Error {
   }
 
   /** A refusal that the replica or a contract reported. */
-  static reported({ code, detail, retryAfterMs }: Pick<Problem, 'code' | 'detail' | 'retryAfterMs'>): ProblemError {
-    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code })
+  static reported(refusal: Pick<Problem, 'code' | 'detail'> & Partial<Problem>): ProblemError {
+    const { code, detail, retryAfterMs, remedy } = refusal
+    return Object.assign(new ProblemError('api/internal', detail, retryAfterMs), { code, remedy })
   }
 }

@@ -101,7 +101,8 @@ function problemOf(
   { logger, runtime }: ApiModules,
 ): Problem {
   if (error instanceof ProblemError) {
-    return reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
+    const reported = reportedProblem(error.code, error.message, error.retryAfterMs, runtime.explain(error.code))
+    return { ...reported, remedy: error.remedy ?? reported.remedy }
   }
   if (error.statusCode === 413) return problem('api/too-large', excessOf(request))
   if (error.statusCode !== undefined && error.statusCode < 500) return problem('api/invalid-request', error.message)

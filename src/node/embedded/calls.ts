@@ -101,6 +101,7 @@ export async function runQuery(
   const answer = await runtime.query(contract, method, sent, ledger, tip.height).catch((error: unknown) => {
     throw tip.isClosed ? stopped() : error
   })
-  if (!answer.ok) throw EtalonError.reported(answer.code, answer.detail, remedyOf(runtime, answer.code))
+  if (!answer.ok)
+    throw EtalonError.reported(answer.code, answer.detail, answer.remedy ?? remedyOf(runtime, answer.code))
   return JSON.parse(JSON.stringify(answer.value))
 }
