@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 /** As deep as the folders of dist/src, so that URLs relative to a module remain valid. */
 const FOLDER = join(root, 'dist/bundle/cli')
 /** Packages that load native code or workers by their path. */
-const EXTERNAL = ['level', /^libxml2-wasm/, 'pino', 'sodium-native']
+const EXTERNAL = ['level', /^libxml2-wasm/, 'pino', 'rolldown', 'sodium-native']
 
 const SEALED = join(root, 'dist/src/sealed/')
 

@@ -87,9 +87,18 @@ function removeOrphans() {
   }
 }
 
+/** @param {string} path */
+const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
+
+/** Meters the engine of the sandbox unless it is newer than everything that it is made from. */
+function buildEngine() {
+  const inputs = ['node_modules/.etalon-lock', 'scripts/meter-wasm.mjs', 'src/contracts/sandbox/engine.ts']
+  if (changedMs('dist/sandbox/engine-1.wasm') > Math.max(...inputs.map(changedMs))) return
+  run('the build of the sandbox', process.execPath, [join(root, 'scripts/build-engine.mjs')])
+}
+
 /** Bundles the program unless the bundle is newer than everything that it is made from. */
 function bundle() {
-  const changedMs = (path) => statSync(join(root, path), { throwIfNoEntry: false })?.mtimeMs ?? 0
   // The compiler writes its build info only if something changed. The bundler writes the licenses last.
   const inputs = [
     'dist/.tsbuildinfo',
@@ -107,9 +116,9 @@ function buildDashboard() {
   const built = join(root, 'dist/dashboard/index.html')
   const builtMs = statSync(built, { throwIfNoEntry: false })?.mtimeMs ?? 0
   const sources = readdirSync(join(root, 'dashboard'), { recursive: true, withFileTypes: true })
-  const changedMs = sources.map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs)
+  const sourcesMs = sources.map((entry) => statSync(join(entry.parentPath, entry.name)).mtimeMs)
   const client = statSync(join(root, 'dist/.tsbuildinfo')).mtimeMs
-  if (builtMs > Math.max(client, ...changedMs)) return
+  if (builtMs > Math.max(client, ...sourcesMs)) return
   say('building the dashboard')
   run('the build of the dashboard', process.execPath, [join(root, 'scripts/build-dashboard.mjs')])
 }
@@ -119,6 +128,7 @@ export function setup({ build = true, checkTypes = true } = {}) {
   install()
   if (!build) return
   compile(checkTypes)
+  buildEngine()
   bundle()
   buildDashboard()
 }

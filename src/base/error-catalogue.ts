@@ -148,6 +148,11 @@ export const ERROR_GROUPS = {
         remedy:
           '`--module` and `contracts` in the config name JavaScript files that export contracts, so compile TypeScript first. A path in the config is relative to it. `node --check FILE` shows the line of a syntax error.',
       },
+      'code/invalid': {
+        title: 'The source cannot run in the sandbox, or the file is not one that `etalon code build` wrote',
+        remedy:
+          'Correct what the message names, and build the file again. docs/how-to/deploy-code.md says what code may do.',
+      },
       'config/not-in-genesis': {
         title: 'The genesis contains no replica with this number',
         remedy:

@@ -1,21 +1,13 @@
+import { nodeProcess } from './node-process.js'
+
 /**
  * Node ends a process when a promise is rejected and nobody handles it. The code of a user's contract can leave such a
  * promise behind, for example with `list.forEach(async …)`. So every promise that it creates gets a handler here.
+ * A browser only logs such a promise.
  */
 
 /** Is told whenever the code of one call begins to run, and whenever it returns or awaits something. */
 export type Watcher = (isRunning: boolean) => void
-
-type Hook = (promise: Promise<unknown>) => void
-
-interface NodeProcess {
-  getBuiltinModule?(name: 'node:v8'): {
-    readonly promiseHooks: { createHook(hooks: Readonly<Record<'init' | 'before' | 'after', Hook>>): () => void }
-  }
-}
-
-/** Absent in browsers, where such a promise only logs an error. */
-const nodeProcess = (globalThis as { readonly process?: NodeProcess }).process
 
 const UNWATCHED: Watcher = () => undefined
 
@@ -41,7 +33,7 @@ export function runForeign<T>(code: () => T, watcher: Watcher = UNWATCHED): T {
 /** The hooks slow down all promises of the process, so they are on only while foreign code runs or waits. */
 function startHooks(): void {
   if (stopHooks !== undefined) return
-  stopHooks = nodeProcess?.getBuiltinModule?.('node:v8').promiseHooks.createHook({
+  stopHooks = nodeProcess?.getBuiltinModule('node:v8').promiseHooks.createHook({
     init(promise) {
       if (running === undefined) return
       calls.set(promise, running)

@@ -1,3 +1,5 @@
+import { nodeProcess } from './node-process.js'
+
 /**
  * What code can read besides its arguments, and what differs between machines. To find out whether a result depends on
  * it, the code runs while one of these sources is changed. All is restored before any other code runs.
@@ -25,15 +27,6 @@ const CLOCK_SHIFT_MS = 1_600_045_678_901
 const ZONE_SHIFT_MS = 47_700_000
 const LOCAL_TIME = /^(get(FullYear|Month|Date|Day|Hours|Minutes)|to(Locale)?(Date|Time)?String)$/
 const LOCAL_SETTERS = ['setFullYear', 'setMonth', 'setDate', 'setHours'] as const
-
-interface NodeProcess {
-  readonly env: object
-  readonly hrtime: { bigint(): bigint }
-  uptime(): number
-}
-
-/** Absent in browsers. */
-const nodeProcess = (globalThis as { readonly process?: NodeProcess }).process
 
 function replace(owner: object, name: string, value: unknown): Restore {
   const before = Object.getOwnPropertyDescriptor(owner, name)

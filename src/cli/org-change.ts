@@ -27,6 +27,10 @@ export function changeText(change: Change | ProposedChange): string {
       return `set the parameters of ${change.contract}`
     case 'contract':
       return `run ${change.contract} ${change.version} from height ${change.from}`
+    case 'code':
+      return `deploy ${change.contract} ${change.version}`
+    case 'retire':
+      return `retire ${change.contract}`
   }
 }
 
@@ -43,6 +47,7 @@ export function changeDetail(change: Change): string {
     case 'parameters':
       return `${text} to ${JSON.stringify(change.values)}`
     case 'contract':
+    case 'code':
       return `${text}, code ${change.code}`
     default:
       return text

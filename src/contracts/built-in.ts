@@ -1,5 +1,6 @@
 import type { CryptoSuite } from '../base/crypto/suite.js'
 import type { Digest, Genesis } from '../protocol/types/index.js'
+import { Deployments } from './code/deployments.js'
 import { CODE_HASHES } from './code-hashes.js'
 import type { Contract } from './engine/contract.js'
 import type { Runtime, RuntimeOptions } from './engine/interface.js'
@@ -12,6 +13,7 @@ import { fuel11 } from './fuel/v1-1/contract.js'
 import { governance } from './governance/contract.js'
 import { contractSettings, contractVersions } from './governance/records.js'
 import { governance23 } from './governance/v2-3/contract.js'
+import { governance24 } from './governance/v2-4/contract.js'
 import { identity } from './identity/contract.js'
 import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
@@ -37,9 +39,10 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   pki22,
   governance23,
   fuel11,
+  governance24,
 ]
 
-const SYSTEM: SystemContracts = {
+const SYSTEM: Omit<SystemContracts, 'deployed'> = {
   identity: { contract: identity.name, organizations, keys: memberKeys },
   governance: { contract: governance.name, settings: contractSettings, versions: contractVersions },
 }
@@ -55,10 +58,11 @@ const SYSTEM: SystemContracts = {
 export function createRuntime(options: RuntimeOptions): Runtime {
   const contracts = withAllVersions(options.contracts)
   const initial = initialVersions(contracts, options.genesis)
+  const system = { ...SYSTEM, deployed: new Deployments(options.suite) }
   return createEngine({
     ...options,
     contracts,
-    system: SYSTEM,
+    system,
     codeHashes: CODE_HASHES,
     builtIn: BUILT_IN_CONTRACTS,
     initial,

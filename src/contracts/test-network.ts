@@ -23,6 +23,8 @@ import type {
   Transaction,
 } from '../protocol/types/index.js'
 import { BUILT_IN_CONTRACTS, createRuntime, foundingVersions } from './built-in.js'
+import { readCodeFile } from './code/code-file.js'
+import { uploadCalls } from './code/store.js'
 import type { RefusalInfo } from './engine/callers.js'
 import { faultText } from './engine/canonical.js'
 import type { Contract, Json } from './engine/contract.js'
@@ -62,6 +64,8 @@ export interface TestReceipt extends Pick<Receipt, 'transaction' | 'status' | 'c
   readonly events: readonly { readonly name: string; readonly data: Json }[]
   /** The reason for a `runtime/contract-fault`. Its `cause` is what the handler threw. */
   readonly fault?: Error
+  /** The fuel that code in the sandbox has used. Each unit of the cost of a method buys 10,000. */
+  readonly fuel?: number
 }
 
 const START_MS = 1_767_225_600_000
@@ -85,14 +89,17 @@ export class TestNetwork {
   #timeMs: TimeMs
   /** The last fault that the runtime has reported. */
   #fault: Error | undefined
+  #fuel: number | undefined
 
   /**
-   * @param contracts those besides the built-in ones, as a module exports them
+   * @param contracts those besides the built-in ones, as a module exports them. A text is a file of `etalon code build`,
+   *   which is deployed
    * @throws AssertionFailed if the definition of a contract breaks a rule of `Contract`
    */
-  constructor(contracts: readonly Contract[], options: TestNetworkOptions = {}) {
-    for (const contract of contracts) assertNotAsync(contract)
-    const all = [...BUILT_IN_CONTRACTS, ...contracts]
+  constructor(contracts: readonly (Contract | string)[], options: TestNetworkOptions = {}) {
+    const modules = contracts.filter((contract) => typeof contract !== 'string')
+    for (const contract of modules) assertNotAsync(contract)
+    const all = [...BUILT_IN_CONTRACTS, ...modules]
     const genesis = genesisOf(all, options)
     this.#timeMs = genesis.createdMs
     this.#networkId = networkIdOf(sha256, genesis)
@@ -103,11 +110,55 @@ export class TestNetwork {
       genesis,
       checkContracts: options.checkContracts ?? true,
       onWarning: options.onWarning ?? printWarning,
+      onFuel: (fuel) => {
+        this.#fuel = fuel
+      },
       onFault: ({ error }) => {
         this.#fault = new Error(faultText(error), { cause: error })
       },
     })
     this.#state.apply(this.#runtime.genesisState())
+    for (const contract of contracts) if (typeof contract === 'string') this.deploy(contract)
+  }
+
+  /**
+   * Uploads a file of `etalon code build`, and lets the organizations vote for it. It then runs in the sandbox, as on a
+   * replica. A file with a higher version replaces the one before.
+   * @throws EtalonError `code/invalid`, or with the code of a refusal by `governance`
+   */
+  deploy(file: string): void {
+    const declaration = readCodeFile(file)
+    if ('problem' in declaration || declaration.kind !== 'contract') {
+      const problem = 'problem' in declaration ? declaration.problem : 'it is an algorithm'
+      throw new EtalonError('code/invalid', `the text is no built contract: ${problem}`)
+    }
+    const govern = (organization: string, method: string, args: unknown): Record<string, Json> => {
+      const receipt = this.submit(organization, 'governance', method, args)
+      if (receipt.status === 'refused') throw this.#errorOf(receipt)
+      return receipt.result as Record<string, Json>
+    }
+    const [proposer = ''] = this.#founders
+    const { name: contract, version } = declaration
+    const code = toHex(sha256(utf8(file)))
+    for (const part of uploadCalls(file, code)) govern(proposer, 'upload', part)
+    const changes = [{ kind: 'code', contract, version, code }]
+    const { proposal } = govern(proposer, 'propose', { title: contract, changes, expiresMs: this.#timeMs + 1 })
+    for (const voter of this.#founders) {
+      if (govern(voter, 'vote', { proposal, approve: true }).status !== 'open') break
+    }
+    // The contract gets its initial state in its first block.
+    this.#fault = undefined
+    this.#execute([])
+    if (this.#fault !== undefined)
+      throw new EtalonError('code/invalid', `its genesis failed: ${(this.#fault as Error).message}`)
+  }
+
+  #execute(transactions: readonly Transaction[]): readonly Receipt[] {
+    const height = this.#height + 1
+    const { receipts, changes } = this.#runtime.execute({ height, timeMs: this.#timeMs }, transactions, this.#state)
+    this.#state.apply(changes)
+    this.#height = height
+    return receipts
   }
 
   /** The time of the next block. Only `advance` changes it. */
@@ -132,10 +183,8 @@ export class TestNetwork {
     if (rejection !== undefined) throw this.#errorOf(rejection)
     if (this.#runtime.inForce(block.height, this.#state).costOf(transaction) > DEFAULT_PARAMETERS.proposalCostMax)
       throw new EtalonError('transaction/over-cost', `${contract}/${method} costs more than a block`)
-    const { receipts, changes } = this.#runtime.execute(block, [transaction], this.#state)
-    this.#state.apply(changes)
-    this.#height = block.height
-    const receipt = receipts[0] as Receipt
+    this.#fuel = undefined
+    const receipt = this.#execute([transaction])[0] as Receipt
     const fault = this.#faultOf(receipt)
     return {
       ...receipt,
@@ -143,6 +192,7 @@ export class TestNetwork {
       result: receipt.status === 'done' ? parsed(receipt.result) : null,
       events: receipt.events.map(({ name, data }) => ({ name, data: parsed(data) })),
       ...(fault === undefined ? {} : { fault }),
+      ...(this.#fuel === undefined ? {} : { fuel: this.#fuel }),
     }
   }
 

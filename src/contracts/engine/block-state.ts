@@ -2,6 +2,7 @@ import { compareUtf8, fromUtf8, utf8 } from '../../base/bytes.js'
 import type { StateChange, StateReader } from '../../protocol/ports.js'
 import { encodeCanonical } from './canonical.js'
 import type { Json, StateView } from './contract.js'
+import { ContractMistake } from './mistakes.js'
 
 /**
  * Key of the state in UTF-8, with the name of the contract.
@@ -125,7 +126,7 @@ export class TransactionState {
   set(key: string, value: Json): void {
     const text = encodeCanonical(value)
     if (text.length > STATE_VALUE_LENGTH_MAX)
-      throw new RangeError(`the value of ${key} is longer than ${STATE_VALUE_LENGTH_MAX} characters`)
+      throw new ContractMistake(`the value of ${key} is longer than ${STATE_VALUE_LENGTH_MAX} characters`)
     this.#change(key, text)
   }
 
@@ -143,15 +144,15 @@ export class TransactionState {
     this.#changes ??= new Map()
     this.#changes.set(key, text)
     if (this.#changes.size > STATE_CHANGES_MAX)
-      throw new RangeError(`a transaction may change at most ${STATE_CHANGES_MAX} keys`)
+      throw new ContractMistake(`a transaction may change at most ${STATE_CHANGES_MAX} keys`)
   }
 }
 
 function assertKey(key: string): void {
-  if (!key.isWellFormed()) throw new RangeError('a key contains a lone surrogate')
+  if (!key.isWellFormed()) throw new ContractMistake('a key contains a lone surrogate')
   // UTF-8 needs at most three bytes per code unit.
   if (key.length * 3 > STATE_KEY_BYTES_MAX && utf8(key).length > STATE_KEY_BYTES_MAX) {
-    throw new RangeError(`a key is longer than ${STATE_KEY_BYTES_MAX} bytes`)
+    throw new ContractMistake(`a key is longer than ${STATE_KEY_BYTES_MAX} bytes`)
   }
 }
 

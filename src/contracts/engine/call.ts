@@ -14,6 +14,7 @@ import type {
   Task,
   TaskContext,
 } from './contract.js'
+import { ContractMistake } from './mistakes.js'
 import { MUST_NOT_BE_ASYNC } from './promises.js'
 import { type Entry, isCodeOf } from './registry.js'
 import { type InForce, type Settings, settingsOf } from './settings.js'
@@ -65,6 +66,9 @@ export interface BlockContext {
   readonly settings: Settings
   readonly network: Digest
   readonly parameterProblem: (contract: string, values: Json) => string | undefined
+  /** Returns whether a contract is in force that is built in, or that operators have installed. */
+  readonly isInstalled: (contract: string) => boolean
+  readonly onFuel: ((fuel: number) => void) | undefined
   /** Tells the author of a method about a likely mistake. It changes no result. */
   readonly warn: (entry: Entry<Method>, problem: string) => void
 }
@@ -114,6 +118,15 @@ export class Call implements TaskContext {
 
   #namespace(contract: string, readOnly = false): Namespace {
     return new Namespace(contract, this.#overlay(), readOnly, this)
+  }
+
+  isInstalled(contract: string): boolean {
+    return this.#block.isInstalled(contract)
+  }
+
+  /** Reports the fuel that this call has used in the sandbox. */
+  noteFuel(fuel: number): void {
+    this.#block.onFuel?.(fuel)
   }
 
   warn(problem: string): void {
@@ -167,7 +180,7 @@ export class Call implements TaskContext {
 
   writable(contract: string): MutableStateView {
     const { name, writes } = this.#entry.contract
-    if (writes?.includes(contract) !== true) throw new RangeError(`${name} must list ${contract} in writes`)
+    if (writes?.includes(contract) !== true) throw new ContractMistake(`${name} must list ${contract} in writes`)
     return this.#namespace(contract)
   }
 
@@ -186,7 +199,8 @@ export class Call implements TaskContext {
     if (this.hasEnded) this.warn(TOO_LATE)
     if (!this.#entry.definition.events.includes(name)) assertUnlisted(this.#entry, 'method', 'event', name)
     this.#events ??= []
-    if (this.#events.length >= EVENTS_MAX) throw new RangeError(`a transaction may emit at most ${EVENTS_MAX} events`)
+    if (this.#events.length >= EVENTS_MAX)
+      throw new ContractMistake(`a transaction may emit at most ${EVENTS_MAX} events`)
     this.#events.push({ name, data: encodeOutput(data) })
   }
 
@@ -209,7 +223,7 @@ export class Call implements TaskContext {
 export function encodeOutput(value: Json): string {
   const text = encodeCanonical(value)
   if (text.length > OUTPUT_LENGTH_MAX)
-    throw new RangeError(`a result or event is longer than ${OUTPUT_LENGTH_MAX} characters`)
+    throw new ContractMistake(`a result or event is longer than ${OUTPUT_LENGTH_MAX} characters`)
   return text
 }
 
@@ -228,13 +242,13 @@ export function assertUnlisted(
   kind: 'event' | 'refusal',
   code: string,
 ): void {
-  if (definition.unlisted !== true) throw new RangeError(`the ${user} does not list the ${kind} ${code}`)
+  if (definition.unlisted !== true) throw new ContractMistake(`the ${user} does not list the ${kind} ${code}`)
   if (isCodeOf(contract.name, code)) return
-  throw new RangeError(`the ${kind} ${code} must have the form ${contract.name}/…, in lower case and with hyphens`)
+  throw new ContractMistake(`the ${kind} ${code} must have the form ${contract.name}/…, in lower case and with hyphens`)
 }
 
 export function assertReads(contract: Contract, other: string): void {
-  if (!contract.reads.includes(other)) throw new RangeError(`${contract.name} must list ${other} in reads`)
+  if (!contract.reads.includes(other)) throw new ContractMistake(`${contract.name} must list ${other} in reads`)
 }
 
 class Namespace implements MutableStateView {
@@ -270,7 +284,7 @@ class Namespace implements MutableStateView {
   }
 
   #beforeChange(): void {
-    if (this.#readOnly) throw new RangeError('the state of another contract is read-only')
+    if (this.#readOnly) throw new ContractMistake('the state of another contract is read-only')
     if (this.#call.hasEnded) this.warn(TOO_LATE)
   }
 }

@@ -33,6 +33,8 @@ export interface MethodDescription extends QueryDescription {
   /** Empty: any member. */
   readonly kinds: readonly Member['kind'][]
   readonly signed: boolean
+  /** Cost units of a call. Each one buys deployed code 10,000 fuel. */
+  readonly cost?: number
   readonly events: readonly Meaning[]
 }
 
@@ -40,6 +42,8 @@ export interface MethodDescription extends QueryDescription {
 export interface ContractDescription {
   readonly name: string
   readonly version: string
+  /** Only code that is deployed from the ledger has it: the SHA-256 of its file, and the number of its engine. */
+  readonly deployed?: { readonly code: string; readonly engine: number }
   readonly summary: string
   readonly reads: readonly string[]
   readonly methods: readonly MethodDescription[]
@@ -63,6 +67,7 @@ function describeMethod(contract: Contract, name: string, method: Method): Metho
     roles: method.roles === 'any' ? [] : method.roles,
     kinds: method.kinds ?? [],
     signed: method.signed === true,
+    cost: method.cost ?? 1,
     events: meanings(method.events, contract.events),
   }
 }

@@ -71,6 +71,8 @@ export interface RuntimeOptions {
   readonly checkContracts?: boolean
   /** Called when a query of a contract that is not built in begins, with the promise of its end. @internal */
   readonly onQuery?: (contract: string, query: string, ended: Promise<unknown>) => void
+  /** Called with the fuel that a call has used in the sandbox. @internal */
+  readonly onFuel?: ((fuel: number) => void) | undefined
   /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
@@ -101,7 +103,7 @@ export interface Runtime {
   readonly withoutInitialState?: readonly ContractVersion[]
   /**
    * Returns the contracts of a height.
-   * @param state the one before that height, or any later one
+   * @param state the one before that height, or the one after it
    * @throws EtalonError `runtime/contract-missing`
    */
   inForce(height: Height, state: StateReader): ContractsInForce

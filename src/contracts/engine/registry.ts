@@ -33,6 +33,8 @@ export interface Entry<D extends Method | Query> {
   readonly refusals: ReadonlySet<string>
   readonly run: RunCode
   fits(value: unknown): boolean
+  /** Only deployed code has it, whose arguments always fit. Describes a mismatch that the code is sure to find. */
+  earlyProblem?(args: unknown, bytes: number): string | undefined
 }
 
 /** Fixed identities of versions, by `<name>@<version>`. */
@@ -42,16 +44,19 @@ export interface Registered {
   readonly contract: Contract
   /** The fixed identity of the version, or else the SHA-256 of its declaration. */
   readonly code: Digest
+  /** Only deployed code has it: the number of the engine that runs it. `code` is then the SHA-256 of its file. */
+  readonly engine?: number
   readonly methods: ReadonlyMap<string, Entry<Method>>
   readonly queries: ReadonlyMap<string, Entry<Query>>
   /** Runs its `genesis`. */
   readonly run: RunCode
 }
 
-export const versionOf = ({ contract: { name, version }, code }: Registered): ContractVersion => ({
+export const versionOf = ({ contract: { name, version }, code, engine }: Registered): ContractVersion => ({
   name,
   version,
   code,
+  ...(engine === undefined ? {} : { engine }),
 })
 
 /** The contracts of a node by name and version. Invalid definitions are bugs and fail an assertion. */
@@ -111,7 +116,9 @@ export class Registry {
 
   /** Returns the SHA-256 of the names, versions and declared methods of a set. Texts for people are excluded. */
   hash(suite: CryptoSuite, contracts: readonly Registered[]): Digest {
-    const set = contracts.map(({ contract }) => declarationText(contract))
+    const set = contracts.map(({ contract, code, engine }) =>
+      engine === undefined ? declarationText(contract) : encodeCanonical({ name: contract.name, code, engine }),
+    )
     return toHex(suite.sha256(utf8(`etalon contract set 1\n[${set.join(',')}]`)))
   }
 }

@@ -1,6 +1,6 @@
 import type { Digest } from '../../protocol/types/index.js'
 import { StateUnreadable } from './block-state.js'
-import { type BlockContext, Call, encodeOutput, type Refusal } from './call.js'
+import { type BlockContext, Call, encodeOutput, Refusal } from './call.js'
 import type { Caller } from './contract.js'
 import { MUST_NOT_BE_ASYNC } from './promises.js'
 import type { PreparedCall } from './task.js'
@@ -27,7 +27,9 @@ export function runCall(block: BlockContext, prepared: PreparedCall, transaction
     })
     outcome = { kind: 'done', result, call }
   } catch (error) {
-    outcome = { kind: 'fault', error }
+    // Deployed code checks its arguments itself, and so refuses with a code that its context would not permit.
+    const isOwnCheck = error instanceof Refusal && entry.earlyProblem !== undefined
+    outcome = isOwnCheck ? { kind: 'refused', refusal: error } : { kind: 'fault', error }
   }
   call.hasEnded = true
   if (block.state.failure !== undefined) throw block.state.failure

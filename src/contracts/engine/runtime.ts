@@ -4,13 +4,14 @@ import type { StateChange, StateReader } from '../../protocol/ports.js'
 import type { ContractVersion, Digest, Genesis, Height, Receipt, Transaction } from '../../protocol/types/index.js'
 import { checkArguments, parseArguments } from './arguments.js'
 import { BlockState, readText } from './block-state.js'
-import type { BlockContext, Call, Refusal } from './call.js'
+import { type BlockContext, type Call, Refusal } from './call.js'
 import { Callers, type RuntimeRefusal } from './callers.js'
-import { canonicalBytes } from './canonical.js'
+import { canonicalBytes, NotCanonical } from './canonical.js'
 import type { Caller, Contract, Json, Method, Query, RefusalEntry } from './contract.js'
 import { describeContracts, RUNTIME_REFUSALS, refusalMeanings } from './describe.js'
 import { addedState, genesisEntries } from './initial-state.js'
 import type { Answer, Block, ContractsInForce, Description, Execution, Runtime, RuntimeOptions } from './interface.js'
+import { AgreedFault, ContractMistake } from './mistakes.js'
 import type { QueryReader } from './query-context.js'
 import { type CodeHashes, type Entry, type Registered, Registry, versionOf } from './registry.js'
 import { runCall } from './run-call.js'
@@ -73,7 +74,13 @@ type Prepared = RuntimeRefusal | PreparedCall
 
 const EMPTY = new Uint8Array(0)
 const NO_EVENTS: readonly never[] = []
-const FAULT: RuntimeRefusal = { code: 'runtime/contract-fault', detail: 'the contract failed; nothing was changed' }
+
+/** Message and type of any other error are left out, because they differ between versions of V8. */
+const faultOf = (error: unknown): Refusal =>
+  new Refusal(
+    'runtime/contract-fault',
+    `${error instanceof AgreedFault ? error.message : 'the contract failed'}; nothing was changed`,
+  )
 
 class ContractRuntime implements Runtime {
   readonly #options: EngineOptions
@@ -107,7 +114,7 @@ class ContractRuntime implements Runtime {
     )
     supervisor.warnOfAsyncMethods()
     this.#settings = new Settings(governance, options.suite)
-    this.#versions = new Versions(governance, this.#registry, options.initial)
+    this.#versions = new Versions(options.system, this.#registry, options.initial)
     this.versions = this.#registry.names.flatMap((name) => this.#registry.versions(name).map(versionOf))
     this.#network = toHex(networkIdOf(options.suite.sha256, options.genesis))
     this.#set = this.#setOf(this.#versions.all(0, () => undefined))
@@ -148,6 +155,16 @@ class ContractRuntime implements Runtime {
       const { name } = registered.contract
       if (byName.get(name) !== registered) continue
       if (this.#versions.isAddedAt(name, height, (key) => state.text(key))) state.commit(changes)
+    }
+    for (const registered of this.#options.system.deployed.addedAt(height, (key) => state.text(key))) {
+      try {
+        state.commit(addedState(registered, this.#options.genesis))
+      } catch (error) {
+        // A stranger's code must not stop the block, so the contract starts empty.
+        if (!(error instanceof AgreedFault || error instanceof ContractMistake || error instanceof NotCanonical))
+          throw error
+        this.#options.onFault?.({ contract: registered.contract.name, method: 'genesis', error })
+      }
     }
   }
 
@@ -196,7 +213,10 @@ class ContractRuntime implements Runtime {
     const { parameters } = genesis
     const network = this.#network
     const warn = (entry: Entry<Method>, problem: string): void => this.#supervisor.warn(entry, problem)
-    return { height, timeMs, suite, parameters, state, settings: this.#settings, network, parameterProblem, warn }
+    const isInstalled = (contract: string): boolean =>
+      byName.has(contract) && byName.get(contract)?.engine === undefined
+    const functions = { parameterProblem, warn, isInstalled, onFuel: this.#options.onFuel }
+    return { height, timeMs, suite, parameters, state, settings: this.#settings, network, ...functions }
   }
 
   /**
@@ -234,6 +254,8 @@ class ContractRuntime implements Runtime {
     const prepared = this.#prepare(transaction, by)
     this.#judged.set(transaction, { by, prepared })
     if ('code' in prepared) return prepared
+    const problem = prepared.entry.earlyProblem?.(prepared.args, transaction.args.length)
+    if (problem !== undefined) return invalidArguments(problem)
     const { definition } = prepared.entry
     let caller = authorized(definition, this.#admissionAt(reader, height).callers.of(transaction))
     if ('code' in caller) {
@@ -288,8 +310,7 @@ class ContractRuntime implements Runtime {
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {
     const { contract, method, id } = transaction
     this.#options.onFault?.({ contract, method, error, transaction: id })
-    // Message and type of the error are excluded, because they differ between versions of V8.
-    return refusedReceipt(transaction, FAULT)
+    return refusedReceipt(transaction, faultOf(error))
   }
 
   async query(contract: string, name: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer> {
@@ -306,7 +327,7 @@ class ContractRuntime implements Runtime {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))
       if ('ok' in outcome) return outcome
       this.#options.onFault?.({ contract, method: name, error: outcome.error })
-      return { ok: false, ...FAULT, ...(outcome.remedy === undefined ? {} : { remedy: outcome.remedy }) }
+      return { ok: false, ...faultOf(outcome.error) }
     } finally {
       pinned?.release()
     }
@@ -327,11 +348,20 @@ class ContractRuntime implements Runtime {
         given === undefined ? this.#registry.versions(name).at(-1) : this.#registry.get(name, given.version)
       return registered?.contract ?? []
     })
-    return { contracts: describeContracts(contracts), refusals: refusalMeanings(RUNTIME_REFUSALS) }
+    const deployed = [...this.#options.system.deployed.known()]
+      .filter(({ code }) => versions.some((it) => it.code === code))
+      .flatMap(({ contract, code, engine = 0 }) =>
+        describeContracts([contract]).map((it) => ({ ...it, deployed: { code, engine } })),
+      )
+    const installed = contracts.filter(({ name }) => !deployed.some((it) => it.name === name))
+    return { contracts: [...describeContracts(installed), ...deployed], refusals: refusalMeanings(RUNTIME_REFUSALS) }
   }
 
   explain(code: string): RefusalEntry | undefined {
-    return this.#registry.explain(code)
+    const deployed = [...this.#options.system.deployed.known()].findLast((it) =>
+      Object.hasOwn(it.contract.refusals, code),
+    )
+    return this.#registry.explain(code) ?? deployed?.contract.refusals[code]
   }
 }
 

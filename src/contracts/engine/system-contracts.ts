@@ -1,6 +1,7 @@
-import type { KeyType, Member, Role } from '../../protocol/types/index.js'
+import type { Height, KeyType, Member, Role } from '../../protocol/types/index.js'
 import { parseValue } from './block-state.js'
 import type { Json, StateView } from './contract.js'
+import type { Registered } from './registry.js'
 import type { Table } from './table.js'
 
 /**
@@ -10,6 +11,17 @@ import type { Table } from './table.js'
 export interface SystemContracts {
   readonly identity: IdentityTables
   readonly governance: GovernanceTables
+  readonly deployed: DeployedCode
+}
+
+/** The contracts whose code is in the state. Each runtime has its own. */
+export interface DeployedCode {
+  /** Returns those that execute a height, in the order of their names. */
+  inForce(height: Height, read: ReadText): readonly Registered[]
+  /** Returns those of them that start with their initial state at this height. */
+  addedAt(height: Height, read: ReadText): readonly Registered[]
+  /** Returns those that were last found in the state. */
+  known(): Iterable<Registered>
 }
 
 /** Tables that define who may act for an organization. */

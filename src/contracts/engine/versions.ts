@@ -1,7 +1,14 @@
 import { EtalonError } from '../../base/errors.js'
 import type { Genesis, Height, Transaction } from '../../protocol/types/index.js'
 import type { Registered, Registry } from './registry.js'
-import { type GovernanceTables, type ReadText, stateOf, type VersionEntry } from './system-contracts.js'
+import {
+  type DeployedCode,
+  type GovernanceTables,
+  type ReadText,
+  type SystemContracts,
+  stateOf,
+  type VersionEntry,
+} from './system-contracts.js'
 
 /** Any other version could produce different blocks, so a replica must stop. */
 const contractMissing = (message: string): EtalonError => new EtalonError('runtime/contract-missing', message)
@@ -12,6 +19,7 @@ const costIn = (registered: Registered | undefined, method: string): number =>
 /** Determines the version of each contract at a height: the approved one, else the initial one (ADR 7). */
 export class Versions {
   readonly #governance: GovernanceTables
+  readonly #deployed: DeployedCode
   readonly #registry: Registry
   /** The version that the genesis names, else the first one. In the order of the contract set. */
   readonly #initial: ReadonlyMap<string, Registered | undefined>
@@ -21,8 +29,9 @@ export class Versions {
    * @param named versions that the genesis names
    * @throws EtalonError `runtime/contract-missing`
    */
-  constructor(governance: GovernanceTables, registry: Registry, named: Genesis['contracts']) {
+  constructor({ governance, deployed }: SystemContracts, registry: Registry, named: Genesis['contracts']) {
     this.#governance = governance
+    this.#deployed = deployed
     this.#registry = registry
     this.#named = new Map(Object.entries(named ?? {}))
     for (const [name, version] of this.#named) {
@@ -43,6 +52,11 @@ export class Versions {
    * @throws EtalonError `runtime/contract-missing`
    */
   inForce(contract: string, height: Height, read: ReadText): Registered | undefined {
+    const installed = this.#installed(contract, height, read)
+    return installed ?? this.#deployed.inForce(height, read).find((it) => it.contract.name === contract)
+  }
+
+  #installed(contract: string, height: Height, read: ReadText): Registered | undefined {
     const initial = this.#initial.get(contract)
     if (initial === undefined) return undefined
     const last = this.#approved(contract, read).findLast(({ from }) => from <= height)
@@ -74,7 +88,8 @@ export class Versions {
 
   /** Returns all contracts in force, in the order of the contract set. */
   all(height: Height, read: ReadText): readonly Registered[] {
-    return [...this.#initial.keys()].flatMap((name) => this.inForce(name, height, read) ?? [])
+    const installed = [...this.#initial.keys()].flatMap((name) => this.#installed(name, height, read) ?? [])
+    return [...installed, ...this.#deployed.inForce(height, read)]
   }
 
   /** Returns the cost in the initial version. All replicas have this version, whatever their height and release. */
@@ -89,10 +104,11 @@ export class Versions {
   }
 
   /**
-   * Returns the cost in a block. Only a version that states its changes has costs of its own: release 0.1.0 charged those
+   * Returns the cost in a block. Only deployed code and a version that states its changes have costs of their own: release 0.1.0 charged those
    * of the initial version for every other, and its blocks must replay.
    */
   costUnder(inForce: Registered | undefined, transaction: Transaction): number {
-    return inForce?.contract.follows === undefined ? this.initialCost(transaction) : costIn(inForce, transaction.method)
+    const hasOwnCosts = inForce?.contract.follows !== undefined || inForce?.engine !== undefined
+    return hasOwnCosts ? costIn(inForce, transaction.method) : this.initialCost(transaction)
   }
 }

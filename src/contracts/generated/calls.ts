@@ -36,6 +36,7 @@ import type {
   VersionsRecord,
   ViewRecord,
 } from '../governance/records.js'
+import type { Deployment } from '../governance/v2-4/records.js'
 import type { MemberRecord, OrganizationRecord } from '../identity/records.js'
 import type { DccItem, DccRecord, DccStatus } from '../logbook/records.js'
 import type { Finding, VersionProblem } from '../measuring/evaluation.js'
@@ -404,6 +405,16 @@ export interface GovernanceMethods {
     readonly title: string
     readonly changes: readonly (
       | {
+          readonly kind: 'code'
+          readonly contract: string
+          readonly version: string
+          readonly code: string
+        }
+      | {
+          readonly kind: 'retire'
+          readonly contract: string
+        }
+      | {
           readonly kind: 'admit'
           readonly organization: string
           readonly name: string
@@ -517,6 +528,12 @@ export interface GovernanceMethods {
     readonly status: ProposalStatus
     readonly waitsFor: readonly number[]
   }
+
+  /** Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file. */
+  upload(args: { readonly code: string; readonly part: number; readonly parts: number; readonly text: string }): {
+    readonly code: string
+    readonly isComplete: boolean
+  }
 }
 
 /** Queries of the contract `governance`. */
@@ -544,6 +561,12 @@ export interface GovernanceQueries {
 
   /** Changes of rights and settings, in chronological order. `after` is the last index of the previous page. */
   audit(args: { readonly limit?: number; readonly after?: number }): readonly AuditEntry[]
+
+  /** The text of an uploaded file of code. Compare its SHA-256 with the hash. */
+  code(args: { readonly code: string }): string
+
+  /** The decisions to deploy or retire code under a name, oldest first. */
+  deployments(args: { readonly contract: string }): readonly Deployment[]
 }
 
 /** Methods of the contract `identity`. */

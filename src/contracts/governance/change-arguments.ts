@@ -31,6 +31,7 @@ const Addresses = Type.Array(Type.String({ minLength: 1, maxLength: ADDRESS_LENG
   maxItems: ADDRESSES_MAX,
 })
 const Contract = Type.String({ minLength: 1, maxLength: 32, pattern: '^[a-z][a-z0-9-]*$' })
+const Version = Type.String({ minLength: 5, maxLength: LIMITS.nameLengthMax, pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+$' })
 const Roles = Type.Array(Type.Union(ROLES.map((role) => Type.Literal(role))), { maxItems: ROLES.length })
 
 const ADMISSION = {
@@ -41,7 +42,10 @@ const ADMISSION = {
   admin: object({ name: Name, ...PublicKey }),
 }
 
-const changesWith = <Admission extends Schema>(admission: Admission) =>
+const changesWith = <Admission extends Schema, More extends Schema = never>(
+  admission: Admission,
+  ...more: readonly More[]
+) =>
   Type.Union([
     object({ kind: Type.Literal('add'), organization: Name, consensusKey: Hash, peerId: PeerId, addresses: Addresses }),
     object({ kind: Type.Literal('remove'), replica: ReplicaId }),
@@ -63,10 +67,11 @@ const changesWith = <Admission extends Schema>(admission: Admission) =>
     object({
       kind: Type.Literal('contract'),
       contract: Contract,
-      version: Type.String({ minLength: 5, maxLength: LIMITS.nameLengthMax, pattern: '^[0-9]+\\.[0-9]+\\.[0-9]+$' }),
+      version: Version,
       code: Hash,
       from: HeightArgument,
     }),
+    ...more,
   ])
 
 /** Signature in hexadecimal. */
@@ -74,5 +79,12 @@ export const Signature = Type.String({ minLength: 128, maxLength: 128, pattern: 
 
 /** Changes that organizations can vote on. */
 export const ChangeArgument = changesWith(object(ADMISSION))
-/** The same from version 2.3.0 on. */
-export const ProvenChangeArgument = changesWith(object({ ...ADMISSION, possession: Type.Optional(Signature) }))
+const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
+/** The same in version 2.3.0. */
+export const ProvenChangeArgument = changesWith(ProvenAdmission)
+const Deploying = [
+  object({ kind: Type.Literal('code'), contract: Contract, version: Version, code: Hash }),
+  object({ kind: Type.Literal('retire'), contract: Contract }),
+]
+/** The same from version 2.4.0 on. */
+export const DeployingChangeArgument = changesWith(ProvenAdmission, ...Deploying)

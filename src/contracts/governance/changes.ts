@@ -22,6 +22,8 @@ import {
   views,
 } from './records.js'
 import { isPossessed, releaseKey } from './v2-3/possession.js'
+import { applyDeployment, deployProblem } from './v2-4/deploy.js'
+import { deployments } from './v2-4/records.js'
 
 /**
  * Approved versions of one contract.
@@ -51,7 +53,7 @@ export const CHANGE_REFUSALS: readonly ChangeRefusal[] = [
 ]
 
 export interface ChangeProblem {
-  readonly code: ChangeRefusal
+  readonly code: ChangeRefusal | 'governance/bad-deployment'
   readonly detail: string
 }
 
@@ -65,6 +67,8 @@ interface SoFar {
   readonly keys: Set<string>
   /** First heights of the versions, by contract. */
   readonly versions: Map<string, readonly number[]>
+  /** Names under which code is deployed or retired. */
+  readonly deployed: string[]
 }
 
 const problem = (code: ChangeRefusal, detail: string): ChangeProblem => ({ code, detail })
@@ -75,7 +79,7 @@ export function changesProblem(
   changes: readonly Change[],
   replicas: readonly ReplicaRecord[],
 ): ChangeProblem | undefined {
-  const soFar: SoFar = { organizations: new Map(), keys: new Set(), versions: new Map() }
+  const soFar: SoFar = { organizations: new Map(), keys: new Set(), versions: new Map(), deployed: [] }
   for (const change of changes) {
     const found = changeProblem(ctx, change, soFar)
     if (found !== undefined) return found
@@ -117,6 +121,12 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
     }
     case 'contract':
       return versionProblem(ctx, change, soFar)
+    case 'code':
+    case 'retire': {
+      const detail = deployProblem(ctx, change, [...soFar.deployed, ...soFar.versions.keys()])
+      soFar.deployed.push(change.contract)
+      return detail === undefined ? undefined : { code: 'governance/bad-deployment', detail }
+    }
   }
 }
 
@@ -161,8 +171,14 @@ function admitProblem(ctx: Context, change: Of<'admit'>, soFar: SoFar): ChangePr
  * Does not check whether the release of this replica has the version. Releases can be installed before or after the
  * vote.
  */
-function versionProblem(ctx: Context, change: Of<'contract'>, { versions }: SoFar): ChangeProblem | undefined {
+function versionProblem(
+  ctx: Context,
+  change: Of<'contract'>,
+  { versions, deployed }: SoFar,
+): ChangeProblem | undefined {
   const { contract } = change
+  if (deployed.includes(contract) || deployments.has(ctx.state, contract))
+    return problem('governance/bad-version', `the name ${contract} belongs to deployed code`)
   const known = contractVersions.get(ctx.state, contract) ?? []
   const heights = [...known.map((version) => version.from), ...(versions.get(contract) ?? [])]
   if (heights.length >= VERSIONS_MAX) {
@@ -222,6 +238,10 @@ function applyChange(ctx: Context, proposal: number, change: Change): void {
       contractVersions.set(ctx.state, contract, [...known, { version, code, from, proposal }])
       return
     }
+    case 'code':
+    case 'retire':
+      applyDeployment(ctx, proposal, change)
+      return
     default:
       return
   }

@@ -60,6 +60,10 @@ export type Change =
       readonly code: string
       readonly from: number
     }
+  /** Deploys an uploaded file, which `code` names by its SHA-256. */
+  | { readonly kind: 'code'; readonly contract: string; readonly version: string; readonly code: string }
+  /** Ends a deployed contract. Its state stays. */
+  | { readonly kind: 'retire'; readonly contract: string }
 
 /** Status of a proposal. It is `void` if its changes can no longer be applied. */
 export type ProposalStatus = 'open' | 'approved' | 'rejected' | 'withdrawn' | 'void'

@@ -71,6 +71,8 @@ export interface ContractVersion {
   readonly version: string
   /** The hash that votes and receipts name. */
   readonly code: Digest
+  /** Only code that is deployed from the ledger has it: the number of the engine of its sandbox. */
+  readonly engine?: number
 }
 
 export const CONTRACT_NAME = /^[a-z][a-z0-9-]{0,31}$/

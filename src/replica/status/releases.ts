@@ -76,7 +76,8 @@ export function releasesOf({ self, members, heard, runtime, ledger }: ReleasesIn
     inForce: inForce.some((other) => isSame(it, other)),
     ...(wouldStartEmpty(it) ? { withoutInitialState: true as const } : {}),
   }))
-  return { release: RELEASE, contractVersions, missingVersions }
+  const deployed = inForce.filter(({ engine }) => engine !== undefined).map((it) => ({ ...it, inForce: true }))
+  return { release: RELEASE, contractVersions: [...contractVersions, ...deployed], missingVersions }
 }
 
 /** A halted replica must still report its status, whose `problem` then says why the state or a version is missing. */

@@ -2,8 +2,8 @@ import { Time } from '../../engine/argument-types.js'
 import { announce } from '../../engine/audit.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
-import { ChangeArgument, type ProvenChangeArgument } from '../change-arguments.js'
-import { CHANGE_REFUSALS, changesProblem, readParameters } from '../changes.js'
+import { ChangeArgument, type DeployingChangeArgument } from '../change-arguments.js'
+import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, readParameters } from '../changes.js'
 import { electorate, newestView, setCandidates } from '../decide.js'
 import {
   asJson,
@@ -48,7 +48,10 @@ export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 
 type Context = MethodContext<string, string>
 
-export const proposeWith = (Changes: typeof ProvenChangeArgument) =>
+export const proposeWith = <const More extends 'governance/bad-deployment' = never>(
+  Changes: typeof DeployingChangeArgument,
+  more: readonly More[] = [],
+) =>
   defineMethod({
     summary:
       'Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all.',
@@ -61,7 +64,7 @@ export const proposeWith = (Changes: typeof ProvenChangeArgument) =>
     kinds: ['admin'],
     signed: true,
     events: ['governance/proposed'],
-    refusals: [...CHANGE_REFUSALS, 'governance/bad-expiry', 'governance/too-many-open'],
+    refusals: [...CHANGE_REFUSALS, 'governance/bad-expiry', 'governance/too-many-open', ...more],
     handler(ctx, { title, changes: given, expiresMs }) {
       const { organization } = ctx.caller
       if (expiresMs <= ctx.timeMs || expiresMs > ctx.timeMs + PROPOSAL_DURATION_MAX_MS) {
@@ -75,7 +78,9 @@ export const proposeWith = (Changes: typeof ProvenChangeArgument) =>
       const changes: Change[] = given.map((change): Change => {
         if (change.kind === 'parameters') {
           const read = readParameters(change.values)
-          return 'code' in read ? ctx.refuse(read.code, read.detail) : { ...change, values: read.values }
+          return 'code' in read
+            ? ctx.refuse(read.code as ChangeRefusal, read.detail)
+            : { ...change, values: read.values }
         }
         if (change.kind !== 'add') return change
         const { kind, ...replica } = change
@@ -83,7 +88,8 @@ export const proposeWith = (Changes: typeof ProvenChangeArgument) =>
         return { kind, replica: { id: replicas - 1, ...replica } }
       })
       const problem = changesProblem(ctx, changes, newestView(ctx).replicas)
-      if (problem !== undefined) return ctx.refuse(problem.code, problem.detail)
+      // Only the changes of a version that lists the further refusals can have them.
+      if (problem !== undefined) return ctx.refuse(problem.code as ChangeRefusal, problem.detail)
       const id = known.proposals
       const proposed = { height: ctx.height, timeMs: ctx.timeMs }
       const proposal: ProposalRecord = {

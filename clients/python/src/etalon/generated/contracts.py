@@ -26,6 +26,8 @@ GovernanceProposeChangesExpel = TypedDict("GovernanceProposeChangesExpel", {"kin
 GovernanceProposeChangesRoles = TypedDict("GovernanceProposeChangesRoles", {"kind": Literal["roles"], "organization": str, "roles": Sequence[Literal["nmi", "notified-body", "manufacturer", "utility", "owner", "laboratory", "surveillance", "enroller"]]})
 GovernanceProposeChangesParameters = TypedDict("GovernanceProposeChangesParameters", {"kind": Literal["parameters"], "contract": str, "values": str})
 GovernanceProposeChangesContract = TypedDict("GovernanceProposeChangesContract", {"kind": Literal["contract"], "contract": str, "version": str, "code": str, "from": int})
+GovernanceProposeChangesCode = TypedDict("GovernanceProposeChangesCode", {"kind": Literal["code"], "contract": str, "version": str, "code": str})
+GovernanceProposeChangesRetire = TypedDict("GovernanceProposeChangesRetire", {"kind": Literal["retire"], "contract": str})
 _LogbookRecordQuantitiesRequired = TypedDict("_LogbookRecordQuantitiesRequired", {"name": str, "value": Decimal | str, "unit": str})
 _LogbookRecordQuantitiesOptional = TypedDict("_LogbookRecordQuantitiesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
 class LogbookRecordQuantities(_LogbookRecordQuantitiesRequired, _LogbookRecordQuantitiesOptional): ...
@@ -200,7 +202,7 @@ class Fuel(_Calls[Submitted, Answered]):
 class Governance(_Calls[Submitted, Answered]):
     """Votes of the organizations that operate replicas. They change replicas, organizations, bounds of proposals, and settings and versions of contracts."""
 
-    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract], expires_ms: int) -> Submitted:
+    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire], expires_ms: int) -> Submitted:
         """Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all."""
         return self._submit("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}))
 
@@ -219,6 +221,10 @@ class Governance(_Calls[Submitted, Answered]):
     def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str) -> Submitted:
         """Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
         return self._submit("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}))
+
+    def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
+        """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
+        return self._submit("governance", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
 
     def view(self, *, id: int | None = None, confirmed: bool = False) -> Answered:
         """One view with its replicas, the bounds of its proposals, and its first height. The newest one if no id is given."""
@@ -251,6 +257,14 @@ class Governance(_Calls[Submitted, Answered]):
     def audit(self, *, limit: int | None = None, after: int | None = None, confirmed: bool = False) -> Answered:
         """Changes of rights and settings, in chronological order. `after` is the last index of the previous page."""
         return self._query("governance", "audit", _given({"limit": limit, "after": after}), confirmed)
+
+    def code(self, *, code: str, confirmed: bool = False) -> Answered:
+        """The text of an uploaded file of code. Compare its SHA-256 with the hash."""
+        return self._query("governance", "code", _given({"code": code}), confirmed)
+
+    def deployments(self, *, contract: str, confirmed: bool = False) -> Answered:
+        """The decisions to deploy or retire code under a name, oldest first."""
+        return self._query("governance", "deployments", _given({"contract": contract}), confirmed)
 
 
 class Identity(_Calls[Submitted, Answered]):

@@ -1,0 +1,227 @@
+import {
+  CONTRACT_NAME,
+  CONTRACT_VERSION,
+  type Member,
+  ROLES,
+  type Role,
+  VERSION_LENGTH_MAX,
+} from '../../protocol/types/index.js'
+import { encodeCanonical, NotCanonical } from '../engine/canonical.js'
+import type { Json, RefusalEntry } from '../engine/contract.js'
+import { ContractMistake } from '../engine/mistakes.js'
+import { explain } from '../engine/schema.js'
+import { object, type Schema, Type } from '../engine/type.js'
+import { ENGINE } from '../sandbox/engine.js'
+
+/**
+ * A file of code for the ledger: a comment that declares it in JSON, and then plain JavaScript. Its SHA-256 is its name.
+ * Replicas take callers and costs from the declaration, so they run no code to admit a call or to count a vote.
+ */
+
+/**
+ * Size of a file of code, which has only printable ASCII, tabs and line feeds.
+ * @limit bytes: `code/invalid`
+ */
+export const CODE_LENGTH_MAX = 256 * 1024
+/**
+ * Declaration at the top of a file of code.
+ * @limit bytes: `code/invalid`
+ */
+const DECLARATION_LENGTH_MAX = 65_536
+/**
+ * Cost of a method of deployed code. Each unit buys 10,000 fuel.
+ * @limit cost units: `code/invalid`
+ */
+export const DEPLOYED_COST_MAX = 500
+/**
+ * Methods, queries, refusals or events that deployed code declares, of each kind.
+ * @limit entries: `code/invalid`
+ */
+const DECLARED_MAX = 64
+
+const OPENING = '/* etalon code\n'
+const CLOSING = '\n*/\n'
+
+export type DeclaredQuery = {
+  readonly name: string
+  readonly summary: string
+  /** JSON Schema. Only the sandbox checks a `pattern`. */
+  readonly args: Json
+  readonly refusals: readonly string[]
+}
+
+export type DeclaredMethod = DeclaredQuery & {
+  /** Any organization if absent. */
+  readonly roles?: readonly Role[]
+  readonly kinds?: readonly Member['kind'][]
+  readonly signed: boolean
+  readonly cost: number
+  readonly events: readonly string[]
+}
+
+/** What a file of a contract declares. */
+export type ContractDeclaration = {
+  readonly engine: number
+  readonly kind: 'contract'
+  readonly name: string
+  readonly version: string
+  readonly summary: string
+  readonly reads: readonly string[]
+  /** Whether it has an initial state. */
+  readonly genesis: boolean
+  readonly methods: readonly DeclaredMethod[]
+  readonly queries: readonly DeclaredQuery[]
+  readonly refusals: readonly (Pick<RefusalEntry, 'title' | 'remedy'> & { readonly code: string })[]
+  readonly events: readonly { readonly code: string; readonly text: string }[]
+}
+
+/** What a file of a measuring algorithm declares. */
+export type AlgorithmDeclaration = {
+  readonly engine: number
+  readonly kind: 'algorithm'
+  readonly name: string
+  readonly summary: string
+}
+
+export type Declaration = ContractDeclaration | AlgorithmDeclaration
+
+const Text = Type.String({ maxLength: 500 })
+const ContractName = Type.String({ maxLength: 32, pattern: CONTRACT_NAME.source })
+const Code = Type.String({ maxLength: 64, pattern: '^[a-z0-9/-]+$' })
+const listOf = (items: Schema): Schema => Type.Array(items, { maxItems: DECLARED_MAX })
+const oneOf = (words: readonly string[]): Schema => Type.Union(words.map((word) => Type.Literal(word)))
+
+const COMMON = { engine: Type.Literal(ENGINE), name: ContractName, summary: Text }
+const CALL = {
+  name: Type.String({ maxLength: 64, pattern: '^[a-z][a-zA-Z0-9]*$' }),
+  summary: Text,
+  refusals: listOf(Code),
+}
+
+const ALGORITHM = object({ ...COMMON, kind: Type.Literal('algorithm') })
+/** Without the schemas of the arguments. */
+const CONTRACT = object({
+  ...COMMON,
+  kind: Type.Literal('contract'),
+  version: Type.String({ maxLength: VERSION_LENGTH_MAX, pattern: CONTRACT_VERSION.source }),
+  reads: listOf(ContractName),
+  genesis: Type.Boolean(),
+  methods: listOf(
+    object({
+      ...CALL,
+      roles: Type.Optional(listOf(oneOf(ROLES))),
+      kinds: Type.Optional(listOf(oneOf(['admin', 'operator', 'client']))),
+      signed: Type.Boolean(),
+      cost: Type.Integer({ minimum: 1, maximum: DEPLOYED_COST_MAX }),
+      events: listOf(Code),
+    }),
+  ),
+  queries: listOf(object(CALL)),
+  refusals: listOf(object({ code: Code, title: Text, remedy: Text })),
+  events: listOf(object({ code: Code, text: Text })),
+})
+
+/** Returns whether a text begins as a file of code does. */
+export const isCodeFile = (text: string): boolean => text.startsWith(OPENING.trimEnd())
+
+/** Returns a file of code. Other characters are escaped, so that none can hide or reorder the code that people read. */
+export function formatCodeFile(declaration: Declaration, script: string): string {
+  const json = JSON.stringify(declaration, undefined, 2).replaceAll('*/', '*\\/')
+  const escaped = (unit: string): string => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`
+  return `${OPENING}${json}${CLOSING}${script}`.replace(/[^\t\n -~]/g, escaped)
+}
+
+/** Returns the declaration of a file of code, or what is wrong with the file. It runs nothing. */
+export function readCodeFile(text: string): Declaration | { readonly problem: string } {
+  try {
+    return declarationIn(text)
+  } catch (error) {
+    if (error instanceof ContractMistake || error instanceof NotCanonical) return { problem: error.message }
+    if (error instanceof SyntaxError) return { problem: 'its declaration is not JSON' }
+    throw error
+  }
+}
+
+function expect(holds: boolean, problem: string): asserts holds {
+  if (!holds) throw new ContractMistake(problem)
+}
+
+function declarationIn(text: string): Declaration {
+  expect(text.length <= CODE_LENGTH_MAX, `it has ${text.length} characters, and the limit is ${CODE_LENGTH_MAX}`)
+  expect(!text.includes('\r'), 'it has carriage returns, so an editor or git has changed its line endings')
+  expect(!/[^\t\n -~]/.test(text), 'it has characters besides printable ASCII, such as a byte order mark')
+  const end = text.indexOf(CLOSING)
+  expect(text.startsWith(OPENING) && text.indexOf('*/') === end + 1, 'it does not begin with a declaration')
+  expect(end <= DECLARATION_LENGTH_MAX, `its declaration is longer than ${DECLARATION_LENGTH_MAX} characters`)
+  const parsed = JSON.parse(text.slice(OPENING.length, end)) as Json
+  // This also bounds its depth.
+  const canonical = encodeCanonical(parsed)
+  const isHidden = /(?<!\\)(\\\\)*\\[bfnrtu]|[\u007f-\u009f\u200e\u200f\u202a-\u202e\u2066-\u2069]/
+  expect(!isHidden.test(canonical), 'a text of its declaration has a control character')
+  const declaration = parsed as Declaration | null
+  expect(declaration?.engine === ENGINE, `it is not built for the engine ${ENGINE}`)
+  const problem =
+    declaration.kind === 'contract' ? explain(CONTRACT, withoutArgs(declaration)) : explain(ALGORITHM, declaration)
+  expect(problem === undefined, `in its declaration, ${problem}`)
+  if (declaration.kind === 'contract') checkContract(declaration)
+  return declaration
+}
+
+function withoutArgs(declaration: ContractDeclaration): object {
+  const calls = (list: unknown): unknown =>
+    Array.isArray(list)
+      ? list.map((call) => Object.fromEntries(Object.entries(call ?? {}).filter(([key]) => key !== 'args')))
+      : list
+  return { ...declaration, methods: calls(declaration.methods), queries: calls(declaration.queries) }
+}
+
+function checkContract({ name, methods, queries, refusals, events }: ContractDeclaration): void {
+  for (const calls of [methods, queries]) {
+    expect(new Set(calls.map((call) => call.name)).size === calls.length, 'it declares a method or query twice')
+    for (const call of calls) {
+      expect(!(call.name in Object.prototype), `every object inherits the name ${call.name}`)
+      expect(structureOf(call.args).type === 'object', `the arguments of ${call.name} are no object`)
+    }
+  }
+  const listed = [
+    ...methods.flatMap((method) => method.events),
+    ...[...methods, ...queries].flatMap((it) => it.refusals),
+  ]
+  for (const code of [...listed, ...[...refusals, ...events].map((entry) => entry.code)])
+    expect(code.startsWith(`${name}/`), `${code} does not begin with ${name}/`)
+}
+
+/**
+ * Returns a stranger's schema without its patterns, which the host must not run.
+ * @throws ContractMistake if it is not bounded, or has a keyword of the wrong type
+ */
+export function structureOf(value: Json | undefined): Schema {
+  expect(typeof value === 'object' && value !== null && !Array.isArray(value), 'a schema is no object')
+  const { type, anyOf, items, properties, required = [], pattern = '', description = '', ...bounds } = value as Schema
+  const whole = (bound: unknown): number => {
+    expect(typeof bound === 'number', `a schema of the type ${type} lacks a bound`)
+    return bound
+  }
+  expect(typeof pattern === 'string' && typeof description === 'string', 'a pattern or description is no text')
+  expect(type === undefined || typeof type === 'string', 'the type of a schema is no text')
+  if (Array.isArray(anyOf)) return { anyOf: anyOf.map(structureOf) }
+  if (typeof bounds.const === 'string' || typeof bounds.const === 'number') return { const: bounds.const }
+  if (type === 'boolean') return { type }
+  if (type === 'string') return { type, minLength: whole(bounds.minLength ?? 0), maxLength: whole(bounds.maxLength) }
+  if (type === 'integer') return { type, minimum: whole(bounds.minimum), maximum: whole(bounds.maximum) }
+  if (type === 'array')
+    return {
+      type,
+      items: structureOf(items as Json),
+      minItems: whole(bounds.minItems ?? 0),
+      maxItems: whole(bounds.maxItems),
+    }
+  expect(type === 'object' && bounds.additionalProperties === false, 'a schema has no known type, or is an open object')
+  const members = Object.entries(properties ?? {}).map(([name, member]) => [name, structureOf(member as Json)] as const)
+  const names = new Set<unknown>(members.map(([name]) => name))
+  expect(
+    Array.isArray(required) && required.length <= members.length && required.every((name) => names.has(name)),
+    'a schema requires an unknown property',
+  )
+  return { type, required, properties: Object.fromEntries(members), additionalProperties: false }
+}

@@ -1,0 +1,140 @@
+import { PAGE_MAX } from '../engine/argument-types.js'
+import { type Call, DETAIL_LENGTH_MAX, encodeOutput, Refusal } from '../engine/call.js'
+import { encodeCanonical } from '../engine/canonical.js'
+import type { Contract, Json, Method, Query, QueryContext } from '../engine/contract.js'
+import { ContractMistake } from '../engine/mistakes.js'
+import type { Schema } from '../engine/type.js'
+import type { Machine } from '../sandbox/machine.js'
+import {
+  type Code,
+  FUEL_PER_COST,
+  LOADED_BYTES_MAX,
+  machineOfCalls,
+  machineOfQueries,
+  Programs,
+  parseMessage,
+  sandboxed,
+  sorted,
+  textIn,
+} from '../sandbox/sandbox.js'
+import type { ContractDeclaration, DeclaredMethod, DeclaredQuery } from './code-file.js'
+import { hostOf, keyIn, sortedMembers } from './host.js'
+
+/** A contract whose handlers run a file of code in the sandbox. The rest of the engine treats it like any other one. */
+
+/**
+ * Deployed contracts that are in force at a time. All of them stay loaded, in at most 3 MiB each.
+ * @limit contracts: `governance/bad-deployment`
+ */
+export const DEPLOYED_MAX = 32
+/**
+ * Fuel of a query of deployed code, and of its initial state.
+ * @limit fuel: `runtime/contract-fault`
+ */
+const QUERY_FUEL = 5_000_000
+/** Fuel for a page of a list, besides that for its bytes. */
+const LIST_FUEL = 20_000
+
+const programs = new Programs((DEPLOYED_MAX + 1) * LOADED_BYTES_MAX)
+
+export function deployedContract(declaration: ContractDeclaration, code: Code): Contract {
+  const { name, version, summary, reads } = declaration
+  const byName = <D extends { readonly name: string }, T>(list: readonly D[], make: (declared: D) => T) =>
+    Object.fromEntries(list.map((declared) => [declared.name, make(declared)]))
+  return {
+    name,
+    version,
+    summary,
+    reads,
+    events: Object.fromEntries(declaration.events.map((event) => [event.code, event.text])),
+    refusals: Object.fromEntries(declaration.refusals.map(({ code: id, ...entry }) => [id, entry])),
+    methods: byName(declaration.methods, (method) => methodOf(method, code)),
+    queries: byName(declaration.queries, (query) => queryOf(query, code)),
+    ...(declaration.genesis ? { genesis: (genesis) => sandboxed(() => initialState(code, genesis)) } : {}),
+  }
+}
+
+function methodOf({ name, args: schema, roles, ...declared }: DeclaredMethod, code: Code): Method {
+  const run = (call: Call, args: unknown): Json => {
+    const { image } = programs.get(code)
+    const machine = machineOfCalls()
+    machine.begin(image, declared.cost * FUEL_PER_COST, hostOf(call, machine))
+    try {
+      const result = resultOf(machine, parseMessage(machine.send(JSON.stringify(['method', name, args]))), call)
+      // Its size and its numbers are checked here, so that the receipt can say what is wrong.
+      encodeOutput(result)
+      return result
+    } finally {
+      call.noteFuel(machine.fuelUsed)
+    }
+  }
+  return {
+    ...declared,
+    args: schema as Schema,
+    roles: roles ?? 'any',
+    unlisted: true,
+    handler: (ctx, args) => sandboxed(() => run(ctx as Call, args)),
+  }
+}
+
+/** Ends a call with its last message. @throws Refusal, ContractMistake, SandboxFault */
+function resultOf(
+  machine: Machine,
+  [kind, first, second]: readonly unknown[],
+  ctx?: Pick<QueryContext, 'refuse'>,
+): Json {
+  machine.end()
+  if (kind === 'done') return first as Json
+  const detail = textIn(kind === 'invalid' ? first : second, 'the detail of a refusal', DETAIL_LENGTH_MAX)
+  if (kind === 'invalid') throw new Refusal('runtime/invalid-arguments', detail)
+  if (kind === 'refused') ctx?.refuse(textIn(first, 'the code of a refusal', DETAIL_LENGTH_MAX), detail)
+  throw new ContractMistake('it gave the host an unknown answer')
+}
+
+/** Queries take turns, because they share one machine. */
+let lastQuery: Promise<unknown> = Promise.resolve()
+
+function queryOf({ name, args: schema, ...declared }: DeclaredQuery, code: Code): Query {
+  const handler = (ctx: QueryContext, args: unknown): Promise<Json> => {
+    const answer = lastQuery
+      .then(() => runQuery(code, name, ctx, args))
+      .catch((error: unknown) => Promise.reject(sorted(error)))
+    lastQuery = answer.catch(() => undefined)
+    return answer
+  }
+  return { ...declared, args: schema as Schema, unlisted: true, handler }
+}
+
+/** The code cannot wait inside the engine. So it returns whenever it needs a page, and is called again with that page. */
+async function runQuery(code: Code, name: string, ctx: QueryContext, args: unknown): Promise<Json> {
+  const { image } = programs.get(code)
+  const machine = machineOfQueries()
+  machine.begin(image, QUERY_FUEL, hostOf(ctx, machine))
+  let request: readonly unknown[] = ['query', name, args]
+  for (;;) {
+    machine.send(JSON.stringify(request))
+    machine.runJobs()
+    const message = parseMessage(machine.send('["next"]'))
+    const [kind, prefix, limit, after = null] = message
+    if (kind !== 'list') {
+      const answer = resultOf(machine, message, ctx)
+      encodeCanonical(answer)
+      return answer
+    }
+    if (typeof limit !== 'number' || !Number.isInteger(limit) || limit > PAGE_MAX)
+      throw new ContractMistake(`a page of a list has at most ${PAGE_MAX} entries`)
+    machine.charge(LIST_FUEL)
+    request = ['page', await ctx.list(keyIn(prefix), limit, after === null ? undefined : keyIn(after))]
+  }
+}
+
+function initialState(code: Code, genesis: object): readonly { readonly key: string; readonly value: Json }[] {
+  const { image } = programs.get(code)
+  const machine = machineOfCalls()
+  machine.begin(image, QUERY_FUEL, () => {
+    throw new ContractMistake('genesis has no context')
+  })
+  const entries = resultOf(machine, parseMessage(machine.send(JSON.stringify(['genesis', sortedMembers(genesis)]))))
+  if (!Array.isArray(entries)) throw new ContractMistake('genesis must return a list')
+  return entries.map((entry) => ({ key: keyIn(entry?.key), value: entry.value }))
+}

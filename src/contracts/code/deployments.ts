@@ -1,0 +1,97 @@
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import type { Digest, Height } from '../../protocol/types/index.js'
+import { StateUnreadable } from '../engine/block-state.js'
+import { encodeCanonical } from '../engine/canonical.js'
+import type { Json, Method, Query } from '../engine/contract.js'
+import { type Entry, type Registered, runDirectly } from '../engine/registry.js'
+import { explain } from '../engine/schema.js'
+import { type DeployedCode, type ReadText, stateOf } from '../engine/system-contracts.js'
+import { hashText } from '../engine/text.js'
+import { GOVERNANCE } from '../governance/records.js'
+import { type Deployment, deployedNow, inForceAt } from '../governance/v2-4/records.js'
+import { readCodeFile, structureOf } from './code-file.js'
+import { deployedContract } from './deployed-contract.js'
+import { codeText } from './store.js'
+
+/** Size of a schema times the size of the arguments, up to which the host compares them. It bounds unpaid work. */
+const COMPARED_MAX = 500_000
+const NONE: readonly never[] = []
+
+/** Finds the deployed contracts of a height in the state of `governance`. It runs none of their code. */
+export class Deployments implements DeployedCode {
+  readonly #suite: CryptoSuite
+  /** The list as it was last read, and the contracts that it names. */
+  #text: string | undefined
+  #list: readonly Deployment[] = NONE
+  readonly #contracts = new Map<Digest, Registered>()
+
+  constructor(suite: CryptoSuite) {
+    this.#suite = suite
+  }
+
+  inForce(height: Height, read: ReadText): readonly Registered[] {
+    return this.#deploymentsAt(height, read).map(({ code }) => this.#registered(code as Digest, read))
+  }
+
+  addedAt(height: Height, read: ReadText): readonly Registered[] {
+    const added = this.#deploymentsAt(height, read).filter(({ from, isFirst }) => isFirst && from === height)
+    return added.map(({ code }) => this.#registered(code as Digest, read))
+  }
+
+  known(): Iterable<Registered> {
+    return this.#contracts.values()
+  }
+
+  #deploymentsAt(height: Height, read: ReadText): readonly Deployment[] {
+    const text = read(`${GOVERNANCE}/${deployedNow.key}`)
+    if (text === undefined) return NONE
+    if (text !== this.#text) {
+      this.#list = deployedNow.get(stateOf(() => text, GOVERNANCE))
+      this.#text = text
+      for (const hash of this.#contracts.keys()) {
+        if (!this.#list.some(({ code }) => code === hash)) this.#contracts.delete(hash)
+      }
+    }
+    return inForceAt(this.#list, height)
+  }
+
+  /** @throws StateUnreadable if the state lacks the code that it names */
+  #registered(hash: Digest, read: ReadText): Registered {
+    const known = this.#contracts.get(hash)
+    if (known !== undefined) return known
+    const text = codeText(stateOf(read, GOVERNANCE), hash) ?? ''
+    const declaration = readCodeFile(text)
+    if (hashText(this.#suite, text) !== hash || 'problem' in declaration || declaration.kind !== 'contract')
+      throw new StateUnreadable(`the state lacks the deployed code ${hash}`)
+    const contract = deployedContract(declaration, { hash, text: () => text })
+    const entries = <D extends Method | Query>(definitions: Readonly<Record<string, D>>) =>
+      new Map(Object.entries(definitions).map(([name, it]) => [name, entryOf({ contract, code: hash, name }, it)]))
+    const registered: Registered = {
+      contract,
+      code: hash,
+      engine: declaration.engine,
+      methods: entries(contract.methods),
+      queries: entries(contract.queries),
+      run: runDirectly,
+    }
+    this.#contracts.set(hash, registered)
+    return registered
+  }
+}
+
+/** The code checks its own arguments, with its fuel. The host only spares a client a transaction that must fail. */
+function entryOf<D extends Method | Query>(
+  names: Pick<Entry<D>, 'contract' | 'code' | 'name'>,
+  definition: D,
+): Entry<D> {
+  const structure = structureOf(definition.args as Json)
+  const size = encodeCanonical(structure as Json).length
+  return {
+    ...names,
+    definition,
+    refusals: new Set(definition.refusals),
+    run: runDirectly,
+    fits: () => true,
+    earlyProblem: (args, bytes) => (size * bytes > COMPARED_MAX ? undefined : explain(structure, args)),
+  }
+}

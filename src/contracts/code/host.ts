@@ -1,0 +1,118 @@
+import type { EcdsaScheme } from '../../base/crypto/ecdsa.js'
+import type { CryptoSuite } from '../../base/crypto/suite.js'
+import { STATE_KEY_BYTES_MAX } from '../engine/block-state.js'
+import { encodeCanonical } from '../engine/canonical.js'
+import type { Json, MethodContext, QueryContext } from '../engine/contract.js'
+import { ContractMistake } from '../engine/mistakes.js'
+import type { Host, Machine } from '../sandbox/machine.js'
+import { parseMessage, textIn } from '../sandbox/sandbox.js'
+
+/** What a deployed contract can ask of the replica. The context enforces the same limits as for any other contract. */
+
+/** Fuel for each request, besides that for its bytes. A unit is about 10 ns of work. */
+const FUEL: ReadonlyMap<unknown, number> = new Map([
+  ['fact', 100],
+  ['get', 400],
+  ['set', 1_000],
+  ['delete', 1_000],
+  ['emit', 500],
+  ['sha256', 200],
+  ['verifyEd25519', 10_000],
+  ['verifyP256', 20_000],
+  ['verifyEcdsa', 300_000],
+])
+/** Fuel for each character of a request. The host parses it, and encodes a value again. */
+const CHARACTER_FUEL = 4
+const NAME_LENGTH_MAX = 64
+
+type Context = MethodContext | QueryContext
+
+/** Returns the host of one call. */
+export function hostOf(ctx: Context, machine: Machine): Host {
+  return (request) => {
+    machine.charge(request.length * CHARACTER_FUEL)
+    const [operation, ...operands] = parseMessage(request)
+    const fuel = FUEL.get(operation)
+    if (fuel === undefined) throw new ContractMistake('it asked the host for something unknown')
+    machine.charge(fuel)
+    const answer = answerTo(ctx, operation as string, operands)
+    return answer === undefined ? '' : JSON.stringify(answer)
+  }
+}
+
+export const keyIn = (value: unknown): string => textIn(value, 'a key', STATE_KEY_BYTES_MAX)
+
+function answerTo(ctx: Context, operation: string, operands: readonly unknown[]): unknown {
+  const [first, second] = operands
+  switch (operation) {
+    case 'fact':
+      return factOf(ctx, first)
+    case 'get':
+      return (second === undefined ? ctx.state : ctx.other(textIn(second, 'a contract', NAME_LENGTH_MAX))).get(
+        keyIn(first),
+      )
+    case 'set':
+      return ofMethod(ctx).state.set(keyIn(first), second as Json)
+    case 'delete':
+      return ofMethod(ctx).state.delete(keyIn(first))
+    case 'emit':
+      return ofMethod(ctx).emit(textIn(first, 'an event', NAME_LENGTH_MAX), second as Json)
+    default:
+      return cryptoAnswer(ctx.crypto, operation, operands)
+  }
+}
+
+function ofMethod(ctx: Context): MethodContext {
+  if ('caller' in ctx) return ctx
+  throw new ContractMistake('only a method has a caller and a block, and can change the state')
+}
+
+function factOf(ctx: Context, name: unknown): unknown {
+  if (name === 'network') return ctx.network
+  if (name === 'parameters') return sortedMembers(ctx.parameters)
+  if (name === 'caller') return sortedMembers(ofMethod(ctx).caller)
+  if (name === 'height' || name === 'timeMs' || name === 'transaction') return ofMethod(ctx)[name]
+  throw new ContractMistake('it asked the host for an unknown fact')
+}
+
+/** Code can see the order of members, and the genesis files of two replicas may differ in it. */
+export const sortedMembers = (value: object): unknown => JSON.parse(encodeCanonical(value as Json))
+
+function cryptoAnswer(suite: CryptoSuite, operation: string, operands: readonly unknown[]): unknown {
+  if (operation === 'sha256') return [...suite.sha256(bytesIn(operands[0]))]
+  const signed = [bytesIn(operands[0]), bytesIn(operands[1]), bytesIn(operands[2])] as const
+  if (operation === 'verifyEd25519') return suite.verifyEd25519(...signed)
+  return operation === 'verifyP256' ? suite.verifyP256(...signed) : suite.verifyEcdsa(schemeIn(operands[3]), ...signed)
+}
+
+function bytesIn(value: unknown): Uint8Array {
+  const isByte = (it: unknown): boolean => typeof it === 'number' && (it & 255) === it
+  if (Array.isArray(value) && value.every(isByte)) return Uint8Array.from(value)
+  throw new ContractMistake('ctx.crypto takes bytes')
+}
+
+/** A later release may know more curves, but what this engine computes must not change. */
+const SCHEMES = {
+  curve: [
+    'p256',
+    'p384',
+    'p521',
+    'secp256k1',
+    'brainpoolP256r1',
+    'brainpoolP384r1',
+    'brainpoolP512r1',
+    'secp192r1',
+    'secp192k1',
+  ],
+  hash: ['sha256', 'sha384', 'sha512'],
+  encoding: ['der', 'compact'],
+} satisfies { readonly [K in keyof EcdsaScheme]: readonly EcdsaScheme[K][] }
+
+function schemeIn(value: unknown): EcdsaScheme {
+  const scheme = (value ?? {}) as EcdsaScheme
+  for (const [field, known] of Object.entries<readonly unknown[]>(SCHEMES)) {
+    if (!known.includes(scheme[field as keyof EcdsaScheme]))
+      throw new ContractMistake(`the ${field} of a signature must be one of ${known.join(', ')}`)
+  }
+  return scheme
+}

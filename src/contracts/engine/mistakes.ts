@@ -1,0 +1,5 @@
+/** A contract has broken a rule or a limit of the engine. Every replica throws it at the same point. */
+export class ContractMistake extends RangeError {}
+
+/** A fault whose message is the same on every replica, so that it can be the detail of a receipt. */
+export class AgreedFault extends Error {}

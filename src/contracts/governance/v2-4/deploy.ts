@@ -1,0 +1,72 @@
+import { DEPLOYED_MAX } from '../../code/deployed-contract.js'
+import { approveCode, codeFiles } from '../../code/store.js'
+import type { Call } from '../../engine/call.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { compareVersions } from '../../engine/next-version.js'
+import { type Change, contractVersions } from '../records.js'
+import { type Deployment, deployedNow, deployments, inForceAt } from './records.js'
+
+/** Changes that deploy or retire code. Only the arguments of 2.4.0 have them. */
+
+type DeployChange = Extract<Change, { readonly kind: 'code' | 'retire' }>
+
+/**
+ * Decisions to deploy code under one name.
+ * @limit versions: `governance/bad-deployment`
+ */
+const DEPLOYMENTS_MAX = 128
+
+/**
+ * Names that no deployed contract may have: `lanes`, which the state uses, the built-in contracts, and the first parts of
+ * the codes of errors, which clients act on. This list is part of version 2.4.0, and never changes.
+ */
+const RESERVED: readonly string[] =
+  `api backup block cli client cluster code confidential config dcc etalon export feed fuel
+  gateway genesis governance identity init keys lanes ledger list log logbook measure measuring node org p2p pki privacy proof
+  read receipt records recovery release replica runtime sim snapshot state sums system timestamp transaction verify
+  wal`.split(/\s+/)
+
+/** Returns the deployments that will execute the next block. */
+const nextDeployments = (ctx: MethodContext): readonly Deployment[] =>
+  inForceAt(deployedNow.get(ctx.state), ctx.height + 1)
+
+/** @param earlier names in the earlier changes of the same proposal */
+export function deployProblem(
+  ctx: MethodContext,
+  change: DeployChange,
+  earlier: readonly string[],
+): string | undefined {
+  const { contract } = change
+  if (earlier.includes(contract)) return `the proposal changes ${contract} twice`
+  const deployed = nextDeployments(ctx)
+  const isDeployed = deployed.some((it) => it.contract === contract)
+  if (change.kind === 'retire') return isDeployed ? undefined : `${contract} is not a deployed contract`
+  const file = codeFiles.get(ctx.state, change.code)
+  if (file === undefined) return `no file with the hash ${change.code} is uploaded`
+  if (file.name !== contract || file.version !== change.version) return `the file has ${file.name} ${file.version}`
+  if (RESERVED.includes(contract)) return `the name ${contract} is reserved`
+  if ((ctx as Call).isInstalled(contract) || contractVersions.has(ctx.state, contract))
+    return `the name ${contract} belongs to a contract that operators install`
+  if (!isDeployed && deployed.length + earlier.length >= DEPLOYED_MAX) return `${DEPLOYED_MAX} contracts are deployed`
+  const before = deployments.get(ctx.state, contract) ?? []
+  if (before.length >= DEPLOYMENTS_MAX) return `${contract} was deployed or retired ${DEPLOYMENTS_MAX} times`
+  const last = before.at(-1)
+  if (last === undefined || compareVersions(change.version, last.version) > 0) return undefined
+  return `${contract} needs a version above ${last.version}`
+}
+
+/** The change holds from the next block on. Its code is in the state, so no replica needs time to prepare for it. */
+export function applyDeployment(ctx: MethodContext, proposal: number, change: DeployChange): void {
+  const { contract } = change
+  const before = deployments.get(ctx.state, contract) ?? []
+  const { version, code } = change.kind === 'code' ? change : { version: before.at(-1)?.version ?? '', code: null }
+  // Code that is replaced in the block of its approval never runs.
+  const hasRun = before.some((it, i) => it.code !== null && it.from < (before[i + 1]?.from ?? ctx.height + 1))
+  const isFirst = code !== null && !hasRun
+  const deployment: Deployment = { contract, version, code, from: ctx.height + 1, proposal, isFirst }
+  if (code !== null) approveCode(ctx.state, code)
+  deployments.set(ctx.state, contract, [...before, deployment])
+  const list = deployedNow.get(ctx.state)
+  const ofThisBlock = list.filter((it) => it.from > ctx.height && it.contract !== contract)
+  deployedNow.set(ctx.state, [...inForceAt(list, ctx.height), ...ofThisBlock, deployment])
+}

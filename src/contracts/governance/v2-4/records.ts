@@ -1,0 +1,26 @@
+import type { Digest, Height } from '../../../protocol/types/index.js'
+import { cell, table } from '../../engine/table.js'
+
+/** A decision to run code from the ledger under a name, or to stop running any. */
+export type Deployment = {
+  readonly contract: string
+  readonly version: string
+  /** SHA-256 of the file. `null` if the contract is retired. */
+  readonly code: Digest | null
+  /** First height at which it holds. */
+  readonly from: Height
+  readonly proposal: number
+  /** No code has run under this name before, so the contract starts with its initial state. */
+  readonly isFirst: boolean
+}
+
+/** All decisions on each name, oldest first. */
+export const deployments = table<readonly Deployment[]>('deployments')
+/** The decisions that held in the block of the last one, followed by those of that block. Replicas read it for every block. */
+export const deployedNow = cell<readonly Deployment[]>('deployed-code', [])
+
+/** Returns the deployments that execute a height, in the order of their names. */
+export function inForceAt(list: readonly Deployment[], height: Height): readonly Deployment[] {
+  const newest = new Map(list.filter(({ from }) => from <= height).map((it) => [it.contract, it]))
+  return [...newest.values()].filter(({ code }) => code !== null).sort((a, b) => (a.contract < b.contract ? -1 : 1))
+}

@@ -1,0 +1,48 @@
+import type { AlgorithmDeclaration, ContractDeclaration, DeclaredQuery } from '../../code/code-file.js'
+import type { Contract, Json, Method, Query } from '../../engine/contract.js'
+import { assertNotAsync } from '../../engine/promises.js'
+
+/** Runs in the sandbox while a file is built, and is no part of the file. */
+
+/** The cost of a method that states none. It buys enough fuel for a few dozen reads and writes. */
+const DEFAULT_COST = 10
+
+/** Returns the declaration of a contract or an algorithm, without its engine. */
+export function declare(code: object): Omit<ContractDeclaration, 'engine'> | Omit<AlgorithmDeclaration, 'engine'> {
+  if ('methods' in code) return declareContract(code as Contract)
+  const { name, summary = '' } = code as Pick<AlgorithmDeclaration, 'name'> & { readonly summary?: string }
+  return { kind: 'algorithm', name, summary }
+}
+
+function declareContract(contract: Contract): Omit<ContractDeclaration, 'engine'> {
+  const { name, version, summary, reads, methods, queries } = contract
+  assertNotAsync(contract)
+  if (contract.settings !== undefined) throw new Error('deployed code has no settings. Keep them in a cell')
+  if (contract.writes !== undefined) throw new Error('deployed code writes only its own state')
+  return {
+    kind: 'contract',
+    name,
+    version,
+    summary,
+    reads,
+    genesis: contract.genesis !== undefined,
+    methods: Object.entries(methods).map(([id, method]) => ({
+      ...declareCall(id, method),
+      ...(method.roles === 'any' ? {} : { roles: method.roles }),
+      ...(method.kinds === undefined ? {} : { kinds: method.kinds }),
+      signed: method.signed === true,
+      cost: method.cost ?? DEFAULT_COST,
+      events: method.events,
+    })),
+    queries: Object.entries(queries).map(([id, query]) => declareCall(id, query)),
+    refusals: Object.entries(contract.refusals).map(([code, { title, remedy }]) => ({ code, title, remedy })),
+    events: Object.entries(contract.events).map(([code, text]) => ({ code, text })),
+  }
+}
+
+const declareCall = (name: string, { summary, args, refusals }: Method | Query): DeclaredQuery => ({
+  name,
+  summary,
+  args: args as Json,
+  refusals,
+})

@@ -1,0 +1,254 @@
+import { fromUtf8, utf8 } from '../../base/bytes.js'
+import { engineModule, LAYOUT } from './engine.js'
+import { SandboxFailed, SandboxFault } from './faults.js'
+import { type Image, Memory } from './memory.js'
+import { NO_CLOCK, PRELUDE } from './prelude.js'
+
+/**
+ * Nested calls inside the engine. A function of JavaScript takes one or more.
+ * @limit calls: `runtime/contract-fault`
+ */
+const DEPTH_MAX = 256
+/**
+ * Text that enters or leaves the sandbox at once, in UTF-8.
+ * @limit bytes: `runtime/contract-fault`
+ */
+const TEXT_BYTES_MAX = 1024 * 1024
+/** Fuel for each byte that enters or leaves the sandbox. The host parses what leaves. */
+const BYTE_FUEL = 1
+/** Fuel for each page of 4 KiB that a call writes or that its code occupies, because the host copies it. */
+const PAGE_FUEL = 25
+const BOOT_FUEL = 100_000_000
+const NO_IMAGE: Image = new Map()
+
+/** Answers a request of the code. What it throws ends the call, and the code cannot catch it. */
+export type Host = (request: string) => string
+
+/** The exports of the engine that are used. Its build has shortened their names. Numbers are addresses or counts. */
+interface Exports {
+  readonly fuel: WebAssembly.Global
+  readonly depth: WebAssembly.Global
+  readonly stack: WebAssembly.Global
+  /** Runs the constructors. */
+  u(): void
+  /** malloc */
+  v(bytes: number): number
+  /** QTS_GetUndefined */
+  E(): number
+  /** QTS_NewRuntime */
+  K(): number
+  /** QTS_NewContext */
+  N(runtime: number, intrinsics: number): number
+  /** QTS_FreeCString */
+  S(context: number, text: number): void
+  /** QTS_NewString */
+  _(context: number, text: number): number
+  /** QTS_GetString */
+  $(context: number, value: number): number
+  /** QTS_ExecutePendingJob */
+  ga(runtime: number, jobsMax: number, lastContext: number): number
+  /** QTS_Call */
+  ma(context: number, target: number, self: number, count: number, values: number): number
+  /** QTS_Eval */
+  pa(context: number, source: number, length: number, name: number, detectsModule: number, flags: number): number
+  /** QTS_NewFunction */
+  Da(context: number, name: number, length: number, isConstructor: number, id: number): number
+}
+
+/**
+ * One instance of the engine, which runs one call at a time. The outcome of a call, and its fuel, depend only on the image,
+ * on the texts that it is sent, and on the answers of the host. No address from the engine is trusted.
+ */
+export class Machine {
+  readonly #memory = new Memory()
+  readonly #engine: Exports
+  readonly #stackTop: number
+  readonly #runtime: number
+  readonly #context: number
+  /** Where the host puts a text. The four bytes before it are for the address of an argument. */
+  readonly #buffer: number
+  readonly #entry: number
+  /** Absent while the engine starts. */
+  #host: Host | undefined
+  #budget = 0
+
+  /** @throws SandboxFailed, or what WebAssembly throws */
+  constructor() {
+    const engine = new WebAssembly.Instance(engineModule(), { a: this.#imports() }).exports as unknown as Exports
+    this.#engine = engine
+    this.#stackTop = engine.stack.value
+    this.#reset(BOOT_FUEL)
+    engine.u()
+    this.#buffer = engine.v(TEXT_BYTES_MAX + 8) + 4
+    this.#runtime = engine.K()
+    this.#context = engine.N(this.#runtime, 0)
+    const prelude = engine.pa(this.#context, this.#buffer, this.#put(PRELUDE), this.#buffer + PRELUDE.length, 0, 0)
+    const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)
+    this.#entry = this.#apply(prelude, host)
+    this.#memory.keepAsBase()
+    this.#testStack()
+  }
+
+  /** The engine gets no clock, zone, environment or file of this machine. */
+  #imports(): WebAssembly.ModuleImports {
+    const crash = (): never => {
+      throw new SandboxFault('crashed')
+    }
+    const unused = Object.fromEntries([...'bcdeghijloqr'].map((name) => [name, crash]))
+    return {
+      ...unused,
+      a: this.#memory.wasm,
+      // There are no variables of the environment: this is the error ENOSYS.
+      f: (): number => 52,
+      // The heap would have to grow.
+      k: (): never => {
+        throw new SandboxFault('memory')
+      },
+      // localtime: the zone is UTC. The engine reads only the offset.
+      m: (_time: bigint, fields: number): void => this.#memory.write(this.#inside(fields, 40) + 36, new Uint8Array(4)),
+      // tzset
+      n: (): void => undefined,
+      // The engine reads the clock once when it starts, for random numbers that the prelude removes.
+      p: (): number => {
+        if (this.#host !== undefined) throw new SandboxFault('threw', NO_CLOCK)
+        return 0
+      },
+      s: (_context: number, _self: number, count: number, values: number): number => {
+        const host = this.#host ?? crash
+        return count < 1 ? crash() : this.#newString(host(this.#textOf(values)))
+      },
+      // A function of the host was collected.
+      t: (): void => undefined,
+    }
+  }
+
+  /** The limit of the depth must come well before the end of the host's stack, which differs between machines. */
+  #testStack(): void {
+    this.begin(NO_IMAGE, BOOT_FUEL, () => '')
+    this.#engine.depth.value = DEPTH_MAX + (DEPTH_MAX >> 1)
+    try {
+      this.#exchange('P')
+    } catch (cause) {
+      if (cause instanceof SandboxFault && cause.kind === 'depth') return
+      throw new SandboxFailed('the stack of this thread is too small for the sandbox', { cause })
+    }
+  }
+
+  #reset(fuel: number): void {
+    this.#budget = fuel
+    this.#engine.fuel.value = fuel
+    this.#engine.depth.value = DEPTH_MAX
+    this.#engine.stack.value = this.#stackTop
+  }
+
+  /**
+   * Runs a source in an empty engine, and returns the memory after it.
+   * @throws SandboxFault
+   */
+  load(source: string, fuel: number): Image {
+    this.begin(NO_IMAGE, fuel, () => {
+      throw new SandboxFault('threw', 'it used the ledger while it was loaded')
+    })
+    this.#exchange(`L${source}`)
+    const isInBuffer = (from: number, to: number): boolean =>
+      from >= this.#buffer && to <= this.#buffer + TEXT_BYTES_MAX
+    const isOnStack = (from: number, to: number): boolean =>
+      from >= this.#stackTop - LAYOUT.stackBytes && to <= this.#stackTop
+    return this.#memory.capture((from, to) => !isInBuffer(from, to) && !isOnStack(from, to))
+  }
+
+  /** Starts a call. Nothing of an earlier one remains. */
+  begin(image: Image, fuel: number, host: Host): void {
+    this.#memory.restore(image)
+    this.#reset(fuel)
+    this.#host = host
+    this.#engine.fuel.value -= image.size * PAGE_FUEL
+  }
+
+  /**
+   * Calls the function `etalon` of the code.
+   * @throws SandboxFault, or what the host throws
+   */
+  send(text: string): string {
+    return this.#exchange(`C${text}`)
+  }
+
+  /** Continues what the code has awaited. @throws as `send` */
+  runJobs(): void {
+    this.#guarded(() => this.#engine.ga(this.#runtime, -1, this.#buffer))
+  }
+
+  /** Takes fuel for work of the host. @throws SandboxFault */
+  charge(fuel: number): void {
+    const left = this.#engine.fuel.value - fuel
+    this.#engine.fuel.value = Math.max(left, -1)
+    if (left < 0) throw new SandboxFault('fuel')
+  }
+
+  /** Ends a call that has given its answer. @throws SandboxFault */
+  end(): void {
+    this.charge(this.#memory.written().length * PAGE_FUEL)
+  }
+
+  /** The fuel that the last call has used. */
+  get fuelUsed(): number {
+    return this.#budget - Math.max(this.#engine.fuel.value, 0)
+  }
+
+  #exchange(text: string): string {
+    const answer = this.#guarded(() => this.#textOf(this.#apply(this.#entry, this.#newString(text))))
+    if (answer.startsWith('=')) return answer.slice(1)
+    throw new SandboxFault('threw', answer.slice(1, 400).toWellFormed())
+  }
+
+  /** Every replica traps at the same instruction. The end of the host's stack is no trap, and passes through. */
+  #guarded<T>(enter: () => T): T {
+    try {
+      return enter()
+    } catch (error) {
+      if (!(error instanceof WebAssembly.RuntimeError)) throw error
+      const { fuel, depth, stack } = this.#engine
+      if (fuel.value < 0) throw new SandboxFault('fuel')
+      const isTooDeep = depth.value < 0 || stack.value < this.#stackTop - LAYOUT.stackBytes
+      throw new SandboxFault(isTooDeep ? 'depth' : 'crashed')
+    }
+  }
+
+  #apply(target: number, argument: number): number {
+    const values = this.#buffer - 4
+    this.#memory.write(values, Uint8Array.of(argument, argument >> 8, argument >> 16, argument >> 24))
+    return this.#engine.ma(this.#context, target, this.#engine.E(), 1, values)
+  }
+
+  /** Writes a text into the buffer, with the zero byte that ends it. Returns its length. */
+  #put(text: string): number {
+    const bytes = utf8(`${text}\0`)
+    this.charge(bytes.length * BYTE_FUEL)
+    if (bytes.length > TEXT_BYTES_MAX) throw new SandboxFault('memory', `a text has more than ${TEXT_BYTES_MAX} bytes`)
+    this.#memory.write(this.#buffer, bytes)
+    return bytes.length - 1
+  }
+
+  #newString(text: string): number {
+    this.#put(text)
+    return this.#engine._(this.#context, this.#buffer)
+  }
+
+  #textOf(value: number): string {
+    const address = this.#engine.$(this.#context, value)
+    if (address === 0) throw new SandboxFault('threw', 'a value that cannot be shown')
+    const rest = this.#memory.bytes.subarray(this.#inside(address, 1), address + TEXT_BYTES_MAX)
+    const length = rest.indexOf(0)
+    if (length < 0) throw new SandboxFault('memory', `a text has more than ${TEXT_BYTES_MAX} bytes`)
+    this.charge(length * BYTE_FUEL)
+    const text = fromUtf8(rest.subarray(0, length))
+    if (text === undefined) throw new SandboxFault('threw', 'a text is not well-formed')
+    this.#engine.S(this.#context, address)
+    return text
+  }
+
+  #inside(address: number, length: number): number {
+    if (address < 0 || address + length > LAYOUT.memoryBytes) throw new SandboxFault('crashed')
+    return address
+  }
+}

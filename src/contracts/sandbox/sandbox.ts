@@ -1,0 +1,134 @@
+import type { Digest } from '../../protocol/types/index.js'
+import { StateUnreadable } from '../engine/block-state.js'
+import { Refusal } from '../engine/call.js'
+import { faultText, NotCanonical } from '../engine/canonical.js'
+import { ContractMistake } from '../engine/mistakes.js'
+import { SandboxFailed, SandboxFault } from './faults.js'
+import { Machine } from './machine.js'
+import { bytesOf, type Image } from './memory.js'
+
+/** Fuel that one unit of the cost of a method buys. */
+export const FUEL_PER_COST = 10_000
+/**
+ * Fuel with which code is loaded.
+ * @limit fuel: `runtime/contract-fault`
+ */
+export const LOAD_FUEL_MAX = 10_000_000
+/**
+ * Memory that code occupies once it is loaded.
+ * @limit bytes: `runtime/contract-fault`
+ */
+export const LOADED_BYTES_MAX = 3 * 1024 * 1024
+/** What a cache counts for code that cannot be loaded. */
+const FAILED_BYTES = 4_096
+
+/** A built file. Its text is read only if it has to be loaded. */
+export interface Code {
+  readonly hash: Digest
+  text(): string
+}
+
+/** Code that has run its top level. */
+export interface Program {
+  readonly image: Image
+  /** What the loading has used. */
+  readonly fuel: number
+}
+
+const machines: { calls?: Machine; queries?: Machine } = {}
+
+/** Returns the machine for work that never waits. All runtimes of a thread share it. */
+export function machineOfCalls(): Machine {
+  machines.calls ??= new Machine()
+  return machines.calls
+}
+
+/** Returns the machine for queries, which keep it while they wait for the ledger. */
+export function machineOfQueries(): Machine {
+  machines.queries ??= new Machine()
+  return machines.queries
+}
+
+/** The programs that were used last. Loading gives the same image each time, so the cache changes no result. */
+export class Programs {
+  readonly #bytesMax: number
+  readonly #known = new Map<Digest, Program | SandboxFault>()
+  #bytes = 0
+
+  constructor(bytesMax: number) {
+    this.#bytesMax = bytesMax
+  }
+
+  /** @throws SandboxFault if the code cannot be loaded */
+  get(code: Code): Program {
+    const known = this.#known.get(code.hash)
+    const program = known ?? load(code.text())
+    if (known === undefined) this.#bytes += sizeOf(program)
+    this.#known.delete(code.hash)
+    this.#known.set(code.hash, program)
+    for (const [hash, oldest] of this.#known) {
+      if (this.#bytes <= this.#bytesMax) break
+      this.#known.delete(hash)
+      this.#bytes -= sizeOf(oldest)
+    }
+    if (program instanceof SandboxFault) throw program
+    return program
+  }
+}
+
+const sizeOf = (program: Program | SandboxFault): number =>
+  program instanceof SandboxFault ? FAILED_BYTES : bytesOf(program.image)
+
+function load(source: string): Program | SandboxFault {
+  const machine = machineOfCalls()
+  try {
+    const image = machine.load(source, LOAD_FUEL_MAX)
+    if (bytesOf(image) <= LOADED_BYTES_MAX) return { image, fuel: machine.fuelUsed }
+    return new SandboxFault('memory', `it occupies more than ${LOADED_BYTES_MAX} bytes once it is loaded`)
+  } catch (error) {
+    if (error instanceof SandboxFault) return error
+    throw error
+  }
+}
+
+/**
+ * Sorts what was thrown while the sandbox ran. A failure of the code becomes a `SandboxFault`, and a refusal stays one.
+ * Everything else may not have happened on other replicas, so it becomes a `SandboxFailed`.
+ */
+export function sorted(error: unknown): unknown {
+  if (error instanceof SandboxFault || error instanceof StateUnreadable || error instanceof Refusal) return error
+  if (error instanceof NotCanonical) return new SandboxFault('threw', faultText(error))
+  if (error instanceof ContractMistake) return new SandboxFault('threw', error.message)
+  return new SandboxFailed(`the sandbox failed: ${String(error)}`, { cause: error })
+}
+
+/** Runs work with the sandbox. @throws SandboxFault, SandboxFailed, or a refusal */
+export function sandboxed<T>(work: () => T): T {
+  try {
+    return work()
+  } catch (error) {
+    throw sorted(error)
+  }
+}
+
+/**
+ * Parses a message of the code: a list in JSON, whose first entry says what it is.
+ * @throws ContractMistake
+ */
+export function parseMessage(text: string): readonly unknown[] {
+  let message: unknown
+  try {
+    message = JSON.parse(text)
+  } catch (error) {
+    // The message of a syntax error differs between versions of Node.
+    if (!(error instanceof SyntaxError)) throw error
+  }
+  if (Array.isArray(message)) return message
+  throw new ContractMistake('it sent the host a message that is not a list in JSON')
+}
+
+/** Returns a text of a message. A lone surrogate would be another key in memory than on the disk. @throws ContractMistake */
+export function textIn(value: unknown, what: string, lengthMax: number): string {
+  if (typeof value === 'string' && value.length <= lengthMax && value.isWellFormed()) return value
+  throw new ContractMistake(`${what} must be a well-formed text of at most ${lengthMax} characters`)
+}
