@@ -265,6 +265,15 @@ program
   })
 
 program
+  .command('code')
+  .description('CPU time of deployed code, waits beside a member that burns fuel, and memory of many contracts')
+  .option('--seconds <s>', 'measured time of each part', number(1, 600), 20)
+  .action(async (flags: { readonly seconds: number }) => {
+    const { benchCode } = await import('./code.js')
+    printJson(await benchCode(flags))
+  })
+
+program
   .command('statement')
   .description('time and memory of etalon fuel survey, on an invented statement')
   .option('--rows <n>', 'refuels', number(1_000, 3_000_000), 1_000_000)

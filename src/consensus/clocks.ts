@@ -1,4 +1,5 @@
 import { abstentionOf, needsRegency } from './abstention.js'
+import { codeTimeMs, isFullOfCode } from './code-cost.js'
 import { isDutyNeglected, unshownMs } from './duty.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, windowTop } from './instances.js'
@@ -29,7 +30,7 @@ export const resendAfterMs = (state: CoreState): number =>
 
 /** Returns whether there is work that no proposal of this regency names, and room for another proposal. */
 function isLeadersTurn(state: CoreState): boolean {
-  if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state)) return false
+  if (state.regency.phase !== 'normal' || nextUnproposed(state) > windowTop(state) || isFullOfCode(state)) return false
   const isViewToEnd = state.heights.last !== undefined
   const isViewToBegin = state.heights.final === baseOf(state.options) && state.heights.final > 0
   return isViewToEnd || isViewToBegin || headsAreWaiting(state)
@@ -78,7 +79,8 @@ export function causeToStop(state: CoreState): Exclude<RequestCause, 'join'> | u
 function clockThatRanOut(state: CoreState): 'turn' | 'finish' | 'duty' | 'pace' | 'hand-over' | undefined {
   const { finish, turnSinceMs } = state.watch
   const { patienceMs } = state.time
-  if (isOver(finish?.sinceMs, patienceMs, finishTimeoutMs(state))) return 'finish'
+  const codeMs = finish === undefined ? 0 : codeTimeMs(state, finish.height)
+  if (isOver(finish?.sinceMs, patienceMs, finishTimeoutMs(state) + codeMs)) return 'finish'
   if (leads(state)) return undefined
   if (isOver(turnSinceMs, patienceMs, turnTimeoutMs(state))) return 'turn'
   if (isDutyNeglected(state)) return 'duty'

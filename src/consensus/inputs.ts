@@ -149,11 +149,11 @@ function onAdopted(state: CoreState, input: Extract<Input, { kind: 'adopted' }>,
   fetchBlocks(state, out)
 }
 
-function onBatch(state: CoreState, { batch, cost }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
+function onBatch(state: CoreState, { batch, ...costs }: Extract<Input, { kind: 'batch' }>, out: Effect[]): void {
   // The own lane has its own limit, and no other replica could fill a gap in it.
   const wanted = (digest: Digest): boolean => isNamed(state, digest)
   const kept = (digest: Digest): boolean => batch.lane === state.options.self || wanted(digest)
-  const isTaken = state.pool.add(batch, cost, state.time.nowMs, headOf(state, batch.lane), kept)
+  const isTaken = state.pool.add(batch, costs, state.time.nowMs, headOf(state, batch.lane), kept)
   const dropped = isTaken ? state.pool.takeEvicted() : [batch.digest]
   if (dropped.length > 0) out.push({ kind: 'drop-batches', digests: dropped })
   if (!isTaken) return

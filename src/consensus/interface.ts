@@ -76,7 +76,7 @@ export type RequestCause =
 /** All inputs of the core. */
 export type Input =
   | { readonly kind: 'message'; readonly message: Verified<Signed<Message>> }
-  | { readonly kind: 'batch'; readonly batch: Verified<Batch>; readonly cost: number }
+  | ({ readonly kind: 'batch'; readonly batch: Verified<Batch> } & BatchCosts)
   /** A fetched value. Its digest was computed from the received bytes. */
   | { readonly kind: 'value'; readonly value: Value }
   | { readonly kind: 'certificate'; readonly certificate: Verified<Certificate> }
@@ -216,6 +216,16 @@ export interface CoreTimings {
   readonly fetchAfterMs: number
   /** Time that a leader with open instances waits for a fuller proposal, ms. */
   readonly proposeAfterMs: number
+}
+
+/** Cost units of the transactions of a batch. */
+export interface BatchCosts {
+  /** By the initial versions of the contracts. All replicas agree on it, so voters use it (rule N1). */
+  readonly cost: number
+  /** What execution may charge, by the newest state of this replica. A leader keeps a proposal within it. Default: `cost`. */
+  readonly expectedCost?: number
+  /** The part of that for code from the ledger. Default: 0. */
+  readonly codeCost?: number
 }
 
 export const DEFAULT_TIMINGS: CoreTimings = {

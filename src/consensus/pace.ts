@@ -1,4 +1,5 @@
 import type { Height } from '../protocol/types/index.js'
+import { codeTimeMs } from './code-cost.js'
 import { isDisputed } from './header-conflict.js'
 import { eligibleDigest, instanceAt } from './instances.js'
 import { punctualMs } from './punctual.js'
@@ -21,7 +22,10 @@ function finishPaceMs(state: CoreState, height: Height): number {
   const { options } = state
   const { roundTripMs: agreedRoundTripMs, proposalMs } = state.peers
   const costMs = shareOfFull(state, height) * proposalMs
-  return scale(state) * Math.max(options.timings.paceFinishMs, 8 * agreedRoundTripMs + 4 * costMs)
+  return (
+    scale(state) * Math.max(options.timings.paceFinishMs, 8 * agreedRoundTripMs + 4 * costMs) +
+    codeTimeMs(state, height)
+  )
 }
 
 /** Returns the share of the transaction limit that the proposal of a height uses. Ignores missing batches. */

@@ -1,15 +1,14 @@
 import { continues, isBehind, NO_PLACE } from '../protocol/chain/index.js'
 import type { Batch, Digest, HeldLane, LanePlace, Regency, ReplicaId } from '../protocol/types/index.js'
+import type { BatchCosts } from './interface.js'
 
 /** A batch as the core knows it. The runtime holds its bytes. */
-export interface PooledBatch extends LanePlace {
+export interface PooledBatch extends LanePlace, Required<BatchCosts> {
   readonly digest: Digest
   readonly lane: ReplicaId
   readonly transactions: number
   /** Encoded size. */
   readonly bytes: number
-  /** Cost units of its transactions. */
-  readonly cost: number
   readonly receivedMs: number
   /** The newest regency with a known proposal that names it. */
   proposedIn: Regency
@@ -32,6 +31,8 @@ const keyOf = ({ incarnation, number }: LanePlace): string => `${incarnation}/${
 
 /** The available batches, by lane and place. */
 export class BatchPool {
+  /** Stays false in a network without code on its ledger, which then adds up no costs of code. */
+  hasSeenCode = false
   readonly #laneMax: number
   readonly #batches = new Map<Digest, PooledBatch>()
   readonly #lanes = new Map<ReplicaId, Lane>()
@@ -65,7 +66,7 @@ export class BatchPool {
    *   and is never evicted
    * @returns false if the lane is full, or the batch is at or below the head
    */
-  add(batch: Batch, cost: number, nowMs: number, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
+  add(batch: Batch, costs: BatchCosts, nowMs: number, head: LanePlace, wanted: (digest: Digest) => boolean): boolean {
     if (this.#batches.has(batch.digest)) return true
     const isWanted = wanted(batch.digest)
     if (!isWanted && isBehind(head, batch)) return false
@@ -79,13 +80,16 @@ export class BatchPool {
       number,
       transactions: batch.transactions.length,
       bytes: batch.bytes.length,
-      cost,
+      cost: costs.cost,
+      expectedCost: costs.expectedCost ?? costs.cost,
+      codeCost: costs.codeCost ?? 0,
       receivedMs: nowMs,
       proposedIn: 0,
       handed: 0,
       handedMs: nowMs,
       fetchedBy: new Set(),
     }
+    if (pooled.codeCost > 0) this.hasSeenCode = true
     lane.batches.add(pooled)
     if (!lane.places.has(keyOf(pooled))) lane.places.set(keyOf(pooled), pooled)
     this.#lanes.set(batch.lane, lane)

@@ -2,6 +2,7 @@ import { NO_PLACE } from '../protocol/chain/index.js'
 import type { Digest, LanePlace, ReplicaId } from '../protocol/types/index.js'
 import { LIMITS } from '../protocol/types/index.js'
 import { mayVote } from './abstention.js'
+import { isFullOfCode } from './code-cost.js'
 import { instanceAt, windowTop } from './instances.js'
 import type { Effect } from './interface.js'
 import { headsBelow } from './lanes.js'
@@ -31,7 +32,7 @@ export function propose(state: CoreState, out: Effect[], waited = false): void {
   const regency = state.regency.number
   if (state.regency.phase !== 'normal' || !leads(state) || !mayVote(state)) return
   let mayWait = !waited
-  while (state.proposer.nextFree <= windowTop(state)) {
+  while (state.proposer.nextFree <= windowTop(state) && !isFullOfCode(state)) {
     const isWork = headsAreWaiting(state)
     if (!isWork && !isEmptyBlockDue(state)) {
       waitForOthers(state, out)
@@ -166,7 +167,7 @@ function choose(state: CoreState): readonly PooledBatch[] {
     if (batch === undefined) continue
     transactions += batch.transactions
     bytes += batch.bytes
-    cost += batch.cost
+    cost += batch.expectedCost
     const isFull = transactions > transactionsMax || bytes > bytesMax || cost > costMax
     if (chosen.length >= LIMITS.valueBatchesMax || (chosen.length > 0 && isFull)) break
     chosen.push(batch)

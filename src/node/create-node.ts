@@ -47,6 +47,7 @@ import { CounterMap } from './monitoring/counters.js'
 import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
 import { createTracing } from './monitoring/tracing.js'
+import { QueryTurns } from './query-turns.js'
 import { checkIdentity, loadViews } from './startup/identity.js'
 import { replicaInfo } from './startup/replica-info.js'
 import { beginRun } from './startup/run-note.js'
@@ -117,6 +118,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     suite: nativeSuite,
     genesis,
     checkContracts: config.checkContracts ?? DEFAULTS.checkContracts,
+    queryTurns: new QueryTurns(counters),
     watch: (contract, method) => watchdog.watch(contract, method),
     ...contractReports(options.logger, counters),
   })

@@ -198,8 +198,14 @@ export class Replica implements ReplicaInterface {
   #onBatch(batch: Verified<Batch>): void {
     const { chain, runtime, store, time, workers } = this.#parts
     store.add(batch)
-    const cost = batch.transactions.reduce((sum, transaction) => sum + runtime.costOf(transaction), 0)
-    this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost } })
+    let [cost, expectedCost, codeCost] = [0, 0, 0]
+    for (const transaction of batch.transactions) {
+      const ofCode = chain.codeCostOf(transaction)
+      cost += runtime.costOf(transaction)
+      expectedCost += Math.max(runtime.highestCostOf(transaction), ofCode)
+      codeCost += ofCode
+    }
+    this.#dispatch({ kind: 'input', input: { kind: 'batch', batch, cost, expectedCost, codeCost } })
     // The core has dropped a batch that is executed already, as most in the log are. Of some, only the bytes are kept.
     if (store.get(batch.digest) !== batch || workers === undefined) return
     if (batch.lane === this.context.self || time.payTasks(batch, cost)) chain.lookAhead(batch)

@@ -74,10 +74,11 @@ export function wire(
     snapshots: new SnapshotServer(context, modules, { everyBlocks }, options.answerBytesMax),
   }
   const executing = { ...base, executor: new Executor(context, base) }
+  const chain = new Chain(context, executing)
   const ordering = {
     ...executing,
-    chain: new Chain(context, executing),
-    lane: new Lane(context, base, options.lane, options.start),
+    chain,
+    lane: new Lane(context, { ...base, chain }, options.lane, options.start),
     intake: new BatchIntake(context, base),
     ownVotes: new OwnVotes(context, base),
     recoveries: new Recoveries(context, base),

@@ -30,6 +30,7 @@ export function busyRuntime(
     versions: runtime.versions,
     inForce: (...at) => runtime.inForce(...at),
     highestCostOf: (transaction) => runtime.highestCostOf(transaction),
+    codeCostOf: (...transaction) => runtime.codeCostOf?.(...transaction) ?? 0,
     costOf: (transaction) => runtime.costOf(transaction),
     admit: (...transaction) => runtime.admit(...transaction),
     query: (...query) => runtime.query(...query),

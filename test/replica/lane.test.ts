@@ -17,6 +17,7 @@ function live(start: number, head: LanePlace): { readonly lane: Lane; pack(): La
   const state = new TextEncoder().encode(JSON.stringify(head))
   const modules = {
     clock: { soon: (run: () => void) => run(), after: () => () => undefined },
+    chain: { codeCostOf: () => 0 },
     cores: { signer: { sign: () => new Uint8Array(64) } },
     ledger: { get: (key: string) => (key === `${LANES}/0` ? state : undefined) },
     report: ({ batch }: { readonly batch: Batch }) => packed.push(batch),

@@ -73,6 +73,7 @@ function methodOf({ name, args: schema, roles, ...declared }: DeclaredMethod, co
     args: schema as Schema,
     roles: roles ?? 'any',
     unlisted: true,
+    runsCode: true,
     handler: (ctx, args) => sandboxed(() => run(ctx as Call, args)),
   }
 }

@@ -23,6 +23,8 @@ export class Deployments implements DeployedCode {
   /** The list as it was last read, and the contracts that it names. */
   #text: string | undefined
   #list: readonly Deployment[] = NONE
+  /** Those that hold from the height of the last decision on. */
+  #newest: readonly Deployment[] = NONE
   readonly #contracts = new Map<Digest, Registered>()
 
   constructor(suite: CryptoSuite) {
@@ -47,12 +49,14 @@ export class Deployments implements DeployedCode {
     if (text === undefined) return NONE
     if (text !== this.#text) {
       this.#list = deployedNow.get(stateOf(() => text, GOVERNANCE))
+      this.#newest = inForceAt(this.#list, Number.MAX_SAFE_INTEGER)
       this.#text = text
       for (const hash of this.#contracts.keys()) {
         if (!this.#list.some(({ code }) => code === hash)) this.#contracts.delete(hash)
       }
     }
-    return inForceAt(this.#list, height)
+    const isNewest = height >= (this.#list.at(-1)?.from ?? 0)
+    return isNewest ? this.#newest : inForceAt(this.#list, height)
   }
 
   /** @throws StateUnreadable if the state lacks the code that it names */

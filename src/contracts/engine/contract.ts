@@ -176,6 +176,8 @@ export interface Method<A = unknown, J extends Json = Json, R extends string = s
   readonly signed?: boolean
   /** Cost units, about the time of a simple method each. Default 1. The cost of a block is limited (rule N1). */
   readonly cost?: number
+  /** It runs code from the ledger in the sandbox, so replicas limit how many of its calls wait. @internal */
+  readonly runsCode?: true
   /** Its task, if it may run ahead. Adding one needs no new version. */
   readonly ahead?: Ahead
   /** Events that it may emit. The contract must describe them. */

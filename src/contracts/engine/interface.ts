@@ -73,6 +73,8 @@ export interface RuntimeOptions {
   readonly onQuery?: (contract: string, query: string, ended: Promise<unknown>) => void
   /** Called with the fuel that a call has used in the sandbox. @internal */
   readonly onFuel?: ((fuel: number) => void) | undefined
+  /** Decides when a query of deployed code runs, or refuses it. @internal */
+  readonly queryTurns?: { run(query: () => Promise<Answer>): Promise<Answer> }
   /** Called for each call of a contract that is not built in. The result is told whether its code runs. @internal */
   readonly watch?: ((contract: string, method: string) => (isRunning: boolean) => void) | undefined
 }
@@ -130,6 +132,8 @@ export interface Runtime {
   costOf(transaction: Transaction): number
   /** Returns the highest cost of a transaction in any version that this runtime has. */
   highestCostOf(transaction: Transaction): number
+  /** Returns the cost of a transaction that runs code from the ledger, by the newest decisions in a state. Otherwise 0. */
+  codeCostOf?(transaction: Transaction, state: StateReader): number
   /**
    * Returns the refusal that execution would produce without calling the handler, or `undefined`. The answer is
    * advisory, because the state may change before execution.

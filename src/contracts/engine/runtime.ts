@@ -204,6 +204,15 @@ class ContractRuntime implements Runtime {
     return this.#versions.highestCost(transaction)
   }
 
+  codeCostOf(transaction: Transaction, reader: StateReader): number {
+    try {
+      return this.#versions.codeCost(transaction, (key) => readText(reader, key))
+    } catch {
+      // Execution reports a damaged state, once it gets there.
+      return 0
+    }
+  }
+
   #contextOf({ height, timeMs }: Block, state: BlockState, { byName }: ContractSet): BlockContext {
     const { suite, genesis } = this.#options
     const parameterProblem = (contract: string, values: Json): string | undefined => {
@@ -323,11 +332,15 @@ class ContractRuntime implements Runtime {
     if (!entry.fits(args)) return { ok: false, ...unfit(entry, args) }
     const environment = { ...this.#options, settings: this.#settings, network: this.#network }
     const pinned = reader.pin?.()
-    try {
+    const answer = async (): Promise<Answer> => {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))
       if ('ok' in outcome) return outcome
       this.#options.onFault?.({ contract, method: name, error: outcome.error })
       return { ok: false, ...faultOf(outcome.error) }
+    }
+    try {
+      const turns = registered.engine === undefined ? undefined : this.#options.queryTurns
+      return await (turns?.run(answer) ?? answer())
     } finally {
       pinned?.release()
     }

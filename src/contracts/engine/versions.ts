@@ -103,6 +103,16 @@ export class Versions {
     return versions.reduce((cost, it) => Math.max(cost, costIn(it, method)), costIn(versions[0], method))
   }
 
+  /** Returns the cost of a method that runs code from the ledger, and 0 for any other. */
+  codeCost({ contract, method }: Transaction, read: ReadText): number {
+    const isInstalled = this.#initial.has(contract) && !this.needsVotes(contract)
+    const versions = isInstalled
+      ? this.#registry.versions(contract)
+      : this.#deployed.inForce(Number.MAX_SAFE_INTEGER, read)
+    const newest = versions.findLast((it) => it.contract.name === contract)
+    return newest?.methods.get(method)?.definition.runsCode === true ? costIn(newest, method) : 0
+  }
+
   /**
    * Returns the cost in a block. Only deployed code and a version that states its changes have costs of their own: release 0.1.0 charged those
    * of the initial version for every other, and its blocks must replay.

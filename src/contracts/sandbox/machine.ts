@@ -33,6 +33,8 @@ interface Exports {
   u(): void
   /** malloc */
   v(bytes: number): number
+  /** QTS_RuntimeSetMaxStackSize */
+  D(runtime: number, bytes: number): void
   /** QTS_GetUndefined */
   E(): number
   /** QTS_NewRuntime */
@@ -81,6 +83,8 @@ export class Machine {
     engine.u()
     this.#buffer = engine.v(TEXT_BYTES_MAX + 8) + 4
     this.#runtime = engine.K()
+    // The engine's own check would throw an error that code can catch. The metered one ends the call.
+    engine.D(this.#runtime, 0)
     this.#context = engine.N(this.#runtime, 0)
     const prelude = engine.pa(this.#context, this.#buffer, this.#put(PRELUDE), this.#buffer + PRELUDE.length, 0, 0)
     const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)

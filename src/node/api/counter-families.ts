@@ -8,6 +8,7 @@ export const COUNTER_FAMILIES: Readonly<Record<string, string>> = {
   'blocks-from-peers': 'Missing or damaged blocks that peers sent',
   'blocks-pruned': 'Blocks whose bodies were removed',
   bytes: 'Bytes sent to peers',
+  'code-queries-delayed': 'Queries of deployed code that waited, because such queries had used their share of the time',
   'callback-errors': 'Errors in callbacks of a program that embeds the replica, and in its logger',
   'client-signatures-checked': 'Signatures of transactions checked',
   'clock-wrong': 'Times at which the clock began to differ too much from those of most peers',

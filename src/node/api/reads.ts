@@ -25,6 +25,8 @@ const ENTRIES_MAX = 100
  */
 const KEY_LENGTH_MAX = 512
 
+const RETRY_AFTER_MS = 1_000
+
 /** Blocks, state with proof, queries, and descriptions of the network. */
 export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
   const { context, ledger, runtime } = modules
@@ -69,8 +71,9 @@ export function readRoutes(app: FastifyInstance, modules: RouteModules): void {
       await atLeast(modules, query)
       const { height } = ledger.tip().header
       const answer = await runtime.query(params.contract, params.query, body ?? {}, ledger, height)
-      if (!answer.ok) throw ProblemError.reported(answer)
-      return { height, value: answer.value }
+      if (answer.ok) return { height, value: answer.value }
+      const mayPass = answer.code === 'replica/busy' || answer.code === 'read/overtaken'
+      throw ProblemError.reported(mayPass ? { ...answer, retryAfterMs: RETRY_AFTER_MS } : answer)
     },
   )
 

@@ -1,7 +1,14 @@
 import { assert } from '../../base/assert.js'
 import type { Effect, ExecutedHeight, Input } from '../../consensus/index.js'
 import type { StateReader, TransactionLocation } from '../../protocol/ports.js'
-import type { Batch, BlockRecord, Digest, FinalityCertificate, Height } from '../../protocol/types/index.js'
+import type {
+  Batch,
+  BlockRecord,
+  Digest,
+  FinalityCertificate,
+  Height,
+  Transaction,
+} from '../../protocol/types/index.js'
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import type { BatchStore } from '../intake/batch-store.js'
@@ -21,7 +28,7 @@ type Job =
   | { readonly kind: 'execute'; readonly effect: Execute }
   | { readonly kind: 'carried'; readonly run: CarriedRun }
 
-export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger'> {
+export interface ChainModules extends Pick<ReplicaModules, 'clock' | 'counters' | 'ledger' | 'runtime'> {
   readonly executor: Executor
   readonly ingress: Pick<Ingress, 'finality'>
   readonly measures: Measures
@@ -76,6 +83,11 @@ export class Chain {
   /** State after the newest final block, written or not. Clients that hold a receipt rely on it. */
   get finalState(): StateReader {
     return this.#finalState
+  }
+
+  /** Returns the cost of a transaction that runs code from the ledger, by the newest executed block. Otherwise 0. */
+  codeCostOf(transaction: Transaction): number {
+    return this.#modules.runtime.codeCostOf?.(transaction, this.#state) ?? 0
   }
 
   /** Executes a value for the core. */

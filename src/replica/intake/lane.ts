@@ -6,6 +6,7 @@ import { type Batch, type LanePlace, LIMITS, type Transaction } from '../../prot
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Report } from '../events.js'
 import { readHead } from '../execution/lane-heads.js'
+import type { Chain } from '../execution/staged-chain.js'
 import type { LaneOptions } from '../options.js'
 import type { CoreInForce } from '../ordering/core-in-force.js'
 import { renewed } from '../renewed.js'
@@ -17,6 +18,7 @@ const INCARNATIONS_PER_START = 2 ** 20
 const BATCH_OVERHEAD_BYTES = 8
 
 export interface LaneModules extends Pick<ReplicaModules, 'clock' | 'ledger' | 'runtime'> {
+  readonly chain: Pick<Chain, 'codeCostOf'>
   readonly cores: Pick<CoreInForce, 'signer'>
   readonly report: Report
 }
@@ -138,10 +140,11 @@ export class Lane {
    */
   #take(): Transaction[] {
     const { costMax } = this.#context.views.current.bounds
+    const { chain, runtime } = this.#modules
     let [count, bytes, cost] = [0, 0, 0]
     for (const transaction of this.#gathered) {
       bytes += transaction.bytes.length + BATCH_OVERHEAD_BYTES
-      cost += this.#modules.runtime.highestCostOf(transaction)
+      cost += Math.max(runtime.highestCostOf(transaction), chain.codeCostOf(transaction))
       const isFull = count >= LIMITS.batchTransactionsMax || bytes > GATHERED_BYTES_FULL || cost > costMax
       if (count > 0 && isFull) break
       count += 1

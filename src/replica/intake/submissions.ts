@@ -16,6 +16,7 @@ import { renewed } from '../renewed.js'
 import { Latencies, type Latency } from '../status/latencies.js'
 import { problemText } from '../status/problem-text.js'
 import { Admission } from './admission.js'
+import { CodeQuota } from './code-quota.js'
 import type { Ingress } from './ingress.js'
 import type { Lane } from './lane.js'
 
@@ -52,6 +53,8 @@ function answer(listener: Listener, outcome: Outcome): void {
 interface Waiting {
   readonly transaction: Transaction
   readonly sinceMs: number
+  /** What it takes of the quota of its organization. */
+  readonly codeCost: number
   readonly listeners: Listener[]
 }
 
@@ -66,6 +69,7 @@ export class Submissions {
   readonly #modules: SubmissionModules
   #waiting = new Map<Digest, Waiting>()
   readonly #admission: Admission
+  readonly #quota = new CodeQuota()
   readonly #latencies: Latencies
   #incoming: Incoming[] = []
   /** Groups of transactions whose signatures are being verified. */
@@ -245,20 +249,30 @@ export class Submissions {
       this.#answerRefused(listener, refusal.code, refusal.detail)
       return
     }
-    const isAdded = this.#modules.lane.add(transaction)
+    const codeCost = this.#modules.chain.codeCostOf(transaction)
+    const { costMax } = this.#context.views.current.bounds
+    const isAdded =
+      this.#quota.admits(transaction.organization, codeCost, costMax) && this.#modules.lane.add(transaction)
     if (!isAdded) {
       const { code, detail, retryAfterMs } = busy()
       this.#refuse(listener, code, detail, retryAfterMs)
       return
     }
-    this.#wait(transaction, listener)
+    this.#wait(transaction, listener, codeCost)
   }
 
-  #wait(transaction: Transaction, listener: Listener): void {
+  #remove(id: Digest): void {
+    const waiting = this.#waiting.get(id)
+    if (waiting !== undefined) this.#quota.add(waiting.transaction.organization, -waiting.codeCost)
+    this.#waiting.delete(id)
+  }
+
+  #wait(transaction: Transaction, listener: Listener, codeCost = 0): void {
     const waiting = this.#waiting.get(transaction.id)
     if (waiting === undefined) {
       const sinceMs = this.#modules.clock.monotonicMs()
-      this.#waiting.set(transaction.id, { transaction, sinceMs, listeners: [listener] })
+      this.#waiting.set(transaction.id, { transaction, sinceMs, codeCost, listeners: [listener] })
+      this.#quota.add(transaction.organization, codeCost)
     } else waiting.listeners.push(listener)
   }
 
@@ -280,7 +294,7 @@ export class Submissions {
       const location = chain.locate(id)
       const block = location && chain.finalBlock(location.height)
       if (location === undefined || block === undefined) continue
-      this.#waiting.delete(id)
+      this.#remove(id)
       for (const listener of listeners) answer(listener, { kind: 'final', block, index: location.index })
     }
   }
@@ -293,7 +307,7 @@ export class Submissions {
     block.transactions.forEach((id, index) => {
       const waiting = this.#waiting.get(id)
       if (waiting === undefined) return
-      this.#waiting.delete(id)
+      this.#remove(id)
       this.#latencies.add(nowMs - waiting.sinceMs, nowMs)
       for (const listener of waiting.listeners) answer(listener, { kind: 'final', block, index })
     })
@@ -350,7 +364,7 @@ export class Submissions {
   #abandon(id: Digest, code: ErrorCode, detail: string, retryAfterMs?: number): void {
     const waiting = this.#waiting.get(id)
     if (waiting === undefined) return
-    this.#waiting.delete(id)
+    this.#remove(id)
     for (const listener of waiting.listeners) this.#refuse(listener, code, detail, retryAfterMs)
   }
 }

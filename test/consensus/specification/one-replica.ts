@@ -127,9 +127,9 @@ export class OneReplica {
     return this.take(testBatch(lane, number, incarnation))
   }
 
-  take(batch: Batch, cost = 1): Effect[] {
+  take(batch: Batch, cost = 1, more: { expectedCost?: number; codeCost?: number } = {}): Effect[] {
     this.#batches.set(batch.digest, batch)
-    return this.step({ kind: 'batch', batch: markVerified(batch), cost })
+    return this.step({ kind: 'batch', batch: markVerified(batch), cost, ...more })
   }
 
   /** Returns the value that names one batch. */

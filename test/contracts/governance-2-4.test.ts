@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest'
+import { nativeSuite } from '../../src/base/crypto/native.js'
+import { readCodeFile } from '../../src/contracts/code/code-file.js'
+import { uploadCalls } from '../../src/contracts/code/store.js'
+import { hashText } from '../../src/contracts/engine/text.js'
+import { defineContract, TestNetwork } from '../../src/contracts/index.js'
+import { handWritten } from '../support/built-code.js'
+
+const hashOf = (text: string) => hashText(nativeSuite, text)
+
+/** Counts its calls, from an initial state of 10. */
+const counter = (declared: Parameters<typeof handWritten>[1] = {}, padding = 0) =>
+  handWritten(
+    `/*${'x'.repeat(padding)}*/ if (request.startsWith('["genesis"')) return '["done",[{"key":"n","value":10}]]'
+    const n = Number(host('["get","n"]')) + 1
+    host(JSON.stringify(['set', 'n', n]))
+    return JSON.stringify(['done', [n, '${declared.version ?? '1.0.0'}']])`,
+    { genesis: true, ...declared },
+  )
+
+function start(...contracts: ConstructorParameters<typeof TestNetwork>[0]) {
+  const network = new TestNetwork(contracts)
+  const govern = (method: string, args: object, by = 'nmi') => network.submit(by, 'governance', method, args)
+  const upload = (file: string, by?: string) =>
+    uploadCalls(file, hashOf(file)).map((part) => govern('upload', part, by))
+  const propose = (...changes: object[]) => govern('propose', { title: 'Code', changes, expiresMs: network.timeMs + 1 })
+  const vote = ({ result }: ReturnType<typeof propose>) => {
+    const { proposal } = result as { proposal: number }
+    return ['nmi', 'maker', 'utility'].map((by) => govern('vote', { proposal, approve: true }, by).result).at(-1)
+  }
+  const has = (file: string) =>
+    network.query('governance', 'code', { code: hashOf(file) }).then(
+      (text) => text === file,
+      (error) => error.code,
+    )
+  return {
+    network,
+    govern,
+    upload,
+    propose,
+    vote,
+    has,
+    call: () => network.submit('maker', 'probe', 'call', {}).result,
+  }
+}
+
+const deploying = (file: string, more: object = {}) => {
+  const { name: contract, version } = readCodeFile(file) as { name: string; version: string }
+  return { kind: 'code', contract, version, code: hashOf(file), ...more }
+}
+
+describe('deployed code', () => {
+  it('runs from the block after the votes, is replaced on the same state, is retired, and can return', async () => {
+    const { network, upload, propose, vote, call } = start()
+    const first = counter({}, 50_000)
+    expect(upload(first).map(({ result }) => result)).toMatchObject([{ isComplete: false }, {}, { isComplete: true }])
+    const proposal = propose(deploying(first))
+    expect(call).toThrow('unknown contract')
+    expect(vote(proposal)).toMatchObject({ status: 'approved' })
+    expect(call()).toEqual([11, '1.0.0'])
+    network.deploy(counter({ version: '1.1.0' }))
+    expect(call()).toEqual([12, '1.1.0'])
+    vote(propose({ kind: 'retire', contract: 'probe' }))
+    expect(call).toThrow('unknown contract')
+    network.deploy(counter({ version: '2.0.0' }))
+    expect(call()).toEqual([13, '2.0.0'])
+    const history = await network.query<{ code: string | null }[]>('governance', 'deployments', { contract: 'probe' })
+    expect(history.map(({ code }) => code?.length)).toEqual([64, 64, undefined, 64])
+  })
+
+  it.each(['lanes', 'pki', 'replica', 'installed'])('cannot take the name %s', (name) => {
+    const { network } = start(defineContract({ name: 'installed' }))
+    expect(() => network.deploy(counter({ name }))).toThrow(
+      expect.objectContaining({ code: 'governance/bad-deployment' }),
+    )
+  })
+
+  it('takes a name whether or not a replica has a module that waits for votes under it, and then keeps it', () => {
+    const waiting = defineContract({ name: 'probe', byVotes: true, methods: { call: { handler: () => 'module' } } })
+    const network = new TestNetwork([waiting, counter()], { versions: { probe: null } })
+    expect(network.submit('maker', 'probe', 'call', {}).result).toEqual([11, '1.0.0'])
+    const changes = [{ kind: 'contract', contract: 'probe', version: '1.0.0', code: '0'.repeat(64), from: 1 }]
+    const proposed = network.submit('nmi', 'governance', 'propose', {
+      title: 'Back',
+      changes,
+      expiresMs: network.timeMs + 1,
+    })
+    expect(proposed.code).toBe('governance/bad-version')
+  })
+
+  it('is proposed only as its file declares it, once in a proposal, and with a higher version', () => {
+    const { upload, propose } = start(counter())
+    const [next, again] = [counter({ version: '1.1.0' }), counter({}, 1)]
+    const detailOf = (...changes: object[]) => propose(...changes).detail
+    expect(detailOf(deploying(next))).toContain('is uploaded')
+    for (const file of [next, again]) upload(file)
+    expect(detailOf(deploying(next, { contract: 'other' }))).toBe('the file has probe 1.1.0')
+    expect(detailOf(deploying(again))).toBe('probe needs a version above 1.0.0')
+    expect(detailOf(deploying(next), { kind: 'retire', contract: 'probe' })).toContain('twice')
+    expect(detailOf({ kind: 'retire', contract: 'pki' })).toContain('not a deployed contract')
+  })
+
+  it('is limited to 32 contracts', () => {
+    const { network } = start(...Array.from({ length: 32 }, (_, n) => handWritten('', { name: `probe-${n}` })))
+    expect(() => network.deploy(counter())).toThrow('32 contracts are deployed')
+    network.deploy(counter({ name: 'probe-7', version: '1.0.1' }))
+    expect(network.submit('maker', 'probe-7', 'call', {}).result).toEqual([1, '1.0.1'])
+  })
+
+  it('stops no block if its initial state or its loading fails', () => {
+    const { network } = start()
+    expect(() => network.deploy(handWritten('for (;;);', { genesis: true }))).toThrow('its genesis failed')
+    network.deploy(`${handWritten('', { version: '1.1.0' })}; for (;;);`)
+    expect(network.submit('maker', 'probe', 'call', {}).detail).toContain('ran out of fuel')
+  })
+})
+
+describe('an upload', () => {
+  it('is refused out of order or under another hash, and nobody else can disturb it', async () => {
+    const { govern, has } = start()
+    const file = counter({}, 50_000)
+    const [first, second, third] = uploadCalls(file, hashOf(file))
+    const codeOf = (part: object | undefined, by?: string) => govern('upload', part ?? {}, by).code
+    expect(codeOf(second)).toBe('governance/upload-out-of-order')
+    expect([codeOf(first), codeOf({ ...first, text: 'junk' }, 'maker'), codeOf(second)]).toEqual(['', '', ''])
+    expect(codeOf({ ...third, text: 'junk' })).toBe('governance/bad-code')
+    expect(await has(file)).toBe('governance/unknown-code')
+    expect(codeOf(third)).toBe('')
+    expect(await has(file)).toBe(true)
+  })
+
+  it('removes the oldest of five files, unless it is approved or another organization has uploaded it too', async () => {
+    const { upload, propose, vote, has } = start()
+    const files = Array.from({ length: 7 }, (_, n) => counter({ name: `probe-${n}` }))
+    const [approved = '', shared = '', dropped = '', ...later] = files
+    for (const file of [approved, shared, dropped]) upload(file)
+    upload(shared, 'maker')
+    vote(propose(deploying(approved)))
+    const open = propose(deploying(dropped))
+    for (const file of later) upload(file)
+    expect(await Promise.all([approved, shared, dropped].map(has))).toEqual([true, true, 'governance/unknown-code'])
+    expect(vote(open)).toMatchObject({ status: 'void' })
+  })
+})
+
+it.each([
+  ['carriage returns', (file: string) => file.replaceAll('\n', '\r\n')],
+  ['byte order mark', (file: string) => `\uFEFF${file}`],
+  ['printable ASCII', (file: string) => `${file} // \u202e`],
+  ['the limit is 262144', (file: string) => file + ' '.repeat(262_144)],
+  ['does not begin with a declaration', (file: string) => file.replace('"summary": ""', '"summary": "*/ evil() /*"')],
+  ['not JSON', (file: string) => file.replace('{', '')],
+  ['control character', (file: string) => file.replace('"summary": ""', '"summary": "\\u001b[2J"')],
+  ['engine 1', (file: string) => file.replace('"engine": 1', '"engine": 2')],
+  ['cost: expected an integer from 1 to 500', (file: string) => file.replace('"cost": 500', '"cost": 0')],
+  ['unknown argument writes', (file: string) => file.replace('"reads"', '"writes": ["identity"], "reads"')],
+  ['does not begin with probe/', (file: string) => file.replace('"events": []', '"events": ["pki/anchored"]')],
+  ['inherits the name', (file: string) => file.replace('"call"', '"constructor"')],
+  ['open object', (file: string) => file.replace('"additionalProperties": false', '"minimum": 1')],
+  ['nested deeper', (file: string) => file.replace('"reads": []', `"reads": ${'['.repeat(9_000)}${']'.repeat(9_000)}`)],
+])('a file of code is refused with the cause: %s', (cause, change) => {
+  expect(readCodeFile(counter())).toMatchObject({ name: 'probe' })
+  expect(readCodeFile(change(counter()))).toEqual({ problem: expect.stringContaining(cause) })
+})

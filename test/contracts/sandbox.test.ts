@@ -1,0 +1,193 @@
+import { afterEach, describe, expect, it, vi } from 'vitest'
+import { readEngineFile } from '../../src/base/engine-file.js'
+import { StateUnreadable, TestNetwork } from '../../src/contracts/index.js'
+import { provideEngine } from '../../src/contracts/sandbox/engine.js'
+import { Machine } from '../../src/contracts/sandbox/machine.js'
+import { machineOfCalls, Programs } from '../../src/contracts/sandbox/sandbox.js'
+import { built, handWritten } from '../support/built-code.js'
+
+afterEach(() => vi.restoreAllMocks())
+
+const callOf = (file: string) => {
+  const network = new TestNetwork([file])
+  return () => network.submit('maker', 'probe', 'call', {})
+}
+/** Runs the body of a function, and gives its result to the host. */
+const returning = (body: string) => callOf(handWritten(`return JSON.stringify(['done', (() => { ${body} })()])`))
+
+describe('code that reaches a limit', () => {
+  it.each([
+    ['fuel', 'for (;;) try { for (;;); } catch {}'],
+    ['fuel', 'return /(a+)+$/.test("a".repeat(60) + "b")'],
+    ['fuel', 'return new Array(1e9) + ""'],
+    ['fuel', 'const bytes = new Uint8Array(4e6); for (;;) bytes.copyWithin(1, 0)'],
+    ['memory', 'try { return new Uint8Array(12e6).length } catch { return 0 }'],
+    ['depth', 'const f = () => { try { return f() } catch { return 0 } }; return f()'],
+    ['depth', 'return JSON.parse("[".repeat(40000))'],
+    ['depth', 'return eval("(".repeat(40000))'],
+    ['depth', 'const p = new Proxy({}, { get: (_, key) => p[key] }); return p.x'],
+    ['depth', 'return eval("(function f(n) { return n && f(" + "n - 1,".repeat(3000) + ") + 1 })")(100)'],
+  ])('runs out of %s, cannot catch that, and changes nothing: %s', (limit, body) => {
+    const call = returning(`if (host('["get","ran"]')) return 'kept'; host('["set","ran",1]'); ${body}`)
+    const [first, second] = [call(), call()]
+    expect(first).toMatchObject({
+      code: 'runtime/contract-fault',
+      detail: expect.stringContaining(`ran out of ${limit}`),
+    })
+    expect([second.detail, second.fuel]).toEqual([first.detail, first.fuel])
+  })
+
+  it('has room for 200 levels of ordinary recursion', () => {
+    expect(returning('const f = (n) => (n ? f(n - 1) + 1 : 0); return f(200)')().result).toBe(200)
+  })
+
+  it('gets 10,000 fuel for each unit of its cost', () => {
+    expect(callOf(handWritten('for (;;);', {}, 3))().fuel).toBe(30_000)
+  })
+})
+
+describe('the surroundings of code', () => {
+  it.each(['Date.now()', 'new Date().getTime()', 'Math.random()'])(
+    'have no %s, and the message names ctx.timeMs',
+    (read) => {
+      expect(returning(`return ${read}`)().detail).toContain('ctx.timeMs')
+    },
+  )
+
+  it('have nothing of the host, the zone UTC, and one NaN', () => {
+    const nan = 'new Uint32Array(Float32Array.of(Math.sqrt(globalThis.x ?? -1), 0 * Infinity).buffer)'
+    const body = `return [typeof process, typeof require, typeof fetch, new Date(0).getHours(), ...${nan}]`
+    expect(returning(body)().result).toEqual(['undefined', 'undefined', 'undefined', 0, 0x7fc0_0000, 0x7fc0_0000])
+  })
+
+  it('keep nothing of an earlier call', () => {
+    const call = returning(
+      'Array.prototype.n = ([].n ?? 0) + 1; globalThis.m = (globalThis.m ?? 0) + 1; return [[].n, m]',
+    )
+    expect([call().result, call().result]).toEqual([
+      [1, 1],
+      [1, 1],
+    ])
+  })
+})
+
+describe('the host', () => {
+  it.each([
+    ['return "nonsense"', 'not a list in JSON'],
+    ['return \'["done"]\'', 'has the type undefined'],
+    ['return \'["done",0.5]\'', 'not an integer'],
+    ['return \'["done",{"__proto__":1}]\'', '__proto__'],
+    ['return \'["refused","replica/busy",""]\'', 'must have the form probe/'],
+    ['return \'["list","",1]\'', 'must be a well-formed text'],
+    ['return JSON.stringify(["done", "x".repeat(70000)])', 'longer than 65536'],
+    ['host(\'["emit","governance/view",1]\')', 'must have the form probe/'],
+    ['host(\'["get","keys/a","identity"]\')', 'must list identity in reads'],
+    ['host(\'["get","\\\\ud800"]\')', 'well-formed'],
+    ['host(JSON.stringify(["get", "k".repeat(600)]))', 'at most 512'],
+    ['host(\'["writable","identity"]\')', 'something unknown'],
+    ['host(\'["fact","constructor"]\')', 'unknown fact'],
+    ['host(\'["sha256",[256]]\')', 'takes bytes'],
+    ['host(\'["verifyEcdsa",[],[],[],{"curve":"toString"}]\')', 'must be one of'],
+    ['for (let n = 0; ; n++) host(JSON.stringify(["set", "k" + n, n]))', 'at most 256 keys'],
+    ['host()', 'crashed'],
+    ['throw { toString() { throw 1 } }', 'cannot be shown'],
+  ])('trusts nothing that comes out: %s', (body, detail) => {
+    const receipt = callOf(handWritten(body))()
+    expect(receipt).toMatchObject({
+      code: 'runtime/contract-fault',
+      detail: expect.stringContaining(detail),
+      events: [],
+    })
+  })
+
+  it('lets a query neither write nor see a caller', async () => {
+    for (const request of ['["set","a",1]', '["fact","caller"]']) {
+      const network = new TestNetwork([handWritten(`host('${request}')`)])
+      await expect(network.query('probe', 'ask')).rejects.toThrow('only a method')
+    }
+  })
+
+  it('makes no receipt of a failure of its own', async () => {
+    const network = new TestNetwork([handWritten('return \'["done",1]\'')])
+    vi.spyOn(Machine.prototype, 'send').mockImplementation(() => {
+      throw new RangeError('Maximum call stack size exceeded')
+    })
+    expect(() => network.submit('maker', 'probe', 'call', {})).toThrow(StateUnreadable)
+    await expect(network.query('probe', 'ask')).rejects.toThrow(StateUnreadable)
+  })
+
+  it('refuses an engine with other bytes', () => {
+    const bytes = Uint8Array.from(readEngineFile())
+    bytes[bytes.length - 1] ^= 1
+    expect(() => provideEngine(bytes)).toThrow('the engine has the hash')
+  })
+})
+
+it('a cache of programs stays within its size, and changes neither result nor fuel', () => {
+  const loaded: string[] = []
+  const codeOf = (n: number) => ({
+    hash: `${n}`,
+    text() {
+      loaded.push(`${n}`)
+      return `var big = new Int32Array(100000).fill(${n}); var etalon = () => String(big[n = 99999]++)`
+    },
+  })
+  const run = (programs: Programs, n: number) => {
+    const { image } = programs.get(codeOf(n))
+    const machine = machineOfCalls()
+    machine.begin(image, 100_000, () => '')
+    return [machine.send(''), machine.fuelUsed]
+  }
+  const order = [1, 2, 1, 3, 1, 2]
+  const small = new Programs(1_000_000)
+  const cached = order.map((n) => run(small, n))
+  expect(loaded.join('')).toBe('1232')
+  expect(cached.map(([result]) => result).join('')).toBe('121312')
+  expect(order.map((n) => run(new Programs(0), n))).toEqual(cached)
+})
+
+it('a contract with an npm library gives the same receipts and answers as a trusted module', async () => {
+  const source = `import Decimal from 'decimal.js'
+    const prices = table('prices')
+    export default defineContract({
+      name: 'probe', reads: ['identity'],
+      genesis: ({ network }) => [{ key: 'prices/first', value: network }],
+      methods: { call: { args: { id: Name, net: Count }, cost: 30, handler(ctx, { id, net }) {
+        prices.needFree(ctx, id, 'probe/exists')
+        const gross = new Decimal(net).times('1.19').toFixed(2)
+        prices.set(ctx.state, id, gross)
+        ctx.emit('probe/priced', { by: ctx.caller.organization, at: ctx.timeMs })
+        const hash = ctx.crypto.sha256(new TextEncoder().encode('grün'))
+        const isSigned = ctx.crypto.verifyEd25519(hash, hash, hash)
+        return [gross, hash[0], isSigned, ctx.other('identity').get('organizations/nmi').roles, ctx.parameters.window]
+      } } },
+      queries: { ask: { handler: async (ctx) => Promise.all([prices.list(ctx), prices.list(ctx, { after: 'a', limit: 1 })]) } },
+    })`
+  const library = await import('../../src/contracts/index.js')
+  const { default: Decimal } = await import('decimal.js')
+  const names = { ...library, Decimal }
+  const body = source.replace(/^import.*/, '').replace('export default', 'return')
+  const trusted = new Function(...Object.keys(names), body)(...Object.values(names))
+  const outcomes = async (network: TestNetwork) => {
+    const calls = ['a', 'b', 'a'].map((id) => network.submit('maker', 'probe', 'call', { id, net: 999 }))
+    const receipts = calls.map(({ status, code, detail, result, events }) => ({ status, code, detail, result, events }))
+    return [receipts, await network.query('probe', 'ask')] as const
+  }
+  const deployed = await outcomes(new TestNetwork([await built(source)]))
+  expect(deployed).toEqual(await outcomes(new TestNetwork([trusted])))
+  expect(deployed[1]).toEqual([['1188.81', '1188.81', 'test'], ['1188.81']])
+})
+
+it('only the sandbox runs the pattern of a stranger, with fuel', async () => {
+  const file = await built(`const args = { text: Type.String({ maxLength: 99, pattern: '^(a+)+$' }) }
+    export default defineContract({ name: 'probe', methods: { call: { args, handler: () => 0 / 0 } } })`)
+  const network = new TestNetwork([file])
+  const call = (text: unknown) => network.submit('maker', 'probe', 'call', { text })
+  expect(call(`${'a'.repeat(90)}b`).detail).toContain('ran out of fuel')
+  expect(call('b')).toMatchObject({
+    code: 'runtime/invalid-arguments',
+    detail: expect.stringContaining('matches ^(a+)+$'),
+  })
+  expect(() => call(7)).toThrow('text: expected a string')
+  expect(call('a').detail).toContain('NaN cannot be stored')
+})
