@@ -53,7 +53,10 @@ function filesOf(folder: string): string[] {
 }
 
 describe('src/contracts and src/metrology/formats are pure', () => {
-  const files = [...filesOf('src/contracts'), ...filesOf('src/metrology/formats'), ...filesOf('src/sealed')]
+  /** These run only inside the sandbox: one removes its random numbers, and one adds to its globals. */
+  const inSandbox = ['src/contracts/sandbox/prelude.ts', 'src/contracts/sandbox/guest/globals.ts']
+  const all = [...filesOf('src/contracts'), ...filesOf('src/metrology/formats'), ...filesOf('src/sealed')]
+  const files = all.filter((file) => !inSandbox.includes(file))
 
   it('reads every file', () => {
     expect(files.length).toBeGreaterThan(20)

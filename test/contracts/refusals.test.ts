@@ -1,6 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest'
 import type { Contract } from '../../src/contracts/index.js'
-import { BUILT_IN_CONTRACTS, defineMethod, defineQuery, object } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, defineMethod, defineQuery, object, TestNetwork } from '../../src/contracts/index.js'
 import { FUEL_CASES } from './fuel/refusal-cases.js'
 import { SURVEY_CASES } from './fuel/survey-refusals.js'
 import { LOGBOOK_CASES } from './logbook-cases.js'
@@ -65,6 +65,10 @@ const ADMISSION = {
   roles: ['utility'],
   admin: { name: 'admin', keyType: 'ed25519', publicKey: CONSENSUS_KEYS[3] },
 }
+const onNewNetwork = (method: string, args: object) =>
+  new TestNetwork([], { timeMs: 0 }).submit('nmi', 'governance', method, args).code
+const RETIREMENT = { title: 'Retire', changes: [{ kind: 'retire', contract: 'pki' }], expiresMs: 1 }
+const PART = { code: '0'.repeat(64), part: 0, parts: 1, text: 'no code' }
 const ballot = (chain: Chain, from: string, id: number, approve = true) =>
   chain.send('governance.vote', { from, args: { proposal: id, approve } }).code
 const withdrawal = (chain: Chain, from: string, id: number) =>
@@ -162,6 +166,11 @@ const CASES: Readonly<Record<string, Case>> = {
     statement(chain, said)
     return statement(chain, said)
   },
+  'governance.propose governance/bad-deployment': () => onNewNetwork('propose', RETIREMENT),
+  'governance.upload governance/upload-out-of-order': () => onNewNetwork('upload', { ...PART, part: 1, parts: 2 }),
+  'governance.upload governance/bad-code': () => onNewNetwork('upload', PART),
+  'governance.code governance/unknown-code': () =>
+    new TestNetwork([]).query<string>('governance', 'code', { code: PART.code }).catch((error) => error.code),
   'governance.view governance/unknown-view': (chain) => code(chain.ask('governance.view', { id: 9 })),
   'governance.proposal governance/unknown-proposal': (chain) => code(chain.ask('governance.proposal', { id: 9 })),
 

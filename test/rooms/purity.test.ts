@@ -9,6 +9,10 @@ const EXCEPTIONS = [
   'base/polyfill.ts',
   // It speeds up hexadecimal.
   'base/node-buffer.ts',
+  // It finds the modules of Node for the files around it.
+  'base/node-process.ts',
+  // It reads the engine of the sandbox, whose hash is then checked.
+  'base/engine-file.ts',
   // It formats times, and reads no clock.
   'base/time-text.ts',
   // It needs the promise hooks of Node, so that no promise of a contract ends the process.

@@ -23,6 +23,7 @@ const FUEL: ReadonlyMap<unknown, number> = new Map([
 ])
 /** Fuel for each character of a request. The host parses it, and encodes a value again. */
 const CHARACTER_FUEL = 4
+/** Name of another contract, or of an event. */
 const NAME_LENGTH_MAX = 64
 
 type Context = MethodContext | QueryContext

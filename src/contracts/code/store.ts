@@ -19,6 +19,7 @@ import { CODE_LENGTH_MAX, type Declaration, readCodeFile } from './code-file.js'
 
 /** Characters of one part. Escaped as JSON, it still fits into the arguments of a transaction. */
 export const PART_LENGTH = 20_000
+/** Parts of the largest file. */
 const PARTS_MAX = Math.trunc(CODE_LENGTH_MAX / PART_LENGTH) + 1
 /**
  * Files of code that an organization has uploaded to one contract, and that are not approved.

@@ -336,7 +336,8 @@ class ContractRuntime implements Runtime {
       const outcome = await this.#supervisor.query(entry, () => runQuery(entry, args, pinned ?? reader, environment))
       if ('ok' in outcome) return outcome
       this.#options.onFault?.({ contract, method: name, error: outcome.error })
-      return { ok: false, ...faultOf(outcome.error) }
+      const { error, ...advice } = outcome
+      return { ok: false, ...faultOf(error), ...advice }
     }
     try {
       const turns = registered.engine === undefined ? undefined : this.#options.queryTurns

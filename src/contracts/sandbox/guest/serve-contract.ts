@@ -14,6 +14,7 @@ let answer: readonly unknown[] | undefined
 /** The pages that a query waits for. */
 const pages: { readonly request: readonly unknown[]; readonly resolve: (page: unknown) => void }[] = []
 
+/** The host takes no longer detail of a refusal. */
 const DETAIL_LENGTH_MAX = 512
 const cut = (detail: unknown): string => String(detail).slice(0, DETAIL_LENGTH_MAX).toWellFormed()
 
