@@ -12,6 +12,7 @@ const FLOORS = [
   ['apps/ledger-format-2', 'apps/postgres', 'apps/readers/unwrap', 'apps/progress.ts'],
   [
     'apps/verify',
+    'apps/code',
     'apps/demo',
     'apps/gateway',
     'apps/export/tables',

@@ -153,6 +153,16 @@ export const ERROR_GROUPS = {
         remedy:
           'Correct what the message names, and build the file again. docs/how-to/deploy-code.md says what code may do.',
       },
+      'code/unknown': {
+        title: 'The ledger has no code under this name, hash or proposal',
+        remedy:
+          '`etalon org proposals` lists the proposed code. Built-in contracts and modules are not on the ledger. A file that is not approved is removed when its organization uploads four more.',
+      },
+      'code/needs-governance': {
+        title: 'The version of `governance` in force cannot deploy code',
+        remedy:
+          'Upgrade all replicas, run `etalon org propose contract governance 2.4.0 --from 0`, and vote for that first.',
+      },
       'config/not-in-genesis': {
         title: 'The genesis contains no replica with this number',
         remedy:

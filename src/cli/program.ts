@@ -9,7 +9,7 @@ Your commands (docs/README.md has your pages):
   fleet                   fuel survey, fuel report
   operator of meters      meter import, gateway, meter series
   operator of a replica   init, start, status, why, doctor, backup, org
-  programmer              up, contracts, tx, query, state, events
+  programmer              up, contracts, code, tx, query, state, events
   researcher              bench run
 
 First steps:
@@ -69,6 +69,10 @@ export const COMMANDS: Readonly<Record<string, Entry>> = {
   contracts: {
     description: 'describe contracts: methods, arguments, roles and refusals',
     load: async () => (await import('./commands/contracts.js')).contracts,
+  },
+  code: {
+    description: 'build code that runs from the ledger, and read the code that is there',
+    load: async () => (await import('./commands/code.js')).code,
   },
   tx: {
     description: 'submit transactions, and find their receipts',

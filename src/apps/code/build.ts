@@ -1,28 +1,28 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
-import type { Plugin } from 'rolldown'
+import type { Plugin, RolldownLog } from 'rolldown'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
+import { encodingOf } from '../../base/file-text.js'
 import { type Declaration, formatCodeFile, readCodeFile } from '../../contracts/code/code-file.js'
 import { hashText } from '../../contracts/engine/text.js'
 import { ENGINE } from '../../contracts/sandbox/engine.js'
 import { SandboxFault } from '../../contracts/sandbox/faults.js'
 import { LOAD_FUEL_MAX, machineOfCalls, type Program, Programs } from '../../contracts/sandbox/sandbox.js'
-import type { Digest } from '../../protocol/types/index.js'
+import type { CodeFile } from './proven-code.js'
 
 /** Bundles a source for the sandbox. The source runs only in the sandbox, also here. */
 
-/** A file of code, with what its author wants to know. */
-export interface BuiltCode {
-  readonly text: string
-  readonly hash: Digest
-  readonly declaration: Declaration
+/** A file of code, with the fuel that loading it takes. */
+export interface BuiltCode extends CodeFile {
   readonly loadFuel: number
 }
 
 const ENTRY = 'entry.js'
+/** The bundler names the variables of an index file after its folder. Under this name, the folder is not in the hash. */
+const INDEX_ALIAS = 'index__.'
 const SERVERS: Readonly<Record<Declaration['kind'], readonly [module: string, serve: string]>> = {
   contract: ['serve-contract', 'serveContract'],
   algorithm: ['serve-algorithm', 'serveAlgorithm'],
@@ -47,9 +47,11 @@ export async function buildCode(source: string): Promise<BuiltCode> {
   const declaration = readCodeFile(text)
   if ('problem' in declaration)
     throw invalid(source, `gives a file that the ledger would refuse: ${declaration.problem}`)
-  const loadFuel = inSandbox(source, text, ({ fuel }) => fuel)
-  return { text, hash: hashText(nativeSuite, text), declaration, loadFuel }
+  return { text, hash: hashText(nativeSuite, text), declaration, loadFuel: checkLoads(source, text) }
 }
+
+/** Returns the fuel that loading a file takes. @throws EtalonError `code/invalid` */
+export const checkLoads = (path: string, text: string): number => inSandbox(path, text, ({ fuel }) => fuel)
 
 const invalid = (source: string, problem: string): EtalonError =>
   new EtalonError('code/invalid', `${source} ${problem}`)
@@ -60,9 +62,11 @@ function inSandbox<T>(source: string, script: string, use: (program: Program) =>
     return use(new Programs(0).get({ hash: '', text: () => script }))
   } catch (error) {
     if (!(error instanceof SandboxFault)) throw error
-    const quote = (_: string, line: string): string =>
-      `, at: ${script.split('\n')[Number(line) - 1]?.trim().slice(0, 120)}`
-    throw invalid(source, `cannot run in the sandbox: ${error.message.replace(/ \(line (\d+)\)$/, quote)}`)
+    const [, message, line] = /^(.*?)(?: \(line (\d+)\))?$/s.exec(error.message) ?? []
+    const quoted = script.split('\n')[Number(line) - 1]?.trim() ?? ''
+    // A line that throws, or only closes a block, adds nothing to the message.
+    const place = /\w/.test(quoted) && !quoted.includes('throw ') ? `, at: ${quoted.slice(0, 120)}` : ''
+    throw invalid(source, `cannot run in the sandbox: ${message}${place}`)
   }
 }
 
@@ -83,6 +87,8 @@ export default ${exported(`${name}(select(source))`)}`
       input: ENTRY,
       platform: 'browser',
       plugins: [pluginOf(entry)],
+      // A tsconfig.json in a folder above would change the hash.
+      tsconfig: false,
       transform: { target: 'es2023' },
       // The paths of the modules would tie the hash to this machine.
       experimental: { attachDebugInfo: 'none' },
@@ -91,13 +97,40 @@ export default ${exported(`${name}(select(source))`)}`
       },
     })
     // The directive goes inside, because a strict script would keep the name `etalon` to itself.
-    const options = { format: 'iife', name: 'etalon', strict: false, intro: "'use strict';", codeSplitting: false } as const
+    const options = {
+      format: 'iife',
+      name: 'etalon',
+      strict: false,
+      intro: "'use strict';",
+      codeSplitting: false,
+    } as const
     const { output } = await build.generate({ ...options, comments: { legal: true, annotation: false, jsdoc: false } })
     await build.close()
     return output[0].code
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error)
-    throw invalid(source, `cannot be bundled: ${stripVTControlCharacters(message).split(/\n\s+at /)[0]}`)
+    const [first = error as RolldownLog] = (error as { readonly errors?: readonly RolldownLog[] }).errors ?? []
+    throw invalid(source, `cannot be bundled: ${problemOf(first)}`)
+  }
+}
+
+/** Returns an error of the bundler in one line, with its place. */
+function problemOf({ code, message }: RolldownLog): string {
+  const text = stripVTControlCharacters(message).replaceAll(INDEX_ALIAS, 'index.')
+  const place = /─\[ (.+?) \]/.exec(text)?.[1]
+  const problem = (text.split('\n')[0] ?? '')
+    .replace(/^\[\w+\] /, '')
+    .replace(/by ".*guest.library\.js"\./, 'by etalon/contracts in the sandbox')
+  const said = code === 'INVALID_TLA_FORMAT' ? 'the sandbox has no top-level await' : problem
+  return place === undefined || place.startsWith(ENTRY) ? said : `${said}, at ${place}`
+}
+
+/** Returns a source as git and every editor would agree on it. */
+function sourceText(path: string): string {
+  const bytes = readFileSync(path)
+  try {
+    return new TextDecoder(encodingOf(bytes), { fatal: true }).decode(bytes).replace(/\r\n?/g, '\n')
+  } catch {
+    throw new Error(`${path} is not saved as UTF-8`)
   }
 }
 
@@ -105,14 +138,20 @@ function pluginOf(entry: string): Plugin {
   const ownFolder = resolve(guest('library'), '../../../..')
   return {
     name: 'sandbox',
-    resolveId(name) {
+    async resolveId(name, importer, { kind }) {
       if (name === ENTRY) return name
       if (name === 'etalon/contracts') return guest('library')
       if (isBuiltin(name) || /^etalon($|\/)/.test(name))
         throw new Error(`it imports ${name}. The sandbox has only etalon/contracts, and packages of plain JavaScript`)
-      return null
+      const found = await this.resolve(name, importer, { kind })
+      if (found === null || found.id.includes('node_modules')) return found
+      return { ...found, id: found.id.replace(/(?<=[/\\])index\.(?=\w+$)/, INDEX_ALIAS) }
     },
-    load: (id) => (id === ENTRY ? entry : null),
+    load(id) {
+      if (id === ENTRY) return entry
+      const path = id.replace(INDEX_ALIAS, 'index.')
+      return /\.([cm]?[jt]s|json)$/.test(path) && existsSync(path) ? sourceText(path) : null
+    },
     // What the contract does not use of etalon is left out.
     transform: (_code, id) =>
       id.startsWith(ownFolder) && id !== guest('globals') ? { moduleSideEffects: false } : null,

@@ -1,0 +1,38 @@
+import { existsSync, statSync } from 'node:fs'
+import { nativeSuite } from '../../base/crypto/native.js'
+import { EtalonError } from '../../base/errors.js'
+import { type Declaration, isCodeFile, readCodeFile } from '../../contracts/code/code-file.js'
+import { hashText } from '../../contracts/engine/text.js'
+import { writeNewFile } from '../../node/files/new-file.js'
+import { replaceFile } from '../../node/files/replace-file.js'
+import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
+import { checkLoads } from './build.js'
+import type { CodeFile } from './proven-code.js'
+
+/** A built file has no byte order mark and no carriage returns, so removing them restores what git or an editor changed. */
+const builtText = (path: string): string => readTextFile(path, FILE_BYTES_MAX.record).replace(/\r\n?/g, '\n')
+
+/** Returns whether a path names a file of `etalon code build`. */
+export const isBuiltFile = (path: string): boolean =>
+  existsSync(path) && statSync(path).isFile() && isCodeFile(builtText(path))
+
+/**
+ * Reads a file of `etalon code build`, and checks that it loads in the sandbox.
+ * @throws EtalonError `cli/unreadable`, `code/invalid`
+ */
+export function readBuiltFile<K extends Declaration['kind']>(path: string, kind: K): CodeFile<K> {
+  const invalid = (problem: string): EtalonError => new EtalonError('code/invalid', `${path} ${problem}`)
+  const text = builtText(path)
+  if (!isCodeFile(text)) throw invalid('does not begin as a built file does; run `etalon code build` on its source')
+  const declaration = readCodeFile(text)
+  if ('problem' in declaration) throw invalid(`is no valid file of code: ${declaration.problem}`)
+  if (declaration.kind !== kind) throw invalid(`has the ${declaration.kind} ${declaration.name}, and no ${kind}`)
+  checkLoads(path, text)
+  return { text, hash: hashText(nativeSuite, text), declaration } as CodeFile<K>
+}
+
+/** Replaces only an earlier build, so that a wrong path cannot destroy a source. @throws EtalonError `cli/exists` */
+export function writeBuiltFile(path: string, text: string): void {
+  if (isBuiltFile(path)) replaceFile(path, text, 0o666)
+  else writeNewFile(path, text)
+}

@@ -1,0 +1,31 @@
+import { nobleSuite } from '../../base/crypto/noble.js'
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient } from '../../client/index.js'
+import { type Declaration, readCodeFile } from '../../contracts/code/code-file.js'
+import { type CodeRecord, codeFiles, codeParts } from '../../contracts/code/store.js'
+import { hashText } from '../../contracts/engine/text.js'
+import type { Digest } from '../../protocol/types/index.js'
+
+/** Reads code from the state with proofs. The dashboard uses this module too. */
+
+/** A file of code, with its SHA-256 and what it declares. */
+export interface CodeFile<K extends Declaration['kind'] = Declaration['kind']> {
+  readonly text: string
+  readonly hash: Digest
+  readonly declaration: Extract<Declaration, { readonly kind: K }>
+}
+
+/**
+ * Returns a file that was uploaded to a contract, or `undefined` if the state does not have it.
+ * @throws EtalonError `code/unknown` if it is removed while it is read
+ */
+export async function provenCode(client: EtalonClient, contract: string, hash: Digest): Promise<CodeFile | undefined> {
+  const { value, height } = await client.state(`${contract}/${codeFiles.key(hash)}`)
+  if (value === undefined) return undefined
+  const keys = Array.from({ length: (value as CodeRecord).parts }, (_, part) => codeParts.key([hash, part]))
+  const parts = await Promise.all(keys.map((key) => client.state(`${contract}/${key}`, { minHeight: height })))
+  const text = parts.map((part) => part.value).join('')
+  const declaration = readCodeFile(text)
+  if (hashText(nobleSuite, text) === hash && !('problem' in declaration)) return { text, hash, declaration }
+  throw new EtalonError('code/unknown', `the parts in the state are not the file ${hash}`)
+}
