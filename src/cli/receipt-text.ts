@@ -11,7 +11,9 @@ import { findingRows } from './verdict-text.js'
 /** Returns the reading of an anchored record, which would be hard to find in the result. */
 function quantityRows(result: unknown): readonly (readonly [string, string])[] {
   const { quantity } = (result ?? {}) as { readonly quantity?: QuantityText | null }
-  return quantity === undefined || quantity === null ? [] : [['quantity', quantityText(quantity)]]
+  // Another contract may mean something else by this field.
+  const texts = [quantity?.value, quantity?.unit, quantity?.uncertainty ?? '']
+  return quantity && texts.every((text) => typeof text === 'string') ? [['quantity', quantityText(quantity)]] : []
 }
 
 /** A message whose quantity programs can read. */

@@ -2,15 +2,15 @@ import type { Schema } from '../contracts/index.js'
 
 /** Returns a row for each argument: its name, with `?` if it is optional, and its type. */
 export function argumentRows(args: Readonly<Record<string, unknown>>): readonly (readonly string[])[] {
-  const { properties = {}, required = [] } = args as Schema
-  return Object.entries(properties).map(([name, schema]) => [
+  const { properties, required = [] } = args as Schema
+  return Object.entries(properties ?? {}).map(([name, schema]) => [
     required.includes(name) ? name : `${name}?`,
     schema.description === undefined ? words(schema) : `${words(schema)}; ${schema.description}`,
   ])
 }
 
 function words(schema: Schema): string {
-  if (schema.anyOf !== undefined) return schema.anyOf.map(words).join(' or ')
+  if (Array.isArray(schema.anyOf)) return schema.anyOf.map(words).join(' or ')
   if (schema.const !== undefined) return JSON.stringify(schema.const)
   switch (schema.type) {
     case 'string':
