@@ -1,10 +1,12 @@
-import { existsSync } from 'node:fs'
+import { existsSync, readFileSync, statSync } from 'node:fs'
 import { createRequire, register } from 'node:module'
 import { resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { AssertionFailed } from '../../base/assert.js'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
+import { withoutMark } from '../../base/file-text.js'
+import { isCodeFile } from '../../contracts/code/code-file.js'
 import { CODE_HASHES } from '../../contracts/code-hashes.js'
 import { compareVersions } from '../../contracts/engine/next-version.js'
 import { Registry } from '../../contracts/engine/registry.js'
@@ -30,6 +32,9 @@ export async function loadContracts(modules: readonly string[] = []): Promise<re
 
 async function imported(path: string): Promise<Readonly<Record<string, unknown>>> {
   if (!existsSync(path)) throw unusable(path, 'does not exist')
+  // Imported, a stranger's code would run outside the sandbox.
+  if (statSync(path).isFile() && isCodeFile(withoutMark(readFileSync(path, 'utf8'))))
+    throw unusable(path, 'is built for the sandbox, and is no module. Deploy it with `etalon org propose code`')
   lendPackage(path)
   try {
     return (await import(pathToFileURL(path).href)) as Readonly<Record<string, unknown>>

@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { EtalonError } from '../../base/errors.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
 import { contractVersions } from '../../contracts/governance/records.js'
+import { deployments } from '../../contracts/governance/v2-4/records.js'
 import type { Runtime } from '../../contracts/index.js'
 import type { Ledger } from '../../protocol/ports.js'
 import {
@@ -62,7 +63,10 @@ export async function missingContractsText(data: string, ledger: Ledger, runtime
     runtime.versions.some((it) => it.name === name && it.version === version)
   const versions = [...noted(data), ...(await approvedVersions(ledger))].filter((version) => !has(version))
   const named = [...runtime.versions, ...versions].map(({ name }) => name)
-  const others = (await ownersOfState(ledger)).filter((name) => name !== LANES && !named.includes(name))
+  const wasDeployed = (name: string): boolean => ledger.get(`governance/${deployments.key(name)}`) !== undefined
+  const others = (await ownersOfState(ledger)).filter(
+    (name) => name !== LANES && !named.includes(name) && !wasDeployed(name),
+  )
   const missing = [...new Set(versions.map(({ name, version }) => `${name} ${version}`)), ...others]
   if (missing.length > 0) return `the ledger needs the contract ${missing.join(' and ')}, which is missing`
   const added = addedVersions(runtime).map(({ name, version }) => `${name} ${version}`)
