@@ -4,6 +4,9 @@ import { boundsText } from './bounds-text.js'
 
 /** Changes that organizations vote on, formatted for people. */
 
+/** Largest number of a proposal. */
+export const PROPOSAL_MAX = 99_999_999
+
 /** Formats a change in a few words. */
 export function changeText(change: Change | ProposedChange): string {
   switch (change.kind) {

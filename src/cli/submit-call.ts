@@ -38,7 +38,7 @@ export function submittingClient(options: SubmitOptions) {
 }
 
 /** What a command adds to the JSON of its receipt. */
-interface OwnFields {
+export interface OwnFields {
   readonly fields?: Readonly<Record<string, unknown>>
 }
 

@@ -1,12 +1,17 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
+import type { CodeFile } from '../apps/code/proven-code.js'
+import { deployWith } from '../apps/operations/deployment.js'
 import { EtalonError } from '../base/errors.js'
 import { newestVersions } from '../contracts/engine/next-version.js'
 import { BUILT_IN_CONTRACTS, type Contract, type ContractVersion } from '../contracts/index.js'
 import { type NodeConfig, readConfig } from '../node/config/config.js'
 import { loadContracts } from '../node/config/contract-modules.js'
 import { readGenesisFile } from '../node/files/whole-file.js'
+import type { LocalCluster } from '../node/local-cluster.js'
 import { configuredRuntime, openConfiguredLedger } from '../node/storage/configured-ledger.js'
+import { say } from './output.js'
+import { submittingClient } from './submit-call.js'
 
 /** `etalon up` checks the modules before it changes its folder, because a replica would fail with the cause in its log. */
 
@@ -43,6 +48,20 @@ export async function resumedContracts(folder: string, given?: readonly string[]
       ? `${name} ${version}`
       : `${name} ${running ?? 'is not in force'}; ${version} needs votes, or --fresh`
   })
+}
+
+/** Deploys built files by the votes of all organizations, and returns a line about each. */
+export async function deployOn(
+  cluster: LocalCluster,
+  files: readonly CodeFile<'contract'>[],
+): Promise<readonly string[]> {
+  const lines: string[] = []
+  for (const file of files) {
+    const keys = cluster.genesis.replicas.map(({ organization }) => cluster.adminKeyFile(organization))
+    const admins = keys.map((key) => submittingClient({ up: cluster.folder, key }).client)
+    lines.push(await deployWith(admins, file, say))
+  }
+  return lines
 }
 
 async function ownContracts(modules: readonly string[]): Promise<readonly Contract[]> {

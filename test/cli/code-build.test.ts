@@ -89,6 +89,8 @@ it('a built file keeps its hash after git or an editor on Windows, and other dam
   const text = readFileSync(at('built.js'), 'utf8')
   const read = (content: string | Uint8Array): string => readBuiltFile(write('copy.js', content), 'contract').hash
   expect([read(windows(text)), read(Buffer.from(windows(text), 'utf16le'))]).toEqual([hash, hash])
+  expect([read(text.trimEnd()), read(`${text}\n \n`)]).toEqual([hash, hash])
+  expect(() => read(text.replaceAll('\n', ' \n'))).toThrow('was changed after it was built')
   expect(() => read(text.slice(0, -100))).toThrow('SyntaxError')
   expect(() => read(probe(''))).toThrow('run `etalon code build` on its source')
   expect(() => readBuiltFile(at('built.js'), 'algorithm')).toThrow('has the contract probe, and no algorithm')

@@ -34,8 +34,8 @@ async function stop(): Promise<void> {
 
 afterEach(stop)
 
-it('the page on writing a contract compiles, tests and runs the example as it says', async () => {
-  const project = at('project')
+/** Runs the commands of a page in a copy of the example, and stops its network. */
+async function follow(page: string, project: string): Promise<void> {
   cpSync(EXAMPLE, project, { recursive: true, filter: (path) => !path.endsWith('dist') })
   writeFileSync(`${project}/package.json`, '{ "type": "module" }')
   mkdirSync(`${project}/node_modules`)
@@ -44,7 +44,7 @@ it('the page on writing a contract compiles, tests and runs the example as it sa
   const terminal = new Terminal(project, { HOME: project, XDG_CONFIG_HOME: project, XDG_STATE_HOME: project })
   onTestFinished(() => terminal.close())
   await terminal.run(`npx() { "$@"; }; PATH=$PATH:${resolve('node_modules/.bin')}`)
-  const steps = stepsOf(readFileSync(`${EXAMPLE}/README.md`, 'utf8'))
+  const steps = stepsOf(readFileSync(page, 'utf8'))
   expect(steps.length).toBeGreaterThan(2)
   const outputOf = async (command: string): Promise<string> => {
     const [before = '', args] = command.split('npx etalon up ')
@@ -59,9 +59,33 @@ it('the page on writing a contract compiles, tests and runs the example as it sa
     expect(matches(expected, output), `$ ${command}\nprints\n${output}`).toBe(true)
   }
   await stop()
+}
+
+it('the page on writing a contract compiles, tests and runs the example as it says', async () => {
+  await follow(`${EXAMPLE}/README.md`, at('project'))
   expect(printed.match(/.* failed: .*/g)).toEqual([
     'weights register failed: the field kilogram cannot be stored: a number is not an integer',
   ])
+})
+
+it('the page on deploying code builds, deploys, replaces and retires the example as it says', () =>
+  follow('docs/how-to/deploy-code.md', at('deploying')))
+
+it('`etalon up` deploys a higher version on a later start, and no other code under the same version', async () => {
+  const up = async (version: string, result: number): Promise<string> => {
+    const contract = `{ name: 'tally', version: '${version}', methods: { count: { handler: () => ${result} } } }`
+    writeFileSync(
+      at('tally.ts'),
+      `import { defineContract } from 'etalon/contracts'\nexport default defineContract(${contract})`,
+    )
+    await inProcess('code', 'build', at('tally.ts'), '--out', at('tally.js'))
+    const [port] = await freePorts(1)
+    const options = ['--replicas', '1', '--no-demo', '--data', at('built'), '--port', String(port), '--for', '1ms']
+    return (await spawned(['up', ...options, '--module', at('tally.js')])).stderr
+  }
+  expect(await up('1.0.0', 1)).toContain('tally 1.0.0, deployed with the hash')
+  expect(await up('1.0.0', 2)).toContain('tally 1.0.0 stays as it was deployed; the file needs a higher version')
+  expect(await up('1.1.0', 2)).toContain('tally 1.1.0, deployed with the hash')
 })
 
 describe('`etalon up` on the folder of an earlier run', () => {

@@ -9,8 +9,11 @@ import { FILE_BYTES_MAX, readTextFile } from '../../node/files/whole-file.js'
 import { checkLoads } from './build.js'
 import type { CodeFile } from './proven-code.js'
 
-/** A built file has no byte order mark and no carriage returns, so removing them restores what git or an editor changed. */
-const builtText = (path: string): string => readTextFile(path, FILE_BYTES_MAX.record).replace(/\r\n?/g, '\n')
+/** Undoes what git or an editor adds to a built file: a byte order mark, carriage returns, and another end. */
+function builtText(path: string): string {
+  const text = readTextFile(path, FILE_BYTES_MAX.record).replace(/\r\n?/g, '\n')
+  return `${text.trimEnd()}\n`
+}
 
 /** Returns whether a path names a file of `etalon code build`. */
 export const isBuiltFile = (path: string): boolean =>
@@ -25,7 +28,7 @@ export function readBuiltFile<K extends Declaration['kind']>(path: string, kind:
   const text = builtText(path)
   if (!isCodeFile(text)) throw invalid('does not begin as a built file does; run `etalon code build` on its source')
   const declaration = readCodeFile(text)
-  if ('problem' in declaration) throw invalid(`is no valid file of code: ${declaration.problem}`)
+  if ('problem' in declaration) throw invalid(`was changed after it was built: ${declaration.problem}`)
   if (declaration.kind !== kind) throw invalid(`has the ${declaration.kind} ${declaration.name}, and no ${kind}`)
   checkLoads(path, text)
   return { text, hash: hashText(nativeSuite, text), declaration } as CodeFile<K>

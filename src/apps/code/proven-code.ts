@@ -9,10 +9,10 @@ import type { Digest } from '../../protocol/types/index.js'
 /** Reads code from the state with proofs. The dashboard uses this module too. */
 
 /** A file of code, with its SHA-256 and what it declares. */
-export interface CodeFile<K extends Declaration['kind'] = Declaration['kind']> {
+export interface CodeFile<K = Declaration['kind']> {
   readonly text: string
   readonly hash: Digest
-  readonly declaration: Extract<Declaration, { readonly kind: K }>
+  readonly declaration: Declaration & { readonly kind: K }
 }
 
 /**

@@ -1,6 +1,5 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { EtalonClient } from '../../client/client.js'
 import type { ProposalRecord } from '../../contracts/governance/records.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
@@ -71,13 +70,11 @@ export function builtInCode(name: string, version: string): string | undefined {
  * have: if no replica has it, all of them stop, and no vote can revert the change.
  */
 export async function checkVersions(
-  client: EtalonClient,
+  { id, changes }: ProposalRecord,
   urls: readonly string[],
-  id: number,
   unseen: boolean,
   say: Say,
 ): Promise<void> {
-  const { changes } = (await client.query('governance', 'proposal', { id })) as ProposalRecord
   const versions = changes.filter((change) => change.kind === 'contract')
   if (versions.length === 0) return
   const reports = await reportedReleases(urls)

@@ -1,8 +1,12 @@
 import { buildCode } from '../../apps/code/build.js'
 import { writeBuiltFile } from '../../apps/code/built-file.js'
+import { findCode } from '../../apps/operations/deployment.js'
+import { refuseExisting, writeNewFile } from '../../node/files/new-file.js'
 import { codeCard, codeDocument } from '../code-text.js'
-import { command, group } from '../command.js'
-import { printResult } from '../output.js'
+import { command, group, reading } from '../command.js'
+import { PROPOSAL_MAX } from '../org-change.js'
+import { printResult, say, usage, wholeNumber } from '../output.js'
+import { readerOf } from '../submit-call.js'
 
 const build = command('build')
   .description('bundle a contract or a measuring algorithm into one readable file for the sandbox')
@@ -14,4 +18,19 @@ const build = command('build')
     printResult(json, { ...codeDocument(built), file: out }, codeCard(built, ['file', out]))
   })
 
-export const code = group('code').addCommand(build)
+const show = reading('show')
+  .description('show deployed or proposed code with a proof, and save it')
+  .argument('[name]', 'name of a deployed contract, or hash of a file')
+  .option('--proposal <number>', 'show the code that this proposal deploys')
+  .option('--out <file>', 'write the code to a file')
+  .action(async (name, options) => {
+    const proposal = wholeNumber('--proposal', options.proposal, 0, PROPOSAL_MAX)
+    if (name === undefined && proposal === undefined) throw usage('no code given', 'Give a name, a hash or --proposal.')
+    refuseExisting(options.out)
+    const file = await findCode(readerOf(options), name, proposal)
+    if (options.out !== undefined) writeNewFile(options.out, file.text)
+    printResult(options.json, { ...codeDocument(file), file: options.out }, codeCard(file))
+    say(`proven by the signatures of a quorum${options.out === undefined ? '' : `; written to ${options.out}`}`)
+  })
+
+export const code = group('code').addCommand(build).addCommand(show)

@@ -14,6 +14,7 @@ import {
 import { readConfig } from '../../node/config/config.js'
 import { loadContracts } from '../../node/config/contract-modules.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
+import { callersText } from '../code-text.js'
 import { collect, contacting, MODULE, type OptionsOf } from '../command.js'
 import { urlsOf } from '../network.js'
 import { printResult, usage } from '../output.js'
@@ -109,15 +110,21 @@ const LEGEND = 'NAME? is optional; text lengths are in characters'
 function inFull(contract: ContractDescription, code: string, versions: readonly ContractVersion[]): string {
   const others = versions.filter(({ version }) => version !== contract.version)
   const codes = [`code ${code || 'not reported'}`, ...others.map((it) => `also version ${it.version}, code ${it.code}`)]
+  if (contract.deployed !== undefined)
+    codes.push(`runs from the ledger; \`etalon code show ${contract.name}\` proves it`)
   const head = `${contract.name} ${contract.version}\n${indent([wrap(contract.summary), ...codes].join('\n'))}`
-  return [head, ...contract.methods.map(methodText), ...contract.queries.map(queryText), LEGEND].join('\n\n')
+  const methods = contract.methods.map((method) => methodText(method, contract.deployed !== undefined))
+  return [head, ...methods, ...contract.queries.map(queryText), LEGEND].join('\n\n')
 }
 
-function methodText(method: MethodDescription): string {
-  const roles =
-    method.roles.length === 0 ? 'any organization' : `an organization with the role ${method.roles.join(' or ')}`
-  const kinds = method.kinds.length === 0 ? '' : `, by its ${method.kinds.join(' or ')}`
-  const caller = `called by ${roles}${kinds}${method.signed ? ", with the member's own signature" : ''}`
+function methodText(method: MethodDescription, isDeployed: boolean): string {
+  const { roles, kinds, signed, cost } = method
+  const callers = callersText({
+    ...(roles.length > 0 ? { roles } : {}),
+    ...(kinds.length > 0 ? { kinds } : {}),
+    signed,
+  })
+  const caller = isDeployed ? `${callers}; cost ${cost}` : callers
   const events = section(
     'events',
     method.events.map(({ code, text }) => [code, text]),

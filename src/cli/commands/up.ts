@@ -1,5 +1,7 @@
 import { existsSync, mkdirSync, openSync, realpathSync, rmSync } from 'node:fs'
 import { join, sep } from 'node:path'
+import { isBuiltFile, readBuiltFile } from '../../apps/code/built-file.js'
+import type { CodeFile } from '../../apps/code/proven-code.js'
 import { startDemoGateway } from '../../apps/demo/gateway.js'
 import { HOUSEHOLD_OPERATOR, SERIES_FILE } from '../../apps/demo/households.js'
 import { SESSION_FILE } from '../../apps/demo/station.js'
@@ -14,7 +16,7 @@ import { collect, command, MODULE, type OptionsOf } from '../command.js'
 import { logIn, reportFaults } from '../contract-faults.js'
 import { failUnless, printJson, readDuration, readInteger, say, usage, wholeNumber } from '../output.js'
 import { onceStopped } from '../signals.js'
-import { foundingContracts, resumedContracts } from '../up-contracts.js'
+import { deployOn, foundingContracts, resumedContracts } from '../up-contracts.js'
 
 /** Largest value of `--replicas`. */
 const REPLICAS_MAX = 31
@@ -33,7 +35,7 @@ const declared = command('up')
   .option('--for <duration>', 'stop after this time, e.g. 20s')
   .option('--fresh', 'remove the data of earlier runs and start over')
   .option('--no-demo', 'run no gateway, and submit no demo transactions')
-  .option(...MODULE, collect)
+  .option(MODULE[0], 'JavaScript module with further contracts, or built code to deploy; may be repeated', collect)
 
 type UpOptions = OptionsOf<typeof declared>
 
@@ -45,20 +47,23 @@ export const up = declared.action(async (options) => {
     wholeNumber('--port', options.port, 1, PORT_MAX - REPLICAS_MAX) ??
     ((await claimPorts(PORT_DEFAULT, organizations)) ? PORT_DEFAULT : undefined)
   const forMs = options.for === undefined ? undefined : readDuration(options.for)
-  const contracts = await prepareFolder(options)
+  const built = (options.module ?? []).filter(isBuiltFile).map((path) => readBuiltFile(path, 'contract'))
+  const trusted = (options.module ?? []).filter((path) => !isBuiltFile(path))
+  const modules = trusted.length === 0 ? undefined : trusted
+  const contracts = await prepareFolder(options, modules)
   const cluster = await LocalCluster.prepare({
     folder: options.data,
     replicas,
     organizations,
     logTo: openSync(logIn(options.data), 'a'),
     ...(port === undefined ? {} : { apiPort: port }),
-    ...(options.module === undefined ? {} : { modules: options.module }),
+    ...(modules === undefined ? {} : { modules }),
     ...(contracts.length === 0 ? {} : { config: { checkContracts: true } }),
   })
   const ended = endOf(forMs)
   const stopReporting = reportFaults(options.data)
   try {
-    return await run(cluster, options, contracts, ended)
+    return await run(cluster, options, contracts, built, ended)
   } finally {
     await cluster.stop()
     await stopReporting()
@@ -66,7 +71,10 @@ export const up = declared.action(async (options) => {
 })
 
 /** Returns a line about each contract that is not built in. A wrong module leaves the folder as it is. */
-async function prepareFolder({ data, fresh, module: modules }: UpOptions): Promise<readonly string[]> {
+async function prepareFolder(
+  { data, fresh, module: given }: UpOptions,
+  modules?: readonly string[],
+): Promise<readonly string[]> {
   const genesis = join(data, 'genesis.json')
   const hasNetwork = existsSync(genesis)
   if (hasNetwork && fresh !== true) {
@@ -75,7 +83,7 @@ async function prepareFolder({ data, fresh, module: modules }: UpOptions): Promi
   }
   const contracts = await foundingContracts(modules ?? [])
   if (hasNetwork) {
-    const lost = modules?.find((path) => realpathSync(path).startsWith(realpathSync(data) + sep))
+    const lost = given?.find((path) => realpathSync(path).startsWith(realpathSync(data) + sep))
     if (lost !== undefined) throw usage(`--fresh would remove ${lost}`, 'Keep the module outside the folder of --data.')
     rmSync(data, { recursive: true })
   }
@@ -87,16 +95,18 @@ async function run(
   cluster: LocalCluster,
   options: UpOptions,
   contracts: readonly string[],
+  built: readonly CodeFile<'contract'>[],
   ended: Promise<void>,
 ): Promise<void> {
   say(`starting ${cluster.genesis.replicas.length} replicas of network ${cluster.genesis.network}`)
   const started = await cluster.start()
   const restarted = Math.max(...started.map(({ finalizedAtStart }) => finalizedAtStart))
+  const deployed = await deployOn(cluster, built)
   const gateway = options.demo
     ? await startDemoGateway(cluster, started[0]?.url.endsWith(`:${PORT_DEFAULT}`) === true)
     : undefined
   welcome(cluster, started, options, gateway?.url)
-  for (const line of contracts) say(`  contract   ${line}`)
+  for (const line of [...contracts, ...deployed]) say(`  contract   ${line}`)
   if (restarted > 0) say(`resumed at height ${restarted}`)
   if (restarted > 0 && contracts.length > 0) say('the state stays as earlier code wrote it; --fresh starts over')
   const demo = options.demo ? new DemoWorld(cluster, say, [surveyScene]) : undefined

@@ -1,11 +1,11 @@
 import { usage } from '../../../base/errors.js'
 import type { Static } from '../../../contracts/engine/type.js'
-import type { ProvenChangeArgument } from '../../../contracts/governance/change-arguments.js'
+import type { DeployingChangeArgument } from '../../../contracts/governance/change-arguments.js'
 import { readTextFile } from '../../../node/files/whole-file.js'
 import { ADDRESS_EXAMPLE, type Founder, portOfAddress, readFounder } from './founder.js'
 import { badPublic, type ReplicaPart, readReplicaPart } from './public-part.js'
 
-export type ProposedChange = Static<typeof ProvenChangeArgument>
+export type ProposedChange = Static<typeof DeployingChangeArgument>
 
 /**
  * Creates the admission of an organization from its public file.

@@ -1,3 +1,5 @@
+import { readBuiltFile } from '../../../apps/code/built-file.js'
+import { lastDeployment, uploadContract } from '../../../apps/operations/deployment.js'
 import { admission, type ProposedChange, replicaAddition } from '../../../apps/operations/founding/admission.js'
 import { badPublic, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
 import { takesPossession } from '../../../apps/operations/governance.js'
@@ -10,6 +12,7 @@ import {
 } from '../../../apps/operations/versions.js'
 import { timeText } from '../../../base/time-text.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
+import { refuseExisting } from '../../../node/files/new-file.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
 import { PROPOSAL_BOUND_RANGES } from '../../../protocol/types/proposal-bounds.js'
 import { readArguments } from '../../arguments.js'
@@ -18,7 +21,7 @@ import { readRoles } from '../../names.js'
 import { urlsOf } from '../../network.js'
 import { changeText } from '../../org-change.js'
 import { readDuration, readInteger, say, usage } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { type OwnFields, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 
 /** A command that proposes a change. */
 const proposing = (name: string) =>
@@ -33,7 +36,7 @@ const TITLE_LENGTH_MAX = 200
 
 async function submitProposal(
   changes: readonly ProposedChange[],
-  options: OptionsOf<ReturnType<typeof proposing>>,
+  options: OptionsOf<ReturnType<typeof proposing>> & OwnFields,
 ): Promise<void> {
   const title = options.title ?? changes.map(changeText).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
   const expiresMs = Date.now() + readDuration(options.expires)
@@ -129,6 +132,27 @@ const contract = proposing('contract')
     for (const warning of missingWarnings(await reportedReleases(urlsOf(options)))) say(warning)
   })
 
+const code = proposing('code')
+  .description('upload a contract, and propose to run it from the ledger, or to replace its earlier version')
+  .argument('<file>', 'file written by `etalon code build`')
+  .action(async (path, options) => {
+    const file = readBuiltFile(path, 'contract')
+    // A wrong option must fail before the upload.
+    readDuration(options.expires)
+    refuseExisting(options.out)
+    const change = await uploadContract(submittingClient(options).client, file, say)
+    say(`uploaded ${path} with the hash ${file.hash}`)
+    await submitProposal([change], { ...options, fields: { hash: file.hash } })
+  })
+
+const retire = proposing('retire')
+  .description('propose to stop a deployed contract; its state and its code stay on the ledger')
+  .argument('<contract>', 'name of the contract')
+  .action(async (name, options) => {
+    await lastDeployment(readerOf(options), name)
+    await submitProposal([{ kind: 'retire', contract: name }], options)
+  })
+
 const addReplica = proposing('add-replica')
   .description('propose a replica for an organization without one')
   .argument('<file>', 'public part, written by `etalon keys replica --public` or `etalon init organization`')
@@ -201,6 +225,8 @@ export const propose = group('propose')
   .addCommand(parameters)
   .addCommand(bounds)
   .addCommand(contract)
+  .addCommand(code)
+  .addCommand(retire)
   .addCommand(addReplica)
   .addCommand(removeReplica)
   .addCommand(replaceReplica)

@@ -1,17 +1,18 @@
+import type { CodeFile } from '../../../apps/code/proven-code.js'
+import { costWarnings, proposedCode } from '../../../apps/operations/deployment.js'
 import { allPages } from '../../../apps/operations/governance.js'
 import { checkVersions } from '../../../apps/operations/versions.js'
 import { timeText } from '../../../base/time-text.js'
-import type { ProposalRecord } from '../../../contracts/governance/records.js'
+import type { EtalonClient } from '../../../client/index.js'
+import type { Change, ProposalRecord } from '../../../contracts/governance/records.js'
 import { quorumOf } from '../../../protocol/types/quorum.js'
+import { codeCard, codeDocument, codeRows } from '../../code-text.js'
 import { reading, submitting } from '../../command.js'
 import { urlsOf } from '../../network.js'
-import { changeDetail } from '../../org-change.js'
+import { changeDetail, changeText, PROPOSAL_MAX } from '../../org-change.js'
 import { printResult, readInteger, say, usage } from '../../output.js'
 import { readerOf, submitCall } from '../../submit-call.js'
 import { card } from '../../table.js'
-
-/** Largest number of a proposal. */
-const PROPOSAL_MAX = 99_999_999
 
 const readProposal = (text: string): number => readInteger('the number of the proposal', text, 0, PROPOSAL_MAX)
 
@@ -25,13 +26,31 @@ export const vote = submitting('vote')
     const proposal = readProposal(id)
     const { approve = false, reject = false, unseen = false } = options
     if (approve === reject) throw usage('no vote given', 'Use either --approve or --reject.')
-    if (approve) await checkVersions(readerOf(options), urlsOf(options), proposal, unseen, say)
+    if (approve) {
+      const client = readerOf(options)
+      const record = (await client.query('governance', 'proposal', { id: proposal })) as ProposalRecord
+      await checkVersions(record, urlsOf(options), unseen, say)
+      await sayCode(client, record)
+    }
     await submitCall('governance', 'vote', { proposal, approve }, options, ({ result }) => {
       const { status, approvals, rejections, needed, waitsFor } = result as Counted
       const counts = `proposal ${proposal} is ${status}: ${approvals} for, ${rejections} against; ${needed} needed`
       return status === 'open' && approvals >= needed ? `${counts}; ${waits(waitsFor)}` : counts
     })
   })
+
+async function sayCode(client: EtalonClient, { id, changes }: ProposalRecord): Promise<void> {
+  const files = await proposedCode(client, changes)
+  if (files.length < changes.filter(({ kind }) => kind === 'code').length)
+    say('warning: the replica has no file for code that this proposal deploys')
+  for (const file of files) {
+    const lines = codeCard(file, ['read it', readCommand(id, file)]).split('\n')
+    for (const line of [...lines, ...(await costWarnings(client, file))]) say(line)
+  }
+}
+
+const readCommand = (proposal: number, { declaration }: CodeFile): string =>
+  `etalon code show ${declaration.name} --proposal ${proposal} --out FILE`
 
 type Counted = Readonly<Record<'approvals' | 'rejections' | 'needed', number>> & {
   readonly status: string
@@ -56,14 +75,18 @@ export const proposals = reading('proposals')
       ({ id }) => id,
     )
     const now = Date.now()
-    const shown = options.open === true ? all.filter((it) => it.status === 'open' && it.expiresMs >= now) : all
+    const open = all.filter((it) => it.status === 'open' && it.expiresMs >= now)
+    const shown = options.open === true ? open : all
+    const files: CodeFile[] = []
+    for (const { changes } of open) files.push(...(await proposedCode(client, changes)))
     const { replicas } = await client.query('governance', 'view', {})
     const { votes } = quorumOf(replicas.length)
-    const text = shown.map((it) => proposalText(it, votes, now)).join('\n')
-    printResult(options.json, { proposals: shown, votesNeeded: votes }, text === '' ? 'no proposals' : text)
+    const text = shown.map((it) => proposalText(it, votes, now, files)).join('\n')
+    const result = { proposals: shown, votesNeeded: votes, code: files.map(codeDocument) }
+    printResult(options.json, result, text === '' ? 'no proposals' : text)
   })
 
-function proposalText(it: ProposalRecord, votes: number, now: number): string {
+function proposalText(it: ProposalRecord, votes: number, now: number, files: readonly CodeFile[]): string {
   const open = it.status === 'open'
   const until = timeText(it.expiresMs)
   const added = it.changes.flatMap((change) => {
@@ -73,10 +96,15 @@ function proposalText(it: ProposalRecord, votes: number, now: number): string {
   const waiting = it.approvals.length >= votes && added.length > 0 ? `, ${waits(added)}` : ''
   const status = open ? (it.expiresMs < now ? `expired at ${until}` : `open until ${until}${waiting}`) : it.status
   const names = (list: readonly string[]) => (list.length === 0 ? 'none' : list.join(', '))
+  const changeRows = (change: Change): readonly (readonly [string, string])[] => {
+    const file = open && change.kind === 'code' ? files.find(({ hash }) => hash === change.code) : undefined
+    if (file === undefined) return [['change', changeDetail(change)]]
+    return [['change', changeText(change)], ...codeRows(file), ['read it', readCommand(it.id, file)]]
+  }
   return card(`proposal ${it.id}: ${it.title}`, [
     ['status', status],
     ['proposed', `by ${it.organization} at height ${it.proposed.height}, ${timeText(it.proposed.timeMs)}`],
-    ...it.changes.map((change): [string, string] => ['change', changeDetail(change)]),
+    ...it.changes.flatMap(changeRows),
     ['for', names(it.approvals) + (open ? ` (${votes} needed)` : '')],
     ['against', names(it.rejections)],
   ])

@@ -1,0 +1,118 @@
+import { EtalonError } from '../../base/errors.js'
+import type { EtalonClient, VerifiedReceipt } from '../../client/index.js'
+import { uploadCalls } from '../../contracts/code/store.js'
+import { compareVersions } from '../../contracts/engine/next-version.js'
+import { type Change, GOVERNANCE, governanceKeys, type ProposalRecord } from '../../contracts/governance/records.js'
+import { type Deployment, deployments } from '../../contracts/governance/v2-4/records.js'
+import { remedyOf } from '../../contracts/remedies.js'
+import type { Digest } from '../../protocol/types/index.js'
+import { type CodeFile, provenCode } from '../code/proven-code.js'
+import type { Say } from '../progress.js'
+
+/** Brings contracts onto the ledger, and reads them back. */
+
+type CodeChange = Extract<Change, { readonly kind: 'code' }>
+
+/** Voting period on a development network, whose votes follow at once. */
+const DEVELOPMENT_VOTE_MS = 3_600_000
+
+/** Returns the last decision on a name, without a proof. @throws EtalonError `code/needs-governance` */
+export async function lastDeployment(client: EtalonClient, contract: string): Promise<Deployment | undefined> {
+  try {
+    return (await client.query(GOVERNANCE, 'deployments', { contract })).at(-1)
+  } catch (error) {
+    if (!(error instanceof EtalonError && error.code === 'runtime/unknown-query')) throw error
+    throw new EtalonError('code/needs-governance', 'the network runs a version of governance before 2.4.0')
+  }
+}
+
+/** Returns a warning for each method that no block of the network can hold. */
+export async function costWarnings(client: EtalonClient, { declaration }: CodeFile): Promise<readonly string[]> {
+  const { costMax } = (await client.query(GOVERNANCE, 'view', {})).bounds
+  const methods = declaration.kind === 'contract' ? declaration.methods : []
+  const remedy = `a block holds ${costMax}. Nobody can call it before \`etalon org propose bounds --cost-max\` raises that`
+  return methods.filter(({ cost }) => cost > costMax).map((it) => `warning: ${it.name} costs ${it.cost}, but ${remedy}`)
+}
+
+function resultOf({ status, code, detail, result }: VerifiedReceipt): Readonly<Record<string, unknown>> {
+  if (status === 'done') return result as Record<string, unknown>
+  throw EtalonError.reported(code, detail, remedyOf(code))
+}
+
+/** Uploads a contract, and returns the change that deploys it. */
+export async function uploadContract(client: EtalonClient, file: CodeFile<'contract'>, say: Say): Promise<CodeChange> {
+  const { name: contract, version } = file.declaration
+  await lastDeployment(client, contract)
+  for (const warning of await costWarnings(client, file)) say(warning)
+  for (const part of uploadCalls(file.text, file.hash)) resultOf(await client.submit(GOVERNANCE, 'upload', part))
+  return { kind: 'code', contract, version, code: file.hash }
+}
+
+/**
+ * Deploys a contract unless its version is deployed, and returns a line about it.
+ * @param admins one for each organization that votes
+ */
+export async function deployWith(
+  admins: readonly EtalonClient[],
+  file: CodeFile<'contract'>,
+  say: Say,
+): Promise<string> {
+  const proposer = admins[0] as EtalonClient
+  const { name, version } = file.declaration
+  const deployed = `${name} ${version}, deployed with the hash ${file.hash}`
+  const last = await lastDeployment(proposer, name)
+  if (last?.code === file.hash) return deployed
+  if (last !== undefined && compareVersions(version, last.version) <= 0) {
+    const state = last.code === null ? 'retired' : 'as it was deployed'
+    return `${name} ${last.version} stays ${state}; the file needs a higher version, or --fresh`
+  }
+  const changes = [await uploadContract(proposer, file, say)]
+  const args = { title: `deploy ${name} ${version}`, changes, expiresMs: Date.now() + DEVELOPMENT_VOTE_MS }
+  const proposal = Number(resultOf(await proposer.submit(GOVERNANCE, 'propose', args)).proposal)
+  for (const admin of admins) {
+    const { status } = resultOf(await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true }))
+    if (status !== 'approved') continue
+    // Queries see the code from the next block on. A repeated vote changes nothing, and gives an idle network that block.
+    await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true })
+    return deployed
+  }
+  return `${name} ${version} needs more votes on proposal ${proposal}`
+}
+
+/** Returns the files that changes would deploy, except those that the state no longer has. */
+export async function proposedCode(client: EtalonClient, changes: readonly Change[]): Promise<readonly CodeFile[]> {
+  const hashes = changes.flatMap((change) => (change.kind === 'code' ? [change.code] : []))
+  const files = await Promise.all(hashes.map((hash) => provenCode(client, GOVERNANCE, hash)))
+  return files.filter((file) => file !== undefined)
+}
+
+/**
+ * Returns the code in force under a name, the file with a hash, or the code of a proposal. Every step has a proof.
+ * @param wanted a name or a hash. A proposal needs one only if it deploys several contracts
+ * @throws EtalonError `code/unknown`
+ */
+export async function findCode(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<CodeFile> {
+  const hash = await hashOf(client, wanted, proposal)
+  const file = (await provenCode(client, GOVERNANCE, hash)) ?? (await provenCode(client, 'measuring', hash))
+  if (file === undefined) throw new EtalonError('code/unknown', `the state has no file with the hash ${hash}`)
+  return file
+}
+
+async function hashOf(client: EtalonClient, wanted: string | undefined, proposal?: number): Promise<Digest> {
+  if (proposal === undefined && /^[0-9a-f]{64}$/.test(wanted ?? '')) return wanted as Digest
+  // A proof alone would let one replica answer with code that has been replaced since.
+  const newest = { minHeight: await client.height() }
+  if (proposal === undefined) {
+    const { value = [] } = await client.state(`${GOVERNANCE}/${deployments.key(wanted ?? '')}`, newest)
+    const last = (value as readonly Deployment[]).at(-1)
+    if (last !== undefined && last.code !== null) return last.code
+    const why = last === undefined ? 'is not a deployed contract' : `was retired by proposal ${last.proposal}`
+    throw new EtalonError('code/unknown', `${wanted} ${why}`)
+  }
+  const { value } = await client.state(governanceKeys.proposal(proposal), newest)
+  const proposed = ((value as ProposalRecord | undefined)?.changes ?? []).filter((change) => change.kind === 'code')
+  const [found, other] = proposed.filter(({ contract, code }) => [contract, code, undefined].includes(wanted))
+  if (found !== undefined && other === undefined) return found.code
+  const names = proposed.map(({ contract }) => contract).join(' and ')
+  throw new EtalonError('code/unknown', `proposal ${proposal} deploys ${names ? `${names}; name one` : 'no code'}`)
+}
