@@ -2,6 +2,7 @@ import type { JSX } from 'preact'
 import { useState } from 'preact/hooks'
 import { useData } from '../live.js'
 import { Card } from '../parts/card.js'
+import { ContractCode } from '../parts/contract-code.js'
 import { Loaded } from '../parts/loaded.js'
 import { Value } from '../parts/value.js'
 import { get, query } from '../replica.js'
@@ -20,6 +21,7 @@ interface Contract {
   readonly name: string
   readonly version: string
   readonly summary: string
+  readonly deployed?: { readonly code: string }
   readonly methods: readonly Operation[]
   readonly queries: readonly Operation[]
 }
@@ -56,6 +58,11 @@ function ContractView({ contract }: { readonly contract: Contract }) {
           <QueryForm key={operation.name} contract={contract.name} operation={operation} />
         ))}
       </Card>
+      {contract.deployed === undefined ? null : (
+        <Card title={t('deployedCode')} note={contract.deployed.code}>
+          <ContractCode hash={contract.deployed.code} />
+        </Card>
+      )}
       <Card title={t('methods')}>
         <dl class="methods">
           {contract.methods.map(({ name, summary }) => (

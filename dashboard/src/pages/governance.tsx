@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks'
 import type { AuditEntry } from '../../../src/contracts/engine/audit.js'
 import {
   governanceKeys,
@@ -16,6 +17,7 @@ import { short } from '../format.js'
 import { type Live, useCurrent, useData } from '../live.js'
 import { Card } from '../parts/card.js'
 import { stateColumn, Time } from '../parts/cells.js'
+import { ContractCode } from '../parts/contract-code.js'
 import { Choice } from '../parts/filters.js'
 import { Moment, StateProof } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
@@ -147,16 +149,23 @@ const PROPOSALS: readonly Column<Voted>[] = [
   stateColumn(({ proposal }) => governanceKeys.proposal(proposal.id)),
 ]
 
-const Proposal = ({ title, organization, changes }: ProposalRecord) => (
-  <details class="plain">
-    <summary>
-      {title} ({organization})
-    </summary>
-    {changes.map((change, at) => (
-      <Value key={at} value={change} />
-    ))}
-  </details>
-)
+function Proposal({ title, organization, changes }: ProposalRecord) {
+  // Files of code are large, so only an opened proposal loads them.
+  const [isOpen, setOpen] = useState(false)
+  return (
+    <details class="plain" onToggle={(event) => setOpen(event.currentTarget.open)}>
+      <summary>
+        {title} ({organization})
+      </summary>
+      {changes.map((change, at) => (
+        <div key={at}>
+          <Value value={change} />
+          {isOpen && change.kind === 'code' ? <ContractCode hash={change.code} /> : null}
+        </div>
+      ))}
+    </details>
+  )
+}
 
 const Status = ({ of }: { readonly of: ProposalStatus }) => (
   <Mark isGood={of === 'open' ? undefined : of === 'approved'}>{t(STATUS_TEXTS[of])}</Mark>
