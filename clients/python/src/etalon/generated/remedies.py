@@ -40,6 +40,8 @@ REMEDIES: dict[str, str] = {
     "cluster/other-size": "Pass its number of replicas, another folder, or `--fresh` to start over.",
     "cluster/start-failed": "Read the log named in the message, or run `etalon start` with the config of the replica.",
     "code/invalid": "Correct what the message names, and build the file again. docs/how-to/deploy-code.md says what code may do.",
+    "code/needs-governance": "Upgrade all replicas, run `etalon org propose contract governance 2.4.0 --from 0`, and vote for that first.",
+    "code/unknown": "`etalon org proposals` lists the proposed code. Built-in contracts and modules are not on the ledger. A file that is not approved is removed when its organization uploads four more.",
     "confidential/bad-field": "Use a name of one line.",
     "confidential/cannot-open": "Do not rely on it. Ask the publisher for the envelope again.",
     "confidential/malformed": "Pass a file written by `etalon privacy seal`.",
