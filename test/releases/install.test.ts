@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { RELEASES, releasesSince, unpackRelease } from '../../scripts/releases.mjs'
+import { buildCode } from '../../src/apps/code/build.js'
 import { LocalCluster } from '../../src/node/local-cluster.js'
 import { eventually } from '../support/processes.js'
 import { SHORT, statement } from '../support/statements.js'
@@ -110,6 +111,15 @@ describe.each(WAYS)('the package %s', (way) => {
 
   it('has the sources of the measuring algorithms', async () => {
     expect(await etalon('measure', 'algorithms', '--verify')).toContain('brake-1')
+  })
+
+  it('builds a contract with the same hash as the checkout, and deploys it', async () => {
+    const source = 'examples/own-contract/contract.ts'
+    const { hash } = await buildCode(source)
+    expect(await etalon('code', 'build', join(here.home, source), '--out', 'weights.js')).toContain(hash)
+    const options = ['--replicas', '1', '--no-demo', '--data', 'with-code', '--for', '1s']
+    const port = String(await fourPorts())
+    expect(await etalon('up', '--module', 'weights.js', '--port', port, ...options)).toContain(hash)
   })
 
   it('runs a survey', async () => {

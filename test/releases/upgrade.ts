@@ -23,6 +23,8 @@ const FOUNDERS = [0, 1, 2, 3]
 /** Keeps every block. */
 const ARCHIVE = 0
 const JOINER = 4
+/** Starts after code is deployed, and only follows. */
+const LATE_JOINER = 5
 
 type Status = StatusDocument &
   Partial<Releases> & { voting: number; silent?: string; snapshot: number; peers: { release?: string }[] }
@@ -86,14 +88,14 @@ async function found(release: string): Promise<void> {
   const { LocalCluster } = await importReleased<typeof Node>(release, 'src/index.js')
   const { EtalonClient } = await importReleased<typeof Client>(release, 'src/client/index.js')
   // A short window lets replicas prune early.
-  await LocalCluster.prepare({ folder, replicas: 4, organizations: 5, parameters: { dedupWindowMs: 20_000 } })
+  await LocalCluster.prepare({ folder, replicas: 4, organizations: 6, parameters: { dedupWindowMs: 20_000 } })
   const released = { path: pathToFileURL(join(releaseFolder(release), 'dist/bundle/cli/main.js')), args: ['start'] }
   for (const name of ['notified', 'maker', 'utility']) {
     const path = join(folder, name, 'config.json')
     writeFileSync(path, JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), retainBlocks: 1 }))
   }
   const program = (id: number) => (id === attacker ? FLOODER : upgraded.has(id) ? undefined : released)
-  processes = await Processes.start(4, { folder, organizations: 5, program, config: { snapshotEveryBlocks: 20 } })
+  processes = await Processes.start(4, { folder, organizations: 6, program, config: { snapshotEveryBlocks: 20 } })
   const { genesis } = processes.cluster
   expect(genesis.contracts === undefined).toBe(old === '0.1.0')
   const clients = FOUNDERS.map((id) => {
@@ -125,6 +127,11 @@ async function changeLeader(): Promise<void> {
   await settle()
 }
 
+async function expectSnapshotInstalled(id: number): Promise<void> {
+  const metrics = await (await fetch(`${processes.url(id)}/metrics`)).text()
+  expect(metrics).toMatch(/snapshot_total\{kind="installed"\} [1-9]/)
+}
+
 /** The archive is stopped meanwhile, because the new replica would take its blocks instead of a snapshot. */
 async function joinBySnapshot(): Promise<void> {
   const { cluster } = processes
@@ -138,13 +145,78 @@ async function joinBySnapshot(): Promise<void> {
   await cluster.stopReplica(ARCHIVE)
   await startOn(JOINER, RELEASE)
   await until(async () => (await status(JOINER)).finalized > proposed.height, 'the new replica has caught up')
-  expect(await (await fetch(`${processes.url(JOINER)}/metrics`)).text()).toMatch(
-    /snapshot_total\{kind="installed"\} [1-9]/,
-  )
+  await expectSnapshotInstalled(JOINER)
   await startOn(ARCHIVE, RELEASE)
   await settle(4)
   for (const id of [1, 2, 3]) await load.submit(organization(id), 'governance', 'vote', { proposal, approve: true })
   await until(async () => (await status(JOINER)).view === 1, 'the next view')
+  await settle()
+}
+
+/** Proposes a change, and lets a quorum of the founders approve it. */
+async function decide(...args: string[]): Promise<void> {
+  const proposed = await org(1, 'propose', ...args, '--json')
+  expect(proposed.exit, proposed.stderr).toBe(0)
+  const { proposal } = lastJson(proposed).result as { proposal: number }
+  for (const id of FOUNDERS) {
+    const voted = await org(id, 'vote', String(proposal), '--approve', '--json')
+    if ((lastJson(voted).result as { status: string }).status === 'approved') return
+  }
+  expect.fail(`proposal ${proposal} is not approved`)
+}
+
+/** Builds a source of the example, and returns the path of the file. */
+async function built(source: string): Promise<string> {
+  const out = join(folder, `${source}.js`)
+  expect((await spawned(['code', 'build', `examples/own-contract/${source}.ts`, '--out', out])).exit).toBe(0)
+  return out
+}
+
+/** Deploys the example of weights, calls it, and replaces it. No replica gets a file or restarts for that. */
+async function deployWeights(): Promise<void> {
+  const first = await built('contract')
+  expect((await org(1, 'propose', 'code', first)).stderr).toContain('code/needs-governance')
+  await decide('contract', 'governance', '2.4.0', '--from', '0')
+  const isInForce = async (id: number) =>
+    (await status(id)).contractVersions?.some((it) => it.name === 'governance' && it.version === '2.4.0' && it.inForce)
+  for (const id of FOUNDERS) await until(async () => (await isInForce(id)) === true, 'governance 2.4.0')
+  await decide('code', first)
+  const maker = processes.client(1, 2)
+  const register = (id: string) => maker.submit('weights', 'register', { id, nominalGram: 1_000, accuracyClass: 'F1' })
+  expect((await register('kg-1')).result).toEqual({ id: 'kg-1' })
+  await decide('code', await built('upgrade'))
+  expect((await register('kg-2')).result).toEqual({ id: 'kg-2' })
+  expect(await maker.query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-2'])
+}
+
+/** A further replica gets the code in a snapshot. The archive is stopped meanwhile, so its ledger can be replayed. */
+async function joinWithCode(): Promise<void> {
+  const { cluster } = processes
+  const deployed = await processes.height()
+  for (const id of [1, 2, 3, JOINER]) await until(async () => (await status(id)).snapshot > deployed, 'a snapshot')
+  const changes = [{ kind: 'add', ...(await cluster.publicInfo(LATE_JOINER)) }]
+  const expiresMs = Date.now() + 3_600_000
+  const proposed = await load.submit('notified', 'governance', 'propose', { title: 'join', changes, expiresMs })
+  await cluster.stopReplica(ARCHIVE)
+  await startOn(LATE_JOINER, RELEASE)
+  await until(async () => (await status(LATE_JOINER)).finalized > proposed.height, 'the late replica has caught up')
+  await expectSnapshotInstalled(LATE_JOINER)
+  const { height } = await processes.client(1, 2).submit('weights', 'migrate', { ids: ['kg-1'] })
+  await processes.reaches(LATE_JOINER, height)
+  expect(await processes.client(LATE_JOINER).query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-1', 'kg-2'])
+  const network = ['--url', processes.url(LATE_JOINER), '--genesis', join(folder, 'genesis.json')]
+  await spawned(['code', 'show', 'weights', '--out', join(folder, 'shown.js'), ...network])
+  expect(readFileSync(join(folder, 'shown.js'), 'utf8')).toBe(readFileSync(join(folder, 'upgrade.js'), 'utf8'))
+  await cluster.stopReplica(LATE_JOINER)
+  await load.submit('notified', 'governance', 'withdraw', {
+    proposal: (proposed.result as { proposal: number }).proposal,
+  })
+
+  configure(ARCHIVE, { contracts: undefined })
+  const replay = lastJson(await spawned(['ledger', 'verify', '--replay', '--config', configOf(ARCHIVE), '--json']))
+  expect(replay).toMatchObject({ holds: true, replayed: true, oldest: 1, problems: [] })
+  expect(replay.blocks).toBeGreaterThan(deployed)
+  await startOn(ARCHIVE, RELEASE)
   await settle()
 }
 
@@ -260,6 +332,8 @@ export async function upgradeFrom(release: string): Promise<void> {
   await replace(2, RELEASE)
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
+  await deployWeights()
+  await joinWithCode()
   const from = await switchVersion(proposal)
   await switchPki()
   if (!hasSurveys()) await switchFuel()
