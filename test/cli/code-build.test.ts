@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
+import { Decimal } from 'decimal.js'
 import { beforeAll, describe, expect, it } from 'vitest'
 import { readBuiltFile } from '../../src/apps/code/built-file.js'
 import { TestNetwork } from '../../src/contracts/index.js'
@@ -40,7 +41,7 @@ describe('etalon code build', () => {
     const imports = "import Decimal from 'decimal.js'\nimport { twice } from 'twice'"
     await build('third.ts', probe(imports, 'cost: 50, handler: () => new Decimal(twice(1)).div(3).toFixed(4)'))
     const network = new TestNetwork([readFileSync(at('built.js'), 'utf8')])
-    expect(network.submit('maker', 'probe', 'run', {}).result).toBe('0.6667')
+    expect(network.submit('maker', 'probe', 'run', {}).result).toBe(new Decimal(2).div(3).toFixed(4))
   })
 
   it('gives the same hash in any folder, and however the source is saved', async () => {
