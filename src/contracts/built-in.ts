@@ -18,6 +18,7 @@ import { identity } from './identity/contract.js'
 import { memberKeys, organizations } from './identity/records.js'
 import { logbook } from './logbook/contract.js'
 import { measuring } from './measuring/contract.js'
+import { measuring11 } from './measuring/v1-1/contract.js'
 import { pki } from './pki/contract.js'
 import { pki21 } from './pki/v2-1/contract.js'
 import { pki22 } from './pki/v2-2/contract.js'
@@ -40,6 +41,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
   governance23,
   fuel11,
   governance24,
+  measuring11,
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {

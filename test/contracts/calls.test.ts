@@ -8,6 +8,7 @@ import type { governance } from '../../src/contracts/governance/contract.js'
 import type { identity } from '../../src/contracts/identity/contract.js'
 import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
+import type { changes as measuring11 } from '../../src/contracts/measuring/v1-1/contract.js'
 import type { pki } from '../../src/contracts/pki/contract.js'
 import type { changes as pki21 } from '../../src/contracts/pki/v2-1/contract.js'
 import type { changes as pki22 } from '../../src/contracts/pki/v2-2/contract.js'
@@ -23,7 +24,7 @@ interface Contracts {
   readonly governance: typeof governance
   readonly identity: typeof identity
   readonly logbook: typeof logbook
-  readonly measuring: typeof measuring
+  readonly measuring: Changed<typeof measuring, typeof measuring11>
   readonly pki: Changed<Changed<typeof pki, typeof pki21>, typeof pki22>
   readonly privacy: typeof privacy
 }

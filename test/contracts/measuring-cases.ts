@@ -1,5 +1,6 @@
+import { Bench, BRAKE, LOAD, NET } from './measuring-bench.js'
 import { BRAKE_PARAMETERS, CAR, Measuring, SPEED_PARAMETERS } from './measuring-support.js'
-import type { Chain } from './support.js'
+import { type Chain, hashOf, type Result } from './support.js'
 
 /** Produces every refusal of the contract measuring for refusals.test.ts. */
 
@@ -21,7 +22,84 @@ async function reevaluation(chain: Chain, inputs: object, changes: object): Prom
   return answer.ok ? '' : answer.code
 }
 
+const PART = { code: hashOf('x'), part: 0, parts: 1, text: 'x' }
+
+/** The refusals that the two methods for signed raw data share. @param system has the algorithm that the method runs */
+function signedCases(method: string, system: string, other: string): Readonly<Record<string, (it: Bench) => Result>> {
+  const inputs = system === 'scale' ? LOAD : BRAKE
+  const after = (prepare: (it: Bench) => unknown) => (it: Bench) => {
+    prepare(it.withInstrument())
+    return it.signed(system, 1)
+  }
+  return {
+    [`${method} unknown-system`]: (it) => it.signed(system, 1),
+    [`${method} retired`]: after((it) => it.retire(system)),
+    [`${method} not-operator`]: (it) => {
+      it.withCode().register(system, 'scale', { operator: 'maker' })
+      return it.signed(system, 1)
+    },
+    [`${method} other-method`]: (it) =>
+      it.withInstrument().signed(system, 1, { system: other, signed: it.sign(other, 1, inputs) }),
+    [`${method} no-instrument`]: (it) => it.withCode().signed(system, 1, { system: 'plain' }),
+    [`${method} key-not-valid`]: after((it) => it.chain.suspend('meter')),
+    [`${method} bad-signature`]: (it) =>
+      it.withInstrument().signed(system, 1, { signed: { counter: 1, signature: '?' } }),
+    [`${method} counter-used`]: after((it) => it.signed(system, 1)),
+  }
+}
+
+function approvalAfter(it: Bench, prepare: () => void): Result {
+  const proposed = it.proposeCode(NET)
+  prepare()
+  return it.approve(proposed, 'body')
+}
+
+/** What 1.1.0 adds, without the name of the contract. */
+const BENCH_CASES: Readonly<Record<string, (it: Bench) => Result>> = {
+  'upload upload-out-of-order': (it) => it.send('upload', { ...PART, part: 1, parts: 2 }, 'maker'),
+  'upload bad-code': (it) => it.send('upload', PART, 'maker'),
+  'proposeCode unknown-code': (it) => it.proposeCode(NET, { codeHash: NONE }),
+  'proposeCode too-much-code': (it) => {
+    it.plant('kept-code/maker', 256)
+    return it.proposeCode(NET)
+  },
+  'proposeCode bad-parameters': (it) => it.proposeCode(NET, { parameters: '[]' }),
+  'proposeCode version-exists': (it) => it.withCode().proposeCode(NET),
+  'proposeCode unknown-version': (it) => it.proposeCode(NET, { supersedes: '0.1.0' }),
+  'proposeCode not-maker': (it) => {
+    it.propose('brake-2', '0.1.0', {}, 'rival')
+    return it.proposeCode(NET, { software: 'brake' })
+  },
+  'proposeCode already-superseded': (it) => {
+    it.withCode().approved('brake-2', '2.0.0', { software: 'scale', supersedes: '1.0.0' })
+    return it.proposeCode(NET, { version: '3.0.0', supersedes: '1.0.0' })
+  },
+  'approve unknown-code': (it) => approvalAfter(it, () => it.evict()),
+  'approve too-much-code': (it) => approvalAfter(it, () => it.plant('kept-code/maker', 256)),
+  'register unknown-instrument': (it) => it.withCode().register('s', 'scale', { instrument: 'meter' }),
+  'register foreign-instrument': (it) =>
+    it.withInstrument().send('register', { system: 's', software: 'scale', instrument: 'meter' }, 'rival'),
+  'measure other-method': (it) => it.withCode().measure('plain', '1.0.0', BRAKE),
+  'measure unsigned': (it) => it.withInstrument().measure('brake', '1.0.0', BRAKE),
+  'measureCode unsigned': (it) => it.withInstrument().code('scale', LOAD),
+  'measureCode bad-input': (it) => it.withCode().code('plain', { gram: 1 }),
+  'measureSigned bad-input': (it) =>
+    it.withInstrument().signed('brake', 1, { inputs: {}, signed: it.sign('brake', 1, {}) }),
+  ...signedCases('measureCode', 'scale', 'brake'),
+  ...signedCases('measureSigned', 'brake', 'scale'),
+}
+
 export const MEASURING_CASES: Readonly<Record<string, Case>> = {
+  ...Object.fromEntries(
+    Object.entries(BENCH_CASES).map(([name, produce]) => [
+      `measuring.${name.replace(' ', ' measuring/')}`,
+      (chain: Chain) => produce(new Bench(chain)).code,
+    ]),
+  ),
+  'measuring.code measuring/unknown-code': async (chain) => {
+    const answer = await chain.ask('measuring.code', { code: NONE })
+    return answer.ok ? '' : answer.code
+  },
   'measuring.propose measuring/unknown-algorithm': (chain) =>
     new Measuring(chain).propose('brake-9', '1.0.0', { codeHash: NONE, parameters: {} }).code,
   'measuring.propose measuring/other-code': (chain) =>

@@ -30,7 +30,7 @@ export function findingHash(crypto: CryptoSuite, finding: Finding): Digest {
 }
 
 /** The parts of a version of software that decide a finding. */
-type Evaluating = Pick<
+export type Evaluating = Pick<
   SoftwareRecord,
   'software' | 'version' | 'algorithm' | 'codeHash' | 'parameters' | 'parametersHash'
 >
@@ -40,12 +40,15 @@ export function evaluating(record: SoftwareRecord): Evaluating {
   return { software, version, algorithm, codeHash, parameters, parametersHash }
 }
 
+/** A finding with its hash, or why the raw data have none. */
+export type Evaluated = { readonly finding: Finding; readonly hash: Digest } | { readonly problem: string }
+
 /** The task of a measurement. */
 export function evaluateMeasurement(
   { inputs }: { readonly inputs: InputsOf },
   software: Evaluating,
   crypto: CryptoSuite,
-): { readonly finding: Finding; readonly hash: Digest } | { readonly problem: string } {
+): Evaluated {
   const evaluated = findingOf(crypto, software, inputs)
   return 'problem' in evaluated ? evaluated : { ...evaluated, hash: findingHash(crypto, evaluated.finding) }
 }
@@ -63,22 +66,25 @@ export function evaluate(
 }
 
 function findingOf(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf): ReturnType<typeof evaluate> {
-  const { software, version, algorithm, codeHash, parameters, parametersHash } = record
+  const { algorithm, parameters } = record
   const computed = ALGORITHMS.get(algorithm)?.run(inputs, parameters) ?? { problem: `unknown algorithm ${algorithm}` }
-  if ('problem' in computed) return computed
+  return 'problem' in computed ? computed : { finding: findingFrom(crypto, record, inputs, computed) }
+}
+
+/** Adds to the output of an algorithm its verdict, and what it was computed from. */
+export function findingFrom(crypto: CryptoSuite, record: Evaluating, inputs: InputsOf, computed: Computed): Finding {
+  const { software, version, algorithm, codeHash, parametersHash } = record
   const { checks } = computed
   const verdict = checks.every(({ holds }) => holds) ? 'conforming' : 'not-conforming'
   return {
-    finding: {
-      software,
-      version,
-      algorithm,
-      codeHash,
-      parametersHash,
-      inputHash: inputHash(crypto, inputs),
-      ...computed,
-      verdict: checks.length === 0 ? 'none' : verdict,
-    },
+    software,
+    version,
+    algorithm,
+    codeHash,
+    parametersHash,
+    inputHash: inputHash(crypto, inputs),
+    ...computed,
+    verdict: checks.length === 0 ? 'none' : verdict,
   }
 }
 
@@ -91,13 +97,18 @@ export type VersionProblem =
   | 'superseded'
   | 'code-changed'
 
-export function versionProblem(record: SoftwareRecord | undefined, height: Height): VersionProblem | undefined {
+/** @param canRun returns whether the approved code is at hand */
+export function versionProblem(
+  record: SoftwareRecord | undefined,
+  height: Height,
+  canRun: (record: SoftwareRecord) => boolean = isShipped,
+): VersionProblem | undefined {
   if (record === undefined) return 'unknown'
   if (record.withdrawn !== null) return 'withdrawn'
   if (record.approved === null) return 'not-approved'
   if (height < record.allowedFrom) return 'not-yet-allowed'
   if (record.supersededBy !== null && height >= record.supersededBy.fromHeight) return 'superseded'
-  return isShipped(record) ? undefined : 'code-changed'
+  return canRun(record) ? undefined : 'code-changed'
 }
 
 /** Returns whether the release contains the approved code. */

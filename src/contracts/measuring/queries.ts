@@ -1,12 +1,38 @@
 import { Hash, HeightArgument, Limit, Name } from '../engine/argument-types.js'
-import { defineQuery } from '../engine/contract.js'
+import { defineQuery, type StateView } from '../engine/contract.js'
 import { object, Type } from '../engine/type.js'
 import { ALGORITHMS } from './algorithms.js'
 import { evaluate, findingHash, inputHash, isShipped, versionProblem } from './evaluation.js'
 import { Version } from './methods/software.js'
 import { System } from './methods/systems.js'
-import { logs, softwareVersions, systems } from './records.js'
+import { logs, type SoftwareRecord, softwareVersions, systems } from './records.js'
 import { Inputs } from './schemas.js'
+
+/** WELMEC 7.2, P1/U2: the software identifies itself on request. */
+export const identifyWith = (canRun: (state: StateView, record: SoftwareRecord) => boolean) =>
+  defineQuery({
+    summary: 'Software of a system: versions, hashes, approvals, and which version may be used at a height.',
+    args: object({ system: System, height: HeightArgument }),
+    refusals: ['measuring/unknown-system'],
+    async handler(ctx, { system: name, height }) {
+      const record = systems.need(ctx, name, 'measuring/unknown-system')
+      const versions = await softwareVersions.list(ctx, { within: record.software })
+      return {
+        system: name,
+        software: record.software,
+        contract: ctx.producer(),
+        versions: versions.map((value) => ({
+          version: value.version,
+          algorithm: value.algorithm,
+          codeHash: value.codeHash,
+          parametersHash: value.parametersHash,
+          certificate: value.certificate,
+          approvedBy: value.approvals.map(({ organization }) => organization),
+          status: versionProblem(value, height, (it) => canRun(ctx.state, it)) ?? 'in-force',
+        })),
+      }
+    },
+  })
 
 /** Queries of the contract. */
 export const queries = {
@@ -52,30 +78,7 @@ export const queries = {
     handler: (ctx, page) => systems.list(ctx, page),
   }),
 
-  /** WELMEC 7.2, P1/U2: the software identifies itself on request. */
-  identify: defineQuery({
-    summary: 'Software of a system: versions, hashes, approvals, and which version may be used at a height.',
-    args: object({ system: System, height: HeightArgument }),
-    refusals: ['measuring/unknown-system'],
-    async handler(ctx, { system: name, height }) {
-      const record = systems.need(ctx, name, 'measuring/unknown-system')
-      const versions = await softwareVersions.list(ctx, { within: record.software })
-      return {
-        system: name,
-        software: record.software,
-        contract: ctx.producer(),
-        versions: versions.map((value) => ({
-          version: value.version,
-          algorithm: value.algorithm,
-          codeHash: value.codeHash,
-          parametersHash: value.parametersHash,
-          certificate: value.certificate,
-          approvedBy: value.approvals.map(({ organization }) => organization),
-          status: versionProblem(value, height) ?? 'in-force',
-        })),
-      }
-    },
-  }),
+  identify: identifyWith((_state, record) => isShipped(record)),
 
   reevaluate: defineQuery({
     summary: 'Computes an old result again from its raw data, with the version that was used.',

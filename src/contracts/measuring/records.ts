@@ -11,10 +11,11 @@ export type Approval = Moment & { readonly organization: string }
 export type SoftwareRecord = {
   readonly software: string
   readonly version: string
-  /** Name of an algorithm, such as `brake-2`. */
+  /** Name of an algorithm, such as `brake-2`. That of code on the ledger begins with `code:`. */
   readonly algorithm: string
   /** Hash of the algorithm that was proposed and approved. */
   readonly codeHash: string
+  /** Code on the ledger has parameters of its own shape. */
   readonly parameters: ParametersOf
   readonly parametersHash: string
   /** Reference of the certificate of approval, and the SHA-256 of the document if known. */
@@ -33,6 +34,12 @@ export type SoftwareRecord = {
   readonly withdrawn: (Approval & { readonly reason: string }) | null
 }
 
+/** No name of a shipped algorithm has a colon, so code cannot pass for one. Only 1.1.0 writes such names. */
+export const CODE_PREFIX = 'code:'
+
+/** Returns whether the algorithm of a version or of a finding is code on the ledger. */
+export const isCode = ({ algorithm }: Pick<SoftwareRecord, 'algorithm'>): boolean => algorithm.startsWith(CODE_PREFIX)
+
 /** A measuring system. */
 export type SystemRecord = {
   readonly system: string
@@ -42,6 +49,8 @@ export type SystemRecord = {
   readonly organization: string
   /** Organization that submits its raw data. */
   readonly operator: string
+  /** Instrument of `pki` that must sign its raw data. */
+  readonly instrument?: string
   readonly registered: Moment
   readonly retired: (Approval & { readonly reason: string }) | null
 }
@@ -69,4 +78,6 @@ export const logs = table<LogRecord>('logs')
 export const measuringKeys = {
   /** Returns the key of a version of a software. */
   software: (software: string, version: string): string => `measuring/${softwareVersions.key([software, version])}`,
+  /** Returns the key of a measuring system. */
+  system: (system: string): string => `measuring/${systems.key(system)}`,
 }

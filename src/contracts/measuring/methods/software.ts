@@ -1,7 +1,7 @@
 import { Hash, HeightArgument, Name } from '../../engine/argument-types.js'
-import { defineMethod, type Json, type MutableStateView } from '../../engine/contract.js'
+import { defineMethod, type Json, type MethodContext, type MutableStateView } from '../../engine/contract.js'
 import { parametersHash } from '../../engine/settings.js'
-import { object, Type } from '../../engine/type.js'
+import { object, type Static, Type } from '../../engine/type.js'
 import { ALGORITHMS } from '../algorithms.js'
 import { APPROVALS_MAX, makers, type SoftwareRecord, softwareVersions } from '../records.js'
 import { Parameters } from '../schemas.js'
@@ -23,34 +23,100 @@ function supersede(
   softwareVersions.set(state, [software, supersedes], { ...old, supersededBy: { version, fromHeight } })
 }
 
+/** The arguments that follow the parameters in every proposal. */
+export const TERMS = {
+  certificate: Type.String({ minLength: 1, maxLength: 128 }),
+  certificateHash: Type.Optional(Hash),
+  allowedFrom: Type.Optional(HeightArgument),
+  supersedes: Type.Optional(Version),
+}
+const Proposal = object({
+  software: Name,
+  version: Version,
+  algorithm: Name,
+  codeHash: Hash,
+  parameters: Parameters,
+  ...TERMS,
+})
+
+export const PROPOSAL_REFUSALS = [
+  'measuring/version-exists',
+  'measuring/not-maker',
+  'measuring/unknown-version',
+  'measuring/already-superseded',
+] as const
+
+/** Records a proposal whose algorithm and parameters are checked. */
+export function addVersion(
+  ctx: MethodContext<(typeof PROPOSAL_REFUSALS)[number], 'measuring/proposed' | 'measuring/approved'>,
+  args: Static<typeof Proposal>,
+) {
+  const { software, version, algorithm, codeHash, parameters, certificate, supersedes } = args
+  const { organization } = ctx.caller
+  const maker = makers.get(ctx.state, software)
+  if (maker !== undefined && maker !== organization) {
+    return ctx.refuse('measuring/not-maker', `${maker} proposed the first version of ${software}`)
+  }
+  softwareVersions.needFree(ctx, [software, version], 'measuring/version-exists')
+  if (supersedes !== undefined) {
+    const old = softwareVersions.need(ctx, [software, supersedes], 'measuring/unknown-version')
+    if (old.supersededBy !== null) {
+      return ctx.refuse('measuring/already-superseded', `${old.supersededBy.version} supersedes ${supersedes}`)
+    }
+  }
+  const now = { height: ctx.height, timeMs: ctx.timeMs }
+  const record: SoftwareRecord = {
+    software,
+    version,
+    algorithm,
+    codeHash,
+    parameters,
+    parametersHash: parametersHash(ctx.crypto, parameters as Json),
+    certificate,
+    certificateHash: args.certificateHash ?? null,
+    organization,
+    allowedFrom: args.allowedFrom ?? 0,
+    supersedes: supersedes ?? null,
+    proposed: now,
+    approvals: [],
+    approved: ctx.parameters.endorsements <= 0 ? now : null,
+    supersededBy: null,
+    withdrawn: null,
+  }
+  softwareVersions.set(ctx.state, [software, version], record)
+  if (maker === undefined) makers.set(ctx.state, software, organization)
+  const { parametersHash: hash } = record
+  ctx.emit('measuring/proposed', {
+    software,
+    version,
+    algorithm,
+    codeHash,
+    parametersHash: hash,
+    certificate,
+    organization,
+  })
+  if (record.approved !== null) {
+    ctx.emit('measuring/approved', { software, version, codeHash, parametersHash: hash })
+    supersede(ctx.state, record, ctx.height)
+  }
+  return {
+    software,
+    version,
+    parametersHash: hash,
+    status: record.approved === null ? ('proposed' as const) : ('approved' as const),
+    approvalsNeeded: ctx.parameters.endorsements,
+  }
+}
+
 export const propose = defineMethod({
   summary: 'Proposes a version of legally relevant software: an algorithm of this release with its parameters.',
-  args: object({
-    software: Name,
-    version: Version,
-    algorithm: Name,
-    codeHash: Hash,
-    parameters: Parameters,
-    certificate: Type.String({ minLength: 1, maxLength: 128 }),
-    certificateHash: Type.Optional(Hash),
-    allowedFrom: Type.Optional(HeightArgument),
-    supersedes: Type.Optional(Version),
-  }),
+  args: Proposal,
   roles: ['manufacturer'],
   signed: true,
   events: ['measuring/proposed', 'measuring/approved'],
-  refusals: [
-    'measuring/unknown-algorithm',
-    'measuring/other-code',
-    'measuring/bad-parameters',
-    'measuring/version-exists',
-    'measuring/not-maker',
-    'measuring/unknown-version',
-    'measuring/already-superseded',
-  ],
+  refusals: ['measuring/unknown-algorithm', 'measuring/other-code', 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
   handler(ctx, args) {
-    const { software, version, algorithm, codeHash, parameters, certificate, supersedes } = args
-    const { organization } = ctx.caller
+    const { algorithm, codeHash, parameters } = args
     const shipped = ALGORITHMS.get(algorithm)
     if (shipped === undefined) {
       return ctx.refuse('measuring/unknown-algorithm', `expected one of ${[...ALGORITHMS.keys()].join(', ')}`)
@@ -60,59 +126,7 @@ export const propose = defineMethod({
     }
     const problem = shipped.parametersProblem(parameters)
     if (problem !== undefined) return ctx.refuse('measuring/bad-parameters', problem)
-    const maker = makers.get(ctx.state, software)
-    if (maker !== undefined && maker !== organization) {
-      return ctx.refuse('measuring/not-maker', `${maker} proposed the first version of ${software}`)
-    }
-    softwareVersions.needFree(ctx, [software, version], 'measuring/version-exists')
-    if (supersedes !== undefined) {
-      const old = softwareVersions.need(ctx, [software, supersedes], 'measuring/unknown-version')
-      if (old.supersededBy !== null) {
-        return ctx.refuse('measuring/already-superseded', `${old.supersededBy.version} supersedes ${supersedes}`)
-      }
-    }
-    const now = { height: ctx.height, timeMs: ctx.timeMs }
-    const record: SoftwareRecord = {
-      software,
-      version,
-      algorithm,
-      codeHash,
-      parameters,
-      parametersHash: parametersHash(ctx.crypto, parameters as Json),
-      certificate,
-      certificateHash: args.certificateHash ?? null,
-      organization,
-      allowedFrom: args.allowedFrom ?? 0,
-      supersedes: supersedes ?? null,
-      proposed: now,
-      approvals: [],
-      approved: ctx.parameters.endorsements <= 0 ? now : null,
-      supersededBy: null,
-      withdrawn: null,
-    }
-    softwareVersions.set(ctx.state, [software, version], record)
-    if (maker === undefined) makers.set(ctx.state, software, organization)
-    const { parametersHash: hash } = record
-    ctx.emit('measuring/proposed', {
-      software,
-      version,
-      algorithm,
-      codeHash,
-      parametersHash: hash,
-      certificate,
-      organization,
-    })
-    if (record.approved !== null) {
-      ctx.emit('measuring/approved', { software, version, codeHash, parametersHash: hash })
-      supersede(ctx.state, record, ctx.height)
-    }
-    return {
-      software,
-      version,
-      parametersHash: hash,
-      status: record.approved === null ? 'proposed' : 'approved',
-      approvalsNeeded: ctx.parameters.endorsements,
-    }
+    return addVersion(ctx, args)
   },
 })
 

@@ -1,10 +1,10 @@
 import { Name } from '../../engine/argument-types.js'
-import { defineMethod, type Json, type MethodContext } from '../../engine/contract.js'
-import { object, Type } from '../../engine/type.js'
+import { type Ahead, defineMethod, type Json, type MethodContext } from '../../engine/contract.js'
+import { type ObjectOf, object, Type } from '../../engine/type.js'
 import { organizations } from '../../identity/records.js'
-import { evaluateMeasurement, evaluating, inputHash, versionProblem } from '../evaluation.js'
-import { logs, makers, type SystemRecord, softwareVersions, systems } from '../records.js'
-import { Inputs } from '../schemas.js'
+import { type Evaluated, evaluateMeasurement, evaluating, inputHash, isShipped, versionProblem } from '../evaluation.js'
+import { logs, makers, type SoftwareRecord, type SystemRecord, softwareVersions, systems } from '../records.js'
+import { Inputs, type InputsOf } from '../schemas.js'
 import { Version } from './software.js'
 
 export const System = Type.String({ minLength: 1, maxLength: 96, pattern: '^[A-Za-z0-9][A-Za-z0-9._:-]*$' })
@@ -27,31 +27,45 @@ function log<E extends string>(
   return { counter, previous }
 }
 
+export const REGISTRATION = { system: System, software: Name, operator: Type.Optional(Name) }
+export const REGISTER_REFUSALS = [
+  'measuring/system-exists',
+  'measuring/unknown-software',
+  'measuring/unknown-organization',
+] as const
+
+/** @param more further members of the record, the event and the result */
+export function addSystem<M extends Pick<SystemRecord, 'instrument'>>(
+  ctx: MethodContext<(typeof REGISTER_REFUSALS)[number], 'measuring/registered'>,
+  { system, software, operator = ctx.caller.organization }: ObjectOf<typeof REGISTRATION>,
+  more: M,
+) {
+  const { organization } = ctx.caller
+  const existing = systems.get(ctx.state, system)
+  if (existing !== undefined) {
+    return ctx.refuse('measuring/system-exists', `${existing.organization} registered ${system}`)
+  }
+  if (!makers.has(ctx.state, software)) {
+    return ctx.refuse('measuring/unknown-software', `no version of ${software} was proposed`)
+  }
+  if (!organizations.has(ctx.other('identity'), operator)) {
+    return ctx.refuse('measuring/unknown-organization', `${operator} is not in organizations`)
+  }
+  const registered = { height: ctx.height, timeMs: ctx.timeMs }
+  const record: SystemRecord = { system, software, organization, operator, registered, retired: null, ...more }
+  systems.set(ctx.state, system, record)
+  const { counter } = log(ctx, system, 'measuring/registered', { software, organization, operator, ...more })
+  return { system, software, operator, counter, ...more }
+}
+
 export const register = defineMethod({
   summary: 'Registers a measuring system with its software and its operator.',
-  args: object({ system: System, software: Name, operator: Type.Optional(Name) }),
+  args: object(REGISTRATION),
   roles: ['manufacturer', 'owner', 'utility', 'laboratory', 'nmi', 'notified-body'],
   signed: true,
   events: ['measuring/registered'],
-  refusals: ['measuring/system-exists', 'measuring/unknown-software', 'measuring/unknown-organization'],
-  handler(ctx, { system, software, operator = ctx.caller.organization }) {
-    const { organization } = ctx.caller
-    const existing = systems.get(ctx.state, system)
-    if (existing !== undefined) {
-      return ctx.refuse('measuring/system-exists', `${existing.organization} registered ${system}`)
-    }
-    if (!makers.has(ctx.state, software)) {
-      return ctx.refuse('measuring/unknown-software', `no version of ${software} was proposed`)
-    }
-    if (!organizations.has(ctx.other('identity'), operator)) {
-      return ctx.refuse('measuring/unknown-organization', `${operator} is not in organizations`)
-    }
-    const registered = { height: ctx.height, timeMs: ctx.timeMs }
-    const record: SystemRecord = { system, software, organization, operator, registered, retired: null }
-    systems.set(ctx.state, system, record)
-    const { counter } = log(ctx, system, 'measuring/registered', { software, organization, operator })
-    return { system, software, operator, counter }
-  },
+  refusals: REGISTER_REFUSALS,
+  handler: (ctx, args) => addSystem(ctx, args, {}),
 })
 
 export const retire = defineMethod({
@@ -78,55 +92,96 @@ export const retire = defineMethod({
   },
 })
 
+/** Returns a system for which the caller may submit raw data. */
+export function operatedSystem(
+  ctx: MethodContext<'measuring/unknown-system' | 'measuring/retired' | 'measuring/not-operator', never>,
+  system: string,
+): SystemRecord {
+  const record = systems.need(ctx, system, 'measuring/unknown-system')
+  if (record.retired !== null) return ctx.refuse('measuring/retired', record.retired.reason)
+  if (ctx.caller.organization !== record.operator) {
+    return ctx.refuse('measuring/not-operator', `${record.operator} operates ${system}`)
+  }
+  return record
+}
+
+/** How a method gets the finding of a version. */
+interface Computer {
+  canRun(used: SoftwareRecord): boolean
+  compute(used: SoftwareRecord): Evaluated
+}
+
 /**
  * An attempt with a version that is not allowed ends with an outcome, not with a refusal. A refused transaction changes
  * nothing, so the attempt would be missing from the log of the system, which WELMEC 7.2 (extension D) does not permit.
+ * @param more further members of the result and of the event
  */
+export function logMeasurement<M extends { readonly [key: string]: Json }>(
+  ctx: MethodContext<'measuring/bad-input', 'measuring/measured' | 'measuring/version-refused'>,
+  { system, software }: SystemRecord,
+  { version, inputs }: { readonly version: string; readonly inputs: InputsOf },
+  { canRun, compute }: Computer,
+  more: M,
+) {
+  const { organization, member } = ctx.caller
+  const used = softwareVersions.get(ctx.state, [software, version])
+  const reason = versionProblem(used, ctx.height, canRun)
+  const attempt = { software, version, organization, by: member }
+  if (used === undefined || reason !== undefined) {
+    const hash = inputHash(ctx.crypto, inputs)
+    const facts = { ...attempt, reason: reason ?? 'unknown', inputHash: hash }
+    const place = log(ctx, system, 'measuring/version-refused', facts)
+    return { outcome: 'refused-version' as const, entry: ctx.transaction, system, ...place, ...facts }
+  }
+  const evaluated = compute(used)
+  if ('problem' in evaluated) return ctx.refuse('measuring/bad-input', evaluated.problem)
+  const { finding, hash } = evaluated
+  const { verdict, inputHash: input } = finding
+  const place = log(ctx, system, 'measuring/measured', {
+    ...attempt,
+    inputHash: input,
+    findingHash: hash,
+    verdict,
+    ...more,
+  })
+  return {
+    outcome: 'measured' as const,
+    entry: ctx.transaction,
+    system,
+    ...place,
+    finding,
+    findingHash: hash,
+    producer: ctx.producer(),
+    ...more,
+  }
+}
+
+export const MEASURE_REFUSALS = [
+  'measuring/unknown-system',
+  'measuring/retired',
+  'measuring/not-operator',
+  'measuring/bad-input',
+] as const
+
+export const aheadOfMeasure: Ahead<{ readonly system: string; readonly version: string; readonly inputs: InputsOf }> = {
+  task: evaluateMeasurement,
+  keys: ({ system }) => [`measuring/${systems.key(system)}`],
+  input({ state }, { system, version }) {
+    const software = systems.get(state, system)?.software
+    const used = software === undefined ? undefined : softwareVersions.get(state, [software, version])
+    return used && evaluating(used)
+  },
+}
+
 export const measure = defineMethod({
   summary: 'Computes a result from the raw data of a measuring system with one version of its software.',
   args: object({ system: System, version: Version, inputs: Inputs }),
   roles: 'any',
-  ahead: {
-    task: evaluateMeasurement,
-    keys: ({ system }) => [`measuring/${systems.key(system)}`],
-    input({ state }, { system, version }) {
-      const software = systems.get(state, system)?.software
-      const used = software === undefined ? undefined : softwareVersions.get(state, [software, version])
-      return used && evaluating(used)
-    },
-  },
+  ahead: aheadOfMeasure,
   events: ['measuring/measured', 'measuring/version-refused'],
-  refusals: ['measuring/unknown-system', 'measuring/retired', 'measuring/not-operator', 'measuring/bad-input'],
-  handler(ctx, { system, version, inputs }) {
-    const { organization, member } = ctx.caller
-    const record = systems.need(ctx, system, 'measuring/unknown-system')
-    if (record.retired !== null) return ctx.refuse('measuring/retired', record.retired.reason)
-    if (organization !== record.operator) {
-      return ctx.refuse('measuring/not-operator', `${record.operator} operates ${system}`)
-    }
-    const { software } = record
-    const used = softwareVersions.get(ctx.state, [software, version])
-    const reason = versionProblem(used, ctx.height)
-    const attempt = { software, version, organization, by: member }
-    if (used === undefined || reason !== undefined) {
-      const hash = inputHash(ctx.crypto, inputs)
-      const facts = { ...attempt, reason: reason ?? 'unknown', inputHash: hash }
-      const place = log(ctx, system, 'measuring/version-refused', facts)
-      return { outcome: 'refused-version' as const, entry: ctx.transaction, system, ...place, ...facts }
-    }
-    const evaluated = ctx.run(evaluateMeasurement, evaluating(used))
-    if ('problem' in evaluated) return ctx.refuse('measuring/bad-input', evaluated.problem)
-    const { finding, hash } = evaluated
-    const { verdict, inputHash: input } = finding
-    const place = log(ctx, system, 'measuring/measured', { ...attempt, inputHash: input, findingHash: hash, verdict })
-    return {
-      outcome: 'measured' as const,
-      entry: ctx.transaction,
-      system,
-      ...place,
-      finding,
-      findingHash: hash,
-      producer: ctx.producer(),
-    }
+  refusals: MEASURE_REFUSALS,
+  handler(ctx, args) {
+    const compute = (used: SoftwareRecord): Evaluated => ctx.run(evaluateMeasurement, evaluating(used))
+    return logMeasurement(ctx, operatedSystem(ctx, args.system), args, { canRun: isShipped, compute }, {})
   },
 })

@@ -1,0 +1,101 @@
+import { codeText, uploadMethod, uploadRefusals } from '../../code/store.js'
+import { Hash } from '../../engine/argument-types.js'
+import { defineQuery } from '../../engine/contract.js'
+import { type ContractChanges, nextVersion } from '../../engine/next-version.js'
+import { object } from '../../engine/type.js'
+import { measuring } from '../contract.js'
+import { identifyWith, queries } from '../queries.js'
+import { isCode, softwareVersions } from '../records.js'
+import type { refusals } from '../refusals.js'
+import { approve, canRun, proposeCode } from './software.js'
+import { measure, measureCode, measureSigned, register } from './systems.js'
+
+const added = {
+  ...uploadRefusals('measuring'),
+  'measuring/unknown-code': {
+    title: 'The ledger has no algorithm with this hash',
+    remedy:
+      'Have the manufacturer upload it. A file that is not approved is removed when its organization uploads four more.',
+  },
+  'measuring/too-much-code': {
+    title: 'The manufacturer has as many approved files of code as the ledger keeps',
+    remedy: 'Propose an approved file with other parameters.',
+  },
+  'measuring/other-method': {
+    title: 'The method does not run the kind of algorithm that the version has',
+    remedy: 'Call the method that the detail names. `etalon measure run` chooses it.',
+  },
+  'measuring/unknown-instrument': {
+    title: 'The contract pki has no instrument with this id',
+    remedy: 'Register it first with `etalon meter propose`.',
+  },
+  'measuring/foreign-instrument': {
+    title: 'Only the manufacturer and the operator of an instrument can name it in a system',
+    remedy: 'Have one of these organizations register the system.',
+  },
+  'measuring/unsigned': {
+    title: 'The system accepts only raw data that its instrument has signed',
+    remedy: 'Pass the counter and the signature to `measureSigned` or `measureCode`, or to `etalon measure run`.',
+  },
+  'measuring/no-instrument': {
+    title: 'The system names no instrument, so no signature can be verified',
+    remedy: 'Submit the raw data without a signature, or register a system with the instrument.',
+  },
+  'measuring/key-not-valid': {
+    title: 'The instrument has no measuring key that is active at the time of the block',
+    remedy: 'Look at its keys with `etalon meter show`.',
+  },
+  'measuring/bad-signature': {
+    title: 'The signature does not match the network, the instrument, the system, the counter and the raw data',
+    remedy:
+      'Submit the raw data and the counter as the instrument signed them. `rawDataStatement` gives the signed text.',
+  },
+  'measuring/counter-used': {
+    title: 'The instrument already has a result with this counter or a higher one',
+    remedy: 'Submit the raw data of an instrument once, in the order of their counters.',
+  },
+}
+
+/** Anyone may send a query, so it runs no stranger's algorithm. */
+const reevaluate: typeof queries.reevaluate = {
+  ...queries.reevaluate,
+  handler(ctx, args: { readonly software: string; readonly version: string }) {
+    const record = softwareVersions.get(ctx.state, [args.software, args.version])
+    if (record !== undefined && isCode(record))
+      return ctx.refuse('measuring/other-code', `${args.version} is code, which only etalon measure reevaluate runs`)
+    return queries.reevaluate.handler(ctx, args as never)
+  },
+}
+
+/** @internal The types of calls are generated from this export. */
+export const changes = {
+  version: '1.1.0',
+  reads: ['identity', 'pki'],
+  refusals: added,
+  events: {
+    'measuring/measured':
+      'A result with software, version, hashes of raw data and finding, verdict, the origin of the raw data, and the counter of the log.',
+  },
+  methods: {
+    upload: uploadMethod('measuring', 'algorithm', { roles: ['manufacturer'] }),
+    proposeCode,
+    approve,
+    register,
+    measure,
+    measureSigned,
+    measureCode,
+  },
+  queries: {
+    identify: identifyWith(canRun),
+    reevaluate,
+    code: defineQuery({
+      summary: 'The text of an uploaded algorithm. Compare its SHA-256 with the hash.',
+      args: object({ code: Hash }),
+      refusals: ['measuring/unknown-code'],
+      handler: (ctx, { code }) => codeText(ctx.state, code) ?? ctx.refuse('measuring/unknown-code', `no file ${code}`),
+    }),
+  },
+} satisfies ContractChanges<keyof typeof refusals | keyof typeof added>
+
+/** Adds a manufacturer's own algorithms as code on the ledger, and raw data that an instrument signs. */
+export const measuring11 = nextVersion(measuring, changes)

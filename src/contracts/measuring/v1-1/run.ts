@@ -1,0 +1,138 @@
+import { utf8 } from '../../../base/bytes.js'
+import { nobleSuite } from '../../../base/crypto/noble.js'
+import type { CryptoSuite } from '../../../base/crypto/suite.js'
+import type { Computed } from '../../../sealed/contracts/measuring/algorithms/algorithm.js'
+import { Name } from '../../engine/argument-types.js'
+import { parseArguments } from '../../engine/arguments.js'
+import { encodeCanonical } from '../../engine/canonical.js'
+import type { Json } from '../../engine/contract.js'
+import { ContractMistake } from '../../engine/mistakes.js'
+import { explain } from '../../engine/schema.js'
+import { hashText } from '../../engine/text.js'
+import { object, type Schema, Type } from '../../engine/type.js'
+import { type Code, machineOfCalls, Programs, parseMessage, sandboxed } from '../../sandbox/sandbox.js'
+import { type Evaluated, type Evaluating, findingFrom, findingHash } from '../evaluation.js'
+
+/** Runs an algorithm from the ledger. Replicas, the command line and the dashboard all compute with this file. */
+
+/**
+ * Fuel of a measurement with code, which includes the loading of the code.
+ * @limit fuel: `runtime/contract-fault`
+ */
+const ALGORITHM_FUEL = 9_800_000
+/**
+ * Memory for the algorithms that a replica keeps loaded.
+ * @limit bytes: The one that was used least recently is loaded again when it is needed.
+ */
+const LOADED_ALGORITHMS_BYTES_MAX = 24 * 1024 * 1024
+/**
+ * Values, checks or amounts in the result of code, of each kind.
+ * @limit entries: `runtime/contract-fault`
+ */
+const ENTRIES_MAX = 32
+/**
+ * A unit, a demand, or the description of a problem, from the code of an algorithm.
+ * @limit characters: `runtime/contract-fault`
+ */
+const TEXT_LENGTH_MAX = 256
+
+/** No character may move the cursor of a terminal, begin a line, or reorder what people read. Classes of Unicode differ between versions of Node. */
+const Text = Type.String({
+  minLength: 1,
+  maxLength: TEXT_LENGTH_MAX,
+  pattern: '^[^\\x00-\\x1f\\x7f-\\x9f\\u061c\\u200b-\\u200f\\u2028-\\u202e\\u2060-\\u2069\\ud800-\\udfff]*$',
+})
+const Decimal = Type.String({ maxLength: 40, pattern: '^-?(0|[1-9]\\d*)(\\.\\d+)?$' })
+const listOf = (entry: Schema): Schema => Type.Array(entry, { maxItems: ENTRIES_MAX })
+
+/** It is closed, so code cannot set the verdict or the hashes of its finding. */
+const Result = object({
+  values: listOf(
+    object({
+      name: Name,
+      value: Decimal,
+      unit: Text,
+      uncertainty: Type.Optional(Decimal),
+      coverageFactor: Type.Optional(Decimal),
+      coverageProbability: Type.Optional(Decimal),
+      distribution: Type.Optional(Name),
+    }),
+  ),
+  checks: listOf(object({ rule: Name, demand: Text, holds: Type.Boolean() })),
+  amounts: listOf(
+    object({ name: Name, amount: Decimal, currency: Type.String({ maxLength: 3, pattern: '^[A-Z]{3}$' }) }),
+  ),
+})
+const ANSWERS = { done: object({ result: Result }), problem: object({ problem: Text }) }
+
+const programs = new Programs(LOADED_ALGORITHMS_BYTES_MAX)
+
+type Problem = { readonly problem: string }
+
+/** Parses raw data or parameters of their own shape, by the rules for the arguments of a call. */
+export function parseObject(text: string, what: string): { readonly value: object } | Problem {
+  const parsed = parseArguments(utf8(text))
+  if ('problem' in parsed) return { problem: parsed.problem.replace('the arguments', what) }
+  const { value } = parsed
+  return typeof value === 'object' && value !== null && !Array.isArray(value)
+    ? { value }
+    : { problem: `${what} are no JSON object` }
+}
+
+/** The code gets canonical JSON, because the order of members is no part of a hash and so must not change a result. */
+function compute(code: Code, inputs: object, parameters: object, noteFuel: (fuel: number) => void): Computed | Problem {
+  const { image, fuel: loadFuel } = programs.get(code)
+  const machine = machineOfCalls()
+  machine.begin(image, ALGORITHM_FUEL, () => {
+    throw new ContractMistake('an algorithm cannot use the ledger')
+  })
+  try {
+    // Each call pays for the loading, because a replica may have dropped the code from its cache.
+    machine.charge(loadFuel)
+    const [kind, answer] = parseMessage(machine.send(encodeCanonical([inputs as Json, parameters as Json])))
+    machine.end()
+    const isDone = kind === 'done'
+    const mismatch = isDone ? explain(ANSWERS.done, { result: answer }) : explain(ANSWERS.problem, { problem: answer })
+    if (mismatch !== undefined) throw new ContractMistake(`its answer is malformed: ${mismatch}`)
+    return isDone ? (answer as Computed) : { problem: answer as string }
+  } finally {
+    noteFuel(machine.fuelUsed)
+  }
+}
+
+/**
+ * Computes the finding of a version that is code.
+ * @param text returns the file, whose hash the caller has compared with that of the version
+ * @throws SandboxFault, SandboxFailed
+ */
+export function evaluateCode(
+  crypto: CryptoSuite,
+  used: Evaluating,
+  inputs: object,
+  text: () => string,
+  noteFuel: (fuel: number) => void = () => undefined,
+): Evaluated {
+  const computed = sandboxed(() => compute({ hash: used.codeHash, text }, inputs, used.parameters, noteFuel))
+  if ('problem' in computed) return computed
+  const finding = findingFrom(crypto, used, inputs, computed)
+  return { finding, hash: findingHash(crypto, finding) }
+}
+
+/** The output of an algorithm, or why it refuses the raw data, and the fuel that it has used. */
+export type AlgorithmRun = (Computed | { readonly problem: string }) & { readonly fuel: number }
+
+/**
+ * Runs a file of `etalon code build` as a replica would, for tests. It needs no network.
+ * @throws Error if the code throws, exceeds a limit or returns a malformed result
+ * @example
+ * const run = runAlgorithm(readFileSync('taximeter.js', 'utf8'), trip, tariff)
+ */
+export function runAlgorithm(file: string, inputs: object, parameters: object): AlgorithmRun {
+  const code: Code = { hash: hashText(nobleSuite, file), text: () => file }
+  let fuel = 0
+  const noteFuel = (used: number): void => {
+    fuel = used
+  }
+  const computed = sandboxed(() => compute(code, inputs, parameters, noteFuel))
+  return { ...computed, fuel }
+}

@@ -1,0 +1,76 @@
+import { approveCode, codeFiles } from '../../code/store.js'
+import { Hash, Name } from '../../engine/argument-types.js'
+import { defineMethod, type MethodContext, type StateView } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { object, Type } from '../../engine/type.js'
+import { isShipped } from '../evaluation.js'
+import { addVersion, approve as approveAny, PROPOSAL_REFUSALS, TERMS, Version } from '../methods/software.js'
+import { CODE_PREFIX, isCode, type SoftwareRecord, softwareVersions } from '../records.js'
+import { parseObject } from './run.js'
+
+/**
+ * Parameters of an algorithm that is code, as JSON.
+ * @limit characters: `runtime/invalid-arguments`
+ */
+const PARAMETERS_LENGTH_MAX = 8_192
+/**
+ * Approved files of algorithms of one manufacturer. They stay for ever, and a network may approve without a vote.
+ * @limit files: `measuring/too-much-code`
+ */
+const KEPT_FILES_MAX = 256
+
+/** Number of approved files, by the manufacturer whose version had each one first. */
+const keptFiles = table<number>('kept-code')
+
+/** Code that was approved while a vote had brought back 1.0.0 is not kept, so it may vanish, and must not run. */
+export const canRun = (state: StateView, record: SoftwareRecord): boolean =>
+  isCode(record) ? codeFiles.get(state, record.codeHash)?.isApproved === true : isShipped(record)
+
+const CODE_REFUSALS = ['measuring/unknown-code', 'measuring/too-much-code'] as const
+
+/** Demands that the ledger has the code of a version and room for it, and keeps it once the version is approved. */
+function keepCode(ctx: MethodContext<(typeof CODE_REFUSALS)[number], never>, software: string, version: string): void {
+  const record = softwareVersions.expect(ctx.state, [software, version])
+  if (!isCode(record)) return
+  const { codeHash, organization, approved } = record
+  if (codeFiles.need(ctx, codeHash, 'measuring/unknown-code').isApproved) return
+  const kept = keptFiles.get(ctx.state, organization) ?? 0
+  if (kept >= KEPT_FILES_MAX) ctx.refuse('measuring/too-much-code', `${organization} has ${kept} approved files`)
+  if (approved === null) return
+  keptFiles.set(ctx.state, organization, kept + 1)
+  approveCode(ctx.state, codeHash)
+}
+
+export const proposeCode = defineMethod({
+  summary: 'Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text.',
+  args: object({
+    software: Name,
+    version: Version,
+    codeHash: Hash,
+    parameters: Type.String({ maxLength: PARAMETERS_LENGTH_MAX }),
+    ...TERMS,
+  }),
+  roles: ['manufacturer'],
+  signed: true,
+  cost: 10,
+  events: ['measuring/proposed', 'measuring/approved'],
+  refusals: [...CODE_REFUSALS, 'measuring/bad-parameters', ...PROPOSAL_REFUSALS],
+  handler(ctx, args) {
+    const { name } = codeFiles.need(ctx, args.codeHash, 'measuring/unknown-code')
+    const parameters = parseObject(args.parameters, 'the parameters')
+    if ('problem' in parameters) return ctx.refuse('measuring/bad-parameters', parameters.problem)
+    const result = addVersion(ctx, { ...args, algorithm: CODE_PREFIX + name, parameters: parameters.value })
+    keepCode(ctx, args.software, args.version)
+    return result
+  },
+})
+
+export const approve: typeof approveAny = {
+  ...approveAny,
+  refusals: [...approveAny.refusals, ...CODE_REFUSALS],
+  handler(ctx, args) {
+    const result = approveAny.handler(ctx, args)
+    keepCode(ctx, result.software, result.version)
+    return result
+  },
+}

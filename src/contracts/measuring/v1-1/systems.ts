@@ -1,0 +1,162 @@
+import { checkText } from '../../../metrology/rules/pki/signed-record.js'
+import { codeText } from '../../code/store.js'
+import type { Call } from '../../engine/call.js'
+import { defineMethod, type MethodContext, type TaskContext } from '../../engine/contract.js'
+import { table } from '../../engine/table.js'
+import { object, type Static, Type } from '../../engine/type.js'
+import { Counter, Instrument, Signature } from '../../pki/arguments.js'
+import { isParty } from '../../pki/instrument.js'
+import { measuringKey, SIGNATURE_COST } from '../../pki/measuring-key.js'
+import { instruments } from '../../pki/records.js'
+import { type Evaluated, evaluateMeasurement, evaluating } from '../evaluation.js'
+import { Version } from '../methods/software.js'
+import * as before from '../methods/systems.js'
+import { isCode, type SoftwareRecord, type SystemRecord } from '../records.js'
+import { Inputs } from '../schemas.js'
+import { evaluateCode, parseObject } from './run.js'
+import { canRun } from './software.js'
+import { type Origin, rawDataStatement } from './statement.js'
+
+/**
+ * Raw data for an algorithm that is code, as JSON.
+ * @limit characters: `runtime/invalid-arguments`
+ */
+const INPUTS_LENGTH_MAX = 40_000
+/** It pays for the fuel of the algorithm, and for a signature. */
+const CODE_COST = 1_000
+
+/** The last counter that gave a result, by instrument. So neither another system nor another key lets a counter count twice. */
+const lastCounters = table<number>('counters')
+
+export const register = defineMethod({
+  summary:
+    'Registers a measuring system with its software, its operator, and the instrument that must sign its raw data.',
+  args: object({ ...before.REGISTRATION, instrument: Type.Optional(Instrument) }),
+  roles: before.register.roles,
+  signed: true,
+  events: ['measuring/registered'],
+  refusals: [...before.REGISTER_REFUSALS, 'measuring/unknown-instrument', 'measuring/foreign-instrument'],
+  handler(ctx, { instrument, ...args }) {
+    const named: Pick<SystemRecord, 'instrument'> = instrument === undefined ? {} : { instrument }
+    if (instrument !== undefined) {
+      const record = instruments.get(ctx.other('pki'), instrument)
+      if (record === undefined) return ctx.refuse('measuring/unknown-instrument', `${instrument} is not registered`)
+      if (!isParty(record, ctx.caller.organization))
+        return ctx.refuse(
+          'measuring/foreign-instrument',
+          `${record.organization} made it and ${record.operator} operates it`,
+        )
+    }
+    return { ...before.addSystem(ctx, args, named) }
+  },
+})
+
+const Signed = object({ counter: Counter, signature: Signature })
+const MEASUREMENT = { system: before.System, version: Version }
+const EVENTS = ['measuring/measured', 'measuring/version-refused'] as const
+const REFUSALS = [...before.MEASURE_REFUSALS, 'measuring/other-method'] as const
+const SIGNATURE_REFUSALS = [
+  'measuring/no-instrument',
+  'measuring/key-not-valid',
+  'measuring/bad-signature',
+  'measuring/counter-used',
+] as const
+
+interface Measurement {
+  readonly system: string
+  readonly version: string
+  readonly inputs: object
+  readonly signed?: Static<typeof Signed>
+}
+
+/** Refuses raw data that the instrument of the system has not signed, or whose counter has given a result. */
+function originOf(ctx: MethodContext, { system, instrument }: SystemRecord, { inputs, signed }: Measurement): Origin {
+  if (instrument === undefined) {
+    if (signed !== undefined) return ctx.refuse('measuring/no-instrument', `${system} names no instrument`)
+    return { origin: 'operator', signed: null }
+  }
+  if (signed === undefined) return ctx.refuse('measuring/unsigned', `${instrument} must sign the raw data of ${system}`)
+  const found = measuringKey(ctx.other('pki'), instrument, ctx.timeMs)
+  if (found?.status !== 'active')
+    return ctx.refuse(
+      'measuring/key-not-valid',
+      `the measuring key of ${instrument} has the status ${found?.status ?? 'unknown'}`,
+    )
+  const { counter, signature } = signed
+  const key = found.key.number
+  const statement = rawDataStatement({ network: ctx.network, instrument, system, counter, inputs })
+  if (checkText(ctx.crypto, found.key, statement, signature) !== 'good')
+    return ctx.refuse('measuring/bad-signature', `key ${key} of ${instrument} did not sign these raw data`)
+  const last = lastCounters.get(ctx.state, instrument) ?? counter - 1
+  if (counter <= last)
+    return ctx.refuse('measuring/counter-used', `${instrument} has a result with the counter ${last}`)
+  return { origin: 'instrument', signed: { instrument, key, counter, gap: counter - last - 1 } }
+}
+
+/** Every method that measures passes through here, so none gets round the instrument. */
+function measureWith(ctx: MethodContext, args: Measurement, compute: (used: SoftwareRecord) => Evaluated) {
+  const record = before.operatedSystem(ctx, args.system)
+  const origin = originOf(ctx, record, args)
+  const result = before.logMeasurement(
+    ctx,
+    record,
+    args,
+    { canRun: (used) => canRun(ctx.state, used), compute },
+    origin,
+  )
+  // An attempt with a version that is not allowed has no result, so its raw data can be submitted again.
+  if (result.outcome === 'measured' && origin.signed !== null)
+    lastCounters.set(ctx.state, origin.signed.instrument, origin.signed.counter)
+  return { ...result }
+}
+
+function measureShipped(ctx: TaskContext, args: Measurement) {
+  return measureWith(ctx, args, (used) => {
+    if (isCode(used)) return ctx.refuse('measuring/other-method', `${used.version} is code, so it needs measureCode`)
+    return ctx.run(evaluateMeasurement, evaluating(used))
+  })
+}
+
+export const measure = defineMethod({
+  summary: before.measure.summary,
+  args: before.measure.args,
+  roles: 'any',
+  ahead: before.aheadOfMeasure,
+  events: EVENTS,
+  refusals: [...REFUSALS, 'measuring/unsigned'],
+  handler: (ctx, args) => measureShipped(ctx, args),
+})
+
+export const measureSigned = defineMethod({
+  summary: 'Computes a result with a shipped algorithm from raw data that the instrument of the system has signed.',
+  args: object({ ...MEASUREMENT, inputs: Inputs, signed: Signed }),
+  roles: 'any',
+  cost: SIGNATURE_COST + 1,
+  ahead: before.aheadOfMeasure,
+  events: EVENTS,
+  refusals: [...REFUSALS, ...SIGNATURE_REFUSALS],
+  handler: (ctx, args) => measureShipped(ctx, args),
+})
+
+export const measureCode = defineMethod({
+  summary: 'Computes a result with a version that is code. The raw data are a JSON object, as text.',
+  args: object({
+    ...MEASUREMENT,
+    inputs: Type.String({ maxLength: INPUTS_LENGTH_MAX }),
+    signed: Type.Optional(Signed),
+  }),
+  roles: 'any',
+  cost: CODE_COST,
+  events: EVENTS,
+  refusals: [...REFUSALS, 'measuring/unsigned', ...SIGNATURE_REFUSALS],
+  handler(ctx, args) {
+    const inputs = parseObject(args.inputs, 'the raw data')
+    if ('problem' in inputs) return ctx.refuse('measuring/bad-input', inputs.problem)
+    return measureWith(ctx, { ...args, inputs: inputs.value }, (used) => {
+      if (!isCode(used))
+        return ctx.refuse('measuring/other-method', `${used.version} is no code, so it needs measure or measureSigned`)
+      const text = (): string => codeText(ctx.state, used.codeHash) as string
+      return evaluateCode(ctx.crypto, used, inputs.value, text, (fuel) => (ctx as unknown as Call).noteFuel(fuel))
+    })
+  },
+})

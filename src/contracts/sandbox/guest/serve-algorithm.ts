@@ -1,0 +1,23 @@
+import { explain } from '../../engine/schema.js'
+import type { Schema } from '../../engine/type.js'
+import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.js'
+import { checkOf } from './fits.js'
+import { type Entry, encodeMessage } from './message.js'
+
+/** Returns a function that describes how a value differs from a schema. */
+function problemOf(what: string, schema: Schema | undefined): (value: unknown) => string | undefined {
+  if (schema === undefined) return () => undefined
+  const fits = checkOf(schema)
+  return (value) => (fits(value) ? undefined : `in the ${what}, ${explain(schema, value)}`)
+}
+
+/** Returns the function `etalon` of a measuring algorithm. */
+export function serveAlgorithm(algorithm: AlgorithmDefinition): Entry {
+  const ofParameters = problemOf('parameters', algorithm.parameters)
+  const ofInputs = problemOf('raw data', algorithm.inputs)
+  return (request) => {
+    const [inputs, parameters] = JSON.parse(request)
+    const problem = ofParameters(parameters) ?? ofInputs(inputs) ?? algorithm.inputsProblem?.(inputs, parameters)
+    return encodeMessage(problem === undefined ? ['done', algorithm.compute(inputs, parameters)] : ['problem', problem])
+  }
+}

@@ -1,0 +1,187 @@
+import { describe, expect, it } from 'vitest'
+import { rawDataStatement } from '../../src/client/index.js'
+import { uploadCalls } from '../../src/contracts/code/store.js'
+import { foundingVersions, runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
+import { answering, Bench, BRAKE, EMPTY, fileOf, KEY, LOAD, NET } from './measuring-bench.js'
+import { testKey } from './pki-support.js'
+import { genesisOf, hashOf } from './support.js'
+
+/** Version 1.1.0: algorithms as code, and raw data that an instrument signs. */
+
+describe('an algorithm as code', () => {
+  it('computes only once it is approved, and its finding names its hash', async () => {
+    const bench = new Bench()
+    const proposed = bench.proposeCode(NET)
+    bench.register('plain', 'scale')
+    expect(bench.code('plain', LOAD).value).toMatchObject({ outcome: 'refused-version', reason: 'not-approved' })
+    bench.approve(proposed, 'inmetro')
+    bench.approve(proposed, 'body')
+    bench.evict()
+    const { value, events } = bench.code('plain', LOAD)
+    const finding = { algorithm: 'code:own', codeHash: hashOf(NET), values: [{ value: '500' }], verdict: 'none' }
+    expect(value).toMatchObject({ finding, origin: 'operator', signed: null })
+    expect(events).toMatchObject([{ name: 'measuring/measured', data: { origin: 'operator', counter: 3 } }])
+    expect(await bench.chain.ask('measuring.code', { code: hashOf(NET) })).toEqual({ ok: true, value: NET })
+    expect(await bench.chain.ask('measuring.identify', { system: 'plain', height: 99 })).toMatchObject({
+      value: { versions: [{ status: 'in-force' }] },
+    })
+  })
+
+  it('is run by no method that costs less, and by no query', async () => {
+    const bench = new Bench().withCode(fileOf('for (;;);'))
+    expect(bench.measure('plain', '1.0.0', BRAKE).code).toBe('measuring/other-method')
+    const hashes = { inputHash: hashOf(''), findingHash: hashOf('') }
+    const asked = await bench.chain.ask('measuring.reevaluate', {
+      software: 'scale',
+      version: '1.0.0',
+      inputs: {},
+      ...hashes,
+    })
+    expect(asked).toMatchObject({ code: 'measuring/other-code', detail: expect.stringContaining('is code') })
+    expect(bench.chain.faults).toEqual([])
+    const { code, receipt } = bench.code('plain', LOAD)
+    expect([code, receipt.detail]).toEqual(['runtime/contract-fault', expect.stringContaining('ran out of fuel')])
+    expect(bench.chain.changes).toEqual([])
+  })
+
+  it('does not run if 1.0.0 approved it, which keeps no code', () => {
+    const bench = new Bench()
+    bench.proposeCode(NET)
+    bench.register('plain', 'scale')
+    const key = 'software/scale/1.0.0'
+    bench.plant(key, { ...(bench.value(key) as object), approved: { height: 1, timeMs: 1 } })
+    expect(bench.code('plain', LOAD).value).toMatchObject({ reason: 'code-changed' })
+  })
+
+  it('gets the same raw data in any order of their members', () => {
+    const file = fileOf('return JSON.stringify(["problem", request])')
+    expect(runAlgorithm(file, { b: 1, a: 2 }, {})).toMatchObject({ problem: '[{"a":2,"b":1},{}]' })
+  })
+
+  it('pays for its loading in each call, and a test network reports the same fuel', () => {
+    const file = `${answering(EMPTY)}\nfor (let i = 0; i < 20000; i++);`
+    const { fuel } = runAlgorithm(file, {}, {})
+    expect(fuel).toBeGreaterThan(runAlgorithm(answering(EMPTY), {}, {}).fuel + 20_000)
+    const network = new TestNetwork([])
+    const version = { software: 'scale', version: '1.0.0', codeHash: hashOf(file) }
+    for (const part of uploadCalls(file, version.codeHash)) network.submit('maker', 'measuring', 'upload', part)
+    const proposed = network.submit('maker', 'measuring', 'proposeCode', {
+      ...version,
+      parameters: '{}',
+      certificate: 'X',
+    })
+    const { parametersHash } = proposed.result as { parametersHash: string }
+    network.submit('notified', 'measuring', 'approve', { ...version, parametersHash })
+    network.submit('maker', 'measuring', 'register', { system: 's', software: 'scale' })
+    expect(
+      network.submit('maker', 'measuring', 'measureCode', { system: 's', version: '1.0.0', inputs: '{}' }),
+    ).toMatchObject({ status: 'done', fuel })
+  })
+
+  const check = { rule: 'a', demand: 'b', holds: true }
+  it.each<[string, unknown]>([
+    ['nothing', null],
+    ['a verdict of its own', { ...EMPTY, verdict: 'conforming' }],
+    ['a hash of its own', { ...EMPTY, codeHash: '' }],
+    ['a number for a value', { ...EMPTY, values: [{ name: 'a', value: 1, unit: 'b' }] }],
+    ['a value that is no decimal', { ...EMPTY, values: [{ name: 'a', value: 'NaN', unit: 'b' }] }],
+    ['the label of the origin', { ...EMPTY, values: [{ name: 'raw data', value: '1', unit: 'b' }] }],
+    ['a line feed', { ...EMPTY, checks: [{ ...check, demand: 'a\nb' }] }],
+    ['a change of direction', { ...EMPTY, checks: [{ ...check, demand: '\u202e' }] }],
+    ['a lone surrogate', { ...EMPTY, checks: [{ ...check, demand: '\ud800' }] }],
+    ['a long text', { ...EMPTY, checks: [{ ...check, demand: 'a'.repeat(257) }] }],
+    ['too many checks', { ...EMPTY, checks: Array.from({ length: 33 }, () => check) }],
+  ])('may not return %s', (_, result) => {
+    expect(() => runAlgorithm(answering(result), {}, {})).toThrow('its answer is malformed')
+  })
+
+  it.each(['{"gram":1,"gram":900}', '{"gram":900.5}', '[]', '{'])('does not get the raw data %s', (inputs) => {
+    expect(new Bench().withCode().code('plain', {}, { inputs }).code).toBe('measuring/bad-input')
+  })
+
+  it('may not use the ledger', () => {
+    expect(() => runAlgorithm(fileOf('return host("[]")'), {}, {})).toThrow('cannot use the ledger')
+  })
+
+  it('is counted once for its manufacturer, also if no approval is needed', () => {
+    const bench = new Bench(undefined, genesisOf({ parameters: { ...genesisOf().parameters, endorsements: 0 } }))
+    bench.plant('kept-code/maker', 255)
+    expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })
+    expect(bench.proposeCode(NET, { version: '1.0.1' }).code).toBe('')
+    expect(bench.proposeCode(answering(EMPTY), { version: '1.0.2' }).code).toBe('measuring/too-much-code')
+    expect(bench.value(`code/${hashOf(NET)}`)).toMatchObject({ isApproved: true })
+  })
+})
+
+describe.each(['scale', 'brake'])('signed raw data of the system %s', (system) => {
+  const inputs = system === 'scale' ? LOAD : BRAKE
+
+  it('give a result that names the instrument, and the counters that were skipped', () => {
+    const bench = new Bench().withInstrument()
+    const first = { origin: 'instrument', signed: { instrument: 'meter', key: 1, counter: 5, gap: 0 } }
+    expect(bench.signed(system, 5)).toMatchObject({ value: first, events: [{ data: first }] })
+    expect(bench.signed(system, 8).value).toMatchObject({ signed: { gap: 2 } })
+  })
+
+  it('count once, also in another system, with another version and under another key', () => {
+    const bench = new Bench().withInstrument()
+    expect(bench.signed(system, 5, { version: '9.0.0' }).value).toMatchObject({ outcome: 'refused-version' })
+    expect(bench.signed(system, 5).value).toMatchObject({ outcome: 'measured' })
+    const other = system === 'scale' ? 'brake' : 'scale'
+    const next = testKey('ed25519', 2)
+    bench.approved('brake-1', '2.0.0')
+    const again = [bench.signed(system, 5), bench.signed(system, 4), bench.signed(other, 5)]
+    again.push(bench.signed('brake', 5, { version: '2.0.0' }))
+    bench.chain.rotate('meter', KEY, next)
+    again.push(bench.signed(system, 5, { signed: bench.sign(system, 5, inputs, {}, next) }))
+    expect(new Set(again.map(({ code }) => code))).toEqual(new Set(['measuring/counter-used']))
+    expect(bench.signed(system, 6).code).toBe('measuring/bad-signature')
+  })
+
+  it('are bound to the network, the instrument, the system, the counter and the data', () => {
+    const bench = new Bench().withInstrument()
+    for (const changes of [
+      { network: hashOf('') },
+      { instrument: 'b' },
+      { system: 'b' },
+      { counter: 2 },
+      { inputs: {} },
+    ])
+      expect(bench.signed(system, 1, { signed: bench.sign(system, 1, inputs, changes) }).code).toBe(
+        'measuring/bad-signature',
+      )
+  })
+
+  it('need a key that is active', () => {
+    const bench = new Bench().withInstrument()
+    bench.chain.suspend('meter')
+    expect(bench.signed(system, 1).code).toBe('measuring/key-not-valid')
+  })
+
+  it('are demanded by every method', () => {
+    const bench = new Bench().withInstrument()
+    expect(bench.measure(system, '1.0.0', BRAKE).code).toBe('measuring/unsigned')
+    expect(bench.code(system, inputs).code).toBe('measuring/unsigned')
+  })
+})
+
+it('the statement of raw data has six lines', () => {
+  const statement = rawDataStatement({
+    network: 'ab',
+    instrument: 'i',
+    system: 's',
+    counter: 7,
+    inputs: { b: 'é', a: [1] },
+  })
+  expect(statement).toBe('etalon measuring raw data 1\nab\ni\ns\n7\n{"a":[1],"b":"é"}')
+})
+
+it('1.0.0 knows neither code nor instruments, and says nothing of the origin', () => {
+  const bench = new Bench(undefined, genesisOf({ contracts: { ...foundingVersions(), measuring: '1.0.0' } }))
+  bench.approved('brake-2', '1.0.0')
+  expect(bench.register('b', 'brake', { instrument: 'meter' }).code).toBe('runtime/invalid-arguments')
+  bench.register('b', 'brake')
+  expect(bench.code('b', LOAD).code).toBe('runtime/unknown-method')
+  const { value } = bench.measure('b', '1.0.0', BRAKE)
+  expect([value.outcome, value.origin]).toEqual(['measured', undefined])
+})
