@@ -787,6 +787,7 @@ export interface LogbookQueries {
 export interface MeasuringMethods {
   /** Proposes a version of legally relevant software: an algorithm of this release with its parameters. */
   propose(args: {
+    readonly certificate: string
     readonly software: string
     readonly version: string
     readonly algorithm: string
@@ -833,7 +834,6 @@ export interface MeasuringMethods {
         readonly energyUncertaintyPpm: number
       }
     }
-    readonly certificate: string
     readonly certificateHash?: string
     readonly allowedFrom?: number
     readonly supersedes?: string
@@ -866,12 +866,19 @@ export interface MeasuringMethods {
     readonly status: 'withdrawn'
   }
 
-  /** Registers a measuring system with its software and its operator. */
-  register(args: { readonly system: string; readonly software: string; readonly operator?: string }): {
+  /** Registers a measuring system with its software, its operator, and the instrument that must sign its raw data. */
+  register(args: {
+    readonly system: string
+    readonly software: string
+    readonly instrument?: string
+    readonly operator?: string
+  }): {
     readonly system: string
     readonly software: string
     readonly operator: string
     readonly counter: number
+    /** Instrument of `pki` that must sign its raw data. */
+    readonly instrument?: string
   }
 
   /** Retires a measuring system. No new measurement is possible, and its log is kept. */
@@ -937,6 +944,150 @@ export interface MeasuringMethods {
         readonly outcome: 'measured'
         readonly entry: Digest
         readonly system: string
+        readonly origin: 'instrument' | 'operator'
+        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        readonly signed: {
+          readonly instrument: string
+          readonly key: number
+          readonly counter: number
+          readonly gap: number
+        } | null
+      }
+
+  /** Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file. */
+  upload(args: { readonly code: string; readonly part: number; readonly parts: number; readonly text: string }): {
+    readonly code: string
+    readonly isComplete: boolean
+  }
+
+  /** Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text. */
+  proposeCode(args: {
+    readonly certificate: string
+    readonly software: string
+    readonly version: string
+    readonly codeHash: string
+    readonly parameters: string
+    readonly certificateHash?: string
+    readonly allowedFrom?: number
+    readonly supersedes?: string
+  }): {
+    readonly software: string
+    readonly version: string
+    readonly parametersHash: string
+    readonly status: 'approved' | 'proposed'
+    readonly approvalsNeeded: number
+  }
+
+  /** Computes a result with a shipped algorithm from raw data that the instrument of the system has signed. */
+  measureSigned(args: {
+    readonly inputs: {
+      readonly speed?: {
+        readonly passages: readonly {
+          readonly firstNanosecond: number
+          readonly secondNanosecond: number
+        }[]
+        /** True speed, for tests of the system. */
+        readonly reference?: {
+          readonly centiKilometrePerHour: number
+        }
+      }
+      readonly brake?: {
+        readonly axles: readonly {
+          readonly leftForceNewton: number
+          readonly rightForceNewton: number
+          readonly weightNewton: number
+        }[]
+        readonly parking: {
+          readonly leftForceNewton: number
+          readonly rightForceNewton: number
+        }
+      }
+      readonly energy?: {
+        readonly startMs: number
+        readonly intervalMinutes: 15 | 30 | 60
+        /** Consecutive intervals without gaps. */
+        readonly energyWattHour: readonly number[]
+      }
+    }
+    readonly signed: {
+      readonly counter: number
+      readonly signature: string
+    }
+    readonly system: string
+    readonly version: string
+  }):
+    | {
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
+        readonly software: string
+        readonly version: string
+        readonly organization: string
+        readonly by: string
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'refused-version'
+        readonly entry: Digest
+        readonly system: string
+      }
+    | {
+        readonly finding: Finding
+        readonly findingHash: Digest
+        readonly producer: Producer
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'measured'
+        readonly entry: Digest
+        readonly system: string
+        readonly origin: 'instrument' | 'operator'
+        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        readonly signed: {
+          readonly instrument: string
+          readonly key: number
+          readonly counter: number
+          readonly gap: number
+        } | null
+      }
+
+  /** Computes a result with a version that is code. The raw data are a JSON object, as text. */
+  measureCode(args: {
+    readonly inputs: string
+    readonly system: string
+    readonly version: string
+    readonly signed?: {
+      readonly counter: number
+      readonly signature: string
+    }
+  }):
+    | {
+        readonly reason: VersionProblem
+        readonly inputHash: Digest
+        readonly software: string
+        readonly version: string
+        readonly organization: string
+        readonly by: string
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'refused-version'
+        readonly entry: Digest
+        readonly system: string
+      }
+    | {
+        readonly finding: Finding
+        readonly findingHash: Digest
+        readonly producer: Producer
+        readonly counter: number
+        readonly previous: string | null
+        readonly outcome: 'measured'
+        readonly entry: Digest
+        readonly system: string
+        readonly origin: 'instrument' | 'operator'
+        /** `null` if nothing was signed. `gap` counts the counters that the instrument's results skip before this one. */
+        readonly signed: {
+          readonly instrument: string
+          readonly key: number
+          readonly counter: number
+          readonly gap: number
+        } | null
       }
 }
 
@@ -970,6 +1121,8 @@ export interface MeasuringQueries {
     readonly organization: string
     /** Organization that submits its raw data. */
     readonly operator: string
+    /** Instrument of `pki` that must sign its raw data. */
+    readonly instrument?: string
     readonly registered: Moment
     readonly retired:
       | (Moment & {
@@ -1040,6 +1193,9 @@ export interface MeasuringQueries {
     readonly findingHash: Digest
     readonly producer: Producer
   }
+
+  /** The text of an uploaded algorithm. Compare its SHA-256 with the hash. */
+  code(args: { readonly code: string }): string
 }
 
 /** Methods of the contract `pki`. */
