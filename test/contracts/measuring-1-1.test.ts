@@ -3,6 +3,7 @@ import { rawDataStatement } from '../../src/client/index.js'
 import { uploadCalls } from '../../src/contracts/code/store.js'
 import { foundingVersions, runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
 import { answering, Bench, BRAKE, EMPTY, fileOf, KEY, LOAD, NET } from './measuring-bench.js'
+import { MEASURING_CASES } from './measuring-cases.js'
 import { testKey } from './pki-support.js'
 import { genesisOf, hashOf } from './support.js'
 
@@ -104,7 +105,7 @@ describe('an algorithm as code', () => {
   })
 
   it('is counted once for its manufacturer, also if no approval is needed', () => {
-    const bench = new Bench(undefined, genesisOf({ parameters: { ...genesisOf().parameters, endorsements: 0 } }))
+    const bench = new Bench({ parameters: { ...genesisOf().parameters, endorsements: 0 } })
     bench.plant('kept-code/maker', 255)
     expect(bench.proposeCode(NET).value).toMatchObject({ status: 'approved' })
     expect(bench.proposeCode(NET, { version: '1.0.1' }).code).toBe('')
@@ -177,11 +178,15 @@ it('the statement of raw data has six lines', () => {
 })
 
 it('1.0.0 knows neither code nor instruments, and says nothing of the origin', () => {
-  const bench = new Bench(undefined, genesisOf({ contracts: { ...foundingVersions(), measuring: '1.0.0' } }))
+  const bench = new Bench({ contracts: { ...foundingVersions(), measuring: '1.0.0' } })
   bench.approved('brake-2', '1.0.0')
   expect(bench.register('b', 'brake', { instrument: 'meter' }).code).toBe('runtime/invalid-arguments')
   bench.register('b', 'brake')
   expect(bench.code('b', LOAD).code).toBe('runtime/unknown-method')
   const { value } = bench.measure('b', '1.0.0', BRAKE)
   expect([value.outcome, value.origin]).toEqual(['measured', undefined])
+})
+
+it.each(Object.entries(MEASURING_CASES))('refuses as 1.0.0 does: %s', async (name, produce) => {
+  expect(await produce(new Bench().chain)).toBe(name.split(' ')[1])
 })

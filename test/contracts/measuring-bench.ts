@@ -4,11 +4,11 @@ import { nativeSuite } from '../../src/base/crypto/native.js'
 import { rawDataStatement, type SignedRawData } from '../../src/client/index.js'
 import { formatCodeFile } from '../../src/contracts/code/code-file.js'
 import { uploadCalls } from '../../src/contracts/code/store.js'
-import { BUILT_IN_CONTRACTS, type Genesis } from '../../src/contracts/index.js'
+import { BUILT_IN_CONTRACTS, foundingVersions, type Genesis } from '../../src/contracts/index.js'
 import { networkIdOf } from '../../src/protocol/codec/genesis.js'
 import { CAR, Measuring } from './measuring-support.js'
 import { MeterChain, testKey } from './pki-support.js'
-import { type Chain, genesisOf, hashOf, type Result, VIEW } from './support.js'
+import { genesisOf, hashOf, type Result } from './support.js'
 
 /** Calls of `measuring` 1.1.0. */
 
@@ -30,9 +30,9 @@ export class Bench extends Measuring {
   declare readonly chain: MeterChain
   readonly network: string
 
-  /** @param chain one that was founded with this genesis */
-  constructor(chain?: Chain, genesis: Genesis = genesisOf({ replicas: VIEW })) {
-    super(chain ?? new MeterChain(BUILT_IN_CONTRACTS, genesis))
+  constructor(changes: Partial<Genesis> = {}) {
+    const genesis = genesisOf({ contracts: foundingVersions(), ...changes })
+    super(new MeterChain(BUILT_IN_CONTRACTS, genesis))
     this.network = toHex(networkIdOf(nativeSuite.sha256, genesis))
   }
 

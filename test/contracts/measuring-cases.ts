@@ -89,17 +89,20 @@ const BENCH_CASES: Readonly<Record<string, (it: Bench) => Result>> = {
   ...signedCases('measureSigned', 'brake', 'scale'),
 }
 
-export const MEASURING_CASES: Readonly<Record<string, Case>> = {
+export const CODE_AND_INSTRUMENT_CASES: Readonly<Record<string, Case>> = {
   ...Object.fromEntries(
     Object.entries(BENCH_CASES).map(([name, produce]) => [
       `measuring.${name.replace(' ', ' measuring/')}`,
-      (chain: Chain) => produce(new Bench(chain)).code,
+      () => produce(new Bench()).code,
     ]),
   ),
-  'measuring.code measuring/unknown-code': async (chain) => {
-    const answer = await chain.ask('measuring.code', { code: NONE })
+  'measuring.code measuring/unknown-code': async () => {
+    const answer = await new Bench().chain.ask('measuring.code', { code: NONE })
     return answer.ok ? '' : answer.code
   },
+}
+
+export const MEASURING_CASES: Readonly<Record<string, Case>> = {
   'measuring.propose measuring/unknown-algorithm': (chain) =>
     new Measuring(chain).propose('brake-9', '1.0.0', { codeHash: NONE, parameters: {} }).code,
   'measuring.propose measuring/other-code': (chain) =>

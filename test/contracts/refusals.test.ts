@@ -4,7 +4,7 @@ import { BUILT_IN_CONTRACTS, defineMethod, defineQuery, object, TestNetwork } fr
 import { FUEL_CASES } from './fuel/refusal-cases.js'
 import { SURVEY_CASES } from './fuel/survey-refusals.js'
 import { LOGBOOK_CASES } from './logbook-cases.js'
-import { MEASURING_CASES } from './measuring-cases.js'
+import { CODE_AND_INSTRUMENT_CASES, MEASURING_CASES } from './measuring-cases.js'
 import { type Case, PKI_CASES } from './pki-refusals.js'
 import { MeterChain } from './pki-support.js'
 import { PRIVACY_CASES } from './privacy-cases.js'
@@ -85,6 +85,7 @@ const CASES: Readonly<Record<string, Case>> = {
   ...SURVEY_CASES,
   ...LOGBOOK_CASES,
   ...MEASURING_CASES,
+  ...CODE_AND_INSTRUMENT_CASES,
   ...PKI_CASES,
   ...PRIVACY_CASES,
 
