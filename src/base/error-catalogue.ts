@@ -605,7 +605,7 @@ export const ERROR_GROUPS = {
         remedy: 'Use a version of etalon with the approved code. Do not approve anything else.',
       },
       'measure/input-differs': {
-        title: 'The raw data do not match the result',
+        title: 'The raw data or the parameters do not match the result',
         remedy: 'Pass the data from which the result was computed.',
       },
       'measure/no-result': {

@@ -1,6 +1,7 @@
 import type { ReceiptSummary } from '../apps/verify/receipt-summary.js'
 import { refusalText } from '../base/time-text.js'
 import { quorumOf } from '../consensus/index.js'
+import type { Origin } from '../contracts/index.js'
 import type { QuantityText } from '../metrology/formats/frozen/quantity.js'
 import { quantityText } from '../metrology/formats/quantity-text.js'
 import type { Genesis } from '../protocol/types/index.js'
@@ -14,6 +15,16 @@ function quantityRows(result: unknown): readonly (readonly [string, string])[] {
   // Another contract may mean something else by this field.
   const texts = [quantity?.value, quantity?.unit, quantity?.uncertainty ?? '']
   return quantity && texts.every((text) => typeof text === 'string') ? [['quantity', quantityText(quantity)]] : []
+}
+
+/** Says who answers for the raw data of a measurement. */
+export function originRow({ signed = null }: Partial<Origin>): readonly [string, string] {
+  if (signed === null) return ['raw data', 'only submitted by the operator; no instrument signed them']
+  const gap = signed.gap === 0 ? '' : `; counters without a result before it: ${signed.gap}`
+  return [
+    'raw data',
+    `signed by the instrument ${signed.instrument} with key ${signed.key}, counter ${signed.counter}${gap}`,
+  ]
 }
 
 /** A message whose quantity programs can read. */
@@ -49,6 +60,9 @@ export function receiptText(
   return card(`transaction ${summary.transaction}`, [
     ['outcome', status === 'done' ? 'done' : `refused with ${code}: ${refusalText(detail)}`],
     ...quantityRows(result),
+    ...(events.some(({ name, data }) => name === 'measuring/measured' && data !== null)
+      ? [originRow(result as Origin)]
+      : []),
     ...(result === null ? [] : valueRows('result', result)),
     ...events.flatMap(({ name, data }) => [['event', name] as const, ...(data === null ? [] : valueRows('', data))]),
     ['block', `height ${height}, ${summary.time}`],

@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { NET } from '../contracts/measuring-bench.js'
 import { BRAKE_PARAMETERS, CAR, codeHash, ENERGY_PARAMETERS } from '../contracts/measuring-support.js'
 // The compiled program. `npm test` compiles before it tests.
 import { NodeCluster } from '../support/node-cluster.js'
@@ -126,6 +127,51 @@ describe('etalon measure', () => {
       expect((await measure('reevaluate', receipt, ...inputs)).stderr).toContain('identical to the receipt')
     }
     expect((await measure('reevaluate', receipt, `@${json}`, ...zone)).stderr).toContain('need a table')
+  })
+
+  it('approves only the file that was examined, and computes again only with the recorded code and parameters', async () => {
+    const [file, other, saved, parameters, receipt] = [
+      at('net.js'),
+      at('other.js'),
+      at('saved.js'),
+      at('p.json'),
+      at('net.json'),
+    ]
+    writeFileSync(file, NET)
+    writeFileSync(other, `${NET}\n`)
+    const proposal = ['propose', 'scale', '1.0.0', '{"tare":200}', '--certificate', 'X']
+    const both = await measure(...proposal, '--code', file, '--algorithm', 'brake-2', '--key', key)
+    expect([both.exit, both.stderr]).toEqual([2, expect.stringContaining('either --algorithm or --code')])
+    const notified = ['--key', cluster.adminKeyFile('notified')]
+    expect((await measure(...proposal, '--code', file, ...notified)).stderr).toContain('identity/not-authorized')
+    expect((await measure(...proposal, '--code', file, '--key', key)).exit).toBe(0)
+    const approval = ['approve', 'scale', '1.0.0', ...notified]
+    expect((await measure(...approval)).stderr).toMatch(/measure\/other-code.*no file is given/)
+    expect((await measure(...approval, '--code', other)).stderr).toMatch(/measure\/other-code.*the file has/)
+    await measure('show', 'scale', '1.0.0', '--code', saved, '--parameters', parameters)
+    expect((await measure(...approval, '--code', saved)).exit).toBe(0)
+
+    await measure('register', 's-1', 'scale', '--key', key)
+    const run = (version: string, ...more: readonly string[]) =>
+      measure('run', 's-1', version, '{"gram":700}', '--key', key, ...more)
+    expect((await run('9.0.0')).stdout).toContain('the version is unknown')
+    expect((await run('1.0.0', '--counter', '1')).stderr).toContain('--signature or --instrument-key')
+    expect((await run('1.0.0', '--counter', '1', '--signature', 'AA==')).stderr).toContain('measuring/no-instrument')
+    expect((await run('1.0.0', '--out', receipt)).stdout).toMatch(
+      /net +500 g\n +raw data +only submitted by the operator/,
+    )
+    expect((await inProcess('verify', receipt, '--up', up)).stdout).toMatch(/raw data +only submitted by the operator/)
+
+    // The command gets the genesis, and no address of a replica.
+    writeFileSync(at('genesis.json'), JSON.stringify(cluster.genesis))
+    const offline = async (...more: readonly string[]) =>
+      (await inProcess('measure', 'reevaluate', receipt, '{"gram":700}', '--genesis', at('genesis.json'), ...more))
+        .stderr
+    expect(await offline('--parameters', parameters, '--code', saved)).toContain('identical to the receipt')
+    expect(await offline('--parameters', parameters, '--code', other)).toContain('measure/other-code')
+    expect(await offline('--parameters', parameters)).toContain('no file is given')
+    writeFileSync(parameters, '{"tare":201}')
+    expect(await offline('--parameters', parameters, '--code', saved)).toContain('the parameters have hash')
   })
 
   it('lists no events for an empty log', async () => {

@@ -5,12 +5,20 @@ import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import type { EtalonClient } from '../../client/client.js'
 import type { LightClient } from '../../client/index.js'
-import { measuringKeys, type SoftwareRecord } from '../../contracts/index.js'
-import { evaluate, type Finding, findingHash, inputHash, isShipped } from '../../contracts/measuring/evaluation.js'
+import type { Json } from '../../contracts/engine/contract.js'
+import { parametersHash } from '../../contracts/engine/settings.js'
+import { hashText } from '../../contracts/engine/text.js'
+import { ALGORITHMS } from '../../contracts/measuring/algorithms.js'
+import { type Evaluated, evaluateMeasurement, type Finding, inputHash } from '../../contracts/measuring/evaluation.js'
+import { isCode, measuringKeys, type SoftwareRecord } from '../../contracts/measuring/records.js'
+import { evaluateCode } from '../../contracts/measuring/v1-1/run.js'
+import type { Origin } from '../../contracts/measuring/v1-1/statement.js'
 import { readTextFile } from '../../node/files/whole-file.js'
 import type { Seal } from '../../sealed/seals.js'
+import { provenCode } from '../code/proven-code.js'
 
-interface Measured {
+/** The result of a measurement. */
+export interface Measured extends Partial<Origin> {
   readonly finding: Finding
   readonly findingHash: string
 }
@@ -31,26 +39,59 @@ export function measuredOf(light: LightClient, path: string): Measured {
   return result as Measured
 }
 
-/** Computes a result again on this machine. @throws EtalonError `measure/input-differs`, `measure/other-code` */
-export async function evaluateAgain(
-  client: EtalonClient,
-  { finding, findingHash: recorded }: Measured,
-  inputs: Readonly<Record<string, unknown>>,
-): Promise<{ readonly same: boolean; readonly again: Finding | undefined }> {
-  const { software, version } = finding
-  const hash = inputHash(nativeSuite, inputs)
-  if (hash !== finding.inputHash) {
-    const message = `the raw data have hash ${hash}, the receipt has ${finding.inputHash}`
-    throw new EtalonError('measure/input-differs', message)
-  }
-  const record = (await client.state(measuringKeys.software(software, version))).value as SoftwareRecord | undefined
-  if (record === undefined || !isShipped(record)) {
-    const message = `this installation lacks ${finding.algorithm} with code ${finding.codeHash}`
+/** What a result was computed with, besides its raw data. Its finding has the hashes of both parts. */
+export interface Software {
+  readonly parameters: object
+  /** The file of an algorithm that is code. */
+  readonly code: string | undefined
+}
+
+/** Reads a version with its proof. @throws EtalonError `measure/unknown-version` */
+export async function readVersion(client: EtalonClient, software: string, version: string): Promise<SoftwareRecord> {
+  const { value } = await client.state(measuringKeys.software(software, version))
+  if (value === undefined) throw new EtalonError('measure/unknown-version', `${software} has no version ${version}`)
+  return value as SoftwareRecord
+}
+
+/** Reads the code of a version from the ledger, and checks its hash. @throws EtalonError `measure/other-code` */
+export async function readAlgorithm(client: EtalonClient, record: SoftwareRecord): Promise<string | undefined> {
+  if (!isCode(record)) return undefined
+  const file = await provenCode(client, 'measuring', record.codeHash)
+  if (file !== undefined) return file.text
+  const remedy = 'Have the manufacturer upload it again. Code that is not approved may be removed.'
+  throw new EtalonError('measure/other-code', `the ledger lacks the code ${record.codeHash}`, { remedy })
+}
+
+/** @throws EtalonError `measure/other-code` unless the file, or else this installation, has the code with this hash */
+export function demandCode(
+  { algorithm, codeHash }: Pick<Finding, 'algorithm' | 'codeHash'>,
+  code: string | undefined,
+): void {
+  const hash = code === undefined ? ALGORITHMS.get(algorithm)?.codeHash : hashText(nativeSuite, code)
+  if (hash === codeHash) return
+  if (code === undefined && !isCode({ algorithm })) {
+    const message = `this installation lacks ${algorithm} with code ${codeHash}`
     throw new EtalonError('measure/other-code', message, { remedy: 'Use a version of etalon that has it.' })
   }
-  const evaluated = evaluate(nativeSuite, record, inputs)
-  const again = 'finding' in evaluated ? evaluated.finding : undefined
-  return { same: again !== undefined && findingHash(nativeSuite, again) === recorded, again }
+  const message = `${algorithm} has the hash ${codeHash}, and ${hash === undefined ? 'no file is given' : `the file has ${hash}`}`
+  const remedy =
+    'Save the code with `etalon measure show SOFTWARE VERSION --code FILE`, read it, and pass it with --code.'
+  throw new EtalonError('measure/other-code', message, { remedy })
+}
+
+/** Computes a result again on this machine. @throws EtalonError `measure/input-differs`, `measure/other-code` */
+export function evaluateAgain({ finding }: Measured, inputs: object, { parameters, code }: Software): Evaluated {
+  const demand = (what: string, hash: string, recorded: string): void => {
+    if (hash !== recorded)
+      throw new EtalonError('measure/input-differs', `the ${what} have hash ${hash}, the receipt has ${recorded}`)
+  }
+  demand('raw data', inputHash(nativeSuite, inputs), finding.inputHash)
+  demand('parameters', parametersHash(nativeSuite, parameters as Json), finding.parametersHash)
+  demandCode(finding, code)
+  const used = { ...finding, parameters }
+  return code === undefined
+    ? evaluateMeasurement({ inputs }, used, nativeSuite)
+    : evaluateCode(nativeSuite, used, inputs, () => code)
 }
 
 /** Returns the hash of the sources of an algorithm, or `undefined` if a file is missing. */

@@ -1,95 +1,115 @@
+import { readBuiltFile } from '../../../apps/code/built-file.js'
+import { demandCode, readAlgorithm, readVersion } from '../../../apps/measuring/results.js'
 import { defined } from '../../../base/defined.js'
-import { EtalonError } from '../../../base/errors.js'
-import { eventsOfChain, measuringLog, type VerifiedReceipt } from '../../../client/index.js'
-import { type Finding, measuringKeys, type SoftwareRecord } from '../../../contracts/index.js'
+import { eventsOfChain, measuringLog } from '../../../client/index.js'
+import { uploadCalls } from '../../../contracts/code/store.js'
 import { ALGORITHMS } from '../../../contracts/measuring/algorithms.js'
-import { quantityText } from '../../../metrology/formats/quantity-text.js'
-import { hashOfFile } from '../../../node/files/whole-file.js'
+import { refuseExisting, writeNewFile } from '../../../node/files/new-file.js'
+import { hashOfFile, readTextFile } from '../../../node/files/whole-file.js'
 import { readArguments } from '../../arguments.js'
-import { reading, submitting } from '../../command.js'
+import { reading, type SubmitOptions, submitting } from '../../command.js'
 import { LISTED_MAX, printResult, readInteger, say, usage, wholeNumber } from '../../output.js'
-import { readerOf, submitCall } from '../../submit-call.js'
+import { printReceipt, readerOf, submitCall, submittingClient } from '../../submit-call.js'
 import { card, columns } from '../../table.js'
-import { RAW_DATA, readRawData, withTableOptions } from './raw-data.js'
 
 export const propose = submitting('propose')
   .description('propose a version of measuring software: an algorithm and its parameters')
   .argument('<software>', 'name of the software')
   .argument('<version>', 'version, such as 1.0.0')
   .argument('<parameters>', 'parameters as JSON; @FILE reads a file, - standard input')
-  .requiredOption('--algorithm <name>', 'algorithm of this installation, such as brake-2')
+  .option('--algorithm <name>', 'algorithm of this installation, such as brake-2')
+  .option('--code <file>', 'your own algorithm from `etalon code build`, which is uploaded')
   .requiredOption('--certificate <reference>', 'reference of the approval certificate')
   .option('--certificate-file <file>', 'file of the certificate, whose SHA-256 is recorded')
   .option('--supersedes <version>', 'version that it replaces')
   .option('--allowed-from <height>', 'first height at which it can be used')
   .action(async (software, version, parametersText, options) => {
-    const { algorithm, certificate, certificateFile, supersedes, allowedFrom } = options
-    const shipped = ALGORITHMS.get(algorithm)
-    if (shipped === undefined) {
-      throw usage(`there is no algorithm ${algorithm}`, `The algorithms are: ${[...ALGORITHMS.keys()].join(', ')}.`)
-    }
+    const { algorithm, code, certificate, certificateFile, supersedes, allowedFrom } = options
     const certificateHash = certificateFile === undefined ? undefined : hashOfFile(certificateFile)
-    const args = {
+    const parameters = readArguments(parametersText)
+    const terms = {
       software,
       version,
-      algorithm,
-      codeHash: shipped.codeHash,
-      parameters: readArguments(parametersText),
       certificate,
       ...defined({ certificateHash, supersedes, allowedFrom: wholeNumber('--allowed-from', allowedFrom) }),
     }
-    await submitCall('measuring', 'propose', args, options)
+    if (algorithm !== undefined && code === undefined)
+      return submitCall('measuring', 'propose', { ...terms, ...shippedAlgorithm(algorithm), parameters }, options)
+    if (algorithm !== undefined || code === undefined)
+      throw usage('a version has one algorithm', 'Give either --algorithm or --code.')
+    const codeHash = await upload(code, options)
+    await submitCall(
+      'measuring',
+      'proposeCode',
+      { ...terms, codeHash, parameters: JSON.stringify(parameters) },
+      options,
+    )
   })
 
-/** Approves a version only if this installation has the same algorithm. */
-export const approve = submitting('approve')
-  .description('approve a version, if its algorithm is identical to that of this installation')
+/** Returns the algorithm of this installation with its hash. */
+function shippedAlgorithm(algorithm: string): { readonly algorithm: string; readonly codeHash: string } {
+  const shipped = ALGORITHMS.get(algorithm)
+  if (shipped === undefined) {
+    throw usage(`there is no algorithm ${algorithm}`, `The algorithms are: ${[...ALGORITHMS.keys()].join(', ')}.`)
+  }
+  return { algorithm, codeHash: shipped.codeHash }
+}
+
+/** Uploads the file of an algorithm, and returns its hash. */
+async function upload(path: string, options: SubmitOptions): Promise<string> {
+  const { text, hash, declaration } = readBuiltFile(path, 'algorithm')
+  refuseExisting(options.out)
+  const { client } = submittingClient(options)
+  say(`uploading ${declaration.name}, code ${hash}`)
+  for (const part of uploadCalls(text, hash)) {
+    const receipt = await client.submit('measuring', 'upload', part)
+    if (receipt.status === 'refused') printReceipt(client, receipt, { json: options.json })
+  }
+  return hash
+}
+
+export const show = reading('show')
+  .description('show a version with its hashes, and save its code and its parameters')
   .argument('<software>', 'name of the software')
   .argument('<version>', 'version')
+  .option('--code <file>', 'write its code to a file, if it is on the ledger')
+  .option('--parameters <file>', 'write its parameters to a file')
   .action(async (software, version, options) => {
     const client = readerOf(options)
-    const { value } = await client.state(measuringKeys.software(software, version))
-    const record = value as SoftwareRecord | undefined
-    if (record === undefined) {
-      throw new EtalonError('measure/unknown-version', `${software} has no version ${version}`)
+    const record = await readVersion(client, software, version)
+    const { algorithm, codeHash, parameters, parametersHash, certificate, organization } = record
+    refuseExisting(options.parameters)
+    if (options.code !== undefined) {
+      const code = await readAlgorithm(client, record)
+      if (code === undefined)
+        throw usage(`${algorithm} is not on the ledger`, '`etalon measure algorithms --verify` names its sources.')
+      writeNewFile(options.code, code)
     }
+    if (options.parameters !== undefined)
+      writeNewFile(options.parameters, `${JSON.stringify(parameters, undefined, 2)}\n`)
+    const text = card(`${software} ${version} of ${organization}`, [
+      ['algorithm', algorithm],
+      ['code', codeHash],
+      ['parameters', parametersHash],
+      ['certificate', certificate],
+    ])
+    printResult(options.json, record, text)
+  })
+
+/** Approves a version only if the approver has its code: in this installation, or in the file that was examined. */
+export const approve = submitting('approve')
+  .description('approve a version, if its algorithm is identical to that of this installation or of a file')
+  .argument('<software>', 'name of the software')
+  .argument('<version>', 'version')
+  .option('--code <file>', 'the file that you examined, if the algorithm is code on the ledger')
+  .action(async (software, version, options) => {
+    const record = await readVersion(readerOf(options), software, version)
     const { algorithm, codeHash, parametersHash, parameters } = record
-    if (ALGORITHMS.get(algorithm)?.codeHash !== codeHash) {
-      throw new EtalonError(
-        'measure/other-code',
-        `${algorithm} has code ${codeHash} on the ledger, and other code in this installation`,
-        { remedy: 'Do not approve it. Compare the versions of etalon on both sides.' },
-      )
-    }
+    demandCode(record, options.code === undefined ? undefined : readTextFile(options.code))
     say(`approving ${algorithm}, code ${codeHash}`)
     say(`  with parameters ${parametersHash}: ${JSON.stringify(parameters)}`)
     await submitCall('measuring', 'approve', { software, version, codeHash, parametersHash }, options)
   })
-
-export const run = withTableOptions(submitting('run'))
-  .description('compute a result from raw data with a version of the software of a system')
-  .argument('<system>', 'name of the measuring system')
-  .argument('<version>', 'version of its software')
-  .argument('<inputs>', RAW_DATA)
-  .action(async (system, version, inputs, options) => {
-    const args = { system, version, inputs: await readRawData(inputs, options) }
-    await submitCall('measuring', 'measure', args, options, resultText)
-  })
-
-function resultText({ result }: VerifiedReceipt): string {
-  const { outcome, reason, finding } = result as { outcome: string; reason?: string; finding?: Finding }
-  if (finding === undefined) return `${outcome}: the version is ${reason}; the log of the system records the attempt`
-  return findingText(finding)
-}
-
-/** Formats a finding for people. */
-export function findingText({ values, checks, amounts, verdict, software, version }: Finding): string {
-  return card(`${software} ${version}: ${verdict}`, [
-    ...values.map(({ name, ...text }) => [name, quantityText(text)] as const),
-    ...checks.map(({ rule, demand, holds }) => [holds ? 'holds' : 'VIOLATED', `${rule}: ${demand}`] as const),
-    ...amounts.map(({ name, amount, currency }) => [name, `${amount} ${currency}`] as const),
-  ])
-}
 
 export const identify = reading('identify')
   .description('show the software of a system: versions, hashes, approvals and status')
