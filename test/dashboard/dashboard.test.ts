@@ -5,6 +5,7 @@ import { gzipSync } from 'node:zlib'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { DemoWorld } from '../../dist/src/apps/demo/world.js'
+import { inProcess } from '../cli/support.js'
 import { isInstalled, launchBrowser, violations } from '../support/browser.js'
 import { eventually, Processes } from '../support/processes.js'
 
@@ -144,6 +145,45 @@ test.skipIf(!isInstalled)('the page about measuring computes an old result again
   await page.getByLabel('Raw data, as a file').setInputFiles(join(processes.cluster.folder, 'brake-test.json'))
   await compute.click()
   await page.getByText('Your browser computed the same result.').waitFor()
+  await close(page)
+})
+
+test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in the sandbox', async () => {
+  const { folder } = processes.cluster
+  const file = join(folder, 'taximeter.js')
+  const measure = async (organization: string, ...args: readonly string[]): Promise<void> => {
+    const { exit, stderr } = await inProcess(
+      'measure',
+      ...args,
+      '--key',
+      processes.cluster.adminKeyFile(organization),
+      '--up',
+      folder,
+    )
+    expect(exit, stderr).toBe(0)
+  }
+  await inProcess('code', 'build', 'examples/taximeter/algorithm.ts', '--out', file)
+  await measure(
+    'maker',
+    'propose',
+    'fare',
+    '1.0.0',
+    '@examples/taximeter/tariff.json',
+    '--code',
+    file,
+    '--certificate',
+    'X',
+  )
+  await measure('notified', 'approve', 'fare', '1.0.0', '--code', file)
+  await measure('utility', 'register', 'taxi-7', 'fare')
+  await measure('utility', 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')
+  const page = await open('measuring?system=taxi-7')
+  const row = page.getByRole('row').filter({ hasText: 'only submitted by the operator' })
+  await row.getByRole('link', { name: 'Compute again' }).click()
+  await page.getByLabel('Raw data, as a file').setInputFiles('examples/taximeter/trip.json')
+  await page.getByRole('button', { name: 'Compute again' }).click()
+  await page.getByText('Your browser computed the same result.').waitFor()
+  await page.getByText('24.17 EUR').waitFor()
   await close(page)
 })
 

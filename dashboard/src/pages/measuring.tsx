@@ -1,6 +1,7 @@
 import { eventsOfChain } from '../../../src/client/event-chain.js'
 import { measuringLog } from '../../../src/client/measuring.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
+import type { Origin } from '../../../src/contracts/measuring/v1-1/statement.js'
 import { filtered, useAddress } from '../address.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'
@@ -12,7 +13,7 @@ import { Moment } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
 import { NameFilter, Rest, useNamed, useNamedPrefix } from '../parts/named.js'
-import { Reevaluation } from '../parts/reevaluation.js'
+import { originText, Reevaluation } from '../parts/reevaluation.js'
 import { type Column, Table } from '../parts/table.js'
 import { allValues, entries } from '../replica.js'
 import { t } from '../texts.js'
@@ -104,8 +105,9 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
     },
     { title: t('software'), cell: ({ software }) => software },
     { title: t('operator'), cell: ({ operator }) => operator },
+    { title: t('instrument'), cell: ({ instrument }) => instrument ?? '–' },
     { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
-    stateColumn(({ system }) => `measuring/systems/${system}`),
+    stateColumn(({ system }) => measuringKeys.system(system)),
   ]
   return (
     <Table
@@ -122,7 +124,7 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
 /** The event log of a system. */
 function Results({ system }: { readonly system: string }) {
   return (
-    <Card title={t('resultsOf', { system })} note={t('readingsNote')}>
+    <Card title={t('resultsOf', { system })}>
       <Chained
         label={t('resultsOf', { system })}
         source={(client) => eventsOfChain(client, measuringLog(system))}
@@ -132,6 +134,11 @@ function Results({ system }: { readonly system: string }) {
           { title: t('eventName'), cell: ({ name }) => name.replace('measuring/', '') },
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
           { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
+          {
+            title: t('rawData'),
+            cell: ({ name, data }) =>
+              name === 'measuring/measured' ? originText((data.signed ?? null) as Origin['signed']) : '–',
+          },
           transactionColumn(t('proof')),
           {
             title: t('reevaluation'),

@@ -1,15 +1,17 @@
 import type { JSX } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { nobleSuite } from '../../../src/base/crypto/index.js'
+import type { EtalonClient } from '../../../src/client/client.js'
 import {
-  evaluate,
+  type Evaluated,
+  evaluateMeasurement,
   type Finding,
-  findingHash,
   inputHash,
   isShipped,
 } from '../../../src/contracts/measuring/evaluation.js'
-import { measuringKeys, type SoftwareRecord } from '../../../src/contracts/measuring/records.js'
+import { isCode, measuringKeys, type SoftwareRecord } from '../../../src/contracts/measuring/records.js'
 import type { InputsOf } from '../../../src/contracts/measuring/schemas.js'
+import type { Origin } from '../../../src/contracts/measuring/v1-1/statement.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { setFilters } from '../address.js'
 import { verifyingClient } from '../proofs.js'
@@ -19,12 +21,12 @@ import { Fields } from './fields.js'
 import { Loaded } from './loaded.js'
 import { Mark } from './mark.js'
 
-interface Recorded {
+interface Recorded extends Origin {
   readonly finding: Finding
   readonly findingHash: string
 }
 
-interface Outcome {
+interface Outcome extends Pick<Origin, 'signed'> {
   readonly finding: Finding
   readonly isSame: boolean
 }
@@ -44,12 +46,26 @@ async function reevaluate(result: string, text: string): Promise<Outcome> {
   if (inputHash(nobleSuite, inputs) !== expected) throw new Error(t('otherRawData'))
   const { value } = await client.state(measuringKeys.software(software, version))
   const record = value as SoftwareRecord
-  if (!isShipped(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
-  const evaluated = evaluate(nobleSuite, record, inputs)
+  const evaluated = await evaluate(client, record, inputs)
   if ('problem' in evaluated) throw new Error(evaluated.problem)
-  const { finding } = evaluated
-  return { finding, isSame: findingHash(nobleSuite, finding) === recorded.findingHash }
+  return {
+    finding: evaluated.finding,
+    isSame: evaluated.hash === recorded.findingHash,
+    signed: recorded.signed ?? null,
+  }
 }
+
+/** Runs the approved code: that of this page, or that of the ledger. */
+async function evaluate(client: EtalonClient, record: SoftwareRecord, inputs: InputsOf): Promise<Evaluated> {
+  if (isShipped(record)) return evaluateMeasurement({ inputs }, record, nobleSuite)
+  if (!isCode(record)) throw new Error(t('otherCode', { algorithm: record.algorithm }))
+  const { evaluateInSandbox } = await import('../sandbox.js')
+  return evaluateInSandbox(client, record, inputs)
+}
+
+/** Says who answers for the raw data of a result. */
+export const originText = (signed: Origin['signed']): string =>
+  signed === null ? t('fromOperator') : t('fromInstrument', { instrument: signed.instrument, counter: signed.counter })
 
 /** @param result transaction of the result */
 export function Reevaluation({ result }: { readonly result: string }) {
@@ -97,7 +113,7 @@ export function Reevaluation({ result }: { readonly result: string }) {
   )
 }
 
-function Comparison({ finding, isSame }: Outcome) {
+function Comparison({ finding, isSame, signed }: Outcome) {
   return (
     <div role="status">
       <Mark isGood={isSame}>{t(isSame ? 'sameResult' : 'differentResult')}</Mark>
@@ -107,6 +123,8 @@ function Comparison({ finding, isSame }: Outcome) {
           ...finding.checks.map(({ rule, demand, holds }) => {
             return [`${t('rule')} ${rule}`, <Mark isGood={holds}>{demand}</Mark>] as const
           }),
+          ...finding.amounts.map(({ name, amount, currency }) => [name, `${amount} ${currency}`] as const),
+          [t('rawData'), originText(signed)],
         ]}
       />
     </div>

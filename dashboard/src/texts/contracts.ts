@@ -66,9 +66,9 @@ export const CONTRACTS = {
   reevaluation: ['Re-evaluation', 'Neuberechnung', 'Reavaliação'],
   evaluateAgain: ['Compute again', 'Neu berechnen', 'Calcular de novo'],
   reevaluationNote: [
-    'Your browser computes a result again with the approved version. The ledger has only the hash of the raw data, so ask the operator of the system for them.',
-    'Ihr Browser berechnet ein Ergebnis mit der zugelassenen Version neu. Das Register enthält nur den Hash der Rohdaten; fragen Sie den Betreiber des Systems danach.',
-    'O navegador calcula de novo um resultado com a versão aprovada. O registro só tem o hash dos dados brutos; peça-os ao operador do sistema.',
+    'Your browser computes a result again with the approved version. The receipt has only the hash of the raw data, so ask the operator of the system for them.',
+    'Ihr Browser berechnet ein Ergebnis mit der zugelassenen Version neu. Der Beleg enthält nur den Hash der Rohdaten; fragen Sie den Betreiber des Systems danach.',
+    'O navegador calcula de novo um resultado com a versão aprovada. O recibo só tem o hash dos dados brutos; peça-os ao operador do sistema.',
   ],
   transactionOfResult: ['Transaction of the result', 'Transaktion des Ergebnisses', 'Transação do resultado'],
   rawDataFile: ['Raw data, as a file', 'Rohdaten als Datei', 'Dados brutos, em arquivo'],
@@ -77,6 +77,13 @@ export const CONTRACTS = {
     'The transaction is not the result of a measurement.',
     'Die Transaktion ist kein Messergebnis.',
     'A transação não é o resultado de uma medição.',
+  ],
+  rawData: ['Raw data', 'Rohdaten', 'Dados brutos'],
+  fromOperator: ['only submitted by the operator', 'nur vom Betreiber eingereicht', 'apenas enviados pelo operador'],
+  fromInstrument: [
+    'signed by the instrument {instrument}, counter {counter}',
+    'vom Messgerät {instrument} signiert, Zähler {counter}',
+    'assinados pelo instrumento {instrument}, contador {counter}',
   ],
   otherRawData: [
     'These are not the raw data of this result: their hash differs.',

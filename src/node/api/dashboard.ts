@@ -12,10 +12,15 @@ const FOLDER = fileURLToPath(compiledFile('dashboard'))
 /** In a bundled program, the folder may be one of the program, whose files must not be served. */
 const OWN_FILES = ['assets', 'verify.html']
 
+/** The engine of the sandbox. A page loads it to compute a result of code again. */
+const ENGINE_FILE = 'engine-1.wasm'
+const ENGINE_FOLDER = fileURLToPath(compiledFile('sandbox'))
+
 /** The pages load nothing from other origins and cannot be embedded. */
 const POLICY = [
   "default-src 'none'",
-  "script-src 'self'",
+  // The sandbox is WebAssembly. This permits no `eval` of JavaScript.
+  "script-src 'self' 'wasm-unsafe-eval'",
   "style-src 'self' 'unsafe-inline'",
   "img-src 'self' data:",
   "connect-src 'self'",
@@ -43,6 +48,7 @@ export function dashboardRoutes(app: FastifyInstance, logger: Logger): readonly 
     const path = relative(FOLDER, join(entry.parentPath, entry.name))
     if (entry.isFile()) files.set(`/${path}`, path)
   }
+  files.set(`/${ENGINE_FILE}`, ENGINE_FILE)
   // One route for each file, so that no path of a request reaches the file system.
   for (const [url, path] of files) {
     app.route({ ...hidden, method: ['HEAD', 'GET'], url, handler: (request, reply) => sendFile(path, request, reply) })
@@ -51,7 +57,8 @@ export function dashboardRoutes(app: FastifyInstance, logger: Logger): readonly 
 }
 
 async function sendFile(path: string, request: FastifyRequest, reply: FastifyReply): Promise<FastifyReply> {
-  const file = await send(request.raw, path, { root: FOLDER, cacheControl: false })
+  const root = path === ENGINE_FILE ? ENGINE_FOLDER : FOLDER
+  const file = await send(request.raw, path, { root, cacheControl: false })
   if (file.type === 'error')
     throw file.statusCode === 404 ? new ProblemError('api/not-found', `GET /${path}`) : file.metadata.error
   return reply

@@ -1,0 +1,22 @@
+import { provenCode } from '../../src/apps/code/proven-code.js'
+import { nobleSuite } from '../../src/base/crypto/index.js'
+import type { EtalonClient } from '../../src/client/client.js'
+import type { Evaluated } from '../../src/contracts/measuring/evaluation.js'
+import type { SoftwareRecord } from '../../src/contracts/measuring/records.js'
+import { evaluateCode } from '../../src/contracts/measuring/v1-1/run.js'
+import { ENGINE, provideEngine } from '../../src/contracts/sandbox/engine.js'
+import { t } from './texts.js'
+
+/** Computes a finding with code from the ledger. Only a page that needs it loads this module and the engine. */
+export async function evaluateInSandbox(
+  client: EtalonClient,
+  record: SoftwareRecord,
+  inputs: object,
+): Promise<Evaluated> {
+  const file = await provenCode(client, 'measuring', record.codeHash)
+  if (file === undefined) throw new Error(t('otherCode', { algorithm: record.algorithm }))
+  const response = await fetch(`engine-${ENGINE}.wasm`)
+  if (!response.ok) throw new Error(`${response.url}: ${response.status}`)
+  provideEngine(new Uint8Array(await response.arrayBuffer()))
+  return evaluateCode(nobleSuite, record, inputs, () => file.text)
+}
