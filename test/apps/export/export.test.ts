@@ -33,8 +33,9 @@ describe('etalon export --format', () => {
       fleet_batches: 0,
       refuels: 1,
       measuring_values: 5,
+      measuring_signatures: 0,
     }
-    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 3, rows } })
+    expect(whole).toMatchObject({ exit: 0, json: { from: 1, schemaVersion: 4, rows } })
     expect(expected.blocks.map(([height]) => height)).toEqual(
       Array.from({ length: Number(whole.json.to) }, (_, i) => i + 1),
     )

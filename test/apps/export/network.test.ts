@@ -178,7 +178,11 @@ describe('the tables of a network', () => {
     expect(await ordered('SELECT outcome, verdict, reason FROM measuring_results')).toEqual([
       ['measured', 'not-conforming', null],
       ['refused-version', null, 'unknown'],
+      ['measured', 'not-conforming', null],
     ])
+    expect(
+      await ordered('SELECT measuring_system, instrument, key_number, counter, gap FROM measuring_signatures'),
+    ).toEqual([['lane-4', 'rollers', 1, 7, 0]])
     expect(await ordered("SELECT refers_to ->> 0 FROM logbook_entries WHERE category = '007'")).toEqual([[ODD_CELL]])
     expect(await parquet.query("SELECT code FROM transactions WHERE status = 'refused'")).toEqual([
       ['logbook/dcc-unknown'],

@@ -19,6 +19,7 @@ import {
   commitArguments,
   commitReading,
   type EtalonClient,
+  rawDataStatement,
   revealArguments,
   rotationStatement,
   timedRecordStatement,
@@ -232,6 +233,14 @@ async function measuring(submit: Submit, client: EtalonClient): Promise<void> {
   const inputs = { brake: { axles: [axle, axle], parking: { leftForceNewton: 1_300, rightForceNewton: 1_250 } } }
   for (const version of ['1.0.0', '9.0.0'])
     await submit('utility', 'measuring', 'measure', { system: 'lane-3', version, inputs })
+  const meter = makeMeter('rollers')
+  const [system, instrument] = ['lane-4', meter.id]
+  await submit('maker', 'pki', 'propose', { ...proposal('maker', meter), operator: 'utility' })
+  await submit('notified', 'pki', 'endorse', { instrument })
+  await submit('utility', 'measuring', 'register', { system, software: release.software, instrument })
+  const statement = rawDataStatement({ network: toHex(client.light.networkId), instrument, system, counter: 7, inputs })
+  const signed = { counter: 7, signature: signText(meter, statement) }
+  await submit('utility', 'measuring', 'measureSigned', { system, version: '1.0.0', inputs, signed })
 }
 
 async function logbook(submit: Submit): Promise<void> {

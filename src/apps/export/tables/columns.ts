@@ -24,7 +24,7 @@ export interface Table {
   /** The path of a list. If present, each of its items gives a row. */
   readonly items?: string
   /** If present, only events with this value at this path give rows. */
-  readonly only?: readonly [path: string, value: number]
+  readonly only?: readonly [path: string, value: number | string]
 }
 
 const columnOf =

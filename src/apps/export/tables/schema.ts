@@ -20,7 +20,7 @@ export type { Column, Table } from './columns.js'
 /** The tables of the ledger. docs/reference/tables.md is generated from this file. */
 
 /** Grows with every change of the rows that a block gives. Tables and columns are only added. */
-export const SCHEMA_VERSION: number = 3
+export const SCHEMA_VERSION: number = 4
 
 const INSTRUMENT = text('instrument', 'data.instrument', 'id of the instrument')
 const ORGANIZATION = text('organization', 'data.organization', 'organization of the caller')
@@ -316,7 +316,24 @@ const LEGAL_LIFE = {
   }),
 }
 
-const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE, ...STATIONS }
+const SIGNED_MEASURING = {
+  measuring_signatures: eventTable({
+    about:
+      'One row per measurement whose raw data an instrument signed. A result without a row here was only submitted by its operator.',
+    added: 4,
+    events: ['measuring/measured'],
+    only: ['data.origin', 'instrument'],
+    columns: [
+      SYSTEM,
+      text('instrument', 'data.signed.instrument', 'id of the instrument'),
+      integer('key_number', 'data.signed.key', 'number of the key of the instrument'),
+      integer('counter', 'data.signed.counter', 'counter that the instrument signed'),
+      integer('gap', 'data.signed.gap', 'counters that were skipped since its previous result'),
+    ],
+  }),
+}
+
+const ALL = { ...CHAIN, ...PKI, ...FUEL, ...MEASURING, ...LOGBOOK, ...LEGAL_LIFE, ...STATIONS, ...SIGNED_MEASURING }
 
 export type TableName = keyof typeof ALL
 
