@@ -1,6 +1,8 @@
 """Texts that instruments and vehicles sign. Each function returns the UTF-8 bytes."""
 
 import hashlib
+import json
+from collections.abc import Mapping
 from typing import Literal
 
 Clock = Literal["unknown", "informative", "relative", "synchronized"]
@@ -18,6 +20,19 @@ def possession(organization: str, instrument: str, key: str) -> bytes:
 def record(instrument: str, counter: int, time_ms: int, clock: Clock, message: str) -> bytes:
     """An instrument signs this for a record of the format `etalon-2`."""
     return _lines("etalon pki record 2", instrument, counter, time_ms, clock, message)
+
+
+def _ordered(value: object) -> object:
+    """Canonical JSON orders names by their UTF-16 code units, and Python by their code points."""
+    if isinstance(value, Mapping):
+        return {name: _ordered(value[name]) for name in sorted(value, key=lambda name: name.encode("utf-16-be"))}
+    return [_ordered(item) for item in value] if isinstance(value, (list, tuple)) else value
+
+
+def raw_data(network: str, instrument: str, system: str, counter: int, inputs: Mapping[str, object]) -> bytes:
+    """An instrument signs this for `measuring`. `network` is the hex of its id, and all numbers are integers."""
+    text = json.dumps(_ordered(inputs), separators=(",", ":"), ensure_ascii=False)
+    return _lines("etalon measuring raw data 1", network, instrument, system, counter, text)
 
 
 def fuel_commitment(

@@ -6,7 +6,7 @@ from client_support import raises
 from cryptography.hazmat.primitives import serialization as pem
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
 
-from etalon import MemberKey, Token, to_json, with_decimals
+from etalon import MemberKey, Token, statements, to_json, with_decimals
 from etalon._replicas import _addresses
 from etalon.verify.signatures import verify_member
 
@@ -117,3 +117,9 @@ def test_refuses_what_is_no_address(url):
 
 def test_counts_spellings_of_one_address_once():
     assert _addresses(["https://localhost", " HTTPS://LocalHost:443/ "]) == ["https://localhost"]
+
+
+def test_statement_of_raw_data_is_canonical() -> None:
+    inputs = {"\uffff": 0, "\U0001f600": True, "b": "é\n", "a": [{"z": 1, "y": None}]}
+    text = '{"a":[{"y":null,"z":1}],"b":"é\\n","\U0001f600":true,"\uffff":0}'
+    assert statements.raw_data("ab", "i", "s", 7, inputs) == f"etalon measuring raw data 1\nab\ni\ns\n7\n{text}".encode()
