@@ -1,6 +1,6 @@
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { RELEASE } from '../../src/base/release.js'
 import { temporaryFolder } from '../cli/support.js'
@@ -13,6 +13,8 @@ import { Terminal } from '../support/terminal.js'
 const PAGES = 'docs/explanation/contracts'
 /** Pages without an example, and the one that fuel.test.ts runs after its fleet has joined. */
 const WITHOUT: readonly string[] = ['fuel-worlds.md', 'fuel.md']
+/** How-tos that need no network of their own. */
+const HOW_TOS: readonly string[] = ['docs/how-to/bring-your-own-algorithm.md']
 /** Changes who takes part, so it comes last. */
 const LAST = 'governance.md'
 
@@ -46,12 +48,13 @@ describe('worked examples', () => {
     rmSync(folder, { recursive: true, force: true })
   })
 
-  it.each(pages)('%s', async (page) => {
-    const steps = stepsOf(readFileSync(join(PAGES, page), 'utf8'))
+  it.each([...HOW_TOS, ...pages.map((page) => join(PAGES, page))])('%s', async (page) => {
+    const steps = stepsOf(readFileSync(page, 'utf8'))
     expect(steps.length).toBeGreaterThan(2)
     const cwd = join(folder, page)
     mkdirSync(join(cwd, '.etalon'), { recursive: true })
     symlinkSync(keys, join(cwd, '.etalon', 'up'))
+    symlinkSync(resolve('examples'), join(cwd, 'examples'))
     const shell = new Terminal(cwd, environment)
     try {
       for (const { line, command, expected } of steps) {
