@@ -52,6 +52,18 @@ MeasuringMeasureInputsBrakeParking = TypedDict("MeasuringMeasureInputsBrakeParki
 MeasuringMeasureInputsBrake = TypedDict("MeasuringMeasureInputsBrake", {"axles": Sequence[MeasuringMeasureInputsBrakeAxles], "parking": MeasuringMeasureInputsBrakeParking})
 MeasuringMeasureInputsEnergy = TypedDict("MeasuringMeasureInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
 MeasuringMeasureInputs = TypedDict("MeasuringMeasureInputs", {"speed": MeasuringMeasureInputsSpeed, "brake": MeasuringMeasureInputsBrake, "energy": MeasuringMeasureInputsEnergy}, total=False)
+MeasuringMeasureSignedInputsSpeedPassages = TypedDict("MeasuringMeasureSignedInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
+MeasuringMeasureSignedInputsSpeedReference = TypedDict("MeasuringMeasureSignedInputsSpeedReference", {"centiKilometrePerHour": int})
+_MeasuringMeasureSignedInputsSpeedRequired = TypedDict("_MeasuringMeasureSignedInputsSpeedRequired", {"passages": Sequence[MeasuringMeasureSignedInputsSpeedPassages]})
+_MeasuringMeasureSignedInputsSpeedOptional = TypedDict("_MeasuringMeasureSignedInputsSpeedOptional", {"reference": MeasuringMeasureSignedInputsSpeedReference}, total=False)
+class MeasuringMeasureSignedInputsSpeed(_MeasuringMeasureSignedInputsSpeedRequired, _MeasuringMeasureSignedInputsSpeedOptional): ...
+MeasuringMeasureSignedInputsBrakeAxles = TypedDict("MeasuringMeasureSignedInputsBrakeAxles", {"leftForceNewton": int, "rightForceNewton": int, "weightNewton": int})
+MeasuringMeasureSignedInputsBrakeParking = TypedDict("MeasuringMeasureSignedInputsBrakeParking", {"leftForceNewton": int, "rightForceNewton": int})
+MeasuringMeasureSignedInputsBrake = TypedDict("MeasuringMeasureSignedInputsBrake", {"axles": Sequence[MeasuringMeasureSignedInputsBrakeAxles], "parking": MeasuringMeasureSignedInputsBrakeParking})
+MeasuringMeasureSignedInputsEnergy = TypedDict("MeasuringMeasureSignedInputsEnergy", {"startMs": int, "intervalMinutes": Literal[15, 30, 60], "energyWattHour": Sequence[int]})
+MeasuringMeasureSignedInputs = TypedDict("MeasuringMeasureSignedInputs", {"speed": MeasuringMeasureSignedInputsSpeed, "brake": MeasuringMeasureSignedInputsBrake, "energy": MeasuringMeasureSignedInputsEnergy}, total=False)
+MeasuringMeasureSignedSigned = TypedDict("MeasuringMeasureSignedSigned", {"counter": int, "signature": str})
+MeasuringMeasureCodeSigned = TypedDict("MeasuringMeasureCodeSigned", {"counter": int, "signature": str})
 MeasuringReevaluateInputsSpeedPassages = TypedDict("MeasuringReevaluateInputsSpeedPassages", {"firstNanosecond": int, "secondNanosecond": int})
 MeasuringReevaluateInputsSpeedReference = TypedDict("MeasuringReevaluateInputsSpeedReference", {"centiKilometrePerHour": int})
 _MeasuringReevaluateInputsSpeedRequired = TypedDict("_MeasuringReevaluateInputsSpeedRequired", {"passages": Sequence[MeasuringReevaluateInputsSpeedPassages]})
@@ -362,9 +374,9 @@ class Measuring(_Calls[Submitted, Answered]):
         """Withdraws a version. It cannot be used for new measurements, and its results stay reproducible."""
         return self._submit("measuring", "withdraw", _given({"software": software, "version": version, "reason": reason}))
 
-    def register(self, *, system: str, software: str, operator: str | None = None) -> Submitted:
-        """Registers a measuring system with its software and its operator."""
-        return self._submit("measuring", "register", _given({"system": system, "software": software, "operator": operator}))
+    def register(self, *, system: str, software: str, operator: str | None = None, instrument: str | None = None) -> Submitted:
+        """Registers a measuring system with its software, its operator, and the instrument that must sign its raw data."""
+        return self._submit("measuring", "register", _given({"system": system, "software": software, "operator": operator, "instrument": instrument}))
 
     def retire(self, *, system: str, reason: str) -> Submitted:
         """Retires a measuring system. No new measurement is possible, and its log is kept."""
@@ -373,6 +385,22 @@ class Measuring(_Calls[Submitted, Answered]):
     def measure(self, *, system: str, version: str, inputs: MeasuringMeasureInputs) -> Submitted:
         """Computes a result from the raw data of a measuring system with one version of its software."""
         return self._submit("measuring", "measure", _given({"system": system, "version": version, "inputs": inputs}))
+
+    def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
+        """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""
+        return self._submit("measuring", "upload", _given({"code": code, "part": part, "parts": parts, "text": text}))
+
+    def propose_code(self, *, software: str, version: str, code_hash: str, parameters: str, certificate: str, certificate_hash: str | None = None, allowed_from: int | None = None, supersedes: str | None = None) -> Submitted:
+        """Proposes a version whose algorithm is an uploaded file of code. Its parameters are a JSON object, as text."""
+        return self._submit("measuring", "proposeCode", _given({"software": software, "version": version, "codeHash": code_hash, "parameters": parameters, "certificate": certificate, "certificateHash": certificate_hash, "allowedFrom": allowed_from, "supersedes": supersedes}))
+
+    def measure_signed(self, *, system: str, version: str, inputs: MeasuringMeasureSignedInputs, signed: MeasuringMeasureSignedSigned) -> Submitted:
+        """Computes a result with a shipped algorithm from raw data that the instrument of the system has signed."""
+        return self._submit("measuring", "measureSigned", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
+
+    def measure_code(self, *, system: str, version: str, inputs: str, signed: MeasuringMeasureCodeSigned | None = None) -> Submitted:
+        """Computes a result with a version that is code. The raw data are a JSON object, as text."""
+        return self._submit("measuring", "measureCode", _given({"system": system, "version": version, "inputs": inputs, "signed": signed}))
 
     def algorithms(self, *, confirmed: bool = False) -> Answered:
         """Algorithms of this release with the hashes of their code."""
@@ -401,6 +429,10 @@ class Measuring(_Calls[Submitted, Answered]):
     def reevaluate(self, *, software: str, version: str, inputs: MeasuringReevaluateInputs, input_hash: str, finding_hash: str, confirmed: bool = False) -> Answered:
         """Computes an old result again from its raw data, with the version that was used."""
         return self._query("measuring", "reevaluate", _given({"software": software, "version": version, "inputs": inputs, "inputHash": input_hash, "findingHash": finding_hash}), confirmed)
+
+    def code(self, *, code: str, confirmed: bool = False) -> Answered:
+        """The text of an uploaded algorithm. Compare its SHA-256 with the hash."""
+        return self._query("measuring", "code", _given({"code": code}), confirmed)
 
 
 class Pki(_Calls[Submitted, Answered]):
