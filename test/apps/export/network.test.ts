@@ -114,6 +114,7 @@ describe('the tables of a network', () => {
       'gaps',
       'lapsed',
       'opened',
+      'rollers',
     ])
   })
 

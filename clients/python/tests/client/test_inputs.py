@@ -122,4 +122,6 @@ def test_counts_spellings_of_one_address_once():
 def test_statement_of_raw_data_is_canonical() -> None:
     inputs = {"\uffff": 0, "\U0001f600": True, "b": "é\n", "a": [{"z": 1, "y": None}]}
     text = '{"a":[{"y":null,"z":1}],"b":"é\\n","\U0001f600":true,"\uffff":0}'
-    assert statements.raw_data("ab", "i", "s", 7, inputs) == f"etalon measuring raw data 1\nab\ni\ns\n7\n{text}".encode()
+    assert (
+        statements.raw_data("ab", "i", "s", 7, inputs) == f"etalon measuring raw data 1\nab\ni\ns\n7\n{text}".encode()
+    )
