@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { rawDataStatement } from '../../src/client/index.js'
 import { uploadCalls } from '../../src/contracts/code/store.js'
+import { encodeCanonical } from '../../src/contracts/engine/canonical.js'
 import { foundingVersions, runAlgorithm, TestNetwork } from '../../src/contracts/index.js'
 import { answering, Bench, BRAKE, EMPTY, fileOf, KEY, LOAD, NET } from './measuring-bench.js'
 import { MEASURING_CASES } from './measuring-cases.js'
@@ -175,6 +176,12 @@ it('the statement of raw data has six lines', () => {
     inputs: { b: 'é', a: [1] },
   })
   expect(statement).toBe('etalon measuring raw data 1\nab\ni\ns\n7\n{"a":[1],"b":"é"}')
+})
+
+it('the statement has the canonical JSON of the contracts', () => {
+  const inputs = { 10: [{ z: null, y: -1 }], 9: true, '\uffff': '"\n', '\u{1f600}': {} }
+  const statement = rawDataStatement({ network: 'ab', instrument: 'i', system: 's', counter: 7, inputs })
+  expect(statement.split('\n').slice(5)).toEqual([encodeCanonical(inputs)])
 })
 
 it('1.0.0 knows neither code nor instruments, and says nothing of the origin', () => {

@@ -1,7 +1,7 @@
 import { eventsOfChain } from '../../../src/client/event-chain.js'
 import { measuringLog } from '../../../src/client/measuring.js'
 import { measuringKeys, type SoftwareRecord, type SystemRecord } from '../../../src/contracts/measuring/records.js'
-import type { Origin } from '../../../src/contracts/measuring/v1-1/statement.js'
+import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
 import { filtered, useAddress } from '../address.js'
 import { short } from '../format.js'
 import { useCurrent } from '../live.js'

@@ -11,7 +11,7 @@ import {
 } from '../../../src/contracts/measuring/evaluation.js'
 import { isCode, measuringKeys, type SoftwareRecord } from '../../../src/contracts/measuring/records.js'
 import type { InputsOf } from '../../../src/contracts/measuring/schemas.js'
-import type { Origin } from '../../../src/contracts/measuring/v1-1/statement.js'
+import type { Origin } from '../../../src/contracts/measuring/v1-1/origin.js'
 import { quantityText } from '../../../src/metrology/formats/quantity-text.js'
 import { setFilters } from '../address.js'
 import { verifyingClient } from '../proofs.js'

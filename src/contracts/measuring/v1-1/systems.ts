@@ -1,4 +1,5 @@
 import { checkText } from '../../../metrology/rules/pki/signed-record.js'
+import { rawDataStatement } from '../../../metrology/rules/raw-data-statement.js'
 import { codeText } from '../../code/store.js'
 import type { Call } from '../../engine/call.js'
 import { defineMethod, type MethodContext, type TaskContext } from '../../engine/contract.js'
@@ -13,9 +14,9 @@ import { Version } from '../methods/software.js'
 import * as before from '../methods/systems.js'
 import { isCode, type SoftwareRecord, type SystemRecord } from '../records.js'
 import { Inputs } from '../schemas.js'
+import type { Origin } from './origin.js'
 import { evaluateCode, parseObject } from './run.js'
 import { canRun } from './software.js'
-import { type Origin, rawDataStatement } from './statement.js'
 
 /**
  * Raw data for an algorithm that is code, as JSON.
