@@ -148,6 +148,7 @@ export const measureCode = defineMethod({
   }),
   roles: 'any',
   cost: CODE_COST,
+  runsCode: true,
   events: EVENTS,
   refusals: [...REFUSALS, 'measuring/unsigned', ...SIGNATURE_REFUSALS],
   handler(ctx, args) {

@@ -16,6 +16,3 @@ export function encodeJson(value: unknown): string {
   if (text === undefined) throw new TypeError(`a value of the type ${typeof value} cannot be stored`)
   return text.includes('null') ? JSON.stringify(value, refuseNotFinite) : text
 }
-
-/** Encodes a message for the host. */
-export const encodeMessage = (message: readonly unknown[]): string => encodeJson(message)

@@ -2,7 +2,7 @@ import { explain } from '../../engine/schema.js'
 import type { Schema } from '../../engine/type.js'
 import type { AlgorithmDefinition } from '../../measuring/v1-1/define-algorithm.js'
 import { checkOf } from './fits.js'
-import { type Entry, encodeMessage } from './message.js'
+import { type Entry, encodeJson } from './message.js'
 
 /** Returns a function that describes how a value differs from a schema. */
 function problemOf(what: string, schema: Schema | undefined): (value: unknown) => string | undefined {
@@ -18,6 +18,6 @@ export function serveAlgorithm(algorithm: AlgorithmDefinition): Entry {
   return (request) => {
     const [inputs, parameters] = JSON.parse(request)
     const problem = ofParameters(parameters) ?? ofInputs(inputs) ?? algorithm.inputsProblem?.(inputs, parameters)
-    return encodeMessage(problem === undefined ? ['done', algorithm.compute(inputs, parameters)] : ['problem', problem])
+    return encodeJson(problem === undefined ? ['done', algorithm.compute(inputs, parameters)] : ['problem', problem])
   }
 }

@@ -1,7 +1,7 @@
 import type { Contract, Json, Method, Query, StateView, Task } from '../../engine/contract.js'
 import { explain } from '../../engine/schema.js'
 import { checkOf } from './fits.js'
-import { type Entry, encodeJson, encodeMessage, type HostFunction } from './message.js'
+import { type Entry, encodeJson, type HostFunction } from './message.js'
 
 /** Runs a contract inside the sandbox. The engine is reset before each call, so these variables belong to one call. */
 
@@ -129,6 +129,6 @@ export function serveContract(contract: Contract): Entry {
   return (request, hostFunction) => {
     host = hostFunction
     const message = answerTo(JSON.parse(request))
-    return message[0] === 'done' ? `["done",${encodeJson(message[1])}]` : encodeMessage(message)
+    return message[0] === 'done' ? `["done",${encodeJson(message[1])}]` : encodeJson(message)
   }
 }
