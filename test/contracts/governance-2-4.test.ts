@@ -113,6 +113,10 @@ describe('deployed code', () => {
     network.deploy(`${handWritten('', { version: '1.1.0' })}; for (;;);`)
     expect(network.submit('maker', 'probe', 'call', {}).detail).toContain('ran out of fuel')
   })
+
+  it.each(['["invalid",""]', '["refused","probe/no",""]'])('stops no block if its initial state is %s', (answer) => {
+    expect(() => start(handWritten(`return '${answer}'`, { genesis: true }))).toThrow('its genesis failed')
+  })
 })
 
 describe('an upload', () => {

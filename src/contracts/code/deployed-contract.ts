@@ -87,7 +87,8 @@ function resultOf(
   machine.end()
   if (kind === 'done') return first as Json
   const detail = textIn(kind === 'invalid' ? first : second, 'the detail of a refusal', DETAIL_LENGTH_MAX)
-  if (kind === 'invalid') throw new Refusal('runtime/invalid-arguments', detail)
+  // An initial state has no context and no receipt, so its refusal would leave the block and halt the replica.
+  if (kind === 'invalid' && ctx !== undefined) throw new Refusal('runtime/invalid-arguments', detail)
   if (kind === 'refused') ctx?.refuse(textIn(first, 'the code of a refusal', DETAIL_LENGTH_MAX), detail)
   throw new ContractMistake('it gave the host an unknown answer')
 }
