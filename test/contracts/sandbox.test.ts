@@ -1,3 +1,4 @@
+import { ed25519 } from '@noble/curves/ed25519.js'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { readEngineFile } from '../../src/base/engine-file.js'
 import { StateUnreadable, TestNetwork } from '../../src/contracts/index.js'
@@ -114,6 +115,24 @@ describe('the host', () => {
     })
     expect(() => network.submit('maker', 'probe', 'call', {})).toThrow(StateUnreadable)
     await expect(network.query('probe', 'ask')).rejects.toThrow(StateUnreadable)
+  })
+
+  it('takes no good signature for a bad one at the end of its own stack', () => {
+    const secret = new Uint8Array(32)
+    const signed = [ed25519.getPublicKey(secret), secret, ed25519.sign(secret, secret)].map((bytes) => [...bytes])
+    const request = JSON.stringify(['verifyEd25519', ...signed])
+    const call = returning(`const f = (n) => (n ? f(n - 1) + '' : host('${request}')); return f(20)`)
+    expect(call().result).toBe('true')
+    let verdict: unknown = null
+    // Calls from the deepest frame, and then from each one above it, until the stack suffices.
+    const descend = () => {
+      try {
+        descend()
+      } catch {}
+      verdict ??= call().result
+    }
+    descend()
+    expect(verdict).toBe('true')
   })
 
   it('refuses an engine with other bytes', () => {

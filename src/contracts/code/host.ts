@@ -4,6 +4,7 @@ import { STATE_KEY_BYTES_MAX } from '../engine/block-state.js'
 import { encodeCanonical } from '../engine/canonical.js'
 import type { Json, MethodContext, QueryContext } from '../engine/contract.js'
 import { ContractMistake } from '../engine/mistakes.js'
+import { assertSpareStack } from '../sandbox/faults.js'
 import type { Host, Machine } from '../sandbox/machine.js'
 import { parseMessage, textIn } from '../sandbox/sandbox.js'
 
@@ -82,6 +83,7 @@ export const sortedMembers = (value: object): unknown => JSON.parse(encodeCanoni
 function cryptoAnswer(suite: CryptoSuite, operation: string, operands: readonly unknown[]): unknown {
   if (operation === 'sha256') return [...suite.sha256(bytesIn(operands[0]))]
   const signed = [bytesIn(operands[0]), bytesIn(operands[1]), bytesIn(operands[2])] as const
+  assertSpareStack()
   if (operation === 'verifyEd25519') return suite.verifyEd25519(...signed)
   return operation === 'verifyP256' ? suite.verifyP256(...signed) : suite.verifyEcdsa(schemeIn(operands[3]), ...signed)
 }

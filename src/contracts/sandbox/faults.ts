@@ -27,3 +27,15 @@ export class SandboxFault extends AgreedFault {
  * a receipt: it halts the replica in a block, and is an error in a query.
  */
 export class SandboxFailed extends StateUnreadable {}
+
+/** Each argument takes eight bytes of the stack. V8 alone needs 40 KB to compile a function. */
+const SPARE_ARGUMENTS = 10_000
+
+/**
+ * Checks of signatures and of UTF-8 take any error for a bad input, also the end of the host's stack. So their verdict
+ * counts only where the stack has room for them.
+ * @throws RangeError
+ */
+export function assertSpareStack(): void {
+  Reflect.apply(() => undefined, undefined, new Array(SPARE_ARGUMENTS))
+}

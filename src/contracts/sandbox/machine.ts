@@ -1,6 +1,6 @@
 import { fromUtf8, utf8 } from '../../base/bytes.js'
 import { engineModule, LAYOUT } from './engine.js'
-import { SandboxFailed, SandboxFault } from './faults.js'
+import { assertSpareStack, SandboxFailed, SandboxFault } from './faults.js'
 import { type Image, Memory } from './memory.js'
 import { NO_CLOCK, PRELUDE } from './prelude.js'
 
@@ -246,7 +246,10 @@ export class Machine {
     if (length < 0) throw new SandboxFault('memory', `a text has more than ${TEXT_BYTES_MAX} bytes`)
     this.charge(length * BYTE_FUEL)
     const text = fromUtf8(rest.subarray(0, length))
-    if (text === undefined) throw new SandboxFault('threw', 'a text is not well-formed')
+    if (text === undefined) {
+      assertSpareStack()
+      throw new SandboxFault('threw', 'a text is not well-formed')
+    }
     this.#engine.S(this.#context, address)
     return text
   }
