@@ -60,6 +60,7 @@ const COMMANDS = {
   up: () => [join(root, 'dist/bundle/cli/main.js'), 'up', ...rest],
   sim: () => [join(root, 'dist/src/sim/main.js'), ...rest],
   model: () => [join(root, 'scripts/model.mjs'), ...rest],
+  hostile: () => [join(root, 'scripts/hostile.mjs'), ...rest],
   worlds: () => [join(root, 'dist/bench/worlds/main.js'), ...rest],
   chaos: () => [join(root, 'dist/bench/chaos/main.js'), ...rest],
   bench: () => [join(root, 'dist/bench/main.js'), ...rest],
