@@ -1,3 +1,4 @@
+import { decodeReceipt } from '../protocol/codec/block.js'
 import type { Digest, Height } from '../protocol/types/index.js'
 import type { SimMs } from './scheduler.js'
 
@@ -8,4 +9,11 @@ export interface Acknowledged {
   readonly index: number
   readonly receipt: Uint8Array
   readonly at: SimMs
+}
+
+/** A refusal has no result. */
+export function resultOf({ receipt }: Acknowledged): unknown {
+  const decoded = decodeReceipt(receipt)
+  if (decoded === undefined || decoded.status !== 'done' || decoded.result.length === 0) return undefined
+  return JSON.parse(new TextDecoder().decode(decoded.result))
 }

@@ -17,6 +17,7 @@ import { contextOf, DEFAULT_LANE, DEFAULT_PROPOSALS, Replica, type SnapshotOptio
 import { WAL_BYTES_MAX } from '../replica/ordering/effect-runner.js'
 import { busyRuntime } from './busy-runtime.js'
 import type { SimCrypto } from './crypto.js'
+import { DEPLOYED } from './deployed-code.js'
 import { genesisBlock, organizationName } from './genesis.js'
 import type { Machine, Running } from './machine.js'
 import { ObservedLedger } from './observed-ledger.js'
@@ -93,8 +94,10 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
   const { machine, process, transport, start, votesLost, onCount } = life
   const { suite } = crypto
   const context = contextOf(genesis, { id: machine.id, organization: organizationName(machine.organization) }, suite)
-  const onFault = ({ contract, method, error }: { contract: string; method: string; error: unknown }): void =>
-    life.onContractFault(`contract ${contract}.${method}: ${String(error)}`)
+  const onFault = ({ contract, method, error }: { contract: string; method: string; error: unknown }): void => {
+    const isIntended = contract === DEPLOYED && method === 'spill'
+    if (!isIntended) life.onContractFault(`contract ${contract}.${method}: ${String(error)}`)
+  }
   const runtime = createRuntime({ contracts: BUILT_IN_CONTRACTS, suite, genesis, onFault })
   const opened = await openLedger({
     database: machine.database.mount(process),
@@ -140,7 +143,7 @@ export async function boot(options: BootOptions, life: Life): Promise<Running | 
       ...(answerBytesMax === undefined ? {} : { answerBytesMax }),
     },
   )
-  return { process, replica, ledger, context }
+  return { process, replica, ledger, context, runtime }
 }
 
 /** A replica survives an error in a callback or a submission. Here it is a bug, and the checkers run in callbacks. */

@@ -18,6 +18,7 @@ import {
   type Problem,
 } from './checkers.js'
 import { Coverage } from './coverage.js'
+import { Deployer } from './deployer.js'
 import { type Fault, faultText, type LeftBehind, type Round } from './fault.js'
 import { Faults } from './faults.js'
 import { LedgerCheck } from './ledger-check.js'
@@ -72,6 +73,7 @@ export class History {
   readonly #workload: Workload
   readonly #faults: Faults
   readonly #reconfiguration: Reconfiguration
+  readonly #deployer: Deployer | undefined
   readonly #agreement = new Agreement()
   readonly #ballots = new Ballots()
   readonly #once = new ExactlyOnce()
@@ -89,12 +91,14 @@ export class History {
     this.#random = new Random(seed)
     const { n, link, rounds: _, twins = [], adversaries = [], ...rest } = plan
     const organizations = rest.organizations ?? n
-    this.world = new World({ ...rest, n, organizations, random: this.#random, link })
+    const contracts = plan.deploysCode === true ? { contracts: { governance: '2.4.0' } } : {}
+    this.world = new World({ ...rest, ...contracts, n, organizations, random: this.#random, link })
     for (const id of twins) this.world.addTwin(id)
     const { crypto, genesis } = this.world
     this.#workload = new Workload(this.world, this.#random, (_, machine, block) => this.#onReceipt(machine, block))
     this.#faults = new Faults(this.world)
     this.#reconfiguration = new Reconfiguration(this.world, this.#random, this.#workload, plan.changePauseMs)
+    this.#deployer = plan.deploysCode === true ? new Deployer(this.world, this.#random, this.#workload) : undefined
     this.#chain = new ChainCheck(crypto.suite, genesis)
     this.#calm = new Calm(this.world, this.#workload, this.#agreement, link, plan.transactionMs)
     const laneBatchesMax = 2 * DEFAULT_LANE.batchesInFlightMax
@@ -151,6 +155,7 @@ export class History {
       scheduler.after(fault.until, () => this.#faults.end(fault))
     }
     if (this.#plan.twins === undefined) this.#workload.run(healMs)
+    this.#deployer?.run(healMs)
     await scheduler.runUntil(healMs, this.#failed)
     if (this.#failed()) return
     await this.#heal()

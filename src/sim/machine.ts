@@ -1,4 +1,5 @@
 import type { Random } from '../base/random.js'
+import type { Runtime } from '../contracts/index.js'
 import type { Ledger } from '../protocol/ports.js'
 import type { Height, ReplicaId } from '../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../replica/index.js'
@@ -15,6 +16,7 @@ export interface Running {
   readonly replica: Replica
   readonly ledger: Ledger
   readonly context: ReplicaContext
+  readonly runtime: Runtime
 }
 
 /** A computer with its disk, and the replica that it runs. It outlives the processes on it. */

@@ -25,6 +25,8 @@ export interface Plan {
   readonly disksFill?: boolean
   /** CPU time of each transaction, ms; none by default. */
   readonly transactionMs?: number
+  /** The organizations deploy and replace code, and clients use it. */
+  readonly deploysCode?: boolean
   /** Replicas that a second machine runs with the same key, at the addresses after those of the replicas. */
   readonly twins?: readonly ReplicaId[]
   /** Byzantine replicas for the whole history: at most f, including machines with other lasting faults. */
@@ -52,6 +54,8 @@ const SHORT_ANSWERS_BYTES = [1, 5_000, 20_000] as const
 /** Share of histories that cut the power while certificates are only in memory, and the durations of a stall, ms. */
 const UNWRITTEN_CHANCE = 0.15
 const STALL_MS = [300, 1_500, 5_000] as const
+/** Share of histories with a fixed view that deploy code. */
+const CODE_CHANCE = 0.2
 /** These keep the plans of the seeds that reveal planted bugs unchanged. */
 const FULL_DISKS_SALT = 0xd1c9
 const BUSY_SALT = 0xb7ce
@@ -59,6 +63,7 @@ const RECOVERY_SALT = 0x7320
 const SHORT_ANSWERS_SALT = 0x2f0b
 const UNWRITTEN_SALT = 0x51a7
 const SCENARIO_SALT = 0x3c5d
+const CODE_SALT = 0x10825
 
 /** Histories that need a certain network, and that leave no room for other lasting faults. */
 export const SCENARIOS = [
@@ -120,7 +125,13 @@ export function makePlan(seed: number, hours: number, options: PlanOptions = {})
   const full = withFullDisks(attacked, new Random(seed ^ FULL_DISKS_SALT))
   const recovered = withRecovery(withBusyReplicas(full, new Random(seed ^ BUSY_SALT)), new Random(seed ^ RECOVERY_SALT))
   const short = withShortAnswers(recovered, new Random(seed ^ SHORT_ANSWERS_SALT))
-  return withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
+  const unwritten = withUnwrittenBlocks(short, new Random(seed ^ UNWRITTEN_SALT))
+  return isPlain ? withCode(unwritten, new Random(seed ^ CODE_SALT)) : unwritten
+}
+
+/** The operators of reconfiguration.ts speak an older version of `governance`, so a network that grows deploys nothing. */
+function withCode(plan: Plan, random: Random): Plan {
+  return plan.organizations === undefined && random.chance(CODE_CHANCE) ? { ...plan, deploysCode: true } : plan
 }
 
 /**

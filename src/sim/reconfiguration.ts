@@ -1,7 +1,6 @@
 import type { Random } from '../base/random.js'
 import { governanceKeys, type ProposalRecord } from '../contracts/index.js'
-import { decodeReceipt } from '../protocol/codec/block.js'
-import type { Acknowledged } from './acknowledged.js'
+import { resultOf } from './acknowledged.js'
 import { organizationName } from './genesis.js'
 import { SimKeyRing } from './key-ring.js'
 import type { Machine } from './machine.js'
@@ -212,10 +211,4 @@ export class Reconfiguration {
     machine.gone = true
     this.#world.note(machine.address, 'operator', 'is switched off')
   }
-}
-
-function resultOf({ receipt }: Acknowledged): unknown {
-  const decoded = decodeReceipt(receipt)
-  if (decoded === undefined || decoded.status !== 'done' || decoded.result.length === 0) return undefined
-  return JSON.parse(new TextDecoder().decode(decoded.result))
 }

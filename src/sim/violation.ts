@@ -16,6 +16,8 @@ export type ViolationKind =
   | 'acknowledged-lost'
   /** The SDK told its program something wrong, or failed without a reason. */
   | 'client'
+  /** A query of deployed code has a wrong answer. */
+  | 'code'
   /** Progress did not resume after a heal. */
   | 'stuck'
   /** In a stable network, a transaction that a correct replica accepted did not become final in time. */
