@@ -2,7 +2,7 @@
 // released engine it must never change: src/contracts/sandbox/engine.ts checks its hash.
 //
 // - Fuel: one unit for each function entry, loop iteration and 32 bytes of a bulk copy.
-// - Depth: the number of nested calls, and the room on the engine's own stack.
+// - Depth: the nested calls, weighted by the size of each caller, and the room on the engine's own stack.
 // - Marks: a byte above the engine's memory for each page that it writes, so that only these pages need to be restored.
 // - Every NaN that arithmetic produces has the same bits.
 //
@@ -17,6 +17,11 @@ const TRAP_IF = [0x04, 0x40, 0x00, 0x0b]
 const FILL = [0xfc, 11, 0]
 /** The only global of the engine is the pointer of its stack. The other two are added. */
 const GLOBALS = { stack: 0, fuel: 1, depth: 2 }
+/**
+ * Code of a function that takes one unit of depth. The frame on the host's stack grows with the code: that of the interpreter
+ * is by far the largest, and the parser needs about 16 small ones for each bracket.
+ */
+const DEPTH_UNIT_BYTES = 8_192
 
 /** @param {number} value @returns {number[]} */
 function unsigned(value) {
@@ -76,9 +81,10 @@ const isBetween = (/** @type {number} */ op, /** @type {number} */ low, /** @typ
 
 /** Says what goes before and behind each instruction of one function. */
 class Instrumenter {
-  /** @param {Layout & { stackEnd: number }} layout @param {number} first index of the first added local */
-  constructor(layout, first) {
+  /** @param {Layout & { stackEnd: number }} layout @param {number} first index of the first added local @param {number} depth of its frame */
+  constructor(layout, first, depth) {
     this.layout = layout
+    this.depth = constant(depth)
     const [address, page, length, i32, i64, f32, f64] = [0, 1, 2, 3, 4, 5, 6].map((n) => first + n)
     this.locals = { address, page, length, i32, i64, f32, f64 }
   }
@@ -99,7 +105,7 @@ class Instrumenter {
     if (op === 0x0e) for (let label = 0; label <= operand; label++) reader.number()
     if (op === 0x03) return { after: spend(GLOBALS.fuel, constant(1)) }
     if (op === 0x10 || op === 0x11)
-      return { before: spend(GLOBALS.depth, constant(1)), after: change(GLOBALS.depth, constant(1), ADD) }
+      return { before: spend(GLOBALS.depth, this.depth), after: change(GLOBALS.depth, this.depth, ADD) }
     if (op === 0x24) return { after: trapBelow(GLOBALS.stack, this.layout.stackEnd) }
     // `memory.size` must not count the marks.
     if (op === 0x3f) return { after: [0x1a, ...constant(this.layout.memoryBytes / 65_536)] }
@@ -163,7 +169,8 @@ function meterFunction(body, parameters, layout) {
   const added = [I32, I64, F32, F64].map((type) => ({ count: type === I32 ? 4 : 1, type }))
   const locals = [...groups, ...added].flatMap(({ count, type }) => [...unsigned(count), type])
   const out = [...unsigned(groups.length + added.length), ...locals, ...spend(GLOBALS.fuel, constant(1))]
-  const instrumenter = new Instrumenter(layout, parameters + groups.reduce((sum, { count }) => sum + count, 0))
+  const first = parameters + groups.reduce((sum, { count }) => sum + count, 0)
+  const instrumenter = new Instrumenter(layout, first, Math.ceil(body.length / DEPTH_UNIT_BYTES))
   while (!reader.isDone) {
     const from = reader.at
     const { before = [], after = [] } = instrumenter.around(reader.take(1)[0], reader)

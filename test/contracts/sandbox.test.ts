@@ -42,6 +42,10 @@ describe('code that reaches a limit', () => {
     expect(returning('const f = (n) => (n ? f(n - 1) + 1 : 0); return f(200)')().result).toBe(200)
   })
 
+  it('has room for a source with 20 nested callbacks', () => {
+    expect(returning(`return ${'[0].map(() => { return '.repeat(20)}1${'})[0]'.repeat(20)}`)().result).toBe(1)
+  })
+
   it('gets 10,000 fuel for each unit of its cost', () => {
     expect(callOf(handWritten('for (;;);', {}, 3))().fuel).toBe(30_000)
   })

@@ -10,7 +10,7 @@ import { SandboxFailed } from './faults.js'
 export const ENGINE = 1
 
 /** SHA-256 of the metered WebAssembly. */
-export const ENGINE_HASH = '4fd661276f1793601c8530ba072680a2e7062ae7705c34863990813afabca9a9'
+export const ENGINE_HASH = 'a8a736ef86e6283e086025404cb448c248788ebe5ca2ef8b7087146e2c4650ed'
 
 /**
  * Memory of code in the sandbox. The engine keeps about 6 MiB of it.

@@ -5,10 +5,10 @@ import { type Image, Memory } from './memory.js'
 import { NO_CLOCK, PRELUDE } from './prelude.js'
 
 /**
- * Nested calls inside the engine. A function of JavaScript takes one or more.
- * @limit calls: `runtime/contract-fault`
+ * Depth of the calls inside the engine. A function of JavaScript takes four or more, and a bracket in a source about 16.
+ * @limit units: `runtime/contract-fault`
  */
-const DEPTH_MAX = 256
+const DEPTH_MAX = 1_024
 /**
  * Text that enters or leaves the sandbox at once, in UTF-8.
  * @limit bytes: `runtime/contract-fault`
@@ -90,7 +90,9 @@ export class Machine {
     const host = engine.Da(this.#context, this.#buffer + PRELUDE.length, 1, 0, 1)
     this.#entry = this.#apply(prelude, host)
     this.#memory.keepAsBase()
-    this.#testStack()
+    // The interpreter has few large frames, and `flat` has the largest of the small ones.
+    this.#testStack('P')
+    this.#testStack('Lconst cycle = []; cycle.push(cycle); cycle.flat(Infinity)')
   }
 
   /** The engine gets no clock, zone, environment or file of this machine. */
@@ -127,11 +129,11 @@ export class Machine {
   }
 
   /** The limit of the depth must come well before the end of the host's stack, which differs between machines. */
-  #testStack(): void {
+  #testStack(text: string): void {
     this.begin(NO_IMAGE, BOOT_FUEL, () => '')
     this.#engine.depth.value = DEPTH_MAX + (DEPTH_MAX >> 1)
     try {
-      this.#exchange('P')
+      this.#exchange(text)
     } catch (cause) {
       if (cause instanceof SandboxFault && cause.kind === 'depth') return
       throw new SandboxFailed('the stack of this thread is too small for the sandbox', { cause })
