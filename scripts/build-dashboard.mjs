@@ -3,6 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { build } from 'vite'
+import { ERRORS } from '../dist/src/base/error-catalogue.js'
 import { licensesOf } from './licenses.mjs'
 
 const root = fileURLToPath(new URL('../dashboard', import.meta.url))
@@ -12,11 +13,31 @@ const withoutLong = {
   name: 'without-long',
   load: (id) => (id.includes('/node_modules/long/') ? 'module.exports = null' : undefined),
 }
+/** Modules of the contracts import typebox, which the pages never call. Its tables would stay as side effects. */
+const pureTypebox = {
+  name: 'pure-typebox',
+  transform: (_code, id) => (id.includes('/node_modules/typebox/') ? { moduleSideEffects: false } : undefined),
+}
+/** The pages need only the remedies of errors that their own modules name. A replica sends its remedy with an error. */
+function usedRemedies() {
+  const sources = []
+  const isCatalogue = (id) => id.endsWith('/base/error-catalogue.ts')
+  return {
+    name: 'used-remedies',
+    load: (id) => (isCatalogue(id) ? 'export const ERRORS = USED_REMEDIES' : undefined),
+    transform: (code) => void sources.push(code),
+    renderChunk(chunk) {
+      const used = Object.entries(ERRORS).filter(([code]) => sources.some((source) => source.includes(code)))
+      const remedies = Object.fromEntries(used.map(([code, { remedy }]) => [code, { remedy }]))
+      return chunk.replace('USED_REMEDIES', () => JSON.stringify(remedies))
+    },
+  }
+}
 const common = {
   root,
   configFile: false,
   logLevel: 'warn',
-  plugins: [withoutLong],
+  plugins: [withoutLong, pureTypebox, usedRemedies()],
   oxc: { jsx: { runtime: 'automatic', importSource: 'preact' } },
 }
 const settings = { emptyOutDir: true, reportCompressedSize: false, chunkSizeWarningLimit: 800, modulePreload: false }
