@@ -64,6 +64,7 @@ describe('etalon code build', () => {
     ],
     ['no clock in the sandbox. Use ctx.timeMs', probe('const now = Date.now()', 'handler: () => now')],
     ['ctx.timeMs, at: const dice = Math.random()', probe('const dice = Math.random()', 'handler: () => dice')],
+    ['has "ä" in a tagged template', probe('', 'handler: () => String.raw`ä`')],
     ['ran out of fuel', probe('for (;;);')],
     ['the sandbox has no top-level await', probe('await 1')],
     ['deployed code has no settings', probe('', undefined, 'settings: { schema: {}, defaults: {} },')],

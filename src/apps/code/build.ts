@@ -3,6 +3,7 @@ import { createRequire, isBuiltin } from 'node:module'
 import { resolve } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import type { Plugin, RolldownLog } from 'rolldown'
+import type { ESTree } from 'rolldown/utils'
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
 import { encodingOf } from '../../base/file-text.js'
@@ -43,7 +44,9 @@ export async function buildCode(source: string): Promise<BuiltCode> {
     machine.begin(image, LOAD_FUEL_MAX, () => '')
     return { engine: ENGINE, ...JSON.parse(machine.send('')) } as Declaration
   })
-  const text = formatCodeFile(declared, await bundle(source, SERVERS[declared.kind], (call) => call))
+  const script = await bundle(source, SERVERS[declared.kind], (call) => call)
+  await checkTaggedTemplates(source, script)
+  const text = formatCodeFile(declared, script)
   const declaration = readCodeFile(text)
   if ('problem' in declaration)
     throw invalid(source, `gives a file that the ledger would refuse: ${declaration.problem}`)
@@ -55,6 +58,21 @@ export const checkLoads = (path: string, text: string): number => inSandbox(path
 
 const invalid = (source: string, problem: string): EtalonError =>
   new EtalonError('code/invalid', `${source} ${problem}`)
+
+/** A file of code has escapes for other characters than ASCII. A tag such as `String.raw` would see the escapes. */
+async function checkTaggedTemplates(source: string, script: string): Promise<void> {
+  const { parseSync } = await import('rolldown/utils')
+  const pending: unknown[] = [parseSync(ENTRY, script).program]
+  for (const value of pending) {
+    if (typeof value !== 'object' || value === null) continue
+    for (const child of Object.values(value)) pending.push(child)
+    const node = value as ESTree.Node
+    if (node.type !== 'TaggedTemplateExpression') continue
+    const [character] = /[^\t\n -~]/u.exec(node.quasi.quasis.map((part) => part.value.raw).join('')) ?? []
+    if (character !== undefined)
+      throw invalid(source, `has ${JSON.stringify(character)} in a tagged template. Insert it there as a value`)
+  }
+}
 
 /** Loads a script, and uses it. A fault quotes its line, because the author does not have the script. */
 function inSandbox<T>(source: string, script: string, use: (program: Program) => T): T {
