@@ -165,6 +165,11 @@ async function decide(...args: string[]): Promise<void> {
   expect.fail(`proposal ${proposal} is not approved`)
 }
 
+async function isInForce(id: number, name: string, version: string): Promise<boolean> {
+  const { contractVersions = [] } = await status(id)
+  return contractVersions.some((it) => it.name === name && it.version === version && it.inForce)
+}
+
 /** Builds a source of the example, and returns the path of the file. */
 async function built(source: string): Promise<string> {
   const out = join(folder, `${source}.js`)
@@ -177,9 +182,7 @@ async function deployWeights(): Promise<void> {
   const first = await built('contract')
   expect((await org(1, 'propose', 'code', first)).stderr).toContain('code/needs-governance')
   await decide('contract', 'governance', '2.4.0', '--from', '0')
-  const isInForce = async (id: number) =>
-    (await status(id)).contractVersions?.some((it) => it.name === 'governance' && it.version === '2.4.0' && it.inForce)
-  for (const id of FOUNDERS) await until(async () => (await isInForce(id)) === true, 'governance 2.4.0')
+  for (const id of FOUNDERS) await until(() => isInForce(id, 'governance', '2.4.0'), 'governance 2.4.0')
   await decide('code', first)
   const maker = processes.client(1, 2)
   const register = (id: string) => maker.submit('weights', 'register', { id, nominalGram: 1_000, accuracyClass: 'F1' })
@@ -187,6 +190,24 @@ async function deployWeights(): Promise<void> {
   await decide('code', await built('upgrade'))
   expect((await register('kg-2')).result).toEqual({ id: 'kg-2' })
   expect(await maker.query('weights', 'ownedBy', { owner: 'maker' })).toEqual(['kg-2'])
+}
+
+/** Approves and runs an algorithm as code, while the client of the release goes on with a built-in one. */
+async function measureWithCode(): Promise<void> {
+  await decide('contract', 'measuring', '1.1.0', '--from', '0')
+  for (const id of FOUNDERS) await until(() => isInForce(id, 'measuring', '1.1.0'), 'measuring 1.1.0')
+  const code = join(folder, 'taximeter.js')
+  expect((await spawned(['code', 'build', 'examples/taximeter/algorithm.ts', '--out', code])).exit).toBe(0)
+  const measure = async (id: number, ...args: string[]) => {
+    const outcome = await asAdmin(id, 'measure', ...args)
+    expect(outcome.exit, outcome.stderr).toBe(0)
+    return outcome.stdout
+  }
+  const tariff = '@examples/taximeter/tariff.json'
+  await measure(2, 'propose', 'city-fare', '1.0.0', tariff, '--code', code, '--certificate', 'DE-26-M-0107')
+  await measure(1, 'approve', 'city-fare', '1.0.0', '--code', code)
+  await measure(3, 'register', 'taxi-7', 'city-fare')
+  expect(await measure(3, 'run', 'taxi-7', '1.0.0', '@examples/taximeter/trip.json')).toContain('24.17 EUR')
 }
 
 /** A further replica gets the code in a snapshot. The archive is stopped meanwhile, so its ledger can be replayed. */
@@ -221,10 +242,12 @@ async function joinWithCode(): Promise<void> {
 }
 
 /** Runs a command of this build as the admin of an organization. */
-function org(id: number, ...args: string[]) {
+function asAdmin(id: number, ...args: string[]) {
   const network = ['--url', processes.url(1), '--genesis', join(folder, 'genesis.json')]
-  return spawned(['org', ...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
+  return spawned([...args, ...network, '--key', processes.cluster.adminKeyFile(organization(id))])
 }
+
+const org = (id: number, ...args: string[]) => asAdmin(id, 'org', ...args)
 
 /** Proposes the next version while replica 3 still runs the old release. */
 async function proposeVersion(): Promise<string> {
@@ -333,6 +356,7 @@ export async function upgradeFrom(release: string): Promise<void> {
   const proposal = await proposeVersion()
   await replace(3, RELEASE)
   await deployWeights()
+  await measureWithCode()
   await joinWithCode()
   const from = await switchVersion(proposal)
   await switchPki()
