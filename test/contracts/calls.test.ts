@@ -5,6 +5,7 @@ import type { fuel } from '../../src/contracts/fuel/contract.js'
 import type { changes as fuel11 } from '../../src/contracts/fuel/v1-1/contract.js'
 import type { BuiltInCalls } from '../../src/contracts/generated/calls.js'
 import type { governance } from '../../src/contracts/governance/contract.js'
+import type { changes as governance24 } from '../../src/contracts/governance/v2-4/contract.js'
 import type { identity } from '../../src/contracts/identity/contract.js'
 import type { logbook } from '../../src/contracts/logbook/contract.js'
 import type { measuring } from '../../src/contracts/measuring/contract.js'
@@ -21,7 +22,7 @@ type Changed<C extends Calls, N extends Calls> = { [K in keyof Calls]: Omit<C[K]
 
 interface Contracts {
   readonly fuel: Changed<typeof fuel, typeof fuel11>
-  readonly governance: typeof governance
+  readonly governance: Changed<typeof governance, typeof governance24>
   readonly identity: typeof identity
   readonly logbook: typeof logbook
   readonly measuring: Changed<typeof measuring, typeof measuring11>

@@ -68,6 +68,42 @@ describe('deployed code', () => {
     expect(history.map(({ code }) => code?.length)).toEqual([64, 64, undefined, 64])
   })
 
+  it('answers queries as soon as it is decided, unless its initial state is still to be written', async () => {
+    const { network, govern, upload, propose, vote } = start()
+    const queries = [
+      { name: 'version', summary: '', args: { type: 'object', additionalProperties: false }, refusals: [] },
+    ]
+    const deploy = (declared: object) => {
+      const { version = '1.0.0' } = declared as { version?: string }
+      const file = handWritten(
+        `return JSON.stringify(['done', request.startsWith('["genesis"') ? [] : '${version}'])`,
+        {
+          queries,
+          ...declared,
+        },
+      )
+      upload(file)
+      vote(propose(deploying(file)))
+    }
+    const ask = (name = 'probe') => network.query(name, 'version', {}).catch((error) => error.code)
+    deploy({})
+    expect(await ask()).toBe('1.0.0')
+    deploy({ version: '1.1.0', genesis: true })
+    expect(await ask()).toBe('1.1.0')
+    vote(propose({ kind: 'retire', contract: 'probe' }))
+    expect(await ask()).toBe('runtime/unknown-contract')
+    deploy({ name: 'started', genesis: true })
+    expect(await ask('started')).toBe('runtime/unknown-contract')
+    govern('withdraw', { proposal: 1 })
+    expect(await ask('started')).toBe('1.0.0')
+  })
+
+  it.each([{ properties: null }, { anyOf: 7 }])('is refused with a schema that has %j', (odd) => {
+    const args = { type: 'object', additionalProperties: false, ...odd }
+    const file = handWritten('', { queries: [{ name: 'odd', summary: '', args, refusals: [] }] })
+    expect(readCodeFile(file)).toEqual({ problem: expect.stringMatching(/properties|anyOf/) })
+  })
+
   it.each(['lanes', 'pki', 'replica', 'installed'])('cannot take the name %s', (name) => {
     const { network } = start(defineContract({ name: 'installed' }))
     expect(() => network.deploy(counter({ name }))).toThrow(

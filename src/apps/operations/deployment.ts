@@ -72,8 +72,8 @@ export async function deployWith(
   for (const admin of admins) {
     const { status } = resultOf(await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true }))
     if (status !== 'approved') continue
-    // Queries see the code from the next block on. A repeated vote changes nothing, and gives an idle network that block.
-    await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true })
+    // The next block writes an initial state. A repeated vote changes nothing, and gives an idle network that block.
+    if (file.declaration.genesis) await admin.submit(GOVERNANCE, 'vote', { proposal, approve: true })
     return deployed
   }
   return `${name} ${version} needs more votes on proposal ${proposal}`

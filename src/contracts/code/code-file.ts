@@ -191,20 +191,33 @@ function checkContract({ name, methods, queries, refusals, events }: ContractDec
     expect(code.startsWith(`${name}/`), `${code} does not begin with ${name}/`)
 }
 
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null && !Array.isArray(value)
+
 /**
  * Returns a stranger's schema without its patterns, which the host must not run.
  * @throws ContractMistake if it is not bounded, or has a keyword of the wrong type
  */
 export function structureOf(value: Json | undefined): Schema {
-  expect(typeof value === 'object' && value !== null && !Array.isArray(value), 'a schema is no object')
-  const { type, anyOf, items, properties, required = [], pattern = '', description = '', ...bounds } = value as Schema
+  expect(isObject(value), 'a schema is no object')
+  const {
+    type,
+    anyOf,
+    items,
+    properties = {},
+    required = [],
+    pattern = '',
+    description = '',
+    ...bounds
+  } = value as Schema
   const whole = (bound: unknown): number => {
     expect(typeof bound === 'number', `a schema of the type ${type} lacks a bound`)
     return bound
   }
   expect(typeof pattern === 'string' && typeof description === 'string', 'a pattern or description is no text')
   expect(type === undefined || typeof type === 'string', 'the type of a schema is no text')
-  if (Array.isArray(anyOf)) return { anyOf: anyOf.map(structureOf) }
+  expect(anyOf === undefined || Array.isArray(anyOf), 'anyOf is no list')
+  expect(isObject(properties), 'the properties of a schema are no object')
+  if (anyOf !== undefined) return { anyOf: anyOf.map(structureOf) }
   if (typeof bounds.const === 'string' || typeof bounds.const === 'number') return { const: bounds.const }
   if (type === 'boolean') return { type }
   if (type === 'string') return { type, minLength: whole(bounds.minLength ?? 0), maxLength: whole(bounds.maxLength) }
@@ -217,7 +230,7 @@ export function structureOf(value: Json | undefined): Schema {
       maxItems: whole(bounds.maxItems),
     }
   expect(type === 'object' && bounds.additionalProperties === false, 'a schema has no known type, or is an open object')
-  const members = Object.entries(properties ?? {}).map(([name, member]) => [name, structureOf(member as Json)] as const)
+  const members = Object.entries(properties).map(([name, member]) => [name, structureOf(member as Json)] as const)
   const names = new Set<unknown>(members.map(([name]) => name))
   expect(
     Array.isArray(required) && required.length <= members.length && required.every((name) => names.has(name)),

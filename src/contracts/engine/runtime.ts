@@ -323,7 +323,7 @@ class ContractRuntime implements Runtime {
   }
 
   async query(contract: string, name: string, args: unknown, reader: QueryReader, height: Height): Promise<Answer> {
-    const registered = this.#versions.inForce(contract, height, (key) => readText(reader, key))
+    const registered = this.#versions.answering(contract, height, (key) => readText(reader, key))
     if (registered === undefined) return { ok: false, ...unknown('contract', contract) }
     const entry = registered.queries.get(name)
     if (entry === undefined) return { ok: false, ...unknown('query', `${contract}/${name}`) }

@@ -56,6 +56,18 @@ export class Versions {
     return installed ?? this.#deployed.inForce(height, read).find((it) => it.contract.name === contract)
   }
 
+  /**
+   * Returns the version that answers queries after a block. Deployed code does so at once, because an idle network makes
+   * no next block. Only code with an initial state waits for the block that writes it.
+   */
+  answering(contract: string, height: Height, read: ReadText): Registered | undefined {
+    const installed = this.#installed(contract, height, read)
+    if (installed !== undefined) return installed
+    const deployed = this.#deployed.inForce(height + 1, read).find((it) => it.contract.name === contract)
+    if (deployed?.contract.genesis === undefined) return deployed
+    return this.#deployed.addedAt(height + 1, read).includes(deployed) ? undefined : deployed
+  }
+
   #installed(contract: string, height: Height, read: ReadText): Registered | undefined {
     const initial = this.#initial.get(contract)
     if (initial === undefined) return undefined
