@@ -138,7 +138,7 @@ describe('etalon measure', () => {
       at('net.json'),
     ]
     writeFileSync(file, NET)
-    writeFileSync(other, `${NET}\n`)
+    writeFileSync(other, `${NET};\n`)
     const proposal = ['propose', 'scale', '1.0.0', '{"tare":200}', '--certificate', 'X']
     const both = await measure(...proposal, '--code', file, '--algorithm', 'brake-2', '--key', key)
     expect([both.exit, both.stderr]).toEqual([2, expect.stringContaining('either --algorithm or --code')])
@@ -167,6 +167,8 @@ describe('etalon measure', () => {
     const offline = async (...more: readonly string[]) =>
       (await inProcess('measure', 'reevaluate', receipt, '{"gram":700}', '--genesis', at('genesis.json'), ...more))
         .stderr
+    expect(await offline('--parameters', parameters, '--code', saved)).toContain('identical to the receipt')
+    writeFileSync(saved, `\ufeff${NET.replaceAll('\n', '\r\n')}\r\n`)
     expect(await offline('--parameters', parameters, '--code', saved)).toContain('identical to the receipt')
     expect(await offline('--parameters', parameters, '--code', other)).toContain('measure/other-code')
     expect(await offline('--parameters', parameters)).toContain('no file is given')

@@ -15,6 +15,12 @@ function builtText(path: string): string {
   return `${text.trimEnd()}\n`
 }
 
+/** Reads a file that was saved from the ledger. Its uploader may have given it an end that no build has. */
+export function readSavedCode(path: string, hash: string): string {
+  const text = readTextFile(path, FILE_BYTES_MAX.record)
+  return hashText(nativeSuite, text) === hash ? text : builtText(path)
+}
+
 /** Returns whether a path names a file of `etalon code build`. */
 export const isBuiltFile = (path: string): boolean =>
   existsSync(path) && statSync(path).isFile() && isCodeFile(builtText(path))

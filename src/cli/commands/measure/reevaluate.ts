@@ -1,3 +1,4 @@
+import { readSavedCode } from '../../../apps/code/built-file.js'
 import {
   evaluateAgain,
   measuredOf,
@@ -29,7 +30,7 @@ export const reevaluate = withTableOptions(reading('reevaluate'))
     const { finding, origin = 'operator', signed = null } = measured
     const { software, version } = finding
     const inputs = await readRawData(inputsText, options)
-    const code = options.code === undefined ? undefined : readTextFile(options.code)
+    const code = options.code === undefined ? undefined : readSavedCode(options.code, finding.codeHash)
     const fromLedger = async (): Promise<Software> => {
       const client = readerOf(options)
       const record = await readVersion(client, software, version)
