@@ -127,9 +127,10 @@ async function changeLeader(): Promise<void> {
   await settle()
 }
 
+/** The status has the height of a snapshot a moment before its installation is complete and counted. */
 async function expectSnapshotInstalled(id: number): Promise<void> {
-  const metrics = await (await fetch(`${processes.url(id)}/metrics`)).text()
-  expect(metrics).toMatch(/snapshot_total\{kind="installed"\} [1-9]/)
+  const metrics = async () => (await fetch(`${processes.url(id)}/metrics`)).text()
+  await until(async () => /snapshot_total\{kind="installed"\} [1-9]/.test(await metrics()), 'an installed snapshot')
 }
 
 /** The archive is stopped meanwhile, because the new replica would take its blocks instead of a snapshot. */
