@@ -184,6 +184,16 @@ test.skipIf(!isInstalled)('the page about measuring runs code from the ledger in
   await page.getByRole('button', { name: 'Compute again' }).click()
   await page.getByText('Your browser computed the same result.').waitFor()
   await page.getByText('24.17 EUR').waitFor()
+  // The files begin with the columns of release 0.4.0.
+  for (const [title, header] of [
+    ['Measuring systems', /^\W*System\W+Software\W+Operator\W+Registered\W[^\n]*Instrument\W*$/],
+    ['Results of taxi-7', /^\W*Number\W+Time\W+Event\W+Version\W+Result\W+Transaction\W+Raw data\W*$/],
+  ] as const) {
+    const download = page.waitForEvent('download')
+    const card = page.locator('.card').filter({ has: page.getByRole('heading', { name: title }) })
+    await card.getByRole('button', { name: 'CSV' }).click()
+    expect(readFileSync(await (await download).path(), 'utf8').split('\n')[0]).toMatch(header)
+  }
   await close(page)
 })
 

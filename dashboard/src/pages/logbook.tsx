@@ -137,7 +137,7 @@ function Entries({ by, name }: { readonly by: By; readonly name: string }) {
   const { filters } = useAddress()
   const other = by === 'subject' ? 'category' : 'subject'
   return (
-    <Card title={t('entriesOf', { name })} note={t('readingsNote')}>
+    <Card title={t('entriesOf', { name })}>
       <div class="query">
         <TextFilter name="text" label={t('textInEntries')} />
       </div>

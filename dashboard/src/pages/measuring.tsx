@@ -105,9 +105,10 @@ function Systems(properties: { readonly records: readonly SystemRecord[]; readon
     },
     { title: t('software'), cell: ({ software }) => software },
     { title: t('operator'), cell: ({ operator }) => operator },
-    { title: t('instrument'), cell: ({ instrument }) => instrument ?? '–' },
     { title: t('registered'), cell: ({ registered }) => <Moment at={registered} /> },
     stateColumn(({ system }) => measuringKeys.system(system)),
+    // Programs read the columns of a file by their position, so new ones come last.
+    { title: t('instrument'), cell: ({ instrument }) => instrument ?? '–' },
   ]
   return (
     <Table
@@ -134,12 +135,12 @@ function Results({ system }: { readonly system: string }) {
           { title: t('eventName'), cell: ({ name }) => name.replace('measuring/', '') },
           { title: t('versionName'), cell: ({ data }) => String(data.version ?? '–') },
           { title: t('result'), cell: ({ data }) => <Outcome data={data} /> },
+          transactionColumn(t('proof')),
           {
             title: t('rawData'),
             cell: ({ name, data }) =>
               name === 'measuring/measured' ? originText((data.signed ?? null) as Origin['signed']) : '–',
           },
-          transactionColumn(t('proof')),
           {
             title: t('reevaluation'),
             csv: () => ({}),
