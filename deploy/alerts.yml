@@ -30,6 +30,11 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "Two processes use the key of one replica. Stop both."
+      - alert: EtalonTakeover
+        expr: etalon_takeover_due_seconds
+        labels: { severity: critical }
+        annotations:
+          summary: "Votes have given {{ $labels.organization }} a new admin. `etalon status` shows when all its keys are retired."
       - alert: EtalonReplicaBehind
         expr: etalon_finalized_height < on (instance) max by (instance) (etalon_peer_finalized_height) - 100
         for: 5m

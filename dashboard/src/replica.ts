@@ -31,6 +31,8 @@ export interface Status {
   readonly reads: 'open' | 'members'
   readonly contractVersions: readonly { readonly name: string; readonly version: string; readonly inForce: boolean }[]
   readonly missingVersions: readonly MissingVersion[]
+  readonly pendingSwitches: readonly Omit<MissingVersion, 'lacking'>[]
+  readonly takeovers: readonly { readonly organization: string; readonly proposal: number; readonly dueMs: number }[]
   readonly regency: number
   readonly leader: number
   readonly finalized: number

@@ -514,6 +514,14 @@ export const ERROR_GROUPS = {
         remedy:
           'Use the file that `etalon keys` wrote with `--public`. To admit an organization, use `public.json` of `etalon init organization`.',
       },
+      'org/needs-governance': {
+        title: 'The version of governance that the network runs lacks this kind of change',
+        remedy: 'Switch governance first: `etalon org propose contract governance 2.4.0`.',
+      },
+      'org/would-stop': {
+        title: 'On the way to the height, a version starts that too few replicas have',
+        remedy: 'Install the version on the replicas that lack it, or cancel its switch.',
+      },
       'org/no-initial-state': {
         title: 'Votes would add a contract without its initial state',
         remedy:

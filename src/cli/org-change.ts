@@ -1,6 +1,9 @@
 import type { ProposedChange } from '../apps/operations/founding/admission.js'
-import type { Change } from '../contracts/governance/records.js'
+import { timeText } from '../base/time-text.js'
+import type { Change, NewAdmin } from '../contracts/governance/records.js'
+import type { Takeover } from '../contracts/governance/v2-4/records.js'
 import { boundsText } from './bounds-text.js'
+import { durationText } from './output.js'
 
 /** Changes that organizations vote on, formatted for people. */
 
@@ -29,11 +32,17 @@ export function changeText(change: Change | ProposedChange): string {
     case 'parameters':
       return `set the parameters of ${change.contract}`
     case 'contract':
-      return `run ${change.contract} ${change.version} from height ${change.from}`
+      return `run ${change.contract} ${change.version} ${change.from === 0 ? 'as soon as possible' : `from height ${change.from}`}`
     case 'code':
       return `deploy ${change.contract} ${change.version}`
     case 'retire':
       return `retire ${change.contract}`
+    case 'cancel-switch':
+      return `cancel the pending switches of ${change.contract}`
+    case 'replace-admin':
+      return `give ${change.organization} a new admin, and retire all its other keys`
+    case 'keep-admins':
+      return `cancel the new admin of ${change.organization}`
   }
 }
 
@@ -46,7 +55,9 @@ export function changeDetail(change: Change): string {
     case 'rotate':
       return `${text}: ${change.consensusKey}`
     case 'admit':
-      return `${text}; its admin is ${change.admin.name} with ${change.admin.keyType} key ${change.admin.publicKey}`
+      return `${text}; ${adminText(change.admin)}`
+    case 'replace-admin':
+      return `${text} ${durationText(change.delayMs)} after the approval; ${adminText(change.admin)}`
     case 'parameters':
       return `${text} to ${JSON.stringify(change.values)}`
     case 'contract':
@@ -56,5 +67,12 @@ export function changeDetail(change: Change): string {
       return text
   }
 }
+
+const adminText = ({ name, keyType, publicKey }: NewAdmin): string =>
+  `its admin is ${name} with ${keyType} key ${publicKey}`
+
+/** Says that an organization is about to lose its keys. */
+export const takeoverText = ({ organization, proposal, dueMs, admin }: Takeover): string =>
+  `warning: proposal ${proposal} retires all keys of ${organization} at ${timeText(dueMs)}; then ${adminText(admin)}`
 
 export const rolesText = (roles: readonly string[]): string => (roles.length === 0 ? 'no role' : roles.join(', '))

@@ -73,6 +73,10 @@ export function take(state: CoreState, input: Input, out: Effect[]): void {
     case 'measured':
       state.peers.measure(input.roundTripMs, input.proposalMs)
       break
+    case 'awaited':
+      state.proposer.await(input.height)
+      propose(state, out)
+      break
     case 'outdated':
       answer(state, input.from, input.height, out)
       break

@@ -101,6 +101,8 @@ export type Input =
   | { readonly kind: 'timeout'; readonly timer: Timer }
   /** Measurements of this replica: the (Q - 1)-th smallest round trip, and the time for a full proposal, ms. */
   | { readonly kind: 'measured'; readonly roundTripMs: number; readonly proposalMs: number }
+  /** A change of contracts takes effect at this height, so an idle network should reach it (rule V1). */
+  | { readonly kind: 'awaited'; readonly height: Height }
   /** A peer sent a vote for a height that no longer needs votes. */
   | { readonly kind: 'outdated'; readonly from: ReplicaId; readonly height: Height }
   /** A peer fetches batches from this replica. */

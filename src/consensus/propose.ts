@@ -65,14 +65,14 @@ function nextOf(state: CoreState, lane: ReplicaId, head: LanePlace): PooledBatch
 
 /**
  * Returns whether an empty block is needed. They complete a view that ends, and begin a new one (rule V3). In an idle
- * network, they also help peers that may vote only above some height (rule T2).
+ * network, they also lead up to a change of contracts (rule V1), and help peers that may vote only above some height (rule T2).
  */
 function isEmptyBlockDue(state: CoreState): boolean {
   const { options } = state
   const { final, last: lastHeight } = state.heights
   const { nextFree, last: lastProposal } = state.proposer
   const { nowMs } = state.time
-  if (lastHeight !== undefined) return true
+  if (lastHeight !== undefined || nextFree <= state.proposer.awaited) return true
   if (final === baseOf(options) && final > 0 && nextFree === final + 1) return true
   if (nowMs - lastProposal.atMs < EMPTY_EVERY_MS || isOpen(state)) return false
   return [...state.proposer.emptyUntil.values()].some(({ height }) => final <= height)

@@ -45,7 +45,7 @@ export const BUILT_IN_CONTRACTS: readonly Contract[] = [
 ]
 
 const SYSTEM: Omit<SystemContracts, 'deployed'> = {
-  identity: { contract: identity.name, organizations, keys: memberKeys },
+  identity: { contract: identity.name, organizations, keys: memberKeys, addingKeys: ['enroll', 'rotate'] },
   governance: { contract: governance.name, settings: contractSettings, versions: contractVersions },
 }
 

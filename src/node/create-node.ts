@@ -44,6 +44,7 @@ import { BlockClock } from './monitoring/block-times.js'
 import { contractReports } from './monitoring/contract-reports.js'
 import { ContractWatchdog } from './monitoring/contract-watchdog.js'
 import { CounterMap } from './monitoring/counters.js'
+import { LedgerGrowth } from './monitoring/ledger-growth.js'
 import { shieldLogger } from './monitoring/logger.js'
 import { droppedLines } from './monitoring/standard-streams.js'
 import { createTracing } from './monitoring/tracing.js'
@@ -164,6 +165,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
     const workers = verifyWorkers === 0 ? undefined : new WorkerPool(verifyWorkers, loaded, options.logger)
     const verifier = workers ?? inlineVerifier(nativeSuite)
     opened.push(verifier)
+    const growth = new LedgerGrowth(config.data, options.logger)
     const keyRing = new FileKeyRing(config.keys, keys)
     const addressed = withAddresses(transport, config.peers)
     const replica: Replica = new Replica(
@@ -200,6 +202,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
           const now = performance.now()
           const written = blocks.observe(event, now)
           trace?.(event, now, written)
+          growth.observe(event, now)
           tip.observe(event)
         },
       },
@@ -221,6 +224,7 @@ export async function startNode(given: NodeConfig, tuned: TunedOptions): Promise
         counters: () => allCounters(counters, transport),
         authenticate: (token) => live.authenticate(token),
         quotaOf: (client) => live.quotaOf(client),
+        added: () => growth.sums(),
         onWritten: (listener) => blocks.onWritten(listener),
       },
     )

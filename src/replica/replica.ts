@@ -132,9 +132,7 @@ export class Replica implements ReplicaInterface {
 
   /** Returns the contracts of this replica, and the members that lack a proposed or approved version. */
   releases(): Releases {
-    const { context, ledger, peers, runtime } = this.#parts
-    const members = context.views.current.view.replicas
-    return releasesOf({ self: context.self, members, heard: peers.all, runtime, ledger })
+    return releasesOf(this.#parts)
   }
 
   /** Returns whether blocks can become final, as this replica sees it. */

@@ -15,6 +15,7 @@ import { ClockWatch } from './maintenance/clock-watch.js'
 import { DiskWatch } from './maintenance/disk-watch.js'
 import { KeyAnnouncer } from './maintenance/key-announcer.js'
 import { LedgerCare } from './maintenance/ledger-care.js'
+import { OldKeys } from './maintenance/old-keys.js'
 import { Readiness } from './maintenance/readiness.js'
 import { type ReplicaOptions, SNAPSHOT_EVERY_BLOCKS } from './options.js'
 import { CoreInForce } from './ordering/core-in-force.js'
@@ -93,6 +94,7 @@ export function wire(
   const governing = {
     ...serving,
     announcer: new KeyAnnouncer(context, serving),
+    oldKeys: new OldKeys(context, serving),
     readiness: new Readiness(context, serving),
   }
   const speaking = { ...governing, statuses: new StatusSender(governing, options.instance) }

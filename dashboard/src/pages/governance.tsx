@@ -22,7 +22,7 @@ import { Choice } from '../parts/filters.js'
 import { Moment, StateProof } from '../parts/links.js'
 import { Loaded } from '../parts/loaded.js'
 import { Mark } from '../parts/mark.js'
-import { MissingVersions } from '../parts/missing-versions.js'
+import { PendingChanges } from '../parts/pending-changes.js'
 import { type Column, Table } from '../parts/table.js'
 import { Value } from '../parts/value.js'
 import { allValues, entries, get, query } from '../replica.js'
@@ -40,7 +40,7 @@ const STATUS_TEXTS = {
 /** Who decides, what was proposed, who voted, and which settings are in force. */
 export const GovernancePage = ({ live }: { readonly live: Live }) => (
   <>
-    <MissingVersions status={live.status} />
+    <PendingChanges status={live.status} />
     <Members />
     <Proposals />
     <Parameters />

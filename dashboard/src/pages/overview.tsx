@@ -8,7 +8,7 @@ import { Chart } from '../parts/chart.js'
 import { Figures } from '../parts/figures.js'
 import { LeaderChanges } from '../parts/leader-changes.js'
 import { Mark } from '../parts/mark.js'
-import { MissingVersions } from '../parts/missing-versions.js'
+import { PendingChanges } from '../parts/pending-changes.js'
 import { RoundTrips } from '../parts/round-trips.js'
 import { Signatures } from '../parts/signatures.js'
 import { type Column, Table } from '../parts/table.js'
@@ -27,7 +27,7 @@ export function OverviewPage({ live }: { readonly live: Live }) {
   return (
     <>
       {isReachable ? <Headline live={live} status={status} members={members.length} /> : null}
-      <MissingVersions status={status} />
+      <PendingChanges status={status} />
       <StoppedArchives of={archives} />
       <Figures status={status} blocks={blocks} members={members} />
       <Card title={t('rate')}>

@@ -194,9 +194,24 @@ export const NETWORK = {
   transactionIds: ['Ids of the transactions', 'Kennungen der Transaktionen', 'Identificadores das transações'],
   release: ['Release', 'Release', 'Versão'],
   proposedMissing: [
-    'Proposal {proposal} needs {name} {version}, which is missing at {members}. Install it there before you vote: a replica without it stops at height {from}.',
-    'Vorschlag {proposal} braucht {name} {version}. Diese Version fehlt bei {members}. Installieren Sie sie dort vor der Abstimmung: Ohne sie hält eine Replik bei Höhe {from} an.',
-    'A proposta {proposal} precisa de {name} {version}, que falta em {members}. Instale essa versão antes de votar: sem ela, uma réplica para na altura {from}.',
+    'Proposal {proposal} needs {name} {version}, which is missing at {members}. Install it there before you vote: a replica without it stops at the switch.',
+    'Vorschlag {proposal} braucht {name} {version}. Diese Version fehlt bei {members}. Installieren Sie sie dort vor der Abstimmung: Ohne sie hält eine Replik beim Wechsel an.',
+    'A proposta {proposal} precisa de {name} {version}, que falta em {members}. Instale essa versão antes de votar: sem ela, uma réplica para na troca.',
+  ],
+  noQuorumHasIt: [
+    'Without a quorum that has it, the whole network stops.',
+    'Ohne ein Quorum, das sie hat, hält das ganze Netz an.',
+    'Sem um quórum que a tenha, toda a rede para.',
+  ],
+  pendingSwitch: [
+    'Proposal {proposal} switches to {name} {version} at height {from}, in {blocks} blocks.',
+    'Vorschlag {proposal} wechselt bei Höhe {from} zu {name} {version}, in {blocks} Blöcken.',
+    'A proposta {proposal} troca para {name} {version} na altura {from}, em {blocks} blocos.',
+  ],
+  takeover: [
+    'Proposal {proposal} gives {organization} a new admin. Its keys are frozen, and are all retired at {time}.',
+    'Vorschlag {proposal} gibt {organization} einen neuen Administrator. Die Schlüssel sind eingefroren und werden am {time} alle stillgelegt.',
+    'A proposta {proposal} dá a {organization} um novo administrador. Suas chaves estão congeladas e serão todas desativadas em {time}.',
   ],
   approvedMissing: [
     '{name} {version} is approved, but missing at {members}. A replica without it stops at height {from}.',

@@ -49,11 +49,11 @@ export async function resolveDid(client: EtalonClient, id: string) {
   return { document, didDocumentMetadata: first.didDocumentMetadata }
 }
 
-/** Returns whether an admission may carry the proof that its admin has the key. */
-export async function takesPossession(client: EtalonClient): Promise<boolean> {
+/** Returns whether the next block runs this version of `governance`, or a later one. */
+export async function runsGovernance(client: EtalonClient, least: string): Promise<boolean> {
   const { genesis } = client.light
   const { value = [], height } = await client.state(`${GOVERNANCE}/${contractVersions.key(GOVERNANCE)}`)
   const version =
     (value as VersionsRecord).findLast(({ from }) => from <= height + 1)?.version ?? genesis.contracts?.governance
-  return version !== undefined && compareVersions(version, '2.3.0') >= 0
+  return version !== undefined && compareVersions(version, least) >= 0
 }

@@ -1,5 +1,6 @@
 import type { EtalonError } from '../../base/errors.js'
 import { askReplica } from '../../client/ask.js'
+import type { AddedBytes } from '../../node/monitoring/ledger-growth.js'
 import type { ReplicaStatus } from '../../replica/interface.js'
 import type { Releases } from '../../replica/status/releases.js'
 
@@ -31,6 +32,7 @@ export interface ReplicaState
   readonly quorum: 'present' | 'forming' | 'lost'
   readonly noQuorumSinceMs?: number
   readonly advice?: string
+  readonly added?: AddedBytes
 }
 
 /** The state of the replica at an address, or the code of the error. */

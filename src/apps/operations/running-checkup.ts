@@ -2,7 +2,7 @@ import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import type { Finding } from '../../node/checkup/finding.js'
 import { peerFinding } from '../../node/checkup/peer-checkup.js'
 import type { Member, ReplicaState } from './replica-states.js'
-import { MISSING_REMEDY, missingText } from './versions.js'
+import { MISSING_REMEDY, missingIn, missingText } from './versions.js'
 
 export interface Status extends ReplicaState {
   readonly clockAheadMs: number
@@ -51,7 +51,8 @@ function replicaFindings({ advice, clockAheadMs, health, organization, problem, 
   ]
 }
 
-function releaseFindings({ release = FIRST_RELEASE, peers, missingVersions = [] }: Status): readonly Finding[] {
+function releaseFindings(status: Status): readonly Finding[] {
+  const { release = FIRST_RELEASE, peers } = status
   const others = peers.map((peer) => `${peer.organization} ${peer.release ?? 'unknown'}`).join(', ')
   const text = `the replica runs ${release}${others === '' ? '' : `; peers: ${others}`}`
   const restart = {
@@ -61,7 +62,7 @@ function releaseFindings({ release = FIRST_RELEASE, peers, missingVersions = [] 
   }
   return [
     { what: 'release', isGood: true, text, ...(release === RELEASE ? {} : restart) },
-    ...missingVersions.map((missing) => ({
+    ...missingIn([status]).map((missing) => ({
       what: 'contracts',
       isGood: !missing.approved,
       isWarning: !missing.approved,

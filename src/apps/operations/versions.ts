@@ -1,43 +1,92 @@
 import { nativeSuite } from '../../base/crypto/native.js'
 import { EtalonError } from '../../base/errors.js'
-import type { ProposalRecord } from '../../contracts/governance/records.js'
+import type { EtalonClient } from '../../client/index.js'
+import { type Change, GOVERNANCE, type ProposalRecord } from '../../contracts/governance/records.js'
+import { versionsBefore } from '../../contracts/governance/switches.js'
 import { BUILT_IN_CONTRACTS, codeHashOf } from '../../contracts/index.js'
 import type { ContractVersion } from '../../protocol/types/index.js'
 import type { MissingVersion, Releases } from '../../replica/status/releases.js'
 import type { Say } from '../progress.js'
-import { statesIn, statusOf } from './replica-states.js'
+import { runsGovernance } from './governance.js'
+import { type ReplicaState, statesIn, statusOf } from './replica-states.js'
+
+/** A missing version, as several replicas report it. */
+interface Missing extends MissingVersion {
+  /** Too few members for a quorum are known to have it. */
+  readonly stopsNetwork: boolean
+}
 
 /** Says which members lack a version, and what follows from it. */
-export function missingText({ name, version, from, proposal, approved, lacking }: MissingVersion): string {
+export function missingText({ name, version, from, proposal, approved, lacking, stopsNetwork }: Missing): string {
   const members = lacking.map(({ organization, release }) => `${organization} (${release ?? 'not heard from'})`)
-  const effect = approved ? `runs from height ${from} on` : `proposal ${proposal} would run from height ${from} on`
-  return `${name} ${version}, which ${effect}, is missing at ${members.join(', ')}`
+  const when = from === 0 ? 'as soon as possible' : `from height ${from} on`
+  const effect = approved ? `runs ${when}` : `proposal ${proposal} would run ${when}`
+  const stop = stopsNetwork ? '; without a quorum that has it, the network stops there' : ''
+  return `${name} ${version}, which ${effect}, is missing at ${members.join(', ')}${stop}`
 }
 
 export const MISSING_REMEDY =
   'A replica without the version stops at that height. Install the release or the module that has it, before the vote.'
 
-/** Returns what the replicas report about versions. Release 0.1.0 reports nothing. */
-export async function reportedReleases(urls: readonly string[]): Promise<readonly Partial<Releases>[]> {
+/** Returns the states of the replicas that answer. Release 0.1.0 reports nothing about versions. */
+export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {
   return statesIn(await Promise.all(urls.map(statusOf)))
 }
 
-/** Returns one warning for each missing version. A member counts as lacking it if any replica says so. */
-export function missingWarnings(reports: readonly Partial<Releases>[], proposal?: number): readonly string[] {
+/** Returns each missing version once. A member counts as lacking it if any replica says so. */
+export function missingIn(reports: readonly ReplicaState[]): readonly Missing[] {
   const all = reports.flatMap(({ missingVersions = [] }) => missingVersions)
   const keyOf = ({ proposal, name, version }: MissingVersion): string => `${proposal} ${name} ${version}`
-  const versions = [...new Map(all.map((it) => [keyOf(it), it])).values()]
-  return versions
+  return [...new Map(all.map((it) => [keyOf(it), it])).values()].map((it) => {
+    const members = all.filter((other) => keyOf(other) === keyOf(it)).flatMap(({ lacking }) => lacking)
+    // A replica that has heard a member knows more than one that has not, so its entry comes last and stays.
+    const ordered = members.toSorted((a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b))
+    const lacking = [...new Map(ordered.map((member) => [member.replica, member])).values()]
+    return { ...it, lacking, stopsNetwork: reports.some((status) => lacking.length > spareMembers(status)) }
+  })
+}
+
+/** Returns how many members a quorum can do without. */
+const spareMembers = ({ voting, silentMembers, votesNeeded }: ReplicaState): number =>
+  voting + silentMembers.length - votesNeeded
+
+/** Returns one warning for each missing version. */
+export const missingWarnings = (reports: readonly ReplicaState[], proposal?: number): readonly string[] =>
+  missingIn(reports)
     .filter((it) => it.proposal === (proposal ?? it.proposal))
+    .map((it) => `warning: ${missingText(it)}`)
+
+/** Describes the approved switches that have not happened yet, and how far they are. */
+export function pendingTexts(reports: readonly ReplicaState[]): readonly string[] {
+  const [newest] = reports.filter((it) => it.pendingSwitches !== undefined).sort((a, b) => b.finalized - a.finalized)
+  const { pendingSwitches = [], finalized = 0 } = newest ?? {}
+  return pendingSwitches.map(({ name, version, from, proposal }) => {
+    return `pending: proposal ${proposal} runs ${name} ${version} from height ${from} on, in ${Math.max(0, from - finalized)} blocks`
+  })
+}
+
+/** Says how far a proposed switch is, and what becomes of the pending ones of its contract. */
+export async function switchNotes(
+  client: EtalonClient,
+  change: Extract<Change, { readonly kind: 'contract' }>,
+  reports: readonly ReplicaState[],
+): Promise<readonly string[]> {
+  const height = Math.max(0, ...reports.map(({ finalized }) => finalized))
+  const earliest = height + client.light.genesis.parameters.window + 2
+  const from = Math.max(change.from, earliest)
+  const known = await client.query(GOVERNANCE, 'versions', { contract: change.contract })
+  const kept = versionsBefore(known, { ...change, from }, earliest)
+  const replaces = kept.length < known.length && (await runsGovernance(client, '2.4.0'))
+  const notes = known
+    .filter((it) => it.from >= earliest)
     .map((it) => {
-      const members = all.filter((other) => keyOf(other) === keyOf(it)).flatMap(({ lacking }) => lacking)
-      // A replica that has heard a member knows more than one that has not, so its entry comes last and stays.
-      const ordered = members.toSorted(
-        (a, b) => a.replica - b.replica || Number('release' in a) - Number('release' in b),
-      )
-      const lacking = [...new Map(ordered.map((member) => [member.replica, member])).values()]
-      return `warning: ${missingText({ ...it, lacking })}`
+      const pending = `the switch to ${change.contract} ${it.version} at height ${it.from}`
+      if (!kept.includes(it) && replaces) return `an approval replaces ${pending}`
+      if (it.from < from) return `${pending} stays, and comes first`
+      return `only governance 2.4.0 can replace ${pending}; \`etalon org advance ${it.from}\` reaches that height`
     })
+  const far = `height ${from} is ${from - height} blocks away, and an idle network makes none; omit --from to switch at once`
+  return from > earliest ? [...notes, far] : notes
 }
 
 /** Returns the hashes under which the replicas have a version, without duplicates. */
@@ -69,15 +118,13 @@ export function builtInCode(name: string, version: string): string | undefined {
  * Warns of members that lack a proposed version. Refuses a version that neither this release nor the contacted replicas
  * have: if no replica has it, all of them stop, and no vote can revert the change.
  */
-export async function checkVersions(
+export function checkVersions(
   { id, changes }: ProposalRecord,
-  urls: readonly string[],
+  reports: readonly ReplicaState[],
   unseen: boolean,
   say: Say,
-): Promise<void> {
+): void {
   const versions = changes.filter((change) => change.kind === 'contract')
-  if (versions.length === 0) return
-  const reports = await reportedReleases(urls)
   const warnings = missingWarnings(reports, id)
   for (const warning of warnings) say(warning)
   if (warnings.length > 0) say(MISSING_REMEDY)
@@ -88,7 +135,7 @@ export async function checkVersions(
     if (haveIt.length > 0 && haveIt.length === reports.length && warnings.length === 0) continue
     throw new EtalonError(
       'org/version-unseen',
-      `this release lacks ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at height ${from}`,
+      `this release lacks ${name} ${version} with code ${code}, and not all replicas have it; replicas without it stop at ${from === 0 ? 'the switch' : `height ${from}`}`,
     )
   }
 }

@@ -1,7 +1,8 @@
 import { randomBytes } from 'node:crypto'
 import { publicPart, publicPartOfReplica } from '../../apps/operations/founding/public-part.js'
-import { toHex } from '../../base/bytes.js'
+import { toHex, utf8 } from '../../base/bytes.js'
 import { EtalonError } from '../../base/errors.js'
+import { type MemberKey, readMemberKey } from '../../client/index.js'
 import { generateMemberKey, tokenHash } from '../../node/config/network-files.js'
 import { refuseExisting, writeNewJson } from '../../node/files/new-file.js'
 import { encryptSecret, isEncrypted } from '../../node/keys/encrypted-secret.js'
@@ -15,6 +16,7 @@ import {
   writeSecretText,
 } from '../../node/keys/keystore.js'
 import { readPassphrase } from '../../node/keys/passphrase.js'
+import { takeoverStatement } from '../../protocol/codec/key-statement.js'
 import { command, group, reading } from '../command.js'
 import { checkName } from '../names.js'
 import { printResult, say } from '../output.js'
@@ -66,6 +68,31 @@ export const memberKey = command('member')
       `an admin of ${organization} enrolls the member with: etalon org enroll ${name} --public ${file} --kind operator --key ADMIN-KEY`,
     )
     if (options.public === undefined) say('to write the public part to a file, use `etalon keys show --public`')
+  })
+
+const adminKey = command('admin')
+  .description('create the key of a new admin, for an organization whose admin keys are lost or stolen')
+  .requiredOption('--organization <id>', 'id of the organization')
+  .option('--name <name>', 'name of the admin', 'admin')
+  .requiredOption('--out <file>', 'key file to write')
+  .requiredOption('--public <file>', 'file for the others, with the public key and the proof of its possession')
+  .action(async (options) => {
+    checkName('--organization', options.organization)
+    checkName('--name', options.name)
+    refuseExisting(options.public)
+    const key = generateMemberKey(options.organization, options.name)
+    writeSecretFile(options.out, key)
+    const { organization, name, keyType, publicKey } = key
+    const { signer } = readMemberKey(JSON.stringify(key)) as MemberKey
+    const possession = toHex(await signer.sign(utf8(takeoverStatement(organization, key))))
+    const part = { organization, name, keyType, publicKey }
+    writeNewJson(options.public, { ...part, possession })
+    const text = card(`secret key of a new admin: ${options.out}`, Object.entries(part))
+    printResult(options.json, { file: options.out, ...part, possession }, text)
+    say(UNENCRYPTED)
+    say(
+      `another organization proposes it with: etalon org propose replace-admin ${organization} ${options.public} --key ADMIN-KEY`,
+    )
   })
 
 export const showKey = reading('show')
@@ -128,6 +155,7 @@ export const keys = group('keys')
   .addCommand(replicaKey)
   .addCommand(addKey)
   .addCommand(memberKey)
+  .addCommand(adminKey)
   .addCommand(showKey)
   .addCommand(encrypt)
   .addCommand(token)

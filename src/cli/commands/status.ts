@@ -11,13 +11,14 @@ import {
   twinsIn,
   unansweredMember,
 } from '../../apps/operations/replica-states.js'
-import { MISSING_REMEDY, missingWarnings } from '../../apps/operations/versions.js'
+import { MISSING_REMEDY, missingWarnings, pendingTexts } from '../../apps/operations/versions.js'
 import { FIRST_RELEASE } from '../../base/release.js'
 import { timeText } from '../../base/time-text.js'
 import { archiveLines, archivesOf } from '../archive-status.js'
 import { boundsText } from '../bounds-text.js'
 import { reading } from '../command.js'
 import { urlsOf } from '../network.js'
+import { takeoverText } from '../org-change.js'
 import { failUnless, printResult, readDuration, say, WaitText } from '../output.js'
 import { columns } from '../table.js'
 
@@ -45,7 +46,10 @@ export const status = reading('status')
     const table = columns([HEADINGS, ...rows.map((row) => cells(row, unanswered))])
     const missing = missingWarnings(statesIn(rows))
     const notes = [...standstill(rows), ...twinsIn(rows).map(twinText), ...adviceIn(rows)]
-    const lines = [table, ...limits, ...notes, ...missing, ...(missing.length === 0 ? [] : [MISSING_REMEDY])]
+    const takeovers = new Set(statesIn(rows).flatMap((it) => (it.takeovers ?? []).map(takeoverText)))
+    const decided = [...takeovers, ...pendingTexts(statesIn(rows)), ...missing]
+    const lines = [table, ...limits, ...addedLines(rows), ...notes, ...decided]
+    if (missing.length > 0) lines.push(MISSING_REMEDY)
     const { archives, note } = await archivesOf(rows, options)
     printResult(options.json, { healthy, replicas, archives }, [...lines, ...archiveLines(archives)].join('\n'))
     if (note !== undefined) say(note)
@@ -62,6 +66,31 @@ function standstill(rows: readonly Row[]): readonly string[] {
   return since.length === 0 || states.some(({ quorum }) => quorum === 'present')
     ? []
     : [`the network has stood still since ${timeText(Math.min(...since))}`]
+}
+
+/** Organizations that the text names with their bytes. `--json` has all. */
+const ADDED_SHOWN = 8
+
+/** Says who fills the disks, according to the replica that has counted the most blocks. */
+function addedLines(rows: readonly Row[]): readonly string[] {
+  const [added] = statesIn(rows)
+    .flatMap((state) => state.added ?? [])
+    .sort((a, b) => b.blocks - a.blocks)
+  const largest = Object.entries(added?.bytes ?? {}).sort(([, a], [, b]) => b - a)
+  if (added === undefined || largest.length === 0) return []
+  const shares = largest.slice(0, ADDED_SHOWN).map(([organization, bytes]) => `${organization} ${sizeText(bytes)}`)
+  const more = largest.length > ADDED_SHOWN ? `, and ${largest.length - ADDED_SHOWN} more` : ''
+  const part = added.blocks < added.height ? ` in ${added.blocks} of ${added.height} blocks` : ''
+  return [`added to the ledger${part}: ${shares.join(', ')}${more}`]
+}
+
+function sizeText(bytes: number): string {
+  const units = ['bytes', 'kB', 'MB', 'GB', 'TB']
+  const power = Math.max(
+    0,
+    units.findLastIndex((_, i) => Math.abs(bytes) >= 1_000 ** i),
+  )
+  return `${(bytes / 1_000 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`
 }
 
 /** Returns the advice of the replicas. What only one of several says may be about itself. */

@@ -20,6 +20,8 @@ export class Proposer {
   latencyMs = 0
   /** Heights up to which empty blocks are proposed, by abstaining peer. */
   readonly emptyUntil = new Map<ReplicaId, { readonly height: Height; readonly grantedMs: number }>()
+  /** Height up to which empty blocks are proposed for a change of contracts. */
+  awaited: Height = 0
 
   constructor(nextFree: Height) {
     this.nextFree = nextFree
@@ -51,6 +53,10 @@ export class Proposer {
 
   grantEmptyBlocks(peer: ReplicaId, height: Height, nowMs: number): void {
     this.emptyUntil.set(peer, { height, grantedMs: nowMs })
+  }
+
+  await(height: Height): void {
+    this.awaited = height
   }
 
   audit(executedFinal: Height, boundTop: Height): void {

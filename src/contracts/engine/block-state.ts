@@ -33,6 +33,10 @@ export class StateUnreadable extends Error {
 /** Canonical JSON of a value, or `undefined` if the key is absent. */
 type Text = string | undefined
 
+const NOT_ASCII = /[\u0080-\uffff]/
+const utf8Length = (text: string): number => (NOT_ASCII.test(text) ? utf8(text).length : text.length)
+const sizeOf = (key: string, text: Text): number => (text === undefined ? 0 : utf8Length(key) + utf8Length(text))
+
 /**
  * The state during the execution of a block: the changes of the block on top of the ledger. Values are kept as
  * canonical JSON.
@@ -52,6 +56,13 @@ export class BlockState {
     const changed = this.#changed.get(key)
     if (changed !== undefined || this.#changed.has(key)) return changed
     return this.#fromLedger(key)
+  }
+
+  /** Returns the bytes by which changes would grow the state. The result is negative if they shrink it. */
+  growthBy(changes: ReadonlyMap<string, Text>): number {
+    let growth = 0
+    for (const [key, text] of changes) growth += sizeOf(key, text) - sizeOf(key, this.text(key))
+    return growth
   }
 
   /** Applies the changes of a successful transaction. */

@@ -120,6 +120,11 @@ export class Call implements TaskContext {
     return new Namespace(contract, this.#overlay(), readOnly, this)
   }
 
+  /** Version of the contract that is called. */
+  get version(): string {
+    return this.#entry.contract.version
+  }
+
   isInstalled(contract: string): boolean {
     return this.#block.isInstalled(contract)
   }

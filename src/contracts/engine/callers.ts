@@ -48,10 +48,16 @@ export class Callers {
     this.#organizations.clear()
   }
 
-  of({ organization, authentication }: Transaction): Caller | RuntimeRefusal {
-    return authentication.mode === 'signed'
-      ? this.#signed(authentication.publicKey, authentication.keyType, organization)
-      : this.#vouched(authentication.client, organization)
+  of({ organization, authentication, contract, method }: Transaction): Caller | RuntimeRefusal {
+    const caller =
+      authentication.mode === 'signed'
+        ? this.#signed(authentication.publicKey, authentication.keyType, organization)
+        : this.#vouched(authentication.client, organization)
+    const addsKey = contract === this.#identity.contract && this.#identity.addingKeys.includes(method)
+    if (!addsKey || 'code' in caller) return caller
+    const frozen = this.#identity.organizations.get(this.#state, organization)?.frozen
+    if (frozen === undefined) return caller
+    return { code: 'identity/keys-frozen', detail: `proposal ${frozen.proposal} gives ${organization} a new admin` }
   }
 
   #signed(publicKey: string, keyType: KeyType, organization: string): Caller | RuntimeRefusal {

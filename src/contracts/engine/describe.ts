@@ -131,6 +131,11 @@ export const RUNTIME_REFUSALS = {
     title: 'The organization was expelled by votes. Nobody can act for it any more',
     remedy: 'Let another organization act.',
   },
+  'identity/keys-frozen': {
+    title: 'Votes have given the organization a new admin. Until it takes over, no key can be enrolled or rotated',
+    remedy:
+      'Wait for the new admin. If you did not ask for one, have the others vote on `etalon org propose keep-admins`.',
+  },
   'identity/unknown-key': {
     title: 'The key is not enrolled, or it is retired',
     remedy: 'Use another key, or have an admin enroll this one.',

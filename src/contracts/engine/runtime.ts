@@ -72,6 +72,13 @@ interface Judged {
 
 type Prepared = RuntimeRefusal | PreparedCall
 
+/** What one transaction has left behind. */
+interface Ran {
+  readonly receipt: Receipt
+  /** See `Execution.stateGrowth`. */
+  readonly growth: number | undefined
+}
+
 const EMPTY = new Uint8Array(0)
 const NO_EVENTS: readonly never[] = []
 
@@ -143,11 +150,14 @@ class ContractRuntime implements Runtime {
     const context = this.#contextOf(block, state, set)
     const callers = this.#callersFor(block, reader, state)
     const receipts: Receipt[] = []
+    const stateGrowth: (number | undefined)[] = []
     for (const transaction of transactions) {
-      receipts.push(this.#run(transaction, context, set, callers))
+      const { receipt, growth } = this.#run(transaction, context, set, callers)
+      receipts.push(receipt)
+      stateGrowth.push(growth)
       yield
     }
-    return { receipts, changes: state.changes(), contractSet: set.hash }
+    return { receipts, changes: state.changes(), contractSet: set.hash, stateGrowth }
   }
 
   #startAddedContracts(height: Height, state: BlockState, { byName }: ContractSet): void {
@@ -298,22 +308,23 @@ class ContractRuntime implements Runtime {
     return judged !== undefined && judged.by === by ? judged.prepared : examine(transaction, by)
   }
 
-  #run(transaction: Transaction, block: BlockContext, { byName }: ContractSet, callers: Callers): Receipt {
+  #run(transaction: Transaction, block: BlockContext, { byName }: ContractSet, callers: Callers): Ran {
     const prepared = this.#prepare(transaction, byName.get(transaction.contract))
-    if ('code' in prepared) return refusedReceipt(transaction, prepared)
+    if ('code' in prepared) return { receipt: refusedReceipt(transaction, prepared), growth: undefined }
     const { entry } = prepared
     const caller = authorized(entry.definition, callers.of(transaction))
-    if ('code' in caller) return refusedReceipt(transaction, caller)
+    if ('code' in caller) return { receipt: refusedReceipt(transaction, caller), growth: undefined }
     const outcome = this.#supervisor.call(prepared, (it) => runCall(block, it, transaction.id, caller))
-    if (outcome.kind === 'refused') return refusedReceipt(transaction, outcome.refusal)
-    if (outcome.kind === 'fault') return this.#faultReceipt(transaction, outcome.error)
+    if (outcome.kind === 'refused') return { receipt: refusedReceipt(transaction, outcome.refusal), growth: 0 }
+    if (outcome.kind === 'fault') return { receipt: this.#faultReceipt(transaction, outcome.error), growth: 0 }
     const { result, call } = outcome
+    const growth = call.changes === undefined ? 0 : block.state.growthBy(call.changes)
     if (call.changes !== undefined) {
       block.state.commit(call.changes)
       const { contract: identity } = this.#options.system.identity
       if (transaction.contract === identity || entry.contract.writes?.includes(identity) === true) callers.forget()
     }
-    return doneReceipt(transaction, result, call, this.#sink)
+    return { receipt: doneReceipt(transaction, result, call, this.#sink), growth }
   }
 
   #faultReceipt(transaction: Transaction, error: unknown): Receipt {

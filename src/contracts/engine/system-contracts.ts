@@ -31,12 +31,16 @@ export interface IdentityTables {
   readonly organizations: Table<OrganizationEntry>
   /** Ids are public keys, in lower-case hexadecimal. */
   readonly keys: Table<KeyEntry>
+  /** Methods of the contract that give an organization a further key. */
+  readonly addingKeys: readonly string[]
 }
 
 export type OrganizationEntry = {
   readonly roles: readonly Role[]
   /** Set when the organization was expelled. */
   readonly ended?: { readonly height: number }
+  /** Set while the organization waits for a new admin. */
+  readonly frozen?: { readonly proposal: number }
 }
 
 export type KeyEntry = {

@@ -415,6 +415,25 @@ export interface GovernanceMethods {
           readonly contract: string
         }
       | {
+          readonly kind: 'cancel-switch'
+          readonly contract: string
+        }
+      | {
+          readonly kind: 'replace-admin'
+          readonly organization: string
+          readonly admin: {
+            readonly keyType: 'ed25519' | 'p256'
+            readonly publicKey: string
+            readonly name: string
+          }
+          readonly possession: string
+          readonly delayMs: number
+        }
+      | {
+          readonly kind: 'keep-admins'
+          readonly organization: string
+        }
+      | {
           readonly kind: 'admit'
           readonly organization: string
           readonly name: string
@@ -527,6 +546,17 @@ export interface GovernanceMethods {
     readonly proposal: number
     readonly status: ProposalStatus
     readonly waitsFor: readonly number[]
+  }
+
+  /** Retires members of an organization whose new admin is due, and lets that admin take over when none is left. Replicas call it automatically. `isLast` confirms that the caller has found no further member. */
+  retireKeys(args: {
+    readonly organization: string
+    readonly proposal: number
+    readonly members: readonly string[]
+    readonly isLast: boolean
+  }): {
+    readonly retired: number
+    readonly isReplaced: boolean
   }
 
   /** Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file. */

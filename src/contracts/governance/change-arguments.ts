@@ -23,6 +23,16 @@ const ADDRESS_LENGTH_MAX = 128
  * @limit characters: `runtime/invalid-arguments`
  */
 const ORGANIZATION_NAME_LENGTH_MAX = 200
+/**
+ * Shortest delay from the approval of a new admin to its takeover.
+ * @limit ms: `runtime/invalid-arguments`
+ */
+export const TAKEOVER_DELAY_MS_MIN = 10_000
+/**
+ * Longest delay from the approval of a new admin to its takeover.
+ * @limit ms: `runtime/invalid-arguments`
+ */
+export const TAKEOVER_DELAY_MS_MAX = 90 * 24 * 3_600_000
 
 export const ProposalId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
 export const ReplicaId = Type.Integer({ minimum: 0, maximum: 99_999_999 })
@@ -82,9 +92,18 @@ export const ChangeArgument = changesWith(object(ADMISSION))
 const ProvenAdmission = object({ ...ADMISSION, possession: Type.Optional(Signature) })
 /** The same in version 2.3.0. */
 export const ProvenChangeArgument = changesWith(ProvenAdmission)
-const Deploying = [
+const LaterChanges = [
   object({ kind: Type.Literal('code'), contract: Contract, version: Version, code: Hash }),
   object({ kind: Type.Literal('retire'), contract: Contract }),
+  object({ kind: Type.Literal('cancel-switch'), contract: Contract }),
+  object({
+    kind: Type.Literal('replace-admin'),
+    organization: Name,
+    admin: ADMISSION.admin,
+    possession: Signature,
+    delayMs: Type.Integer({ minimum: TAKEOVER_DELAY_MS_MIN, maximum: TAKEOVER_DELAY_MS_MAX }),
+  }),
+  object({ kind: Type.Literal('keep-admins'), organization: Name }),
 ]
 /** The same from version 2.4.0 on. */
-export const DeployingChangeArgument = changesWith(ProvenAdmission, ...Deploying)
+export const DeployingChangeArgument = changesWith(ProvenAdmission, ...LaterChanges)

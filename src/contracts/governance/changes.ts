@@ -11,25 +11,20 @@ import {
   asJson,
   type Change,
   contractSettings,
-  contractVersions,
   nextKeys,
   type ParametersRecord,
   type ReplicaRecord,
   register,
   usedKeys,
+  type VersionsRecord,
   VIEW_EVENT,
   type ViewRecord,
   views,
 } from './records.js'
+import { applySwitch, firstHeight, switchProblem } from './switches.js'
 import { isPossessed, releaseKey } from './v2-3/possession.js'
 import { applyDeployment, deployProblem } from './v2-4/deploy.js'
-import { deployments } from './v2-4/records.js'
-
-/**
- * Approved versions of one contract.
- * @limit versions: `governance/bad-version`
- */
-export const VERSIONS_MAX = 64
+import { applyTakeover, setTakeover, takeoverProblem } from './v2-4/takeover.js'
 
 export type ChangeRefusal =
   | 'governance/bad-key'
@@ -52,8 +47,11 @@ export const CHANGE_REFUSALS: readonly ChangeRefusal[] = [
   'governance/bad-version',
 ]
 
+/** Refusals of the changes that version 2.4.0 adds. */
+export type LaterRefusal = 'governance/bad-deployment' | 'governance/bad-takeover'
+
 export interface ChangeProblem {
-  readonly code: ChangeRefusal | 'governance/bad-deployment'
+  readonly code: ChangeRefusal | LaterRefusal
   readonly detail: string
 }
 
@@ -65,10 +63,12 @@ interface SoFar {
   readonly organizations: Map<string, 'admitted' | 'expelled'>
   /** Keys of the admins of admitted organizations. */
   readonly keys: Set<string>
-  /** First heights of the versions, by contract. */
-  readonly versions: Map<string, readonly number[]>
+  /** The versions of each contract whose switches change. */
+  readonly versions: Map<string, VersionsRecord>
   /** Names under which code is deployed or retired. */
   readonly deployed: string[]
+  /** Organizations whose takeover begins or ends. */
+  readonly takenOver: string[]
 }
 
 const problem = (code: ChangeRefusal, detail: string): ChangeProblem => ({ code, detail })
@@ -79,7 +79,7 @@ export function changesProblem(
   changes: readonly Change[],
   replicas: readonly ReplicaRecord[],
 ): ChangeProblem | undefined {
-  const soFar: SoFar = { organizations: new Map(), keys: new Set(), versions: new Map(), deployed: [] }
+  const soFar: SoFar = { organizations: new Map(), keys: new Set(), versions: new Map(), deployed: [], takenOver: [] }
   for (const change of changes) {
     const found = changeProblem(ctx, change, soFar)
     if (found !== undefined) return found
@@ -120,7 +120,19 @@ function changeProblem(ctx: Context, change: Change, soFar: SoFar): ChangeProble
       return found === undefined ? undefined : problem('governance/bad-parameters', found)
     }
     case 'contract':
-      return versionProblem(ctx, change, soFar)
+    case 'cancel-switch': {
+      const detail = switchProblem(ctx, change, soFar)
+      return detail === undefined ? undefined : problem('governance/bad-version', detail)
+    }
+    case 'replace-admin':
+    case 'keep-admins': {
+      // An organization that the same proposal admits has no record yet, and needs no other admin.
+      if (!isOrganization(ctx, change.organization, soFar) || soFar.organizations.has(change.organization))
+        return unknownOrganization(change.organization)
+      const detail = takeoverProblem(ctx, change, soFar.takenOver)
+      soFar.takenOver.push(change.organization)
+      return detail === undefined ? undefined : { code: 'governance/bad-takeover', detail }
+    }
     case 'code':
     case 'retire': {
       const detail = deployProblem(ctx, change, [...soFar.deployed, ...soFar.versions.keys()])
@@ -168,31 +180,6 @@ function admitProblem(ctx: Context, change: Of<'admit'>, soFar: SoFar): ChangePr
 }
 
 /**
- * Does not check whether the release of this replica has the version. Releases can be installed before or after the
- * vote.
- */
-function versionProblem(
-  ctx: Context,
-  change: Of<'contract'>,
-  { versions, deployed }: SoFar,
-): ChangeProblem | undefined {
-  const { contract } = change
-  if (deployed.includes(contract) || deployments.has(ctx.state, contract))
-    return problem('governance/bad-version', `the name ${contract} belongs to deployed code`)
-  const known = contractVersions.get(ctx.state, contract) ?? []
-  const heights = [...known.map((version) => version.from), ...(versions.get(contract) ?? [])]
-  if (heights.length >= VERSIONS_MAX) {
-    return problem('governance/bad-version', `${contract} already has ${VERSIONS_MAX} versions`)
-  }
-  const last = heights.at(-1) ?? 0
-  const from = Math.max(change.from, firstHeight(ctx))
-  if (from <= last)
-    return problem('governance/bad-version', `another version of ${contract} already starts at height ${last}`)
-  versions.set(contract, [...(versions.get(contract) ?? []), from])
-  return undefined
-}
-
-/**
  * Applies approved changes. They must have passed `changesProblem`.
  * @param newest newest view, with the keys that were announced for the next one
  */
@@ -214,13 +201,14 @@ function applyChange(ctx: Context, proposal: number, change: Change): void {
   switch (change.kind) {
     case 'admit': {
       const { organization: id, name, roles, admin } = change
-      if (change.possession !== undefined) releaseKey(ctx, change)
+      if (change.possession !== undefined) releaseKey(ctx, admin.publicKey)
       const members = [{ ...admin, kind: 'admin' as const }]
       const identity = ctx.writable('identity')
       for (const { key, value } of organizationEntries({ id, name, roles, members }, at)) identity.set(key, value)
       return
     }
     case 'expel':
+      setTakeover(ctx, change.organization, undefined)
       changeOrganization(ctx, change.organization, { ended: at })
       return
     case 'roles':
@@ -231,13 +219,14 @@ function applyChange(ctx: Context, proposal: number, change: Change): void {
       contractSettings.set(ctx.state, change.contract, record)
       return
     }
-    case 'contract': {
-      const { contract, version, code } = change
-      const from = Math.max(change.from, firstHeight(ctx))
-      const known = contractVersions.get(ctx.state, contract) ?? []
-      contractVersions.set(ctx.state, contract, [...known, { version, code, from, proposal }])
+    case 'contract':
+    case 'cancel-switch':
+      applySwitch(ctx, proposal, change)
       return
-    }
+    case 'replace-admin':
+    case 'keep-admins':
+      applyTakeover(ctx, proposal, change)
+      return
     case 'code':
     case 'retire':
       applyDeployment(ctx, proposal, change)
@@ -252,12 +241,6 @@ function changeOrganization(ctx: Context, id: string, changes: Partial<Organizat
   const record = organizations.get(identity, id)
   if (record !== undefined) organizations.set(identity, id, { ...record, ...changes })
 }
-
-/**
- * A replica votes for an instance only after it has executed the one a window below, so from this height on all
- * replicas know the change.
- */
-const firstHeight = (ctx: Context): number => ctx.height + ctx.parameters.window + 1
 
 /** Creates the next view. */
 function enterView(ctx: Context, newest: ViewRecord, next: Pick<ViewRecord, 'replicas' | 'bounds'>): void {

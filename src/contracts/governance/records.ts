@@ -33,6 +33,9 @@ export type ReplicaRecord = {
   readonly addresses: readonly string[]
 }
 
+/** An admin whom votes give to an organization. */
+export type NewAdmin = { readonly name: string; readonly keyType: KeyType; readonly publicKey: string }
+
 /** A change that organizations vote on. */
 export type Change =
   | { readonly kind: 'add'; readonly replica: ReplicaRecord }
@@ -45,7 +48,7 @@ export type Change =
       readonly organization: string
       readonly name: string
       readonly roles: readonly Role[]
-      readonly admin: { readonly name: string; readonly keyType: KeyType; readonly publicKey: string }
+      readonly admin: NewAdmin
       /** Signature by which the admin claims its key for this organization. */
       readonly possession?: string
     }
@@ -64,6 +67,19 @@ export type Change =
   | { readonly kind: 'code'; readonly contract: string; readonly version: string; readonly code: string }
   /** Ends a deployed contract. Its state stays. */
   | { readonly kind: 'retire'; readonly contract: string }
+  /** Cancels the approved switches of a contract that are more than a window ahead. */
+  | { readonly kind: 'cancel-switch'; readonly contract: string }
+  /** Freezes the keys of an organization. After the delay, they are all retired, and the admin takes over. */
+  | {
+      readonly kind: 'replace-admin'
+      readonly organization: string
+      readonly admin: NewAdmin
+      /** Signature by which the admin proves that it holds its key. */
+      readonly possession: string
+      readonly delayMs: number
+    }
+  /** Cancels a `replace-admin` during its delay. */
+  | { readonly kind: 'keep-admins'; readonly organization: string }
 
 /** Status of a proposal. It is `void` if its changes can no longer be applied. */
 export type ProposalStatus = 'open' | 'approved' | 'rejected' | 'withdrawn' | 'void'

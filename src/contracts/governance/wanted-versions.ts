@@ -1,8 +1,8 @@
 import type { StateReader } from '../../protocol/ports.js'
 import type { ContractVersion, Height, TimeMs } from '../../protocol/types/index.js'
-import { readText } from '../engine/block-state.js'
-import { stateOf } from '../engine/system-contracts.js'
-import { contractVersions, proposals, register } from './records.js'
+import { viewOf } from '../engine/block-state.js'
+import type { StateView } from '../engine/contract.js'
+import { contractVersions, GOVERNANCE, proposals, register } from './records.js'
 
 /** A version that replicas need, or will need if a proposal is approved. */
 export interface WantedVersion extends ContractVersion {
@@ -11,6 +11,8 @@ export interface WantedVersion extends ContractVersion {
   readonly proposal: number
   readonly approved: boolean
 }
+
+export const governanceState = (reader: StateReader): StateView => viewOf(reader, GOVERNANCE)
 
 /**
  * Returns the versions in open proposals, and the approved ones that execute this height or a later one.
@@ -21,7 +23,7 @@ export function wantedVersions(
   { height, timeMs }: { readonly height: Height; readonly timeMs: TimeMs },
   names: Iterable<string>,
 ): readonly WantedVersion[] {
-  const state = stateOf((key) => readText(reader, key), 'governance')
+  const state = governanceState(reader)
   const approved = [...new Set(names)].flatMap((name) => {
     const all = contractVersions.get(state, name) ?? []
     const current = all.findLastIndex(({ from }) => from <= height)

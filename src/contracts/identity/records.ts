@@ -14,6 +14,8 @@ export type OrganizationRecord = {
   readonly admins: number
   /** Block in which it was expelled. Since then, nobody can act for it. */
   readonly ended?: { readonly height: number; readonly timeMs: number }
+  /** Votes have given it a new admin, who takes over at `untilMs`. Until then, it cannot enroll or rotate keys. */
+  readonly frozen?: { readonly proposal: number; readonly untilMs: number }
 }
 
 /** A current or former key of a member. A signed transaction needs only this lookup. */

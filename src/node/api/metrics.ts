@@ -21,6 +21,7 @@ export function metricsOf(modules: ApiModules, tls?: TlsCertificate): Metrics {
   phaseHistogram(registry, modules)
   replicaGauges(registry, modules)
   peerGauges(registry, modules)
+  organizationGauges(registry, modules)
   certificateGauge(registry, tls)
   for (const [family, help] of Object.entries(COUNTER_FAMILIES)) counter(registry, modules, family, help)
   allCounters(registry, modules)
@@ -163,6 +164,30 @@ function peerGauges(registry: Registry, { replica }: ApiModules): void {
     ({ accepted }) => accepted,
   )
   gauge('round_trip_seconds', 'Median round trip to the peer', ({ roundTripMs }) => seconds(roundTripMs))
+}
+
+/** Metrics with one value for each organization that they concern. */
+function organizationGauges(registry: Registry, { added, replica }: ApiModules): void {
+  const gauge = (name: string, help: string, read: () => readonly (readonly [string, number])[]) => {
+    new Gauge({
+      name: `etalon_${name}`,
+      help,
+      labelNames: ['organization'],
+      registers: [registry],
+      collect() {
+        this.reset()
+        for (const [organization, value] of read()) this.set({ organization }, value)
+      },
+    })
+  }
+  gauge('added_bytes', 'Transactions, receipts and state that the organization has added, before compression', () =>
+    Object.entries(added?.().bytes ?? {}),
+  )
+  gauge(
+    'takeover_due_seconds',
+    'Time at which a new admin replaces all keys of the organization, in seconds since 1970',
+    () => replica.releases().takeovers.map(({ organization, dueMs }) => [organization, dueMs / 1_000]),
+  )
 }
 
 function counter(registry: Registry, { counters }: ApiModules, family: string, help: string): void {

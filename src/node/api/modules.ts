@@ -4,6 +4,7 @@ import type { Runtime } from '../../contracts/index.js'
 import type { Ledger, Logger } from '../../protocol/ports.js'
 import { REPLICA_CLIENT } from '../../protocol/types/index.js'
 import type { Replica, ReplicaContext } from '../../replica/index.js'
+import type { AddedBytes } from '../monitoring/ledger-growth.js'
 import type { HeightGate } from './height-gate.js'
 import { ProblemError } from './problems.js'
 import type { TlsFiles } from './tls-certificate.js'
@@ -24,6 +25,8 @@ export interface ApiModules {
   readonly authenticate: (token: string) => string | undefined
   /** Returns the requests per second of a client, if it has a quota of its own. */
   readonly quotaOf?: (client: string) => number | undefined
+  /** Returns the bytes that each organization has added to the ledger. */
+  readonly added?: () => AddedBytes
   /** Calls back for every block that this replica has written, with the times of its phases. */
   readonly onWritten?: (listener: (times: BlockTimes) => void) => void
 }

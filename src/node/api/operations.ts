@@ -20,6 +20,7 @@ export function operationRoutes(app: FastifyInstance, modules: RouteModules): vo
       silentMembers,
       reads: modules.reads ?? 'open',
       behind: blocksBehind(replica),
+      added: modules.added?.(),
       ...more,
     }
   })

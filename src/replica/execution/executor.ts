@@ -18,6 +18,7 @@ import type {
 import type { ReplicaContext, ReplicaModules } from '../context.js'
 import type { Measures } from '../ordering/measures.js'
 import { mergeChanges, recoveryChanges, withChanges } from '../recovery/recovery-changes.js'
+import { addedBytes } from './added-bytes.js'
 import { FirstStage } from './first-stage.js'
 import { headChange, readHead } from './lane-heads.js'
 import { RecentIds } from './recent-ids.js'
@@ -109,7 +110,7 @@ export class Executor {
     const begun = recovery === undefined ? [] : recoveryChanges(below.state, recovery, views.at(height).bounds)
     const state = withChanges(below.state, begun)
     // The final blocks are not enough: a certificate may decide a block more than a window above them.
-    const { bounds } = views.inState(height, state)
+    const { bounds, view } = views.inState(height, state)
     const { transactions, skipped } = selectTransactions(
       taken.flatMap((batch) => batch.transactions),
       {
@@ -120,7 +121,7 @@ export class Executor {
         isExecuted: (id) => below.locate(id) !== undefined,
       },
     )
-    const { receipts, changes, contractSet } = await this.#run(height, timeMs, transactions, state)
+    const { receipts, changes, contractSet, stateGrowth = [] } = await this.#run(height, timeMs, transactions, state)
     const encoded = receipts.map(encodeReceipt)
     const all = mergeChanges(begun, changes, heads.map(headChange))
     const staged = ledger.stage(all, below.staged)
@@ -154,6 +155,7 @@ export class Executor {
       changed: new Map(all.map((change) => [change.key, change])),
       staged,
       heads,
+      added: addedBytes(view, batches, { transactions, receipts: encoded, stateGrowth }),
     }
   }
 

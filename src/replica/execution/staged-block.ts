@@ -23,6 +23,8 @@ export interface StagedBlock {
   readonly staged: StagedState
   /** New heads of the lanes that it advanced. */
   readonly heads: readonly HeldLane[]
+  /** Bytes that it adds to the ledger, by organization. */
+  readonly added: ReadonlyMap<string, number>
 }
 
 /** Returns the size of keys and values, bytes. */

@@ -11,7 +11,7 @@ const VALIDITY_MS = 30_000
 export function governanceCall(
   { networkId, organization, sha256, genesis }: ReplicaContext,
   nowMs: TimeMs,
-  method: 'announceKey' | 'ready',
+  method: 'announceKey' | 'ready' | 'retireKeys',
   args: object,
 ): Uint8Array {
   const text = JSON.stringify(args)

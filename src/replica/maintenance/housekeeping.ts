@@ -1,5 +1,6 @@
 import { quorumOf } from '../../consensus/index.js'
 import { FollowingWatch } from '../status/following.js'
+import { awaitedHeight } from '../status/releases.js'
 import { networkOf } from '../status/replica-status.js'
 import type { ReplicaParts } from '../wiring.js'
 import { CARE_MS } from './ledger-care.js'
@@ -38,18 +39,28 @@ export class Housekeeping {
   }
 
   #sweep(): void {
-    const { announcer, clocks, cores, disk, health, quorums, readiness, report, submissions } = this.#parts
+    const { announcer, clocks, cores, disk, health, oldKeys, quorums, readiness, report, submissions } = this.#parts
     clocks.check()
     // A replica that only follows may know an old view, whose members tell nothing about the network.
     if (health.isRunning && cores.signer !== undefined) quorums.check(networkOf(this.#parts))
     submissions.sweep()
     announcer.check()
     readiness.check()
+    if (health.isRunning) oldKeys.check().catch((error: unknown) => report({ kind: 'failed', error }))
+    this.#awaitSwitch()
     this.#checkShadow()
     this.#following.check(this.#parts)
     this.#measure()
     disk.check().catch((error: unknown) => report({ kind: 'failed', error }))
     this.#compareHeaders()
+  }
+
+  /** Tells the core of the leader which height a change of contracts waits for (rule V1). */
+  #awaitSwitch(): void {
+    const { context, cores, health, report } = this.#parts
+    if (!health.isRunning || cores.core.status().leader !== context.self) return
+    const height = awaitedHeight(this.#parts)
+    if (height !== undefined) report({ kind: 'input', input: { kind: 'awaited', height } })
   }
 
   #checkShadow(): void {

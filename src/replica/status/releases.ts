@@ -1,11 +1,13 @@
 import { FIRST_RELEASE, RELEASE } from '../../base/release.js'
 import { isInEveryRelease } from '../../contracts/code-hashes.js'
-import { type WantedVersion, wantedVersions } from '../../contracts/governance/wanted-versions.js'
+import { deployedNow, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.js'
+import { governanceState, type WantedVersion, wantedVersions } from '../../contracts/governance/wanted-versions.js'
 import type { Runtime } from '../../contracts/index.js'
 import type { Release } from '../../protocol/codec/release.js'
 import type { Ledger } from '../../protocol/ports.js'
-import type { ContractVersion, ReplicaId, ReplicaInfo } from '../../protocol/types/index.js'
-import type { HeardStatus } from './peer-statuses.js'
+import type { ContractVersion, Height, ReplicaId } from '../../protocol/types/index.js'
+import type { ReplicaContext } from '../context.js'
+import type { HeardStatus, PeerStatuses } from './peer-statuses.js'
 
 /** A member that lacks a version, or has not said that it has it. */
 export interface LackingMember {
@@ -29,12 +31,15 @@ export interface Releases {
     readonly withoutInitialState?: true
   })[]
   readonly missingVersions: readonly MissingVersion[]
+  /** Approved versions whose first height is not written yet. */
+  readonly pendingSwitches: readonly WantedVersion[]
+  /** Organizations that wait for a new admin. */
+  readonly takeovers: readonly Takeover[]
 }
 
-export interface ReleasesInput {
-  readonly self: ReplicaId
-  readonly members: readonly ReplicaInfo[]
-  readonly heard: ReadonlyMap<ReplicaId, HeardStatus>
+interface ReleasesInput {
+  readonly context: ReplicaContext
+  readonly peers: PeerStatuses
   readonly runtime: Runtime
   readonly ledger: Pick<Ledger, 'get' | 'tip'>
 }
@@ -50,7 +55,9 @@ export const releaseIn = ({ status }: HeardStatus): Release =>
 const isSame = (a: ContractVersion, b: ContractVersion): boolean =>
   a.name === b.name && a.version === b.version && a.code === b.code
 
-export function releasesOf({ self, members, heard, runtime, ledger }: ReleasesInput): Releases {
+export function releasesOf({ context, peers: { all: heard }, runtime, ledger }: ReleasesInput): Releases {
+  const { self } = context
+  const members = context.views.current.view.replicas
   const releases = new Map([...heard].map(([id, status]) => [id, releaseIn(status)])).set(self, ownRelease(runtime))
   const { height, timeMs } = ledger.tip().header
   const known = [...runtime.versions, ...members.flatMap(({ id }) => releases.get(id)?.contracts ?? [])]
@@ -77,7 +84,28 @@ export function releasesOf({ self, members, heard, runtime, ledger }: ReleasesIn
     ...(wouldStartEmpty(it) ? { withoutInitialState: true as const } : {}),
   }))
   const deployed = inForce.filter(({ engine }) => engine !== undefined).map((it) => ({ ...it, inForce: true }))
-  return { release: RELEASE, contractVersions: [...contractVersions, ...deployed], missingVersions }
+  return {
+    release: RELEASE,
+    contractVersions: [...contractVersions, ...deployed],
+    missingVersions,
+    pendingSwitches: wanted.filter(({ approved, from }) => approved && from > height),
+    takeovers: orNone(() => takeovers.get(governanceState(ledger))),
+  }
+}
+
+/**
+ * Returns the first height of a change of contracts that no vote can undo any more (rule V1). While a member lacks an
+ * approved version, there is none, because an idle network should not run into it.
+ */
+export function awaitedHeight(input: ReleasesInput): Height | undefined {
+  const { context, ledger } = input
+  const { height } = ledger.tip().header
+  const { pendingSwitches, missingVersions } = releasesOf(input)
+  const isNear = ({ from }: { readonly from: Height }): boolean =>
+    from > height && from <= height + context.genesis.parameters.window + 1
+  if (missingVersions.some((it) => it.approved && isNear(it))) return undefined
+  const started = orNone(() => deployedNow.get(governanceState(ledger))).filter(({ isFirst }) => isFirst)
+  return [...pendingSwitches, ...started].find(isNear)?.from
 }
 
 /** A halted replica must still report its status, whose `problem` then says why the state or a version is missing. */

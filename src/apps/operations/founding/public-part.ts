@@ -22,6 +22,11 @@ const MemberPart = Type.Object(
   Closed,
 )
 
+const AdminPart = Type.Object(
+  { ...MemberPart.properties, name: Type.String(), possession: Type.String({ pattern: '^[0-9a-f]{128}$' }) },
+  Closed,
+)
+
 const ReplicaPart = Type.Object(
   { organization: Type.String(), consensusKey: Type.String(), peerId: Type.String() },
   Closed,
@@ -45,6 +50,15 @@ export function readMemberPart(path: string, organization: string, name: string)
   const problem = keyProblem(keyType, publicKey)
   if (problem !== undefined) throw badPublic(path, problem)
   return { keyType, publicKey }
+}
+
+/** Reads the file of `etalon keys admin`. @throws EtalonError `cli/unreadable`, `org/bad-public` */
+export function readAdminPart(path: string, organization: string) {
+  const misfit = (file: string, detail: string): EtalonError =>
+    badPublic(file, `${detail}; expected a file that \`etalon keys admin --public\` wrote`)
+  const { organization: owner, possession, ...admin } = readDocument(path, AdminPart, misfit)
+  if (owner !== organization) throw badPublic(path, `it belongs to ${owner}, not to ${organization}`)
+  return { admin, possession }
 }
 
 /** Reads the public keys of a replica. @throws EtalonError `cli/unreadable`, `org/bad-public` */

@@ -1,4 +1,5 @@
 import { group } from '../../command.js'
+import { advance } from './advance.js'
 import { enroll, retire, rotate } from './members.js'
 import { propose } from './propose.js'
 import { audit, did, list, show } from './show.js'
@@ -16,3 +17,4 @@ export const org = group('org')
   .addCommand(vote)
   .addCommand(withdraw)
   .addCommand(proposals)
+  .addCommand(advance)

@@ -1,16 +1,20 @@
 import { readBuiltFile } from '../../../apps/code/built-file.js'
 import { lastDeployment, uploadContract } from '../../../apps/operations/deployment.js'
 import { admission, type ProposedChange, replicaAddition } from '../../../apps/operations/founding/admission.js'
-import { badPublic, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
-import { takesPossession } from '../../../apps/operations/governance.js'
+import { badPublic, readAdminPart, readReplicaPart } from '../../../apps/operations/founding/public-part.js'
+import { runsGovernance } from '../../../apps/operations/governance.js'
+import { sayTolerance } from '../../../apps/operations/tolerance.js'
 import {
   builtInCode,
   missingWarnings,
   refuseEmptyStart,
   reportedCodes,
   reportedReleases,
+  switchNotes,
 } from '../../../apps/operations/versions.js'
+import { EtalonError } from '../../../base/errors.js'
 import { timeText } from '../../../base/time-text.js'
+import { TAKEOVER_DELAY_MS_MAX, TAKEOVER_DELAY_MS_MIN } from '../../../contracts/governance/change-arguments.js'
 import { keyProblem } from '../../../contracts/identity/keys.js'
 import { refuseExisting } from '../../../node/files/new-file.js'
 import type { ProposalBounds } from '../../../protocol/types/index.js'
@@ -34,12 +38,13 @@ const REPLICA_MAX = 99_999_999
 /** Characters after which a generated title is cut. */
 const TITLE_LENGTH_MAX = 200
 
-async function submitProposal(
-  changes: readonly ProposedChange[],
-  options: OptionsOf<ReturnType<typeof proposing>> & OwnFields,
-): Promise<void> {
+type ProposalOptions = OptionsOf<ReturnType<typeof proposing>> & OwnFields
+
+async function submitProposal(changes: readonly ProposedChange[], options: ProposalOptions): Promise<void> {
   const title = options.title ?? changes.map(changeText).join('; ').slice(0, TITLE_LENGTH_MAX).toWellFormed()
   const expiresMs = Date.now() + readDuration(options.expires)
+  if (changes.some(({ kind }) => kind === 'add' || kind === 'remove'))
+    await sayTolerance(readerOf(options), changes, await reportedReleases(urlsOf(options)), say)
   await submitCall('governance', 'propose', { title, changes, expiresMs }, options, ({ result }) => {
     const { proposal, replicas } = result as { readonly proposal: number; readonly replicas: readonly number[] }
     const numbers = replicas.map((id) => `\nset in the config of the new replica: "replica": ${id}`).join('')
@@ -54,7 +59,7 @@ const admit = proposing('admit')
   .option('--with-replica', 'also add its replica')
   .action(async (path, options) => {
     const [{ possession, ...admit }, ...others] = admission(path, options.withReplica === true)
-    const isProven = possession !== undefined && (await takesPossession(readerOf(options)))
+    const isProven = possession !== undefined && (await runsGovernance(readerOf(options), '2.3.0'))
     await submitProposal([isProven ? { ...admit, possession } : admit, ...others], options)
     if (!isProven)
       say(
@@ -111,14 +116,14 @@ const contract = proposing('contract')
   .argument('<contract>', 'name of the contract')
   .argument('<version>', 'version, such as 2.1.0')
   .option('--code <hash>', 'SHA-256 of its code (default: as in this release, or else as the replicas report it)')
-  .requiredOption('--from <height>', 'first height at which it runs; the earliest possible height if that is higher')
+  .option('--from <height>', 'first height at which it runs, or the earliest possible one if that is higher', '0')
   .option('--without-initial-state', 'add a contract although it will not get the state of its genesis()')
   .action(async (name, version, options) => {
     const from = readInteger('--from', options.from, 0, Number.MAX_SAFE_INTEGER)
     const shipped = builtInCode(name, version)
-    const reports = shipped === undefined ? await reportedReleases(urlsOf(options)) : []
+    const reports = await reportedReleases(urlsOf(options))
     const known = shipped === undefined ? reportedCodes(reports, { name, version }) : [shipped]
-    if (options.withoutInitialState !== true) refuseEmptyStart(reports, { name, version })
+    if (shipped === undefined && options.withoutInitialState !== true) refuseEmptyStart(reports, { name, version })
     const code = options.code ?? (known.length === 1 ? known[0] : undefined)
     if (code === undefined) {
       throw usage(
@@ -128,9 +133,47 @@ const contract = proposing('contract')
     }
     if (!/^[0-9a-f]{64}$/.test(code)) throw usage(`--code cannot be ${code}`, 'Use 64 lower-case hexadecimal digits.')
     if (!known.includes(code)) say(`this release lacks the version; replicas without it stop at its first height`)
-    await submitProposal([{ kind: 'contract', contract: name, version, code, from }], options)
+    const change = { kind: 'contract', contract: name, version, code, from } as const
+    for (const note of await switchNotes(readerOf(options), change, reports)) say(note)
+    await submitProposal([change], options)
     for (const warning of missingWarnings(await reportedReleases(urlsOf(options)))) say(warning)
   })
+
+const cancelSwitch = proposing('cancel-switch')
+  .description('propose to cancel the approved switches of a contract that are more than a window ahead')
+  .argument('<contract>', 'name of the contract')
+  .action((name, options) => proposeUndoing({ kind: 'cancel-switch', contract: name }, options))
+
+const replaceAdmin = proposing('replace-admin')
+  .description('propose a new admin for an organization whose admin keys are lost or stolen; all its keys are retired')
+  .argument('<organization>', 'id of the organization')
+  .argument('<file>', 'public part of the new key, written by `etalon keys admin`')
+  .option(
+    '--delay <duration>',
+    'time from the approval to the takeover, in which a vote can cancel it; 10s to 90d',
+    '3d',
+  )
+  .action((organization, path, options) => {
+    const delayMs = readDuration(options.delay)
+    if (delayMs < TAKEOVER_DELAY_MS_MIN || delayMs > TAKEOVER_DELAY_MS_MAX)
+      throw usage(`--delay cannot be ${options.delay}`, 'Use a duration from 10s to 90d.')
+    return proposeUndoing(
+      { kind: 'replace-admin', organization, ...readAdminPart(path, organization), delayMs },
+      options,
+    )
+  })
+
+const keepAdmins = proposing('keep-admins')
+  .description('propose to cancel the new admin of an organization, before the delay is over')
+  .argument('<organization>', 'id of the organization')
+  .action((organization, options) => proposeUndoing({ kind: 'keep-admins', organization }, options))
+
+/** An earlier version of governance would only say that the arguments do not match. */
+async function proposeUndoing(change: ProposedChange, options: ProposalOptions): Promise<void> {
+  if (!(await runsGovernance(readerOf(options), '2.4.0')))
+    throw new EtalonError('org/needs-governance', `${change.kind} needs governance 2.4.0`)
+  await submitProposal([change], options)
+}
 
 const code = proposing('code')
   .description('upload a contract, and propose to run it from the ledger, or to replace its earlier version')
@@ -222,9 +265,12 @@ export const propose = group('propose')
   .addCommand(admit)
   .addCommand(expel)
   .addCommand(roles)
+  .addCommand(replaceAdmin)
+  .addCommand(keepAdmins)
   .addCommand(parameters)
   .addCommand(bounds)
   .addCommand(contract)
+  .addCommand(cancelSwitch)
   .addCommand(code)
   .addCommand(retire)
   .addCommand(addReplica)

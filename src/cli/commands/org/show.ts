@@ -25,7 +25,7 @@ export const list = reading('list')
       it.id,
       replicas.has(it.id) ? `replica ${replicas.get(it.id)}` : '-',
       rolesText(it.roles),
-      it.ended === undefined ? it.name : `${it.name}; ${endedText(it.ended)}`,
+      [it.name, ...standing(it)].join('; '),
     ])
     const text = columns([['organization', 'replica', 'roles', 'name'], ...rows])
     printResult(options.json, { organizations: organizations.map((it) => withReplica(it, replicas)) }, text)
@@ -46,7 +46,7 @@ export const show = reading('show')
       ['replica', replicas.has(id) ? `${replicas.get(id)} in the newest view` : 'none, so it cannot vote'],
       ['admins', String(organization.admins)],
       ['did', did],
-      ...(organization.ended === undefined ? [] : [['status', endedText(organization.ended)] as const]),
+      ...standing(organization).map((text) => ['status', text] as const),
     ])
     const table = members === undefined ? '' : `\n${indent(membersText(members))}`
     const more = members === undefined ? {} : { members }
@@ -68,8 +68,12 @@ function membersText(members: readonly MemberRecord[]): string {
   return columns([['member', 'kind', 'key', 'status'], ...rows])
 }
 
-const endedText = ({ height, timeMs }: { readonly height: number; readonly timeMs: number }): string =>
-  `expelled at height ${height}, ${timeText(timeMs)}`
+/** Says what votes have decided against an organization. */
+function standing({ ended, frozen }: OrganizationRecord): readonly string[] {
+  if (ended !== undefined) return [`expelled at height ${ended.height}, ${timeText(ended.timeMs)}`]
+  if (frozen === undefined) return []
+  return [`keys frozen by proposal ${frozen.proposal}, a new admin replaces them at ${timeText(frozen.untilMs)}`]
+}
 
 const didPrefix = (client: EtalonClient): string => `did:etalon:${toHex(client.light.networkId)}:`
 

@@ -3,7 +3,7 @@ import { announce } from '../../engine/audit.js'
 import { defineMethod, type MethodContext } from '../../engine/contract.js'
 import { object, Type } from '../../engine/type.js'
 import { ChangeArgument, type DeployingChangeArgument } from '../change-arguments.js'
-import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, readParameters } from '../changes.js'
+import { CHANGE_REFUSALS, type ChangeRefusal, changesProblem, type LaterRefusal, readParameters } from '../changes.js'
 import { electorate, newestView, setCandidates } from '../decide.js'
 import {
   asJson,
@@ -48,7 +48,7 @@ export const PROPOSAL_DURATION_MAX_MS = 90 * 24 * 3_600_000
 
 type Context = MethodContext<string, string>
 
-export const proposeWith = <const More extends 'governance/bad-deployment' = never>(
+export const proposeWith = <const More extends LaterRefusal = never>(
   Changes: typeof DeployingChangeArgument,
   more: readonly More[] = [],
 ) =>

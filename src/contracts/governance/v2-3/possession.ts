@@ -2,7 +2,7 @@ import { fromHex, utf8 } from '../../../base/bytes.js'
 import { admissionStatement } from '../../../protocol/codec/key-statement.js'
 import type { MethodContext } from '../../engine/contract.js'
 import { memberKeys, members, organizations } from '../../identity/records.js'
-import type { Change } from '../records.js'
+import type { Change, NewAdmin } from '../records.js'
 
 /**
  * V3: anyone can enroll a public key without holding it, also that of an admin who is about to be admitted. The key
@@ -11,22 +11,22 @@ import type { Change } from '../records.js'
 
 type Admission = Extract<Change, { readonly kind: 'admit' }>
 
-export function isPossessed(
-  { crypto }: MethodContext<string, string>,
-  { organization, admin, possession = '' }: Admission,
-): boolean {
+export const isPossessed = (ctx: MethodContext, { organization, admin, possession = '' }: Admission): boolean =>
+  isSignedBy(ctx, admin, admissionStatement(organization, admin.publicKey), possession)
+
+export function isSignedBy({ crypto }: MethodContext, admin: NewAdmin, statement: string, signature: string): boolean {
   const signed = [
     fromHex(admin.publicKey) as Uint8Array,
-    utf8(admissionStatement(organization, admin.publicKey)),
-    fromHex(possession, 64) as Uint8Array,
+    utf8(statement),
+    fromHex(signature, 64) as Uint8Array,
   ] as const
   return admin.keyType === 'p256' ? crypto.verifyP256(...signed) : crypto.verifyEd25519(...signed)
 }
 
 /** Retires the member that was enrolled with the key. Otherwise its admin could retire the key later. */
-export function releaseKey(ctx: MethodContext<string, string>, { admin }: Admission): void {
+export function releaseKey(ctx: MethodContext, publicKey: string): void {
   const identity = ctx.writable('identity')
-  const key = memberKeys.get(identity, admin.publicKey)
+  const key = memberKeys.get(identity, publicKey)
   if (key === undefined || key.retired) return
   const { organization, name, kind } = key
   const member = members.expect(identity, [organization, name])

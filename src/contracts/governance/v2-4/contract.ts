@@ -8,12 +8,21 @@ import { proposeWith } from '../methods/propose.js'
 import type { refusals } from '../refusals.js'
 import { governance23 } from '../v2-3/contract.js'
 import { deployments } from './records.js'
+import { retireKeys } from './retire-keys.js'
 
 const added = {
   ...uploadRefusals('governance'),
   'governance/bad-deployment': {
     title: 'The code cannot be deployed under this name and version, or the contract cannot be retired',
     remedy: 'Correct what the detail names. A new file needs a higher version than the last one of its name.',
+  },
+  'governance/bad-takeover': {
+    title: 'The organization cannot get this new admin, or has no takeover that can be cancelled',
+    remedy: 'Correct what the detail names. `etalon keys admin` writes the file of a new admin.',
+  },
+  'governance/not-due': {
+    title: 'The organization has no approved new admin, or the delay is not over',
+    remedy: 'Do nothing. Replicas retire the old keys themselves.',
   },
   'governance/unknown-code': {
     title: 'The ledger has no file of code with this hash',
@@ -25,8 +34,13 @@ const added = {
 export const changes = {
   version: '2.4.0',
   refusals: added,
+  events: {
+    'governance/keys-retired': 'Members of an organization were retired, because votes have given it a new admin.',
+    'governance/admin-replaced': 'All old keys of an organization are retired, and its new admin has taken over.',
+  },
   methods: {
-    propose: proposeWith(DeployingChangeArgument, ['governance/bad-deployment']),
+    propose: proposeWith(DeployingChangeArgument, ['governance/bad-deployment', 'governance/bad-takeover']),
+    retireKeys,
     upload: uploadMethod('governance', 'contract', { roles: 'any', kinds: ['admin'] }),
   },
   queries: {
@@ -45,5 +59,5 @@ export const changes = {
   },
 } satisfies ContractChanges<keyof typeof refusals | keyof typeof added>
 
-/** Votes deploy code that is on the ledger, and replace or retire it. */
+/** Votes deploy code that is on the ledger, and replace or retire it. They also undo a switch, and replace lost admins. */
 export const governance24 = nextVersion(governance23, changes)

@@ -1,5 +1,6 @@
-import type { Digest, Height } from '../../../protocol/types/index.js'
+import type { Digest, Height, TimeMs } from '../../../protocol/types/index.js'
 import { cell, table } from '../../engine/table.js'
+import type { NewAdmin } from '../records.js'
 
 /** A decision to run code from the ledger under a name, or to stop running any. */
 export type Deployment = {
@@ -24,3 +25,19 @@ export function inForceAt(list: readonly Deployment[], height: Height): readonly
   const newest = new Map(list.filter(({ from }) => from <= height).map((it) => [it.contract, it]))
   return [...newest.values()].filter(({ code }) => code !== null).sort((a, b) => (a.contract < b.contract ? -1 : 1))
 }
+
+/** A new admin that votes have given to an organization, and that has not taken over yet. */
+export type Takeover = {
+  readonly organization: string
+  readonly admin: NewAdmin
+  readonly proposal: number
+  /** Block time from which the old keys are retired. */
+  readonly dueMs: TimeMs
+  /** Organizations whose replicas have found no further old key. */
+  readonly confirmations: readonly string[]
+}
+
+export const takeovers = cell<readonly Takeover[]>('takeovers', [])
+
+/** Members that one call of `retireKeys` names. */
+export const RETIRED_PER_CALL_MAX = 100

@@ -28,6 +28,10 @@ GovernanceProposeChangesParameters = TypedDict("GovernanceProposeChangesParamete
 GovernanceProposeChangesContract = TypedDict("GovernanceProposeChangesContract", {"kind": Literal["contract"], "contract": str, "version": str, "code": str, "from": int})
 GovernanceProposeChangesCode = TypedDict("GovernanceProposeChangesCode", {"kind": Literal["code"], "contract": str, "version": str, "code": str})
 GovernanceProposeChangesRetire = TypedDict("GovernanceProposeChangesRetire", {"kind": Literal["retire"], "contract": str})
+GovernanceProposeChangesCancelSwitch = TypedDict("GovernanceProposeChangesCancelSwitch", {"kind": Literal["cancel-switch"], "contract": str})
+GovernanceProposeChangesReplaceAdminAdmin = TypedDict("GovernanceProposeChangesReplaceAdminAdmin", {"name": str, "keyType": Literal["ed25519", "p256"], "publicKey": str})
+GovernanceProposeChangesReplaceAdmin = TypedDict("GovernanceProposeChangesReplaceAdmin", {"kind": Literal["replace-admin"], "organization": str, "admin": GovernanceProposeChangesReplaceAdminAdmin, "possession": str, "delayMs": int})
+GovernanceProposeChangesKeepAdmins = TypedDict("GovernanceProposeChangesKeepAdmins", {"kind": Literal["keep-admins"], "organization": str})
 _LogbookRecordQuantitiesRequired = TypedDict("_LogbookRecordQuantitiesRequired", {"name": str, "value": Decimal | str, "unit": str})
 _LogbookRecordQuantitiesOptional = TypedDict("_LogbookRecordQuantitiesOptional", {"uncertainty": Decimal | str, "coverageFactor": Decimal | str, "coverageProbability": Decimal | str, "distribution": str}, total=False)
 class LogbookRecordQuantities(_LogbookRecordQuantitiesRequired, _LogbookRecordQuantitiesOptional): ...
@@ -214,7 +218,7 @@ class Fuel(_Calls[Submitted, Answered]):
 class Governance(_Calls[Submitted, Answered]):
     """Votes of the organizations that operate replicas. They change replicas, organizations, bounds of proposals, and settings and versions of contracts."""
 
-    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire], expires_ms: int) -> Submitted:
+    def propose(self, *, title: str, changes: Sequence[GovernanceProposeChangesAdd | GovernanceProposeChangesRemove | GovernanceProposeChangesRotate | GovernanceProposeChangesBounds | GovernanceProposeChangesAdmit | GovernanceProposeChangesExpel | GovernanceProposeChangesRoles | GovernanceProposeChangesParameters | GovernanceProposeChangesContract | GovernanceProposeChangesCode | GovernanceProposeChangesRetire | GovernanceProposeChangesCancelSwitch | GovernanceProposeChangesReplaceAdmin | GovernanceProposeChangesKeepAdmins], expires_ms: int) -> Submitted:
         """Proposes changes of replicas, organizations, bounds of proposals, settings and versions of contracts. They are applied together or not at all."""
         return self._submit("governance", "propose", _given({"title": title, "changes": changes, "expiresMs": expires_ms}))
 
@@ -233,6 +237,10 @@ class Governance(_Calls[Submitted, Answered]):
     def ready(self, *, replica: int, height: int, time_ms: int, header: str, signature: str) -> Submitted:
         """Submits the statement of a replica that it has caught up and holds its proposed key. Members forward it automatically. A proposal with enough approvals is then applied."""
         return self._submit("governance", "ready", _given({"replica": replica, "height": height, "timeMs": time_ms, "header": header, "signature": signature}))
+
+    def retire_keys(self, *, organization: str, proposal: int, members: Sequence[str], is_last: bool) -> Submitted:
+        """Retires members of an organization whose new admin is due, and lets that admin take over when none is left. Replicas call it automatically. `isLast` confirms that the caller has found no further member."""
+        return self._submit("governance", "retireKeys", _given({"organization": organization, "proposal": proposal, "members": members, "isLast": is_last}))
 
     def upload(self, *, code: str, part: int, parts: int, text: str) -> Submitted:
         """Uploads one part of a file of code, which `code` names by its SHA-256. The last part completes the file."""

@@ -1,0 +1,47 @@
+import { formatNumber, formatTime } from '../format.js'
+import type { Status } from '../replica.js'
+import { t } from '../texts.js'
+
+/** Shows what votes have decided for later, and warns of members that would stop when a version takes effect. */
+export function PendingChanges({ status }: { readonly status: Status | undefined }) {
+  if (status === undefined) return null
+  const spareMembers = status.voting + status.silentMembers.length - status.votesNeeded
+  const missing = status.missingVersions.map(({ approved, lacking, ...version }) => {
+    const members = lacking.map(({ organization, release }) => `${organization} (${release ?? '?'})`).join(', ')
+    const text = t(approved ? 'approvedMissing' : 'proposedMissing', {
+      ...version,
+      from: formatNumber(version.from),
+      members,
+    })
+    return lacking.length > spareMembers ? `${text} ${t('noQuorumHasIt')}` : text
+  })
+  const takeovers = status.takeovers.map(({ organization, proposal, dueMs }) =>
+    t('takeover', { organization, proposal, time: formatTime(dueMs) }),
+  )
+  const switches = status.pendingSwitches.map(({ name, version, proposal, from }) => {
+    const blocks = formatNumber(Math.max(0, from - status.finalized))
+    return t('pendingSwitch', { name, version, proposal, from: formatNumber(from), blocks })
+  })
+  return (
+    <>
+      <Notes texts={[...takeovers, ...missing]} kind="bad" role="alert" />
+      <Notes texts={switches} kind="" role="note" />
+    </>
+  )
+}
+
+function Notes(properties: {
+  readonly texts: readonly string[]
+  readonly kind: string
+  readonly role: 'alert' | 'note'
+}) {
+  const { texts, kind, role } = properties
+  if (texts.length === 0) return null
+  return (
+    <div class={`headline ${kind}`} role={role}>
+      {texts.map((text) => (
+        <p key={text}>{text}</p>
+      ))}
+    </div>
+  )
+}

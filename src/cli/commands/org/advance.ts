@@ -1,0 +1,23 @@
+import { advance as makeBlocks, refuseStop } from '../../../apps/operations/advance.js'
+import { missingWarnings, reportedReleases } from '../../../apps/operations/versions.js'
+import { submittingAs } from '../../command.js'
+import { printResult, readInteger, say, WaitText } from '../../output.js'
+import { submittingClient } from '../../submit-call.js'
+
+export const advance = submittingAs('advance')
+  .description('make blocks until the ledger has a height, to reach an approved switch; signed by an admin')
+  .argument('<height>', 'height to reach')
+  .action(async (text, options) => {
+    const to = readInteger('the height', text, 1, Number.MAX_SAFE_INTEGER)
+    const { client, urls } = submittingClient(options)
+    const states = await reportedReleases(urls)
+    refuseStop(states, to)
+    for (const warning of missingWarnings(states)) say(warning)
+    const from = Math.max(0, ...states.map(({ finalized }) => finalized))
+    const progress = new WaitText()
+    const height = await makeBlocks(client, { from, to }, (final) =>
+      progress.show(`${Math.floor((100 * (final - from)) / (to - from))} % of the blocks are made`),
+    )
+    progress.end()
+    printResult(options.json, { height }, `the ledger has height ${height}`)
+  })

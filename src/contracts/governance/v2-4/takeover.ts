@@ -1,0 +1,103 @@
+import { takeoverStatement } from '../../../protocol/codec/key-statement.js'
+import { quorumOf } from '../../../protocol/types/quorum.js'
+import { announce } from '../../engine/audit.js'
+import type { MethodContext } from '../../engine/contract.js'
+import { memberEntries } from '../../identity/entries.js'
+import { keyProblem } from '../../identity/keys.js'
+import { memberKeys, members, organizations } from '../../identity/records.js'
+import type { Change } from '../records.js'
+import { isSignedBy, releaseKey } from '../v2-3/possession.js'
+import { type Takeover, takeovers } from './records.js'
+
+/**
+ * Votes give an organization a new admin, because its own are lost or stolen. The approval freezes its set of keys. After
+ * a delay, all of them are retired, and the new admin takes over.
+ */
+
+type TakeoverChange = Extract<Change, { readonly kind: 'replace-admin' | 'keep-admins' }>
+
+/**
+ * Organizations that wait for a new admin at the same time.
+ * @limit organizations: `governance/bad-takeover`
+ */
+const TAKEOVERS_MAX = 32
+
+/** @param earlier organizations in the earlier takeovers of the same proposal */
+export function takeoverProblem(
+  ctx: MethodContext,
+  change: TakeoverChange,
+  earlier: readonly string[],
+): string | undefined {
+  const { organization } = change
+  if (earlier.includes(organization)) return `the proposal changes the admins of ${organization} twice`
+  const all = takeovers.get(ctx.state)
+  const pending = all.find((it) => it.organization === organization)
+  if (change.kind === 'keep-admins') {
+    if (pending === undefined) return `no new admin is approved for ${organization}`
+    // Some keys may be retired already, and the organization could be left without an admin.
+    return ctx.timeMs < pending.dueMs ? undefined : `the delay for ${organization} is over`
+  }
+  const { admin, possession } = change
+  const bad = keyProblem(admin.keyType, admin.publicKey)
+  if (bad !== undefined) return bad
+  if (!isSignedBy(ctx, admin, takeoverStatement(organization, admin), possession))
+    return `the key did not sign that it is the new admin ${admin.name} of ${organization}`
+  const isFull = pending === undefined && all.length + earlier.length >= TAKEOVERS_MAX
+  return isFull ? `${TAKEOVERS_MAX} organizations wait for a new admin` : undefined
+}
+
+/** A new approval replaces the one before, and begins the delay again. */
+export function applyTakeover(ctx: MethodContext, proposal: number, change: TakeoverChange): void {
+  const { organization } = change
+  if (change.kind === 'keep-admins') {
+    setTakeover(ctx, organization, undefined)
+    return
+  }
+  const { admin, delayMs } = change
+  setTakeover(ctx, organization, { organization, admin, proposal, dueMs: ctx.timeMs + delayMs, confirmations: [] })
+}
+
+/** Stores or ends a takeover, together with the mark by which the runtime freezes the keys. */
+export function setTakeover(ctx: MethodContext, organization: string, takeover: Takeover | undefined): void {
+  const all = takeovers.get(ctx.state)
+  const others = all.filter((it) => it.organization !== organization)
+  if (takeover === undefined && others.length === all.length) return
+  takeovers.set(ctx.state, takeover === undefined ? others : [...others, takeover])
+  const identity = ctx.writable('identity')
+  const { frozen: _, ...record } = organizations.expect(identity, organization)
+  const mark = takeover === undefined ? {} : { frozen: { proposal: takeover.proposal, untilMs: takeover.dueMs } }
+  organizations.set(identity, organization, { ...record, ...mark })
+}
+
+/** Retires members with their keys. Returns the names of those that were not retired before. */
+export function retireMembers(ctx: MethodContext, organization: string, names: readonly string[]): readonly string[] {
+  const identity = ctx.writable('identity')
+  const retired: string[] = []
+  for (const name of names) {
+    const member = members.get(identity, [organization, name])
+    if (member === undefined || member.retired !== null) continue
+    releaseKey(ctx, member.publicKey)
+    memberKeys.set(identity, member.publicKey, { ...memberKeys.expect(identity, member.publicKey), retired: true })
+    retired.push(name)
+  }
+  return retired
+}
+
+/**
+ * Lets the new admin take over if no old key is left. The record of the organization counts its admins. A method cannot
+ * list the other members, so more than f replicas must confirm that they have found none.
+ */
+export function completeTakeover(ctx: MethodContext, takeover: Takeover, voters: ReadonlySet<string>): boolean {
+  const { organization, admin, proposal, confirmations } = takeover
+  const identity = ctx.writable('identity')
+  const isConfirmed = confirmations.filter((name) => voters.has(name)).length > quorumOf(voters.size).f
+  if (!isConfirmed || organizations.expect(identity, organization).admins > 0) return false
+  setTakeover(ctx, organization, undefined)
+  // A thief may have enrolled the key or the name, to keep the new admin out.
+  releaseKey(ctx, admin.publicKey)
+  const at = { height: ctx.height, timeMs: ctx.timeMs }
+  for (const { key, value } of memberEntries(organization, { ...admin, kind: 'admin' }, at)) identity.set(key, value)
+  organizations.set(identity, organization, { ...organizations.expect(identity, organization), admins: 1 })
+  announce(ctx, 'governance/admin-replaced', { organization, proposal, ...admin })
+  return true
+}

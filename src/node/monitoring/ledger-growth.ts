@@ -1,0 +1,76 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import Type, { type Static } from 'typebox'
+import { Value } from 'typebox/value'
+import type { Logger } from '../../protocol/ports.js'
+import type { ReplicaEvent } from '../../replica/index.js'
+import { replaceFile } from '../files/replace-file.js'
+
+/** Interval at which the sums are saved while blocks are written, ms. A crash loses the blocks since then. */
+const SAVE_MS = 60_000
+
+const Sums = Type.Object({
+  /** Height of the last block that was counted. */
+  height: Type.Integer(),
+  /** Blocks that were counted. Those of a snapshot or of an earlier release are not among them. */
+  blocks: Type.Integer(),
+  bytes: Type.Record(Type.String(), Type.Integer()),
+})
+
+/** The bytes that each organization has added to the ledger: transactions, receipts and growth of the state. */
+export type AddedBytes = Static<typeof Sums>
+
+/** Sums what organizations add, and keeps the sums in a note in the data folder. Nothing but reports depends on it. */
+export class LedgerGrowth {
+  readonly #path: string
+  readonly #logger: Logger
+  readonly #bytes: Map<string, number>
+  #height: number
+  #blocks: number
+  #savedMs = performance.now()
+
+  constructor(data: string, logger: Logger) {
+    this.#path = join(data, 'added-bytes.json')
+    this.#logger = logger
+    const { height, blocks, bytes } = savedSums(this.#path)
+    this.#height = height
+    this.#blocks = blocks
+    this.#bytes = new Map(Object.entries(bytes))
+  }
+
+  sums(): AddedBytes {
+    return { height: this.#height, blocks: this.#blocks, bytes: Object.fromEntries(this.#bytes) }
+  }
+
+  observe(event: ReplicaEvent, nowMs: number): void {
+    if (event.kind === 'closing' || (event.kind === 'written' && nowMs - this.#savedMs >= SAVE_MS)) this.#save(nowMs)
+    // After a crash or a restore, a replica executes blocks again.
+    if (event.kind !== 'final' || event.block.sealed.header.height <= this.#height) return
+    this.#height = event.block.sealed.header.height
+    this.#blocks += 1
+    for (const [organization, bytes] of event.staged.added)
+      this.#bytes.set(organization, (this.#bytes.get(organization) ?? 0) + bytes)
+  }
+
+  #save(nowMs: number): void {
+    this.#savedMs = nowMs
+    if (this.#blocks === 0) return
+    try {
+      replaceFile(this.#path, `${JSON.stringify(this.sums())}\n`)
+    } catch (error) {
+      this.#logger.warn(
+        { path: this.#path, problem: String(error) },
+        'the bytes that organizations added were not saved',
+      )
+    }
+  }
+}
+
+/** Without a sound note, the count begins again, which `blocks` shows. */
+function savedSums(path: string): AddedBytes {
+  try {
+    return Value.Parse(Sums, JSON.parse(readFileSync(path, 'utf8')))
+  } catch {
+    return { height: 0, blocks: 0, bytes: {} }
+  }
+}

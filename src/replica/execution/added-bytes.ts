@@ -1,0 +1,41 @@
+import type { Batch, Transaction, View } from '../../protocol/types/index.js'
+
+/** The transactions that a block has executed, with what each of them left behind. */
+interface Executed {
+  readonly transactions: readonly Transaction[]
+  readonly receipts: readonly Uint8Array[]
+  /** See `Execution.stateGrowth`. */
+  readonly stateGrowth: readonly (number | undefined)[]
+}
+
+/**
+ * Returns the bytes that each organization adds to the ledger with a block. A transaction counts for its organization only
+ * if it ran for an identified caller. Anyone can name an organization or repeat a transaction, so all other bytes of a batch
+ * count for the replica that packed it.
+ */
+export function addedBytes(view: View, batches: readonly Batch[], executed: Executed): ReadonlyMap<string, number> {
+  const added = new Map<string, number>()
+  const add = (organization: string, bytes: number): void => {
+    added.set(organization, (added.get(organization) ?? 0) + bytes)
+  }
+  // The executed transactions are in the order of the batches.
+  let index = 0
+  for (const batch of batches) {
+    let ofReplica = batch.bytes.length
+    for (const transaction of batch.transactions) {
+      if (transaction !== executed.transactions[index]) continue
+      const growth = executed.stateGrowth[index]
+      const receiptBytes = executed.receipts[index]?.length ?? 0
+      index += 1
+      if (growth === undefined) {
+        ofReplica += receiptBytes
+        continue
+      }
+      add(transaction.organization, transaction.bytes.length + receiptBytes + growth)
+      ofReplica -= transaction.bytes.length
+    }
+    const author = view.replicas.find(({ id }) => id === batch.lane)
+    if (author !== undefined) add(author.organization, ofReplica)
+  }
+  return added
+}

@@ -1,0 +1,80 @@
+import { fromUtf8 } from '../../base/bytes.js'
+import { timeText } from '../../base/time-text.js'
+import { GOVERNANCE } from '../../contracts/governance/records.js'
+import { RETIRED_PER_CALL_MAX, type Takeover, takeovers } from '../../contracts/governance/v2-4/records.js'
+import { IDENTITY, type MemberRecord, members } from '../../contracts/identity/records.js'
+import { decodeReceipt } from '../../protocol/codec/block.js'
+import { REPLICA_CLIENT } from '../../protocol/types/index.js'
+import type { ReplicaContext, ReplicaModules } from '../context.js'
+import type { Submissions } from '../intake/submissions.js'
+import type { Outcome } from '../interface.js'
+import type { CoreInForce } from '../ordering/core-in-force.js'
+import { governanceCall } from './governance-call.js'
+import { tipRecord } from './tip-record.js'
+
+interface OldKeysModules extends Pick<ReplicaModules, 'ledger' | 'logger'> {
+  readonly cores: Pick<CoreInForce, 'signer'>
+  readonly submissions: Submissions
+}
+
+const idOf = ({ organization, proposal }: Takeover): string => `${organization} ${proposal}`
+
+const isDone = (outcome: Outcome): boolean =>
+  outcome.kind === 'final' &&
+  decodeReceipt(outcome.block.receipts[outcome.index] ?? new Uint8Array())?.status === 'done'
+
+/**
+ * Has the old keys of an organization retired when its new admin is due. A contract cannot list the members, so each
+ * replica names them to `governance`, page by page.
+ */
+export class OldKeys {
+  readonly #context: ReplicaContext
+  readonly #modules: OldKeysModules
+  readonly #read: () => readonly Takeover[] | undefined
+  /** The takeovers at the last check. */
+  #known: readonly string[] = []
+  #isRetiring = false
+
+  constructor(context: ReplicaContext, modules: OldKeysModules) {
+    this.#context = context
+    this.#modules = modules
+    this.#read = tipRecord(modules.ledger, `${GOVERNANCE}/${takeovers.key}`)
+  }
+
+  /** Called periodically, because a takeover becomes due by time, and because a submission may fail. */
+  async check(): Promise<void> {
+    const { cores, logger, submissions } = this.#modules
+    const all = this.#read() ?? []
+    for (const { organization, proposal, dueMs } of all.filter((it) => !this.#known.includes(idOf(it))))
+      logger.warn({ organization, proposal, due: timeText(dueMs) }, 'votes gave an organization a new admin')
+    this.#known = all.map(idOf)
+    const due = all.find(
+      (it) => it.dueMs <= submissions.timeMs && !it.confirmations.includes(this.#context.organization),
+    )
+    if (due === undefined || this.#isRetiring || cores.signer === undefined) return
+    this.#isRetiring = true
+    await this.#retire(due)
+    this.#isRetiring = false
+  }
+
+  /** The keys are frozen, so no member can appear behind a page that was read. */
+  async #retire({ organization, proposal }: Takeover): Promise<void> {
+    const { ledger, submissions } = this.#modules
+    const prefix = `${IDENTITY}/${members.key([organization, ''])}`
+    let after: string | undefined
+    for (let isLast = false; !isLast; ) {
+      const rows = await ledger.list(prefix, RETIRED_PER_CALL_MAX, after)
+      const records = rows.map(({ value }) => JSON.parse(fromUtf8(value) ?? '') as MemberRecord)
+      const names = records.filter(({ retired }) => retired === null).map(({ name }) => name)
+      after = rows.at(-1)?.key
+      isLast = rows.length < RETIRED_PER_CALL_MAX
+      if (names.length === 0 && !isLast) continue
+      const args = { organization, proposal, members: names, isLast }
+      const call = governanceCall(this.#context, submissions.timeMs, 'retireKeys', args)
+      const outcome = await new Promise<Outcome>((resolve) =>
+        submissions.submit(call, { client: REPLICA_CLIENT }, resolve),
+      )
+      if (!isDone(outcome)) return
+    }
+  }
+}

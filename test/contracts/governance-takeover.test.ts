@@ -1,0 +1,164 @@
+import { describe, expect, it } from 'vitest'
+import { toHex, utf8 } from '../../src/base/bytes.js'
+import { ed25519Signer, p256Signer } from '../../src/client/keys.js'
+import { BUILT_IN_CONTRACTS, foundingVersions } from '../../src/contracts/index.js'
+import { REPLICA_CLIENT } from '../../src/protocol/types/index.js'
+import { Chain, ed25519Key, genesisOf, VIEW } from './support.js'
+
+/** Votes give `grid` a new admin. Four organizations operate replicas, so three decide, and one may lie. */
+
+const REPLICAS = [
+  ...VIEW,
+  { id: 3, organization: 'grid', consensusKey: ed25519Key(14), peerId: 'peer3', addresses: [] },
+]
+const DELAY_MS = 60_000
+const start = () => new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS, contracts: foundingVersions() }))
+const KEEP = { kind: 'keep-admins', organization: 'grid' }
+
+const signerOf = (seed, make = ed25519Signer) => make(new Uint8Array(32).fill(seed))
+const NEW = signerOf(7)
+const THIEF = signerOf(8)
+const keyIn = ({ keyType, publicKey }) => ({ keyType, publicKey })
+const signedBy = (signer, from = 'grid') => ({ from, authentication: { mode: 'signed', ...keyIn(signer) } })
+
+async function replacement(signer = NEW, statement = `etalon governance takeover 1\ngrid\nadmin\n${signer.publicKey}`) {
+  const possession = toHex(await signer.sign(utf8(statement)))
+  const admin = { name: 'admin', ...keyIn(signer) }
+  return { kind: 'replace-admin', organization: 'grid', admin, possession, delayMs: DELAY_MS }
+}
+
+const propose = (chain, ...changes) =>
+  chain.send('governance.propose', { from: 'maker', args: { title: 't', changes, expiresMs: chain.timeMs + 1e6 } })
+function decide(chain, ...changes) {
+  const { code, value } = propose(chain, ...changes)
+  expect(code).toBe('')
+  const args = { proposal: value.proposal, approve: true }
+  const votes = VIEW.map(({ organization: from }) => chain.send('governance.vote', { from, args }))
+  expect(votes[2].value.status).toBe('approved')
+}
+
+const enroll = (chain, name, signer, sent = { from: 'grid' }, kind = 'admin') =>
+  chain.send('identity.enroll', { ...sent, args: { name, kind, ...keyIn(signer) } }).code
+const acts = (chain, sent) =>
+  chain.send('logbook.append', { ...sent, args: { category: 'a', subject: 'b', payload: 'c' } }).code === ''
+const retireKeys = (chain, from, members, more = {}) =>
+  chain.send('governance.retireKeys', {
+    from,
+    client: REPLICA_CLIENT,
+    args: { organization: 'grid', proposal: 0, members, isLast: true, ...more },
+  })
+const record = async (chain, id = 'grid') => (await chain.ask('identity.organization', { id })).value
+
+function takeOver(chain, members = ['admin', 'operator'], more = {}) {
+  chain.timeMs += DELAY_MS
+  retireKeys(chain, 'inmetro', members, more)
+  return retireKeys(chain, 'ptb', [], more)
+}
+
+describe('a new admin for an organization', () => {
+  it.each([ed25519Signer, p256Signer])('takes over after the delay, and no old key acts any more', async (make) => {
+    const chain = start()
+    const signer = signerOf(7, make)
+    expect(enroll(chain, 'thief', THIEF)).toBe('')
+    decide(chain, await replacement(signer))
+    expect((await record(chain)).frozen).toEqual({ proposal: 0, untilMs: chain.timeMs + DELAY_MS })
+    const old = [{ from: 'grid' }, { from: 'grid', kind: 'operator' }, signedBy(THIEF)]
+    expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([true, true, true, false])
+
+    const { events } = takeOver(chain, ['admin', 'operator', 'thief'])
+    expect(events).toEqual([
+      {
+        name: 'governance/admin-replaced',
+        data: { organization: 'grid', proposal: 0, name: 'admin', ...keyIn(signer) },
+      },
+    ])
+    expect([...old, signedBy(signer)].map((it) => acts(chain, it))).toEqual([false, false, false, true])
+    // A recovery accepts an admin key by this field alone.
+    expect(JSON.parse(Buffer.from(chain.state.get(`identity/keys/${THIEF.publicKey}`))).retired).toBe(true)
+    expect(await record(chain)).toEqual({ id: 'grid', name: expect.any(String), roles: ['utility'], admins: 1 })
+    expect(enroll(chain, 'clerk', signerOf(9), signedBy(signer))).toBe('')
+    expect(retireKeys(chain, 'body', ['clerk', 'admin']).code).toBe('governance/not-due')
+  })
+
+  it('freezes enrolments and rotations of this organization alone, until a vote cancels it', async () => {
+    const chain = start()
+    decide(chain, await replacement())
+    const rotate = (kind) =>
+      chain.send('identity.rotate', { from: 'grid', kind, args: { name: kind, ...keyIn(THIEF) } })
+    expect([enroll(chain, 'thief', THIEF), rotate('admin').code, rotate('operator').code]).toEqual(
+      Array(3).fill('identity/keys-frozen'),
+    )
+    expect(enroll(chain, 'other', signerOf(9), { from: 'maker' })).toBe('')
+    decide(chain, KEEP)
+    expect(enroll(chain, 'second', THIEF)).toBe('')
+    expect(takeOver(chain).code).toBe('governance/not-due')
+    expect(propose(chain, KEEP).receipt.detail).toBe('no new admin is approved for grid')
+  })
+
+  it('can be replaced by another vote, which begins the delay again, but not cancelled when it is due', async () => {
+    const chain = start()
+    decide(chain, await replacement(THIEF))
+    chain.timeMs += DELAY_MS
+    expect(propose(chain, KEEP).receipt.detail).toBe('the delay for grid is over')
+    decide(chain, await replacement())
+    for (const proposal of [0, 1]) expect(retireKeys(chain, 'ptb', [], { proposal }).code).toBe('governance/not-due')
+    expect(takeOver(chain, undefined, { proposal: 1 }).value.isReplaced).toBe(true)
+    expect([THIEF, NEW].map((it) => acts(chain, signedBy(it)))).toEqual([false, true])
+  })
+
+  it('waits for more than f replicas, and for the last admin, so that a liar cannot spare a key', async () => {
+    const chain = start()
+    enroll(chain, 'thief', THIEF)
+    decide(chain, await replacement())
+    chain.timeMs += DELAY_MS
+    const isReplaced = (...call) => retireKeys(chain, ...call).value.isReplaced
+    expect([isReplaced('grid', ['admin', 'thief']), isReplaced('grid', [])]).toEqual([false, false])
+    expect(isReplaced('ptb', ['operator'], { isLast: false })).toBe(false)
+    expect(isReplaced('ptb', [])).toBe(true)
+
+    const other = start()
+    enroll(other, 'thief', THIEF)
+    decide(other, await replacement())
+    expect(takeOver(other).value.isReplaced).toBe(false)
+  })
+
+  it('is carried out by replicas of the view alone', async () => {
+    const chain = start()
+    decide(chain, await replacement())
+    chain.timeMs += DELAY_MS
+    const args = { organization: 'grid', proposal: 0, members: [], isLast: true }
+    for (const sent of [{ from: 'ptb' }, { from: 'ptb', client: 'c' }, { from: 'maker', client: REPLICA_CLIENT }])
+      expect(chain.send('governance.retireKeys', { ...sent, args }).code).toBe('governance/no-vote')
+  })
+
+  it.each(['grid', 'rival'])('gets its key although %s has enrolled it', async (from) => {
+    const chain = start()
+    expect(enroll(chain, 'squatter', NEW, { from })).toBe('')
+    decide(chain, await replacement())
+    expect(takeOver(chain, ['admin', 'operator', 'squatter']).value.isReplaced).toBe(true)
+    expect(chain.send('identity.retire', { from: 'rival', args: { name: 'squatter' } }).code).not.toBe('')
+    expect(acts(chain, signedBy(NEW))).toBe(true)
+    expect([(await record(chain)).admins, (await record(chain, 'rival')).admins]).toEqual([1, 1])
+  })
+
+  it.each([
+    ['its admission, which is public', `etalon governance admission 1\ngrid\n${NEW.publicKey}`],
+    ['another organization', `etalon governance takeover 1\nrival\nadmin\n${NEW.publicKey}`],
+  ])('is refused if the key signed for %s', async (_, statement) => {
+    expect(propose(start(), await replacement(NEW, statement)).code).toBe('governance/bad-takeover')
+  })
+
+  it('is refused without a delay, twice in a proposal, and for an organization that does not exist', async () => {
+    const [chain, change] = [start(), await replacement()]
+    expect(propose(chain, { ...change, delayMs: 9_999 }).code).toBe('runtime/invalid-arguments')
+    expect(propose(chain, change, KEEP).code).toBe('governance/bad-takeover')
+    expect(propose(chain, { ...change, organization: 'nobody' }).code).toBe('governance/unknown-organization')
+  })
+
+  it('ends with the expulsion of the organization', async () => {
+    const chain = start()
+    decide(chain, await replacement())
+    decide(chain, { kind: 'expel', organization: 'grid' }, { kind: 'remove', replica: 3 })
+    expect(takeOver(chain).code).toBe('governance/not-due')
+  })
+})

@@ -1,0 +1,47 @@
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
+import { expect, it, vi } from 'vitest'
+import { LedgerGrowth } from '../../src/node/monitoring/ledger-growth.js'
+import { temporaryFolder } from '../cli/support.js'
+import { silent } from '../support/in-process.js'
+
+const at = temporaryFolder()
+const final = (height, added) => ({
+  kind: 'final',
+  block: { sealed: { header: { height } } },
+  staged: { added: new Map(Object.entries(added)) },
+})
+function started(name, logger = silent) {
+  mkdirSync(at(name), { recursive: true })
+  return new LedgerGrowth(at(name), logger)
+}
+
+it('keeps its sums across a restart, counts no block twice, and says how many it has counted', () => {
+  const first = started('restart')
+  for (const event of [final(1, { a: 5 }), final(2, { a: 1, constructor: 2 }), { kind: 'closing' }])
+    first.observe(event, 0)
+  const second = started('restart')
+  for (const event of [final(2, { a: 1, constructor: 2 }), final(9, { constructor: 10 })]) second.observe(event, 0)
+  expect(second.sums()).toEqual({ height: 9, blocks: 3, bytes: { a: 6, constructor: 12 } })
+})
+
+it('saves its sums every minute, so that a crash loses little', () => {
+  const growth = started('crash')
+  const laterMs = performance.now() + 60_000
+  for (const event of [final(1, { a: 5 }), { kind: 'written' }, final(2, { a: 1 }), { kind: 'written' }])
+    growth.observe(event, laterMs)
+  expect(started('crash').sums()).toEqual({ height: 1, blocks: 1, bytes: { a: 5 } })
+})
+
+it.each(['{"hei', '{"height":1,"blocks":1,"bytes":{"a":{}}}'])('begins again if its note is %s', (text) => {
+  started('damaged')
+  writeFileSync(at('damaged', 'added-bytes.json'), text)
+  expect(started('damaged').sums()).toEqual({ height: 0, blocks: 0, bytes: {} })
+})
+
+it('only warns if it cannot save', () => {
+  const warn = vi.fn()
+  const growth = started('gone', { ...silent, warn })
+  rmSync(at('gone'), { recursive: true })
+  for (const event of [final(1, { a: 5 }), { kind: 'closing' }]) growth.observe(event, 0)
+  expect(warn).toHaveBeenCalledOnce()
+})

@@ -1,0 +1,51 @@
+import { expect, it } from 'vitest'
+import { BUILT_IN_CONTRACTS } from '../../src/contracts/index.js'
+import { addedBytes } from '../../src/replica/execution/added-bytes.js'
+import { Chain, genesisOf, VIEW as REPLICAS, transaction } from '../contracts/support.js'
+
+const VIEW = { id: 0, replicas: ['honest', 'liar'].map((organization, id) => ({ id, organization })) }
+const sized = (organization, length) => ({ organization, bytes: new Uint8Array(length) })
+const batchOf = (lane, ...transactions) => ({
+  lane,
+  transactions,
+  bytes: new Uint8Array(transactions.reduce((sum, { bytes }) => sum + bytes.length, 10)),
+})
+
+it('charges a caller for what it caused, and a replica for what it repeated or sent in the name of others', () => {
+  const [own, repeated, forged, last] = [100, 100, 5_000, 7].map((length) => sized('victim', length))
+  const executed = {
+    transactions: [own, forged, last],
+    receipts: [20, 30, 2].map((length) => new Uint8Array(length)),
+    stateGrowth: [300, undefined, -1],
+  }
+  expect(Object.fromEntries(addedBytes(VIEW, [batchOf(0, own), batchOf(1, repeated, forged, last)], executed))).toEqual(
+    {
+      victim: 100 + 20 + 300 + (7 + 2 - 1),
+      honest: 10,
+      liar: 10 + 100 + 5_000 + 30,
+    },
+  )
+})
+
+it('gets from the runtime the exact growth of the state, and none for a caller that is not identified', () => {
+  const chain = new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: REPLICAS }))
+  const size = () =>
+    [...chain.state.entries].reduce((sum, [key, value]) => sum + Buffer.byteLength(key) + value.length, 0)
+  const args = { category: 'a', subject: 'b', payload: 'c' }
+  const calls = [
+    transaction('identity.retire', { from: 'grid', args: { name: 'operator' } }),
+    transaction('pki.revoke', { from: 'inmetro', args: { instrument: 'none', reason: 'größer', invalidSinceMs: 1 } }),
+    transaction('logbook.append', { from: 'grid', kind: 'operator', args }),
+    transaction('logbook.append', { from: 'grid', args: {} }),
+    transaction('governance.propose', {
+      from: 'grid',
+      args: { title: 'größer 🙂', changes: [{ kind: 'roles', organization: 'grid', roles: [] }], expiresMs: 9_000 },
+    }),
+  ]
+  const before = size()
+  const { stateGrowth, changes } = chain.runtime.execute({ height: 1, timeMs: 2_000 }, calls, chain.state)
+  chain.state.apply(changes)
+  expect(stateGrowth.slice(1, 4)).toEqual([0, undefined, undefined])
+  expect(Math.min(stateGrowth[0], stateGrowth[4])).toBeGreaterThan(200)
+  expect(stateGrowth[0] + stateGrowth[4]).toBe(size() - before)
+})
