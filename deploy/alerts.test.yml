@@ -241,3 +241,15 @@ tests:
           - exp_labels: { severity: warning, instance: a, job: etalon-timestamp }
             exp_annotations:
               summary: "etalon timestamp at a does not answer. See whether its process runs."
+  - name: an organization is about to get a new admin
+    interval: 30s
+    input_series:
+      - { series: 'etalon_takeover_due_seconds{instance="nmi",organization="utility"}', values: "_ _ 1800000000x4" }
+    alert_rule_test:
+      - { eval_time: 30s, alertname: EtalonTakeover, exp_alerts: [] }
+      - eval_time: 1m
+        alertname: EtalonTakeover
+        exp_alerts:
+          - exp_labels: { severity: critical, instance: nmi, organization: utility }
+            exp_annotations:
+              summary: "Votes have given utility a new admin. `etalon status` shows when all its keys are retired."

@@ -237,7 +237,7 @@ describe('rules', () => {
     const [shipped, code = ''] = Object.entries(CODE_HASHES).find(([name]) => name.startsWith('privacy@')) ?? []
     const version = String(shipped).split('@')[1] ?? ''
     const known = await by('maker', 'propose', 'contract', 'privacy', version, '--from', '100000')
-    expect([known.exit, known.stderr]).toEqual([0, ''])
+    expect([known.exit, known.stderr]).toEqual([0, expect.stringMatching(/^height 100000 is \d+ blocks away, .*\n$/)])
     const named = ['contract', 'privacy', '9.0.0', '--from', '100000', '--code', '0'.repeat(64)]
     expect((await by('maker', 'propose', ...named)).stderr).toContain('this release lacks the version')
     expectRefused(await by('maker', 'propose', ...named.slice(0, -1), 'x'), 2, '--code cannot be x')
@@ -281,6 +281,44 @@ describe('votes', () => {
     expectRefused(await by('nmi', 'vote', '9999', '--approve'), 1, 'governance/unknown-proposal')
   })
 
+  it('can undo a switch that would stop the network, which `status` shows until then', async () => {
+    const stop = 'is missing at nmi (0.5.0); without a quorum that has it, the network stops there'
+    const { stdout } = await inProcess('status')
+    expect(stdout).toMatch(/^pending: proposal \d+ runs privacy 9.0.0 from height 99999999 on, in \d+ blocks$/m)
+    expect(stdout).toContain(stop)
+    expectRefused(await by('nmi', 'advance', '99999999'), 1, stop)
+    const { stderr } = await by('maker', 'propose', 'contract', 'privacy', '1.0.0')
+    expect(stderr).toContain('an approval replaces the switch to privacy 9.0.0 at height 99999999\n')
+    await decided('cancel-switch', 'privacy')
+    expect((await inProcess('status')).stdout).not.toContain('privacy')
+  })
+
+  it('give an organization a new admin, which every tool shows, and cancel that', async () => {
+    const files = ['--out', at('new.key.json'), '--public', at('new.json')]
+    const { publicKey } = lastJson(await inProcess('keys', 'admin', '--organization', 'utility', ...files, '--json'))
+    const propose = (...args) => by('notified', 'propose', 'replace-admin', ...args)
+    expectRefused(await propose('maker', at('new.json')), 1, 'it belongs to utility, not to maker')
+    expectRefused(await propose('utility', (await member('utility', 'plain', 'plain')).public), 1, 'etalon keys admin')
+    expectRefused(await propose('utility', at('new.json'), '--delay', '9s'), 2, '--delay cannot be 9s')
+    const id = await proposed('notified', 'replace-admin', 'utility', at('new.json'))
+    const vote = await by('nmi', 'vote', id, '--approve')
+    expect(vote.stderr).toContain(`3d after the approval; its admin is admin with ed25519 key ${publicKey}`)
+    const shown = async () => {
+      const metrics = await (await fetch(`${process.env.ETALON_URL}/metrics`)).text()
+      return [
+        (await inProcess('status')).stdout.includes(`warning: proposal ${id} retires all keys of utility at 2`),
+        (await org('list')).stdout.includes(`keys frozen by proposal ${id}`),
+        metrics.includes('etalon_takeover_due_seconds{organization="utility"} 1'),
+      ]
+    }
+    expect(await shown()).toEqual([true, true, true])
+    const enrolment = ['enroll', 'plain', '--public', at('plain.json'), '--kind', 'admin']
+    expectRefused(await by('utility', ...enrolment), 1, 'identity/keys-frozen')
+    await done('nmi', 'vote', await proposed('utility', 'keep-admins', 'utility'), '--approve')
+    expect(await shown()).toEqual([false, false, false])
+    await done('utility', ...enrolment)
+  })
+
   it('have a deadline', async () => {
     const propose = (expires: string) => by('maker', 'propose', 'roles', 'utility', 'owner', '--expires', expires)
     expectRefused(await propose('soon'), 2, 'soon is not a duration')
@@ -289,6 +327,19 @@ describe('votes', () => {
 })
 
 describe('records', () => {
+  it('count for the organization that added them, in the status and in the metrics', async () => {
+    const added = async () => lastJson(await inProcess('status', '--json')).replicas[0].added.bytes
+    const before = await added()
+    const args = JSON.stringify({ category: 'a', subject: 'b', payload: 'c'.repeat(3_000) })
+    await inProcess('tx', 'submit', 'logbook', 'append', args, '--key', adminKey('notified'))
+    const after = await added()
+    expect(after.notified - (before.notified ?? 0)).toBeGreaterThan(3_000)
+    expect(after.maker).toBe(before.maker)
+    const metrics = await (await fetch(`${process.env.ETALON_URL}/metrics`)).text()
+    expect(metrics).toContain(`etalon_added_bytes{organization="notified"} ${after.notified}\n`)
+    expect((await inProcess('status')).stdout).toMatch(/^added to the ledger: maker \d+\.\d kB, /m)
+  })
+
   it('are listed for one contract or both', async () => {
     const events = async (...log: string[]) => {
       const { entries } = lastJson(await org('audit', ...log, '--json')) as { entries: { event: string }[] }

@@ -35,8 +35,9 @@ function approve(chain: Chain): void {
 /** @param statuses of replicas 1 and 2, as far as replica 0 has heard them */
 function seenBy({ runtime, state, height, timeMs }: Chain, ...statuses: Status[]) {
   const heard = new Map(statuses.map((status, i) => [i + 1, { status, atMs: 0 }]))
-  const ledger = { get: (key: string) => state.get(key), tip: () => ({ header: { height, timeMs } }) as SealedHeader }
-  return releasesOf({ self: 0, members: VIEW, heard, runtime, ledger })
+  const ledger = { tip: () => ({ header: { height, timeMs } }) as SealedHeader }
+  const context = { self: 0, views: { current: { view: { replicas: VIEW } } } }
+  return releasesOf({ context, peers: { all: heard }, runtime, ledger, chain: { final: height, finalState: state } })
 }
 
 describe('the versions that members lack', () => {

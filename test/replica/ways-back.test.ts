@@ -56,6 +56,7 @@ it('retires more members than one call can name, also while a replica is away, a
   await network.written([0, 1, 2])
   await until(() => releases().takeovers.length === 0, 'the new admin takes over')
 
+  await network.written([0, 1, 2])
   const { ledger } = network.get(1)
   const members = (await ledger.list('identity/members/org3/', 1_000)).map(({ value }) =>
     JSON.parse(Buffer.from(value)),

@@ -26,7 +26,7 @@ export function missingText({ name, version, from, proposal, approved, lacking, 
 }
 
 export const MISSING_REMEDY =
-  'A replica without the version stops at that height. Install the release or the module that has it, before the vote.'
+  'A replica without the version stops at that height. Install the release or the module that has it, before the switch.'
 
 /** Returns the states of the replicas that answer. Release 0.1.0 reports nothing about versions. */
 export async function reportedReleases(urls: readonly string[]): Promise<readonly ReplicaState[]> {

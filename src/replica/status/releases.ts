@@ -7,6 +7,7 @@ import type { Release } from '../../protocol/codec/release.js'
 import type { Ledger } from '../../protocol/ports.js'
 import type { ContractVersion, Height, ReplicaId } from '../../protocol/types/index.js'
 import type { ReplicaContext } from '../context.js'
+import type { Chain } from '../execution/staged-chain.js'
 import type { HeardStatus, PeerStatuses } from './peer-statuses.js'
 
 /** A member that lacks a version, or has not said that it has it. */
@@ -31,7 +32,7 @@ export interface Releases {
     readonly withoutInitialState?: true
   })[]
   readonly missingVersions: readonly MissingVersion[]
-  /** Approved versions whose first height is not written yet. */
+  /** Approved versions whose first height is not final yet. */
   readonly pendingSwitches: readonly WantedVersion[]
   /** Organizations that wait for a new admin. */
   readonly takeovers: readonly Takeover[]
@@ -41,7 +42,9 @@ interface ReleasesInput {
   readonly context: ReplicaContext
   readonly peers: PeerStatuses
   readonly runtime: Runtime
-  readonly ledger: Pick<Ledger, 'get' | 'tip'>
+  readonly ledger: Pick<Ledger, 'tip'>
+  /** A voter who holds a receipt must see its effect, although the block may not be written yet. */
+  readonly chain: Pick<Chain, 'final' | 'finalState'>
 }
 
 export const ownRelease = ({ versions }: Runtime): Release => ({
@@ -55,14 +58,15 @@ export const releaseIn = ({ status }: HeardStatus): Release =>
 const isSame = (a: ContractVersion, b: ContractVersion): boolean =>
   a.name === b.name && a.version === b.version && a.code === b.code
 
-export function releasesOf({ context, peers: { all: heard }, runtime, ledger }: ReleasesInput): Releases {
+export function releasesOf({ context, peers: { all: heard }, runtime, ledger, chain }: ReleasesInput): Releases {
   const { self } = context
   const members = context.views.current.view.replicas
   const releases = new Map([...heard].map(([id, status]) => [id, releaseIn(status)])).set(self, ownRelease(runtime))
-  const { height, timeMs } = ledger.tip().header
+  const { final: height, finalState: state } = chain
+  const { timeMs } = ledger.tip().header
   const known = [...runtime.versions, ...members.flatMap(({ id }) => releases.get(id)?.contracts ?? [])]
   const names = known.map(({ name }) => name)
-  const wanted = orNone(() => wantedVersions(ledger, { height: height + 1, timeMs }, names))
+  const wanted = orNone(() => wantedVersions(state, { height: height + 1, timeMs }, names))
   const missingVersions = wanted.flatMap((version) => {
     const lacking = members.flatMap(({ id: replica, organization }): LackingMember[] => {
       const release = releases.get(replica)
@@ -74,7 +78,7 @@ export function releasesOf({ context, peers: { all: heard }, runtime, ledger }: 
     })
     return lacking.length === 0 ? [] : [{ ...version, lacking }]
   })
-  const inForce = orNone(() => runtime.inForce(height + 1, ledger).versions)
+  const inForce = orNone(() => runtime.inForce(height + 1, state).versions)
   const wouldStartEmpty = (version: ContractVersion): boolean =>
     runtime.withoutInitialState?.some((it) => isSame(it, version)) === true &&
     !inForce.some(({ name }) => name === version.name)
@@ -89,7 +93,7 @@ export function releasesOf({ context, peers: { all: heard }, runtime, ledger }: 
     contractVersions: [...contractVersions, ...deployed],
     missingVersions,
     pendingSwitches: wanted.filter(({ approved, from }) => approved && from > height),
-    takeovers: orNone(() => takeovers.get(governanceState(ledger))),
+    takeovers: orNone(() => takeovers.get(governanceState(state))),
   }
 }
 
@@ -98,13 +102,13 @@ export function releasesOf({ context, peers: { all: heard }, runtime, ledger }: 
  * approved version, there is none, because an idle network should not run into it.
  */
 export function awaitedHeight(input: ReleasesInput): Height | undefined {
-  const { context, ledger } = input
-  const { height } = ledger.tip().header
+  const { context } = input
+  const { final: height, finalState: state } = input.chain
   const { pendingSwitches, missingVersions } = releasesOf(input)
   const isNear = ({ from }: { readonly from: Height }): boolean =>
     from > height && from <= height + context.genesis.parameters.window + 1
   if (missingVersions.some((it) => it.approved && isNear(it))) return undefined
-  const started = orNone(() => deployedNow.get(governanceState(ledger))).filter(({ isFirst }) => isFirst)
+  const started = orNone(() => deployedNow.get(governanceState(state))).filter(({ isFirst }) => isFirst)
   return [...pendingSwitches, ...started].find(isNear)?.from
 }
 

@@ -1,0 +1,28 @@
+import { expect, it } from 'vitest'
+import { toleranceWarnings } from '../../src/apps/operations/tolerance.js'
+
+const viewOf = (n) => Array.from({ length: n }, (_, id) => ({ id, organization: `org${id}` }))
+const remove = (replica) => ({ kind: 'remove', replica })
+const TWO_GO = [remove(0), remove(1)]
+const fewer = (text) => `warning: the network would tolerate ${text}`
+const STOPS =
+  'warning: the network would stop, because it would need 4 of 5 replicas, and these do not vote now: org5, org6'
+
+it.each([
+  ['one of five goes', 5, [remove(4)], [], []],
+  ['one of four goes', 4, [remove(3)], [], [fewer('0 faulty replicas of 3, instead of 1 of 4')]],
+  ['one of seven goes', 7, [remove(3)], [], [fewer('1 faulty replica of 6, instead of 2 of 7')]],
+  ['a silent one is replaced', 4, [remove(3), { kind: 'add' }], [3], []],
+  ['two healthy ones go, and two silent ones stay', 7, TWO_GO, [5, 6], [expect.stringContaining('tolerate'), STOPS]],
+  [
+    'a silent one gets a new key',
+    7,
+    [...TWO_GO, { kind: 'rotate', replica: 5 }],
+    [5, 6],
+    [expect.stringContaining('tolerate')],
+  ],
+  ['no replica changes', 4, [{ kind: 'roles' }], [2, 3], []],
+])('warns rightly if %s', (_, n, changes, silent, expected) => {
+  const states = [{ silentMembers: [] }, { silentMembers: silent.map((replica) => ({ replica })) }]
+  expect(toleranceWarnings(viewOf(n), changes, states)).toEqual(expected)
+})
