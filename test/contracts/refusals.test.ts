@@ -1,6 +1,16 @@
 import { beforeAll, describe, expect, it } from 'vitest'
+import { toHex, utf8 } from '../../src/base/bytes.js'
+import { ed25519Signer } from '../../src/client/keys.js'
 import type { Contract } from '../../src/contracts/index.js'
-import { BUILT_IN_CONTRACTS, defineMethod, defineQuery, object, TestNetwork } from '../../src/contracts/index.js'
+import {
+  BUILT_IN_CONTRACTS,
+  defineMethod,
+  defineQuery,
+  foundingVersions,
+  object,
+  TestNetwork,
+} from '../../src/contracts/index.js'
+import { takeoverStatement } from '../../src/protocol/codec/key-statement.js'
 import { FUEL_CASES } from './fuel/refusal-cases.js'
 import { SURVEY_CASES } from './fuel/survey-refusals.js'
 import { LOGBOOK_CASES } from './logbook-cases.js'
@@ -68,6 +78,14 @@ const ADMISSION = {
 const onNewNetwork = (method: string, args: object) =>
   new TestNetwork([], { timeMs: 0 }).submit('nmi', 'governance', method, args).code
 const RETIREMENT = { title: 'Retire', changes: [{ kind: 'retire', contract: 'pki' }], expiresMs: 1 }
+const NO_TAKEOVER = { ...RETIREMENT, changes: [{ kind: 'keep-admins', organization: 'nmi' }] }
+const newChain = () => new Chain(BUILT_IN_CONTRACTS, genesisOf({ replicas: VIEW, contracts: foundingVersions() }))
+const retiring = (client: string) =>
+  newChain().send('governance.retireKeys', {
+    from: 'ptb',
+    client,
+    args: { organization: 'grid', proposal: 0, members: [], isLast: true },
+  }).code
 const PART = { code: '0'.repeat(64), part: 0, parts: 1, text: 'no code' }
 const ballot = (chain: Chain, from: string, id: number, approve = true) =>
   chain.send('governance.vote', { from, args: { proposal: id, approve } }).code
@@ -168,6 +186,9 @@ const CASES: Readonly<Record<string, Case>> = {
     return statement(chain, said)
   },
   'governance.propose governance/bad-deployment': () => onNewNetwork('propose', RETIREMENT),
+  'governance.propose governance/bad-takeover': () => onNewNetwork('propose', NO_TAKEOVER),
+  'governance.retireKeys governance/no-vote': () => retiring('clerk'),
+  'governance.retireKeys governance/not-due': () => retiring('replica'),
   'governance.upload governance/upload-out-of-order': () => onNewNetwork('upload', { ...PART, part: 1, parts: 2 }),
   'governance.upload governance/bad-code': () => onNewNetwork('upload', PART),
   'governance.code governance/unknown-code': () =>
@@ -264,6 +285,16 @@ const RUNTIME_CASES: Readonly<Record<string, Case>> = {
     ballot(chain, 'ptb', 0)
     ballot(chain, 'inmetro', 0)
     return chain.send('logbook.append', { from: 'grid', client: 'c', args: { category: 'a', subject: 'b' } }).code
+  },
+  'identity/keys-frozen': async () => {
+    const chain = newChain()
+    const { keyType, publicKey, sign } = ed25519Signer(new Uint8Array(32))
+    const admin = { name: 'admin', keyType, publicKey }
+    const possession = toHex(await sign(utf8(takeoverStatement('grid', admin))))
+    proposal(chain, 'maker', [{ kind: 'replace-admin', organization: 'grid', admin, possession, delayMs: 10_000 }])
+    ballot(chain, 'ptb', 0)
+    ballot(chain, 'inmetro', 0)
+    return chain.send('identity.rotate', { from: 'grid', args: admin }).code
   },
   'identity/unknown-key': (chain) =>
     chain.send('logbook.append', {
